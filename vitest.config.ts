@@ -52,6 +52,7 @@ const MATRIX = [
   'test/e2e/migrate/kerberos-from-1.7.test.ts',
   'test/e2e/migrate/region-server-groups.test.ts',
   'test/e2e/migrate/with-permissions.test.ts',
+  'test/e2e/migrate/encrypted-tables.test.ts',
   'test/e2e/migrate/phoenix.test.ts',
   'test/e2e/migrate/unreadable-wal.test.ts',
   'test/e2e/migrate/unusual-tables.test.ts',

@@ -1,9 +1,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import path from 'node:path';
 
 import { quote } from '../activities/ssh/quote.ts';
 import { Failure } from '../workflows/contract/failure.ts';
 import { defaultCacheDir } from './host/folders.ts';
+import { HDFS_USER } from './hbase/daemons.ts';
+import { getAclSite } from './hbase/kerberos-conf.ts';
 import { startHBaseCluster } from './hbase/cluster.ts';
 import type { StartedHBaseCluster } from './hbase/started-cluster.ts';
 import { createReporter, reportWhile, type OnProgress } from './hbase/progress.ts';
@@ -41,6 +44,8 @@ export interface SandboxOptions {
   storage?: readonly StorageName[];
   /** Both clusters in a Kerberos realm of the sandbox, with tickets for three minutes. Not with `yarn`. @default false */
   kerberos?: boolean;
+  /** HBase's AccessController on both clusters, without Kerberos: everyone is who they say. @default false */
+  acl?: boolean;
   /** Number of sshd per cluster, to test the loss of a gateway host. @default 1 */
   gateways?: number;
   /** More lines of a cluster's `hbase-site.xml`, for tests of what such a cluster does. */
@@ -137,6 +142,7 @@ export async function startParts(options: SandboxOptions & { stateDir: string })
     storage: [...(options.storage ?? [])],
     buckets,
     kerberos: options.kerberos ?? false,
+    acl: options.acl ?? false,
     startedAt: new Date().toISOString(),
     stateDir,
     clustersFile,
@@ -205,7 +211,8 @@ async function startClusters(
       regionServers: options.regionServers ?? 1,
       multiwal: options.multiwal ?? false,
       yarn: options.yarn ?? false,
-      hbaseSite: options.hbaseSite?.[name] ?? {},
+      // The writers are programs of whoever runs the sandbox.
+      hbaseSite: { ...(options.acl && getAclSite([HDFS_USER, userInfo().username])), ...options.hbaseSite?.[name] },
       nameservice: options.nameservice,
       isLarge: options.isLarge ?? false,
       realm,

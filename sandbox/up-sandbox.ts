@@ -71,7 +71,7 @@ function assertSameSandbox(running: SandboxDescription, options: SandboxOptions)
   throw new Failure('sandbox.failed', `Another sandbox runs in ${running.stateDir}: ${list}. Stop it first.`);
 }
 
-function toShape({ pair, regionServers, multiwal, yarn, storage = [], kerberos }: SandboxOptions) {
+function toShape({ pair, regionServers, multiwal, yarn, storage = [], kerberos, acl }: SandboxOptions) {
   return {
     pair: pair ?? DEFAULT_HBASE_PAIR,
     regionServers: regionServers ?? 1,
@@ -79,5 +79,6 @@ function toShape({ pair, regionServers, multiwal, yarn, storage = [], kerberos }
     yarn: yarn ?? false,
     storage: storage.join() || 'none',
     kerberos: kerberos ?? false,
+    acl: acl ?? false,
   };
 }

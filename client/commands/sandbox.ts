@@ -18,6 +18,7 @@ interface UpFlags extends FolderFlags {
   yarn?: boolean;
   storage?: StorageName[];
   kerberos?: boolean;
+  acl?: boolean;
 }
 
 const FOLDER_FLAGS: FlagParametersForType<FolderFlags, AppContext> = {
@@ -43,6 +44,7 @@ const upCommand = defineCommand<UpFlags>({
     multiwal: flag('Several WALs per region server'),
     yarn: flag('MapReduce on YARN'),
     kerberos: flag('Both clusters secured by Kerberos, with tickets for three minutes'),
+    acl: flag('HBase asks for permissions, without Kerberos'),
     storage: {
       kind: 'enum',
       values: STORAGES,

@@ -114,7 +114,7 @@ function getCoreSite(options: ConfOptions): Properties {
   };
 }
 
-function getHdfsSite({ ports, dataDir, nameservice }: ConfOptions): Properties {
+function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Properties {
   return {
     ...(nameservice === undefined ? {} : getNameservice(nameservice, `${HOST}:${ports.nameNode}`)),
     'dfs.replication': 1,
@@ -129,7 +129,8 @@ function getHdfsSite({ ports, dataDir, nameservice }: ConfOptions): Properties {
     'dfs.namenode.datanode.registration.ip-hostname-check': false,
     'dfs.namenode.safemode.extension': 0,
     'dfs.namenode.fs-limits.min-block-size': 0,
-    'dfs.permissions.enabled': false,
+    // The principals of the secured sandbox share no owner yet.
+    'dfs.permissions.enabled': realm === undefined,
     'dfs.client.block.write.replace-datanode-on-failure.enable': false,
     'dfs.heartbeat.interval': 1,
     // Sandbox only, never on a real cluster: the data need not survive a power cut.

@@ -12,6 +12,9 @@ import type { HBaseInstallation } from './install.ts';
 import { JVM_LIGHT, JVM_OPENS } from './jvm.ts';
 import { getServerFlags } from './kerberos-conf.ts';
 
+/** For HDFS, HBase and the commands of a gateway are this user, whoever runs the sandbox. It is no superuser. */
+export const HDFS_USER = 'hbase';
+
 /** A cluster about to run, or running. */
 export interface ClusterPlace {
   stateDir: string;
@@ -85,7 +88,7 @@ export async function startDaemons(
     ],
     cwd: folders.clusterDir,
     // By environment, not by argument, so that `ps` stays readable.
-    env: { CLASSPATH: [...installation.jars, folders.confDir].join(':') },
+    env: { CLASSPATH: [...installation.jars, folders.confDir].join(':'), HADOOP_USER_NAME: HDFS_USER },
     logFile: join(folders.logsDir, `${daemons.process}.log`),
     // What they hold is thrown away with them, and an orderly end takes up to a minute.
     stopSignal: daemons.process === 'yarn' ? 'SIGTERM' : 'SIGKILL',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { quote } from '../../activities/ssh/quote.ts';
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import { HDFS_USER } from './daemons.ts';
 import { getAssetPath, type HBaseInstallation } from './install.ts';
 import { JVM_OPENS } from './jvm.ts';
 import { getKerberosFlags } from './kerberos-conf.ts';
@@ -42,6 +43,7 @@ export async function writeGateway(gateway: GatewayToWrite): Promise<string> {
 function formatGatewayEnv({ installation, clientJars, realm }: GatewayToWrite): string {
   const login = realm === undefined ? [] : getKerberosFlags(realm);
   const values = {
+    SANDBOX_HDFS_USER: HDFS_USER,
     SANDBOX_JAVA: installation.java.java,
     SANDBOX_TOOL_JAVA: installation.gatewayJava ?? installation.java.java,
     SANDBOX_JARS: installation.jars.join(':'),

@@ -4,6 +4,17 @@ import { join } from 'node:path';
 import type { Keytab, StartedRealm } from '../kerberos/start-realm.ts';
 import type { Properties, SecuredConf } from './conf.ts';
 
+/** Whoever sends a request is who they say, and HBase asks what they may do. */
+export function getAclSite(superusers: readonly string[]): Properties {
+  return {
+    'hbase.security.authorization': true,
+    'hbase.coprocessor.master.classes': ACCESS_CONTROLLER,
+    'hbase.coprocessor.regionserver.classes': ACCESS_CONTROLLER,
+    'hbase.coprocessor.region.classes': ACCESS_CONTROLLER,
+    'hbase.superuser': superusers.join(','),
+  };
+}
+
 /** Of the clients that read and write, for `writer/assets/login.rb`. */
 const WRITER_PREFIX = 'sandbox.writer.';
 const ACCESS_CONTROLLER = 'org.apache.hadoop.hbase.security.access.AccessController';

@@ -3,11 +3,16 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Paths;
+import java.security.PrivilegedExceptionAction;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hbase.HBaseConfiguration;
 import org.apache.hadoop.hdfs.server.datanode.DataNode;
 import org.apache.hadoop.hdfs.server.namenode.NameNode;
 import org.apache.hadoop.metrics2.lib.DefaultMetricsSystem;
+import org.apache.hadoop.security.UserGroupInformation;
 
 /**
  * Runs any mix of the daemons of one sandbox cluster in one JVM: fewer processes, a third of the memory.
@@ -63,10 +68,23 @@ public class Daemons {
     }
   }
 
-  private static Object startNameNode(Configuration conf) throws Exception {
+  /** As on real clusters, HDFS belongs to a user of its own, and HBase's is one of many. With Kerberos the keytab decides. */
+  private static Object startNameNode(final Configuration conf) throws Exception {
+    UserGroupInformation.setConfiguration(conf);
+    if (UserGroupInformation.isSecurityEnabled()) return createNameNode(conf);
+    return UserGroupInformation.createRemoteUser("hdfs").doAs(new PrivilegedExceptionAction<Object>() {
+      @Override public Object run() throws Exception { return createNameNode(conf); }
+    });
+  }
+
+  private static Object createNameNode(Configuration conf) throws Exception {
     File folder = new File(new URI(conf.get("dfs.namenode.name.dir")).getPath());
-    if (!new File(folder, "current").exists()) NameNode.format(conf);
-    return NameNode.createNameNode(new String[] {}, conf);
+    boolean isNew = !new File(folder, "current").exists();
+    if (isNew) NameNode.format(conf);
+    NameNode nameNode = NameNode.createNameNode(new String[] {}, conf);
+    // Everyone may have a folder there, and no one removes that of another.
+    if (isNew) FileSystem.get(conf).setPermission(new Path("/"), new FsPermission((short) 01777));
+    return nameNode;
   }
 
   private static Object startZooKeeper() {

@@ -9,6 +9,9 @@ if [ "${1:-}" = --config ]; then
 fi
 conf=${HBASE_CONF_DIR:-${HADOOP_CONF_DIR:-$home/conf}}
 
+# On a real gateway it is the user of the shell.
+export HADOOP_USER_NAME="${HADOOP_USER_NAME:-$SANDBOX_HDFS_USER}"
+
 # The conf folder comes last: a class archive only serves a class path that starts as it did when it was recorded. Nothing
 # follows it while one is recorded, since other clusters do not have the clients of this one.
 class_path=$SANDBOX_JARS:$conf

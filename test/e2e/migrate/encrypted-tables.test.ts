@@ -1,0 +1,70 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { startSandbox } from '../../../sandbox/index.ts';
+import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
+import { openClusters } from '../hbase/open-clusters.ts';
+import { digestWhole } from '../hbase/read-digests.ts';
+import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
+import { runShell } from './run-shell.ts';
+
+const TABLE = 'sealed:t';
+const PASSWORD = 'of-the-keystore';
+
+/** A master key for both clusters, and the settings by which HBase encrypts families and WALs with it. */
+async function createKeys(folder: string) {
+  const store = path.join(folder, 'hbase.jks');
+  const key = ['-genseckey', '-alias', 'hbase', '-keyalg', 'AES', '-keysize', '128', '-storetype', 'JCEKS'];
+  const secret = ['-keystore', store, '-storepass', PASSWORD, '-keypass', PASSWORD];
+  await runProgramOrFail(['keytool', ...key, ...secret], { timeoutMs: 60_000 });
+  const wal = 'org.apache.hadoop.hbase.regionserver.wal.SecureProtobufLog';
+  const ofKeys = {
+    'hbase.crypto.keyprovider': 'org.apache.hadoop.hbase.io.crypto.KeyStoreKeyProvider',
+    'hbase.crypto.keyprovider.parameters': `jceks://${store}?password=${PASSWORD}`,
+    'hbase.crypto.master.key.name': 'hbase',
+  };
+  const ofWals = {
+    'hbase.regionserver.hlog.reader.impl': `${wal}Reader`,
+    'hbase.regionserver.hlog.writer.impl': `${wal}Writer`,
+    'hbase.regionserver.wal.encryption': true,
+  };
+  return { old: { ...ofKeys, ...ofWals }, new: ofKeys };
+}
+
+test('an encrypted table under a live writer: is migrated, compared, backed up and restored', async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), 'thb-keys-'));
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => rm(folder, { recursive: true }));
+  await using sandbox = await startSandbox({ hbaseSite: await createKeys(folder), pinnedTemporal: true });
+  const { clusters, description } = sandbox;
+  await using bench = await openBench(description, 'sealed');
+  await using opened = openClusters(description.clustersFile);
+  await using writer = await startTraffic(bench, [{ name: TABLE, regions: 2, rows: 500 }], { name: 'sealed' });
+  const families = (await opened.cluster('old').readTable(TABLE))!.families.map(({ name }) => name);
+  const encrypt = families.map((name) => `alter '${TABLE}', {NAME => '${name}', ENCRYPTION => 'AES'}`);
+  await runShell(clusters.old, [...encrypt, `flush '${TABLE}'`, `major_compact '${TABLE}'`]);
+
+  const { workflowId } = await bench.hbase.startMigration({
+    source: 'old',
+    target: 'new',
+    tables: [TABLE],
+    name: 'sealed',
+    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    acceptWarnings: [...ACCEPTED, 'family.encrypted'],
+  });
+  await approveWhenReady(bench, workflowId);
+  expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+  await writer.stop();
+  expect(await writer.check(clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+
+  const place = { cluster: 'new', root: 'backups', set: 'sealed' };
+  await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });
+  expect(await runWorkflow<DrillReport>(bench, 'testRestore', place)).toMatchObject({ result: 'equal' });
+  const before = await digestWhole(opened.cluster('new'), TABLE);
+  await runWorkflow(bench, 'restoreTables', { ...place, as: { suffix: '_again' } });
+  expect(await digestWhole(opened.cluster('new'), `${TABLE}_again`)).toEqual(before);
+  expect(await bench.findNewLeaks()).toEqual([]);
+});
