@@ -32,7 +32,7 @@ const layer = (
 /** Beyond the time budget: `npm run matrix`, before a release and after a change to what they are about. */
 const MATRIX = [
   'test/e2e/sandbox/hbase-cluster.test.ts',
-  'test/e2e/sandbox/copied-root.test.ts',
+  'test/e2e/root-copy/copy-root.test.ts',
   'test/e2e/sandbox/install-temporal.test.ts',
   'test/e2e/sandbox/sandbox.test.ts',
   'test/e2e/migrate/beside-other-peers.test.ts',
@@ -59,6 +59,8 @@ const MATRIX = [
   'test/e2e/migrate/touched-rows.test.ts',
   'test/e2e/migrate/replicated-bulk-load.test.ts',
   'test/e2e/backup/adopt.test.ts',
+  'test/e2e/backup/protected-root.test.ts',
+  'test/e2e/faults/dead-storage.test.ts',
   'test/e2e/backup/second-copies.test.ts',
   'test/e2e/backup/lost-blocks.test.ts',
   'test/e2e/backup/archive-on-yarn.test.ts',

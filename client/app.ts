@@ -30,6 +30,7 @@ import { statusCommand } from './commands/migration/status.ts';
 import { workerCommand } from './commands/worker.ts';
 import type { AppContext } from './terminal/context.ts';
 import { describeUnknownCommand, describeUsageError } from './terminal/usage-errors.ts';
+import { rootRoutes } from './commands/root-copy/root.ts';
 
 const routes = buildRouteMap<string, AppContext>({
   routes: {
@@ -56,6 +57,7 @@ const routes = buildRouteMap<string, AppContext>({
     list: listCommand,
     backup: backupRoutes,
     snapshot: snapshotRoutes,
+    root: rootRoutes,
     input: inputCommand,
     worker: workerCommand,
     sandbox: sandboxRoutes,

@@ -5,6 +5,7 @@ export { SnapshotClient } from './local-snapshots/snapshot-client.ts';
 export type { SnapshotOperations } from './local-snapshots/snapshot-client.ts';
 export { MigrationClient, toMigrationId } from './migration/migration-client.ts';
 export type { StartedMigration } from './migration/migration-client.ts';
+export type { RootCopyReport, RootOpeningReport } from '../workflows/contract/root-copy/copy-root.ts';
 export type { TableCopyReport } from '../workflows/contract/table-copy/copy-tables.ts';
 export type { ClientOptions } from './runs/cluster-client.ts';
 export type { StartedOperation } from './runs/operation-client.ts';

@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import type { Keytab, StartedRealm } from './kerberos/start-realm.ts';
 import type { StartedSshServer } from './ssh/start-ssh-server.ts';
 import type { SandboxCluster } from './state.ts';
+import { toAzCopyPath } from './storage/azure-storage.ts';
 
 export interface ClustersFileInput {
   stateDir: string;
@@ -50,6 +51,13 @@ export function formatClustersFile(input: ClustersFileInput): string {
       backups: { uri: toUri(clusters.new, '/backups-of-sandbox'), site: 'new' },
       // On another storage than the backups.
       copies: { uri: toUri(clusters.old, '/copies-of-backups'), site: 'old' },
+      roots: { uri: toUri(clusters.new, '/copied-roots') },
+      ...(buckets['wasb'] && {
+        'by-azcopy': {
+          uri: `${buckets['wasb']}/by-azcopy`,
+          copier: { kind: 'azcopy', program: toAzCopyPath(stateDir) },
+        },
+      }),
       ...Object.fromEntries(
         Object.entries(buckets).flatMap(([name, uri]) => [
           [`backups-on-${name}`, { uri: `${uri}/backups` }],

@@ -10,6 +10,7 @@ import {
   formatBackupFindings,
   formatCopyFindings,
   formatPreflight,
+  formatRootFindings,
   formatSnapshotFindings,
 } from './docs/preflight.mjs';
 import { formatTroubleshooting } from './docs/troubleshooting.mjs';
@@ -39,6 +40,7 @@ const wanted = [
     format: () => withBlock('docs/preflight.md', 'snapshot findings', formatSnapshotFindings()),
   },
   { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'copy findings', formatCopyFindings()) },
+  { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'root findings', formatRootFindings()) },
   { page: 'docs/pictures/overview.svg', format: formatSvg },
   { page: 'README.md', format: () => withBlock('README.md', 'picture', formatMermaid()) },
   { page: 'README.md', format: () => withBlock('README.md', 'proven', formatEvidence()) },

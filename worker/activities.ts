@@ -123,6 +123,18 @@ import { planSnapshots } from '../activities/steps/local-snapshots/plan-snapshot
 import { readSnapshots } from '../activities/steps/local-snapshots/read-snapshots.ts';
 import { removeSnapshots } from '../activities/steps/local-snapshots/remove-snapshots.ts';
 import { temporalHost } from '../activities/step/temporal-host.ts';
+import { planRootCopy } from '../activities/steps/root-copy/plan-root-copy.ts';
+import { copyRootFolder } from '../activities/steps/root-copy/copy-root-folder.ts';
+import { fenceCluster } from '../activities/steps/root-copy/fence-cluster.ts';
+import { recordCluster } from '../activities/steps/root-copy/record-cluster.ts';
+import { stopHBase } from '../activities/steps/root-copy/stop-hbase.ts';
+import { startHBase } from '../activities/steps/root-copy/start-hbase.ts';
+import { sealRootCopy } from '../activities/steps/root-copy/seal-root-copy.ts';
+import { planRootOpening } from '../activities/steps/root-copy/plan-root-opening.ts';
+import { compareCluster } from '../activities/steps/root-copy/compare-cluster.ts';
+import { openCluster } from '../activities/steps/root-copy/open-cluster.ts';
+import { protectRoot } from '../activities/steps/backup/back-up/protect-root.ts';
+import { copyExports } from '../activities/steps/backup/export/copy-exports.ts';
 
 /** Every step there is. CONTRIBUTING names all that a new one touches. */
 const STEPS = {
@@ -246,6 +258,18 @@ const STEPS = {
   planSnapshotRestore,
   readSnapshots,
   removeSnapshots,
+  planRootCopy,
+  copyRootFolder,
+  fenceCluster,
+  recordCluster,
+  stopHBase,
+  startHBase,
+  sealRootCopy,
+  planRootOpening,
+  compareCluster,
+  openCluster,
+  protectRoot,
+  copyExports,
 } satisfies { [N in Exclude<StepName, 'describePlan'>]: Activity<N> };
 
 /** Among them the one that describes the others. */

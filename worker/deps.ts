@@ -94,14 +94,14 @@ function connectParts(gateway: Gateway, neighbours: Neighbours): ClusterParts {
   const readClusterKey = ambari && remember(() => readAmbariKey({ place: ambari, cluster: config.name }));
   const cluster = createRealCluster(gateway, { neighbours, readClusterKey });
   const see = remember(async () => {
-    const { clusterId, homeDir } = await cluster.readFacts();
+    const { clusterId, homeDir } = await cluster.readIdentity();
     return { clusterId, stateDir: config.stateDir ?? `${homeDir}/.temporal-hbase` };
   });
   return {
     gateway,
     cluster,
     identify: async () => digestCluster(config, await see()),
-    settings: remember(async () => (await cluster.readFacts()).settings),
+    settings: remember(async () => (await cluster.readIdentity()).settings),
     runs: remember(async () => createRunRecords({ cluster, stateDir: (await see()).stateDir })),
     jobs: remember(async () =>
       createJobs({

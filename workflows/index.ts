@@ -32,3 +32,5 @@ export { snapshotTables } from './local-snapshots/snapshot-tables.ts';
 export { restoreTables } from './backup/restore-tables.ts';
 export { testRestore } from './backup/test-restore.ts';
 export { testAlert, watchBackups } from './backup/watch-backups.ts';
+export { copyRoot } from './root-copy/copy-root.ts';
+export { openRootCopy } from './root-copy/open-root-copy.ts';

@@ -13,6 +13,8 @@ import { SNAPSHOT_RESTORE } from './local-snapshots/restore-snapshot.ts';
 import { SNAPSHOTS } from './local-snapshots/snapshot-tables.ts';
 import { TABLE_COPY } from './table-copy/copy-tables.ts';
 import type { OperationPreview, OperationType } from './contract/operation.ts';
+import { ROOT_COPY } from './root-copy/copy-root.ts';
+import { ROOT_OPENING } from './root-copy/open-root-copy.ts';
 
 /** The plan function of each workflow type. */
 const PLANS: Record<OperationType, (request: unknown) => Promise<OperationPreview>> = {
@@ -29,6 +31,8 @@ const PLANS: Record<OperationType, (request: unknown) => Promise<OperationPrevie
   snapshotTables: (request) => plan(SNAPSHOTS, request),
   restoreSnapshot: (request) => plan(SNAPSHOT_RESTORE, request),
   copyTables: (request) => plan(TABLE_COPY, request),
+  copyRoot: (request) => plan(ROOT_COPY, request),
+  openRootCopy: (request) => plan(ROOT_OPENING, request),
 };
 
 /**

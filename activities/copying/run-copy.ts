@@ -5,6 +5,7 @@ import type { StepWorld } from '../step/define-step.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { JobSpec, JobState } from '../jobs/jobs.ts';
 import { endOf, type FinishedJob, reasonIn, runJob } from '../step/run-job.ts';
+import type { Copier } from '../copiers/copier.ts';
 
 /** What plans say of the end of a copy. */
 export const SNAPSHOT_COPIED = "the snapshot's manifest exists, and every file that it names";
@@ -21,7 +22,7 @@ export interface Copy {
   /** HBase root or folder into which it copies the snapshot. */
   toRoot: string;
   /** Meaning of an exit code, when the tool has one. */
-  explain?: (exitCode: number) => string | undefined;
+  explain?: Copier['explain'];
   /** A better reason than that the job has failed, by its log. */
   findCause?: (logTail: string) => Promise<Failure | undefined>;
 }
@@ -73,7 +74,7 @@ function findBadCounters(finished: FinishedJob): string | undefined {
 }
 
 function toFailure({ input, cluster, job, explain, phase }: Copy, finished: FinishedJob, what: string): Failure {
-  const meaning = explain?.(finished.exitCode);
+  const meaning = explain?.(finished.exitCode, finished.logTail);
   const reason = reasonIn(finished.logTail);
   const message = `${phase} of ${input.table} on ${cluster} ${what}${meaning === undefined ? '' : ` (${meaning})`}; job ${job.key}.${reason === '' ? '' : ` ${reason}`}`;
   return new Failure('job.failed', message, {

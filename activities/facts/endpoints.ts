@@ -41,7 +41,7 @@ function splitClusterKey(clusterKey: string) {
 }
 
 /** `host,port,start time`, as HBase names a server; nothing for no server. */
-function parseServerName(name: string): Endpoint[] {
+export function parseServerName(name: string): Endpoint[] {
   const [host = '', port = ''] = name.split(',');
   return host === '' || !/^\d+$/.test(port) ? [] : [{ host, port: Number(port) }];
 }

@@ -50,9 +50,14 @@ export async function sealPlan<P extends OperationPlan>(
   { place: cluster, runId, createdAt }: OperationPlace,
   deps: StepDeps,
 ): Promise<P> {
-  const { root, intoRoots = [], target = cluster.name } = own as Pick<OperationPlan, 'root' | 'intoRoots' | 'target'>;
+  const {
+    root,
+    intoRoots = [],
+    commands,
+    target = cluster.name,
+  } = own as Pick<OperationPlan, 'root' | 'intoRoots' | 'commands' | 'target'>;
   const roots = [...(root ? [root] : []), ...intoRoots];
-  const use = { clusters: [...new Set([cluster.name, target])], storageRoots: roots.map(({ name }) => name) };
+  const use = { clusters: [...new Set([cluster.name, target])], commands, storageRoots: roots.map(({ name }) => name) };
   const frame = { formatVersion: 1, runId, createdAt, cluster };
   const unsealed = { ...frame, ...own, inventoryDigest: await digestUse(deps, use) };
   // Just what `Omit` leaves out; the compiler cannot see that of a plan that it does not know.
@@ -61,11 +66,11 @@ export async function sealPlan<P extends OperationPlan>(
 
 /** A name that the clusters file does not define. */
 export function findUnknownName(
-  field: 'cluster' | 'root',
+  field: 'cluster' | 'root' | 'command',
   name: string,
-  { file, clusters, storageRoots }: Inventory,
+  { file, clusters, storageRoots, commands }: Inventory,
 ): Problem[] {
-  const known = field === 'cluster' ? clusters : storageRoots;
+  const known = { cluster: clusters, root: storageRoots, command: commands }[field];
   if (known.has(name)) return [];
   return [{ field, message: `"${name}" is not in ${file}; known names: ${[...known.keys()].join(', ') || 'none'}` }];
 }
@@ -83,4 +88,9 @@ export function requireClusterRequest<Request extends { cluster: string }>(
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   refuseProblems(findUnknownName('cluster', parsed.request.cluster, inventory), 'request');
   return parsed.request;
+}
+
+/** Sorts by time; the run id keeps two of one second apart. */
+export function toSortedId({ runId, createdAt }: Pick<OperationPlan, 'runId' | 'createdAt'>): string {
+  return `${createdAt.replace(/\.\d+|[-:]/g, '')}-${runId}`;
 }

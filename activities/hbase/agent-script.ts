@@ -13,6 +13,7 @@ const SHARED = [
   'guarded_places',
   'storages',
   'files',
+  'hdfs',
   'marks',
   'descriptors',
   'tables',

@@ -2,7 +2,7 @@ import type { ClusterName } from '../../workflows/contract/names.ts';
 import type { BackupVerbs } from './backup-verbs.ts';
 import type { FactVerbs } from './fact-verbs.ts';
 import type { FenceVerbs } from './fence-verbs.ts';
-import type { FileStore } from './file-store.ts';
+import type { FileStore, HdfsVerbs } from './file-store.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
 import type { RowVerbs } from './row-verbs.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
@@ -44,7 +44,16 @@ export type {
  * Row keys and values travel as lower-case hex.
  */
 export interface HBaseCluster
-  extends FactVerbs, TableVerbs, SnapshotVerbs, ReplicationVerbs, RowVerbs, SurroundingVerbs, FenceVerbs, BackupVerbs {
+  extends
+    FactVerbs,
+    TableVerbs,
+    SnapshotVerbs,
+    ReplicationVerbs,
+    RowVerbs,
+    SurroundingVerbs,
+    FenceVerbs,
+    BackupVerbs,
+    HdfsVerbs {
   readonly name: ClusterName;
   /** The cluster's default file system, for run records, marks and claims. */
   readonly files: FileStore;

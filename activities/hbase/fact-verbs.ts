@@ -6,6 +6,8 @@ import { peer } from './replication-verbs.ts';
 export interface FactVerbs {
   /** Everything, with the load of each region: not for what looks again and again. */
   readFacts(): Promise<ClusterFacts>;
+  /** What tells the cluster from others, and how its files are reached. It also answers while HBase is stopped. */
+  readIdentity(): Promise<z.output<typeof identity>>;
   /**
    * Address of the cluster for replication: that of the facts, or what `overrides.ambari` says. Apart from the facts, since
    * nothing else may wait for Ambari.
@@ -51,6 +53,8 @@ export const facts = z.object({
   abilities: texts,
 });
 export type ClusterFacts = z.output<typeof facts>;
+
+export const identity = facts.pick({ clusterId: true, homeDir: true, settings: true });
 
 /** The clock of one server, as the agent sends it. */
 export const clock = z.object({

@@ -29,6 +29,15 @@ export interface FileStore {
   probeWrite(folder: string, options?: { owner?: string }): Promise<void>;
 }
 
+/** What only HDFS can do. Folders are full URIs. */
+export interface HdfsVerbs {
+  /** Files below a folder that their writer has not closed: their length is not known. Other file systems report none. */
+  listOpenFiles(folder: string): Promise<string[]>;
+  /** Fails unless the superuser has allowed snapshots of the folder. They are listed in `<folder>/.snapshot`. */
+  createFolderSnapshot(folder: string, name: string): Promise<void>;
+  deleteFolderSnapshot(folder: string, name: string): Promise<void>;
+}
+
 export const fileEntry = z.object({ name: text, directory: z.boolean(), bytes: count, modifiedMs: count });
 export type FileEntry = z.output<typeof fileEntry>;
 

@@ -15,6 +15,7 @@ import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
 import type { TableVerbs } from './table-verbs.ts';
 import { type Call, createCall, MOVE_LIMIT_MS, PROBE_LIMIT_MS } from './verbs.ts';
+import type { HdfsVerbs } from './file-store.ts';
 
 export interface RealClusterOptions extends AgentClientOptions {
   /** If omitted, only what the gateway's own configuration knows is reached. */
@@ -40,6 +41,7 @@ export function createRealCluster(
     ...createSurroundingVerbs(call),
     ...createFenceVerbs(call),
     ...createBackupVerbs(call),
+    ...createHdfsVerbs(call),
     files: createFileStore(call),
     close: () => agent.close(),
   };
@@ -64,6 +66,7 @@ function createFactVerbs(call: Call, overriding: Overriding): FactVerbs {
     readFacts: async () => withOverrides(await call('readFacts'), overriding.overrides),
     readClusterKey: async () =>
       (await overriding.readClusterKey?.()) ?? withOverrides(await call('readFacts'), overriding.overrides).clusterKey,
+    readIdentity: () => call('readIdentity'),
     readSpace: () => call('readSpace'),
     readClocks: (markerTable) => readClocks(call, markerTable),
   };
@@ -208,6 +211,14 @@ async function listRoot(call: Call, rootUri: string, limit = 50_000): Promise<Ro
     ({ last } = page);
   }
   return { manifests: whole.manifests, files: whole.files };
+}
+
+function createHdfsVerbs(call: Call): HdfsVerbs {
+  return {
+    listOpenFiles: (folder) => call('listOpenFiles', { folder }),
+    createFolderSnapshot: (folder, name) => call('createFolderSnapshot', { folder, name }),
+    deleteFolderSnapshot: (folder, name) => call('deleteFolderSnapshot', { folder, name }),
+  };
 }
 
 export function createFileStore(call: Call): FileStore {

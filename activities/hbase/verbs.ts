@@ -11,7 +11,7 @@ import {
   walCopy,
   walRows,
 } from './backup-verbs.ts';
-import { clock, diskSpace, facts } from './fact-verbs.ts';
+import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
 import { fileEntry, measure } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
@@ -50,6 +50,7 @@ const flag = z.boolean();
 /** Every verb of the agent but `ping`. */
 export const VERBS = {
   readFacts: read(facts),
+  readIdentity: read(identity),
   readSpace: read(diskSpace),
   readReportedClocks: read(z.array(clock)),
   readUnloggedMutations: read(z.array(unloggedCount)),
@@ -132,6 +133,9 @@ export const VERBS = {
   readEncryptionZone: read(text.optional()),
   moveFile: { ...write(flag), limitMs: MOVE_LIMIT_MS },
   removeFile: write(flag),
+  listOpenFiles: bulk(texts),
+  createFolderSnapshot: change,
+  deleteFolderSnapshot: change,
   probeWrite: { ...change, limitMs: PROBE_LIMIT_MS },
 } as const satisfies Record<string, VerbSpec>;
 

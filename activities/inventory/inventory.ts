@@ -1,5 +1,5 @@
 import type { ClusterName } from '../../workflows/contract/names.ts';
-import type { AlertInput, ClusterInput, CommandInput } from './schema.ts';
+import type { AlertInput, ClusterInput, CommandInput, CopierChoice } from './schema.ts';
 
 /** How one host is reached. Secrets are references: a file, an environment variable, or the user's ssh agent. */
 export interface SshTarget {
@@ -39,6 +39,10 @@ export interface StorageRoot {
   uri: string;
   /** Where it is, as `site` of a cluster. */
   site?: string;
+  /** Copies folders into it and out of it. @default that of the cluster */
+  copier?: CopierChoice;
+  /** Each backup ends with an HDFS snapshot of the root. */
+  protect?: 'hdfsSnapshots';
 }
 
 /** Receiver of alerts: a webhook, a command on the worker's host, or both. Secrets are given by reference. */

@@ -44,8 +44,8 @@ const words = (rule: string) =>
     withoutSecret(text('must be text in one line; quote numbers'), 'a file that the program reads itself'),
     rule,
   ).min(1, { error: rule });
-const program = (name: string) =>
-  text('must be a name on the PATH of the host, or an absolute path', PROGRAM).default(name);
+const anyProgram = text('must be a name on the PATH of the host, or an absolute path', PROGRAM);
+const program = (name: string) => anyProgram.default(name);
 const port = () => {
   const error = 'must be a whole number from 1 to 65535';
   return z.number({ error }).int({ error }).min(1, { error }).max(65_535, { error });
@@ -107,9 +107,22 @@ function judgeVariable(name: string, value: string): string | undefined {
   return 'looks like a secret: environments are shown by `ps` on the gateway; keep it in a file there';
 }
 
-/** Programs of `hadoop` that copy folders. */
-export const COPIER_KINDS = ['distcp', 'jindo-distcp'] as const;
+/** Programs that copy folders. */
+const COPIER_KINDS = ['distcp', 'jindo-distcp', 's3-dist-cp', 'azcopy'] as const;
 export type CopierKind = (typeof COPIER_KINDS)[number];
+
+const copierSchema = object({
+  kind: z.enum(COPIER_KINDS, { error: `must be "${COPIER_KINDS.join('" or "')}"` }),
+  program: anyProgram.optional(),
+  options: listOf(
+    withoutSecret(text('must be text in one line'), CREDENTIAL_PLACES),
+    'must be a list of options',
+  ).default([]),
+}).refine(({ kind, options }) => kind !== 'jindo-distcp' || options[0]?.endsWith('.jar') === true, {
+  path: ['options'],
+  error: 'must begin with the path of the jar of JindoDistCp, such as "/opt/jindo-distcp-tool.jar"',
+});
+export type CopierChoice = z.output<typeof copierSchema>;
 
 const ambariSchema = object({
   /** URL of its web server. */
@@ -140,16 +153,10 @@ const clusterSchema = object({
     principal: text('must be a principal such as "hbase/gw1@REALM"', /^[A-Za-z0-9_./@-]+$/),
     keytab: remotePath('must be the absolute path of a keytab on the host', /^\/[A-Za-z0-9_.+=@/-]+$/),
   }).optional(),
-  copier: object({
-    kind: z.enum(COPIER_KINDS, { error: `must be "${COPIER_KINDS.join('" or "')}"` }),
-    options: listOf(
-      withoutSecret(text('must be text in one line'), CREDENTIAL_PLACES),
-      'must be a list of options',
-    ).default([]),
-  })
-    .refine(({ kind, options }) => kind !== 'jindo-distcp' || options[0]?.endsWith('.jar') === true, {
-      path: ['options'],
-      error: 'must begin with the path of the jar of JindoDistCp, such as "/opt/jindo-distcp-tool.jar"',
+  copier: copierSchema
+    .refine(({ kind }) => kind !== 'azcopy', {
+      path: ['kind'],
+      error: 'cannot read HDFS; use "distcp" here, and name AzCopy as the copier of a storage root on Azure',
     })
     .default({ kind: 'distcp', options: [] }),
   mapReduce: object({
@@ -203,7 +210,17 @@ const storageRootSchema = object({
     .refine(noParent, { error: 'must not contain ".."' })
     .transform((uri) => uri.replace(/\/+$/, '')),
   site: text('must be the name of a site').optional(),
-});
+  copier: copierSchema.optional(),
+  protect: z.literal('hdfsSnapshots', { error: 'must be "hdfsSnapshots"' }).optional(),
+})
+  .refine(({ uri, copier }) => copier?.kind !== 'azcopy' || /^(?:wasb|abfs)s?:/.test(uri), {
+    path: ['copier', 'kind'],
+    error: 'is only for a root on Azure; use "distcp"',
+  })
+  .refine(({ uri, protect }) => protect === undefined || /^(?:hdfs|viewfs):/.test(uri), {
+    path: ['protect'],
+    error: 'is only for a root on HDFS; in a bucket, enable versions instead',
+  });
 
 const HEADER = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
 const SECRET_HEADER = /authorization|cookie|token|secret|password|api-?key|signature/i;

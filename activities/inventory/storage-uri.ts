@@ -81,6 +81,11 @@ export function listUriProblems(uri: string): string[] {
   ];
 }
 
+/** Also true for the folder itself. */
+export function isInside(uri: string, folder: string): boolean {
+  return `${uri}/`.startsWith(`${folder.replace(/\/+$/, '')}/`);
+}
+
 function toScheme(uri: string): string {
   return (URI.exec(uri)?.[1] ?? '').toLowerCase();
 }

@@ -29,7 +29,10 @@ export function toJobCommand(
   { cluster, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
 ): JobCommand {
   const { programs } = cluster;
-  if (job.kind === 'program') return { argv: [programs[job.program], ...job.args], input: '', shared: false };
+  if (job.kind === 'program') {
+    const program = typeof job.program === 'string' ? programs[job.program] : job.program.path;
+    return { argv: [program, ...job.args], input: '', shared: false };
+  }
   if (isAgentJob(job)) {
     const argv = [programs.hbase, ...JRUBY, `${FROM_JOB}/${scripts.agent}`, 'input'];
     return { argv, input: toAsciiJson(toAgentInput(job, cluster)), shared: false };

@@ -43,13 +43,20 @@ export type JobSpec = {
       /** `shared`: many small jobs in one JVM. `own`: one process, for jobs of hours. */
       runIn: 'shared' | 'own';
     }
-  | { kind: 'program'; program: 'hadoop' | 'hbase'; args: string[] }
+  | ProgramJob
   /** The fence guard: a resident-agent script with its own entry, see `activities/hbase/agent`. */
   | { kind: 'fence-guard'; settings: FenceGuardSettings }
   | { kind: 'disk-guard'; settings: DiskGuardSettings }
   /** A MapReduce job of one of our own mappers, see `mapper_job.rb` there. Exit code 1: some tasks were not done. */
   | { kind: 'mapper'; work: MapperWork; settings: Record<string, string> }
 );
+
+export interface ProgramJob {
+  kind: 'program';
+  /** One of `programs` in the clusters file, or another program of the gateway. */
+  program: 'hadoop' | 'hbase' | { path: string };
+  args: string[];
+}
 
 /** Those that run a script of the agent with its own entry. */
 export type AgentJob = Extract<JobSpec, { kind: 'fence-guard' | 'disk-guard' | 'mapper' }>;

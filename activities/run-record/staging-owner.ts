@@ -28,3 +28,8 @@ export interface StagingFolder {
   uri: string;
   runId: RunId;
 }
+
+/** From here on no undo removes the folder. */
+export async function removeStagingOwner(files: FileStore, uri: string): Promise<void> {
+  await files.remove(`${uri}/${OWNER_FILE}`);
+}

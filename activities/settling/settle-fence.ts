@@ -1,6 +1,6 @@
 import type { FenceNote, GuardNote } from '../run-record/note-values.ts';
 import { callFenceCommand } from '../migration/fencing/fence-application.ts';
-import { giveBack, type TableFence } from '../migration/fencing/fence-one-table.ts';
+import { giveBack, type TableFence } from '../fences/fence-one-table.ts';
 import { requireUnfenceMark } from '../migration/fencing/marks.ts';
 import type { Leftover, Look, Settling } from './settling.ts';
 import { readEndMs } from '../migration/fencing/guard-jobs.ts';

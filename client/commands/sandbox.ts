@@ -1,8 +1,9 @@
 import { buildRouteMap, type FlagParametersForType } from '@stricli/core';
-import { HBASE_PAIRS, type HBasePair, STORAGES, type StorageName } from '../../sandbox/host/versions.ts';
+import { HBASE_PAIRS, type HBasePair, isHBasePair, STORAGES, type StorageName } from '../../sandbox/host/versions.ts';
 import type { AppContext } from '../terminal/context.ts';
 import { defineCommand } from '../terminal/define-command.ts';
 import { count, flag, text } from '../terminal/flags.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
 
 /** Loaded when something is done with it, since it is heavy. */
 const loadSandbox = () => import('../../sandbox/up-sandbox.ts');
@@ -19,6 +20,7 @@ interface UpFlags extends FolderFlags {
   storage?: StorageName[];
   kerberos?: boolean;
   acl?: boolean;
+  phoenix?: boolean;
 }
 
 const FOLDER_FLAGS: FlagParametersForType<FolderFlags, AppContext> = {
@@ -45,6 +47,7 @@ const upCommand = defineCommand<UpFlags>({
     yarn: flag('MapReduce on YARN'),
     kerberos: flag('Both clusters secured by Kerberos, with tickets for three minutes'),
     acl: flag('HBase asks for permissions, without Kerberos'),
+    phoenix: flag('Both clusters with Phoenix, on the HBase of the source of --pair, or on 2.6.1'),
     storage: {
       kind: 'enum',
       values: STORAGES,
@@ -58,6 +61,7 @@ const upCommand = defineCommand<UpFlags>({
     const { upSandbox } = await loadSandbox();
     const { changed, cleared, description } = await upSandbox({
       ...flags,
+      ...(flags.phoenix && { pair: toPhoenixPair(flags.pair) }),
       onProgress: (line) => output.note(line),
     });
     for (const what of cleared) output.note(`cleared ${what}, left by an earlier run`);
@@ -69,6 +73,17 @@ const upCommand = defineCommand<UpFlags>({
     output.line('  next:     temporal-hbase worker   (in another shell), then temporal-hbase check');
   },
 });
+
+/** Phoenix tables move only between clusters of one line. */
+function toPhoenixPair(pair = '2.6.1'): HBasePair {
+  const [version] = pair.split(/[-:]/);
+  const wanted = `${version}-phoenix:${version}-phoenix`;
+  if (isHBasePair(wanted)) return wanted;
+  throw new Failure(
+    'request.invalid',
+    `The sandbox has no Phoenix for HBase ${version}; it has one for 2.4.17 and 2.6.1.`,
+  );
+}
 
 const downCommand = defineCommand<FolderFlags>({
   brief: 'Stop the sandbox, or what is left of it, and remove its data',

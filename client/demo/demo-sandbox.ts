@@ -3,7 +3,9 @@ import { defaultStateDir } from '../../sandbox/host/folders.ts';
 import {
   bundleWorkflows,
   downSandbox,
+  startWorkerProcess,
   upSandbox,
+  type StartedWorkerProcess,
   type SandboxDescription,
   type SandboxOptions,
 } from '../../sandbox/index.ts';
@@ -64,4 +66,19 @@ export async function withDemoSandbox<T>(
       );
     else await downSandbox({ stateDir });
   }
+}
+
+/** One worker at a time: `replace` kills it, and starts another. */
+export function createWorkerSlot({ stateDir, environment }: SandboxDescription, first: StartedWorkerProcess) {
+  let current = first;
+  let kills = 0;
+  return {
+    async replace() {
+      await current.kill();
+      kills += 1;
+      current = await startWorkerProcess({ stateDir, environment });
+    },
+    stop: () => current.stop(),
+    kills: () => kills,
+  };
 }

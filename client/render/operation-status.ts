@@ -2,6 +2,7 @@ import { formatFailed } from './failed.ts';
 import { isCopied, type OperationStatus, type OperationTable } from '../../workflows/contract/operation-status.ts';
 import { formatColumns } from './columns.ts';
 import { formatBytes, formatSince } from '../../workflows/contract/quantities.ts';
+import type { Blocker } from '../../workflows/contract/findings.ts';
 
 export interface OperationView {
   status: OperationStatus;
@@ -21,7 +22,7 @@ export function formatOperation({ status, nowMs, now }: OperationView): string[]
     ...status.notices.slice(-3).map(({ at, message }) => `  note ${at}: ${message}`),
     ...status.residues.map(({ cluster: on, what, command }) => `  kept on ${on}: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  LEFT BEHIND: ${leak}`),
-    ...(status.blockers ?? []).map(({ message, since }) => `  waits since ${since}: ${message}`),
+    ...(status.blockers ?? []).map((blocker) => `  ${formatWait(blocker)}`),
     ...formatFailed(status.failure),
   ];
 }
@@ -34,8 +35,18 @@ export function formatOperationLine({ status, now }: OperationView): string {
   const states = [...counts].map(([state, count]) => `${count} ${state}`).join(', ');
   const copied = tables.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0);
   const progress = isCopied(status) ? `${formatBytes(copied)} copied` : '';
-  const parts = [`${operation} ${phase}`, states, progress, ...now.slice(0, 2)];
+  const parts = [
+    `${operation} ${phase}`,
+    states,
+    progress,
+    ...(status.blockers ?? []).slice(0, 1).map(formatWait),
+    ...now.slice(0, 2),
+  ];
   return parts.filter((part) => part !== '').join('; ');
+}
+
+function formatWait({ message, since, fix }: Blocker): string {
+  return `waits since ${since}: ${message}${fix ? ` → ${fix}` : ''}`;
 }
 
 function toRow(

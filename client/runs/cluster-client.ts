@@ -45,6 +45,11 @@ export class ClusterClient {
     return this.execute('checkClusters', 'check', { clusters });
   }
 
+  /** Whether HBase can start on a storage root, or on `name/folder`, as the gateways of these clusters see it (default: all). */
+  checkRoot(root: string, clusters?: string[]): Promise<ClusterReport[]> {
+    return this.execute('checkClusters', 'check', { clusters, root });
+  }
+
   /** What runs have created on the clusters, and whether each is still running. @param runId only this run. */
   findLeaks(runId?: string): Promise<RunOverview[]> {
     return this.execute('findLeaks', 'leaks', { runId });

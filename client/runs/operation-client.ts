@@ -27,6 +27,8 @@ const ID_PREFIXES: Record<OperationType, string> = {
   snapshotTables: 'snapshot',
   restoreSnapshot: 'snapshot-restore',
   copyTables: 'copy',
+  copyRoot: 'root-copy',
+  openRootCopy: 'root-opening',
 };
 
 /** The IDs of an operation that was started. `waitForOperation` takes this. */

@@ -2,7 +2,9 @@ import type { Client } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { OPERATION_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 
-export type ShowCommand = 'status' | 'compare' | 'backup follow' | 'snapshot follow' | 'copy';
+/** The runs that these commands show take `pause` and `resume`. */
+export const STEERED = ['status', 'backup follow', 'snapshot follow', 'copy', 'root follow'] as const;
+export type ShowCommand = (typeof STEERED)[number] | 'compare';
 
 const SHOWN_BY: ReadonlyMap<string, ShowCommand> = new Map<string, ShowCommand>([
   [WORKFLOW_TYPES.migrateTables, 'status'],
@@ -12,6 +14,8 @@ const SHOWN_BY: ReadonlyMap<string, ShowCommand> = new Map<string, ShowCommand>(
   [WORKFLOW_TYPES.snapshotTables, 'snapshot follow'],
   [WORKFLOW_TYPES.restoreSnapshot, 'snapshot follow'],
   [WORKFLOW_TYPES.copyTables, 'copy'],
+  [WORKFLOW_TYPES.copyRoot, 'root follow'],
+  [WORKFLOW_TYPES.openRootCopy, 'root follow'],
 ]);
 
 /** The command that shows a run of this type. */
@@ -32,9 +36,13 @@ export async function findShowCommand(
  *
  * @throws Failure `workflow.not-found` with the command that shows this run.
  */
-export async function requireShownBy(command: ShowCommand, client: Client, workflowId: string): Promise<void> {
+export async function requireShownBy(
+  command: ShowCommand | readonly ShowCommand[],
+  client: Client,
+  workflowId: string,
+): Promise<void> {
   const { type, shownBy } = await findShowCommand(client, workflowId);
-  if (shownBy === undefined || shownBy === command) return;
+  if (shownBy === undefined || [command].flat().includes(shownBy)) return;
   const advice = `See it with: temporal-hbase ${shownBy} ${workflowId}`;
   throw new Failure('workflow.not-found', `${workflowId} is a workflow of the type ${type}. ${advice}`);
 }

@@ -26,6 +26,7 @@ export const COMMAND_WORDS = [
   'replicate',
   'resume',
   'retry',
+  'root',
   'sandbox',
   'snapshot',
   'status',
@@ -54,8 +55,8 @@ export function toCalledForm(text: string, program: string): string {
 const LOCAL: ReadonlySet<string> = new Set(['completion', 'demo', 'input', 'sandbox']);
 const ROUTES = [
   'backup (?:(?:alert|schedule) )?[a-z]+',
-  'snapshot [a-z]+',
-  ...COMMAND_WORDS.filter((word) => word !== 'backup' && word !== 'snapshot' && !LOCAL.has(word)),
+  '(?:snapshot|root) [a-z]+',
+  ...COMMAND_WORDS.filter((word) => !['backup', 'snapshot', 'root'].includes(word) && !LOCAL.has(word)),
 ];
 const CONNECTED = new RegExp(`(?<![\\w/-])${WRITTEN} (?:${ROUTES.join('|')})\\b`, 'g');
 

@@ -194,7 +194,7 @@ async function writeFiles(
 }
 
 /** All at once: a region server waits for its master by itself, and JVMs start best side by side. */
-async function startAll(place: ClusterPlace, state: ClusterState): Promise<ProcessRecord[]> {
+export async function startAll(place: ClusterPlace, state: ClusterState): Promise<ProcessRecord[]> {
   return await Promise.all(
     getProcesses(state).map(async (daemons) => {
       const record = await startDaemons(place, state, daemons);

@@ -15,6 +15,10 @@ export const MINIO_VERSION = '2025.01.20.14.49.07';
 /** Version of `azurite` on npm: Microsoft's emulator of Azure Storage. */
 export const AZURITE_VERSION = '3.37.0';
 
+/** Version of `@azure-tools/azcopy-linux` on npm, and of a library on conda-forge that it needs. */
+export const AZCOPY_VERSION = '10.32.2';
+export const LIBSECRET_VERSION = '0.21.7';
+
 /** Version of `krb5` on conda-forge: MIT's Kerberos server and its clients. */
 export const KERBEROS_VERSION = '1.22.2';
 
@@ -45,7 +49,7 @@ export const STORAGE_CLIENTS: Readonly<Record<StorageName, Readonly<Record<strin
 };
 
 export type HBaseLineName =
-  '2.6.4' | '2.6.1' | '2.6.1-phoenix' | '2.5.13' | '2.4.17' | '1.7.1' | '1.7.1-jdk8' | '1.4.14';
+  '2.6.4' | '2.6.1' | '2.6.1-phoenix' | '2.5.13' | '2.4.17' | '2.4.17-phoenix' | '1.7.1' | '1.7.1-jdk8' | '1.4.14';
 
 export interface HBaseLine {
   readonly line: HBaseLineName;
@@ -90,6 +94,19 @@ const HBASE_1: HBaseLine = {
   fetchMb: 108,
 };
 
+const HBASE_2_4: HBaseLine = {
+  line: '2.4.17',
+  hbase: '2.4.17',
+  hadoop: '2.10.2',
+  jruby: '9.2.13.0',
+  shell: { version: '2.4.17', borrowed: false },
+  modules: ['hbase-server', 'hbase-mapreduce'],
+  extras: ['org.apache.hadoop:hadoop-yarn-server-timelineservice:2.10.2'],
+  fetchMb: 147,
+};
+
+const PHOENIX_SITE = { 'hbase.regionserver.wal.codec': 'org.apache.hadoop.hbase.regionserver.wal.IndexedWALEditCodec' };
+
 const HBASE_2_6: HBaseLine = {
   line: '2.6.1',
   hbase: '2.6.1-hadoop3',
@@ -120,7 +137,7 @@ export const HBASE_LINES: Readonly<Record<HBaseLineName, HBaseLine>> = {
     ...HBASE_2_6,
     line: '2.6.1-phoenix',
     phoenix: ['org.apache.phoenix:phoenix-core-server:5.2.1', 'org.apache.phoenix:phoenix-hbase-compat-2.6.0:5.2.1'],
-    hbaseSite: { 'hbase.regionserver.wal.codec': 'org.apache.hadoop.hbase.regionserver.wal.IndexedWALEditCodec' },
+    hbaseSite: PHOENIX_SITE,
     fetchMb: 240,
   },
   '2.5.13': {
@@ -134,15 +151,13 @@ export const HBASE_LINES: Readonly<Record<HBaseLineName, HBaseLine>> = {
     extras: ['org.apache.hadoop:hadoop-yarn-server-timelineservice:3.4.3', 'org.bouncycastle:bcpkix-jdk18on:1.82'],
     fetchMb: 185,
   },
-  '2.4.17': {
-    line: '2.4.17',
-    hbase: '2.4.17',
-    hadoop: '2.10.2',
-    jruby: '9.2.13.0',
-    shell: { version: '2.4.17', borrowed: false },
-    modules: ['hbase-server', 'hbase-mapreduce'],
-    extras: ['org.apache.hadoop:hadoop-yarn-server-timelineservice:2.10.2'],
-    fetchMb: 147,
+  '2.4.17': HBASE_2_4,
+  '2.4.17-phoenix': {
+    ...HBASE_2_4,
+    line: '2.4.17-phoenix',
+    phoenix: ['org.apache.phoenix:phoenix-core:5.1.3', 'org.apache.phoenix:phoenix-hbase-compat-2.4.1:5.1.3'],
+    hbaseSite: PHOENIX_SITE,
+    fetchMb: 200,
   },
   '1.7.1': HBASE_1,
   '1.4.14': { ...HBASE_1, line: '1.4.14', hbase: '1.4.14' },
@@ -158,6 +173,7 @@ export const HBASE_PAIRS = [
   '1.4.14:2.6.1',
   '2.5.13:2.6.4',
   '2.6.1-phoenix:2.6.1-phoenix',
+  '2.4.17-phoenix:2.4.17-phoenix',
 ] as const;
 /** Versions of the clusters `old` and `new`, such as `2.4.17:2.6.1`. */
 export type HBasePair = (typeof HBASE_PAIRS)[number];

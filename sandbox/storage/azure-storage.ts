@@ -1,15 +1,14 @@
 import { createHmac } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
 import { Failure } from '../../workflows/contract/failure.ts';
-import { withFileLock } from '../host/file-lock.ts';
+import { quote } from '../../activities/ssh/quote.ts';
 import { findOnPath } from '../host/find-on-path.ts';
 import { isFree } from '../host/free-ports.ts';
-import { runProgramOrFail } from '../host/run-program.ts';
 import { AZURITE_VERSION } from '../host/versions.ts';
-import { withScratch } from '../host/with-scratch.ts';
+import { installAzCopy } from './install-azcopy.ts';
+import { installPackage } from './npm-package.ts';
 import type { PlannedStorage, StoragePlace } from './planned-storage.ts';
 import { startStorageServer } from './start-server.ts';
 
@@ -50,6 +49,7 @@ export async function planAzureStorage(place: StoragePlace): Promise<PlannedStor
 
 async function start(place: StoragePlace): Promise<void> {
   const program = await installAzurite(place);
+  await writeAzCopy(place);
   await requireFreePort();
   await startStorageServer(place.stateDir, {
     name: 'azure',
@@ -79,15 +79,14 @@ async function requireFreePort(): Promise<void> {
 /** The client of `wasb://` makes none on the emulator. */
 async function ensureContainer(container: string): Promise<void> {
   const headers = { 'x-ms-date': new Date().toUTCString(), 'x-ms-version': '2021-12-02' };
-  const signed = [
+  const signature = sign([
     'PUT',
     // Eleven standard headers, none of which is sent.
     ...Array.from({ length: 11 }, () => ''),
     ...Object.entries(headers).map((header) => header.join(':')),
     `/${ACCOUNT}/${ACCOUNT}/${container}`,
     'restype:container',
-  ].join('\n');
-  const signature = createHmac('sha256', Buffer.from(ACCOUNT_KEY, 'base64')).update(signed).digest('base64');
+  ]);
   const answer = await fetch(`http://127.0.0.1:${PORT}/${ACCOUNT}/${container}?restype=container`, {
     method: 'PUT',
     headers: { ...headers, Authorization: `SharedKey ${ACCOUNT}:${signature}` },
@@ -98,33 +97,37 @@ async function ensureContainer(container: string): Promise<void> {
 }
 
 /** The one on PATH, or from npm: a program and its first arguments. */
-async function installAzurite({ cacheDir, report }: StoragePlace): Promise<[string, ...string[]]> {
+async function installAzurite(place: StoragePlace): Promise<[string, ...string[]]> {
   const found = await findOnPath('azurite-blob');
   if (found !== undefined) return [found];
-  const folder = path.join(cacheDir, `azurite-${AZURITE_VERSION}`);
-  await mkdir(cacheDir, { recursive: true });
-  await withFileLock(`${folder}.lock`, async () => {
-    if (existsSync(folder)) return;
-    report(`fetching azurite ${AZURITE_VERSION} from npm (370 packages, once)`);
-    await withScratch(folder, (scratch) => fetchAzurite(scratch));
-  });
-  return [process.execPath, path.join(folder, 'node_modules', 'azurite', 'dist', 'src', 'blob', 'main.js')];
+  const folder = await installPackage({ name: 'azurite', version: AZURITE_VERSION, size: '370 packages' }, place);
+  return [process.execPath, path.join(folder, 'dist', 'src', 'blob', 'main.js')];
 }
 
-/** Uses the npm of this machine. No script of any package is run. */
-async function fetchAzurite(folder: string): Promise<void> {
-  const npm = await findOnPath('npm');
-  if (npm === undefined) {
-    const message =
-      "The sandbox needs Azure's emulator azurite: put it on PATH, or npm, and the sandbox gets it by itself.";
-    throw new Failure('sandbox.missing-tool', message);
-  }
-  const options = ['--ignore-scripts', '--omit=optional', '--no-audit', '--no-fund', '--loglevel=error'];
-  await runProgramOrFail([npm, 'install', '--prefix', folder, ...options, `azurite@${AZURITE_VERSION}`], {
-    cwd: folder,
-    // Its first line asks PATH for a Node: this one.
-    env: { ...process.env, PATH: [path.dirname(process.execPath), process.env['PATH']].join(path.delimiter) },
-    // Hundreds of packages, from a registry that may be slow.
-    timeoutMs: 20 * 60_000,
-  });
+/** The emulator has another form of URLs, and takes no login but a signature: this script gives AzCopy both. */
+async function writeAzCopy(place: StoragePlace): Promise<void> {
+  const logs = quote(path.join(place.stateDir, 'logs', 'azcopy'));
+  const script = `#!/bin/sh
+export AZCOPY_LOG_LOCATION=${logs} AZCOPY_JOB_PLAN_LOCATION=${logs}
+for word; do
+  shift
+  case $word in https://*) word="http://127.0.0.1:${PORT}/${ACCOUNT}/\${word#https://*/}?${formatSignature()}" ;; esac
+  set -- "$@" "$word"
+done
+exec ${(await installAzCopy(place)).map(quote).join(' ')} "$@"
+`;
+  await writeFile(toAzCopyPath(place.stateDir), script, { mode: 0o755 });
+}
+
+export const toAzCopyPath = (stateDir: string): string => path.join(stateDir, 'azcopy');
+
+/** A shared access signature for all blobs of the account. */
+function formatSignature(): string {
+  const fields = { sp: 'rwdlac', ss: 'b', srt: 'sco', se: '2100-01-01T00:00:00Z', sv: '2021-06-08' };
+  const { sp, ss, srt, se, sv } = fields;
+  return new URLSearchParams({ ...fields, sig: sign([ACCOUNT, sp, ss, srt, '', se, '', '', sv, '', '']) }).toString();
+}
+
+function sign(lines: string[]): string {
+  return createHmac('sha256', Buffer.from(ACCOUNT_KEY, 'base64')).update(lines.join('\n')).digest('base64');
 }

@@ -10,7 +10,7 @@ export interface ScriptCluster {
   binDir: string;
 }
 
-export type ScriptName = 'writer.rb' | 'read-rows.rb' | 'load-tables.rb' | 'delete-rows.rb';
+export type ScriptName = 'writer.rb' | 'read-rows.rb' | 'load-tables.rb' | 'delete-rows.rb' | 'phoenix.rb';
 
 /** The command of one of our scripts on the JRuby that comes with HBase. */
 export function toScriptCommand(cluster: ScriptCluster, script: ScriptName): readonly [string, ...string[]] {

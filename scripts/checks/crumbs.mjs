@@ -1,9 +1,9 @@
-// A short file that one other uses is a part of that one, unless it is a thing of its own: a step, a check, a command, a
+// A short file that one other uses is a part of that one, unless it is a thing of its own: a step, a check, a copier, a command, a
 // workflow type, or what a test uses by itself.
 import { listFiles, readText } from './files.mjs';
 
 const SHORT_LINES = 30;
-const OWN = /^activities\/steps\/|\/preflight\/judge-|^client\/commands\//;
+const OWN = /^activities\/(?:steps|copiers)\/|\/preflight\/judge-|^client\/commands\//;
 /** What lists them, and the program that looks at Node's version before it reads the rest. */
 const LISTS = new Set(['workflows/index.ts', 'client/bin.ts']);
 

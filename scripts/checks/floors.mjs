@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 
 /** What all products build on, then each product by itself: these never meet (products.mjs). */
-const NEUTRAL = ['alerts', 'step', 'names', 'facts', 'replication', 'copying', 'restoring', 'comparing'];
+const NEUTRAL = ['alerts', 'step', 'names', 'facts', 'replication', 'fences', 'copying', 'restoring', 'comparing'];
 const MIGRATION = ['preflight', 'planning', 'proof-window', 'fencing', 'draining', 'compare', 'run-watch'];
 const BACKUP = [
   'catalogue',
@@ -26,6 +26,7 @@ const FLOW = [
   'backup',
   'local-snapshots',
   'table-copy',
+  'root-copy',
 ];
 
 /** The folder itself knows neither product; `both` names them together. */
@@ -41,6 +42,8 @@ const CONTRACT = [
   'local-snapshots',
   'table-copy/requests',
   'table-copy',
+  'root-copy/requests',
+  'root-copy',
   'both',
 ];
 
@@ -64,6 +67,7 @@ const CLIENT = [
   'commands/backup',
   'commands/local-snapshots',
   'commands/table-copy',
+  'commands/root-copy',
   'commands',
 ];
 
@@ -77,12 +81,14 @@ const FLOORS = [
   'activities/ssh',
   'activities/hbase',
   'activities/jobs',
+  'activities/copiers',
   'activities/run-record',
   ...NEUTRAL.map((name) => `activities/${name}`),
   ...MIGRATION.map((name) => `activities/migration/${name}`),
   ...BACKUP.map((name) => `activities/backup/${name}`),
   'activities/local-snapshots',
   'activities/table-copy',
+  'activities/root-copy',
   'activities/settling',
   'activities/steps',
   'worker',

@@ -1,7 +1,7 @@
-// Four products in one house: what lives in a folder of one knows nothing of what lives in that of another. What they need
+// Five products in one house: what lives in a folder of one knows nothing of what lives in that of another. What they need
 // together stands beside them.
 
-const PRODUCTS = ['migration', 'backup', 'local-snapshots', 'table-copy'];
+const PRODUCTS = ['migration', 'backup', 'local-snapshots', 'table-copy', 'root-copy'];
 
 const toProduct = (file) => PRODUCTS.find((product) => file.split('/').slice(0, -1).includes(product));
 

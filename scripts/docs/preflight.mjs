@@ -2,12 +2,14 @@ import { BACKUP_CODES } from '../../workflows/contract/backup/finding-codes.ts';
 import { OWN_SNAPSHOT_CODES } from '../../workflows/contract/local-snapshots/finding-codes.ts';
 import { PREFLIGHT_CODES } from '../../workflows/contract/migration/preflight-codes.ts';
 import { TABLE_COPY_CODES } from '../../workflows/contract/table-copy/finding-codes.ts';
+import { ROOT_COPY_CODES } from '../../workflows/contract/root-copy/finding-codes.ts';
 
 /** The tables of docs/preflight.md. */
 export const formatPreflight = () => formatCodes(PREFLIGHT_CODES);
 export const formatBackupFindings = () => formatCodes(BACKUP_CODES);
 export const formatSnapshotFindings = () => formatCodes(OWN_SNAPSHOT_CODES);
 export const formatCopyFindings = () => formatCodes(TABLE_COPY_CODES);
+export const formatRootFindings = () => formatCodes(ROOT_COPY_CODES);
 
 function formatCodes(codes) {
   const rows = Object.entries(codes).map(

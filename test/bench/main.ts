@@ -7,6 +7,7 @@ import { PROOF_PARTS, runProofBench } from './proof/proof-bench.ts';
 import { formatProofBench } from './proof/proof-figures.ts';
 import { runScaleBench, SCALE_PARTS } from './scale/scale-bench.ts';
 import { formatScaleBench } from './scale/scale-figures.ts';
+import { formatStoragesBench, runStoragesBench, STORAGE_PARTS } from './backup/storages-bench.ts';
 
 const DEFAULT_CUTOVERS = 10;
 
@@ -35,6 +36,13 @@ const BENCHES = {
     run: async ({ isAsked, note }: Asked): Promise<Answer> => {
       const result = await runBackupBench({ parts: BACKUP_PARTS.filter(isAsked), note });
       return { result, table: formatBackupBench(result) };
+    },
+  },
+  storages: {
+    parts: STORAGE_PARTS,
+    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+      const result = await runStoragesBench({ parts: STORAGE_PARTS.filter(isAsked), note });
+      return { result, table: formatStoragesBench(result) };
     },
   },
   proof: {

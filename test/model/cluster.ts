@@ -34,6 +34,14 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
     files,
     readFacts: async () => readFacts(state),
     readClusterKey: async () => readFacts(state).clusterKey,
+    readIdentity: async () => {
+      const { clusterId, homeDir, settings } = readFacts(state);
+      return { clusterId, homeDir, settings };
+    },
+    listOpenFiles: async (folder) =>
+      folder === `${state.rootDir}/WALs` && state.down !== 'stopped' ? [`${folder}/newest`] : [],
+    createFolderSnapshot: async (folder, name) => void (await files.create(`${folder}/.snapshot/${name}`, '')),
+    deleteFolderSnapshot: async (folder, name) => void (await files.remove(`${folder}/.snapshot/${name}`)),
     readSpace: async () => {
       const { capacityBytes, freeBytes } = readFacts(state);
       return { capacityBytes, freeBytes };
@@ -166,7 +174,8 @@ function createSurroundingVerbs(state: ClusterState) {
           Number(attributes['MAX_FILESIZE'] ?? Infinity) < LEAST_REGION_BYTES ? 'MAX_FILESIZE is too small' : undefined,
       })),
     readPeerLags: async () => [...state.otherPeerLags],
-    probePorts: async (endpoints) => endpoints.map(probePort),
+    probePorts: async (endpoints) =>
+      endpoints.map((one) => (state.down ? { ...one, why: 'Connection refused' } : probePort(one))),
     setQuota: async (request) => {
       const quota = JSON.parse(Buffer.from(request, 'hex').toString()) as { subject: string; text: string };
       state.quotas.push({ ...quota, request });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { digestContent, type ReadPage } from '../../activities/backup/compare/content-digest.ts';
+import { digestContent, type ReadPage } from '../../activities/comparing/content-digest.ts';
 import type { HBaseCluster } from '../../activities/hbase/cluster.ts';
 import { createModelFixture, put, type ModelFixture } from './model-fixture.ts';
 

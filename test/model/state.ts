@@ -14,7 +14,9 @@ export interface ClusterState {
   readonly traits: ClusterTraits;
   readonly clusterId: string;
   readonly clusterKey: string;
-  readonly rootDir: string;
+  rootDir: string;
+  /** No server listens. `killed`: their WALs are still open. */
+  down?: 'stopped' | 'killed' | undefined;
   readonly fileSystem: ModelFileSystem;
   readonly servers: ServerState[];
   readonly tables: Map<string, TableState>;

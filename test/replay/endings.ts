@@ -50,6 +50,8 @@ export const ENDINGS = {
   watchBackups: ['completed', 'failed', 'cancelled'],
   testAlert: ['completed', 'failed', 'cancelled'],
   copyTables: ['completed', 'failed', 'cancelled', 'terminated'],
+  copyRoot: ['completed', 'completed-move', 'failed', 'cancelled', 'terminated'],
+  openRootCopy: ['completed', 'failed', 'cancelled', 'terminated'],
   snapshotTables: ['completed', 'failed', 'cancelled', 'terminated'],
   restoreSnapshot: ['completed', 'completed-by-scratch', 'failed', 'cancelled', 'terminated'],
   listSnapshots: ['completed', 'failed', 'cancelled'],

@@ -9,6 +9,7 @@ import { SMALL_STORIES } from './stories/small-stories.ts';
 import { SNAPSHOT_STORIES } from './stories/snapshot-stories.ts';
 import type { Story } from './stories/story.ts';
 import { TABLE_COPY_STORIES } from './stories/table-copy-stories.ts';
+import { ROOT_COPY_STORIES } from './stories/root-copy-stories.ts';
 
 /** Not a layer of tests: `npm run record-histories` runs it, and what it writes is committed once for each version. */
 
@@ -20,6 +21,7 @@ const stories: Record<string, Record<string, Story>> = {
   ...SNAPSHOT_STORIES,
   ...SMALL_STORIES,
   ...TABLE_COPY_STORIES,
+  ...ROOT_COPY_STORIES,
 };
 
 let env: ModelEnvironment;

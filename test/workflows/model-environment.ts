@@ -41,6 +41,8 @@ export interface Site {
   /** Decides over every call from the worker to a cluster. */
   faults: { decide: DecideFault };
   switched: string[];
+  /** What commands of the clusters file do, by name: each answers its exit code. */
+  commands: Map<string, () => number>;
   /** Alert targets of the clusters file. */
   alerts: Inventory['alerts'];
   /** Its storage roots. */
@@ -62,6 +64,7 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
     const world = createModelWorld({ clusters: ['old', 'new'], clock, random, traits: TRAITS });
     const faults: Site['faults'] = { decide: () => ({ kind: 'none' }) };
     const switched: string[] = [];
+    const commands: Site['commands'] = new Map();
     const late: string[] = [];
     const link = {
       clock,
@@ -72,7 +75,7 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
     };
     const runCommand = async (name: string): Promise<{ exitCode: number; outputTail: string }> => {
       switched.push(name);
-      return { exitCode: 0, outputTail: '' };
+      return { exitCode: commands.get(name)?.() ?? 0, outputTail: '' };
     };
     const modelled = createModelDeps({ world, link, random, runCommand, expiryGraceMs: 300, silentAfterMs: 500 });
     const deps: StepDeps = {
@@ -100,6 +103,7 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
       target: world.member('new'),
       faults,
       switched,
+      commands,
       alerts: deps.inventory.alerts,
       roots: deps.inventory.storageRoots,
       taskQueue,

@@ -25,6 +25,11 @@ export const BACKUP: OperationSpec<BackupPlan, BackupReport> = {
   operation: 'backup',
   plan: (input) => step('planBackup', { ...input, ...readNominalTime() }, { summary: 'look at cluster and root' }),
   work: backUp,
+  review: async ({ plan: { root, backupId, isProtected }, ref }, report) => {
+    if (isProtected)
+      await step('protectRoot', { run: ref, root, backupId }, { summary: `HDFS snapshot of ${root.name}` });
+    return report;
+  },
 };
 
 function backUp(operation: Operation<BackupPlan>): Promise<BackupReport> {

@@ -20,6 +20,11 @@ export const EXPORT: OperationSpec<ExportPlan, ExportReport> = {
   operation: 'export',
   plan: (input) => step('planExport', input, { summary: 'look at cluster and root' }),
   work: exportAll,
+  review: async ({ plan, ref }, report) => {
+    for (const into of plan.intoRoots ?? [])
+      await step('copyExports', { run: ref, plan, into }, { summary: `copy chain ${report.chain} to ${into.name}` });
+    return report;
+  },
 };
 
 async function exportAll(operation: Operation<ExportPlan>): Promise<ExportReport> {

@@ -140,6 +140,10 @@ export const FAILURES = {
     [false, 'operator', 16],
     'Make the backup root reachable, writable and large enough; nothing was started.',
   ),
+  'root.unprotected': row(
+    [false, 'operator', 16],
+    'As the HDFS superuser, run `hdfs dfsadmin -allowSnapshot` on the root. The user of the gateway must own it.',
+  ),
   'root.busy': row(
     [true, 'infra', 16],
     'Another run uses the backup root. This one continues when that one has ended.',
@@ -173,6 +177,7 @@ export const FAILURES = {
     'The other tables have their snapshots. Fix the cause shown for each missing table, then start again.',
   ),
   'copy.incomplete': row([false, 'operator', 7], 'Fix the cause shown for each table, then copy it again.'),
+  'root-copy.failed': row([false, 'operator', 7], 'Fix the cause. If the run has ended, start the copy again.'),
   'export.new-base': row(
     [false, 'user', 16],
     'Start again with "newBase": true, which exports whole tables, or use another chain.',

@@ -25,7 +25,7 @@ export interface OperationStatus {
   asOf: string;
   tables: OperationTable[];
   findings: Finding[];
-  /** Steps that fail again and again, and are tried again by themselves. */
+  /** What it waits for: a person, or a step that fails again and again. */
   blockers?: Blocker[];
   notices: { at: string; message: string }[];
   failure?: { code: string; message: string };

@@ -31,12 +31,16 @@ export interface OperationPlan {
   root?: RootRef;
   /** Other roots that it writes into. */
   intoRoots?: RootRef[];
+  /** Commands of the clusters file that it runs. */
+  commands?: string[];
   /** Another cluster that it works on, or the same. Claims are there. @default `cluster` */
   target?: ClusterName;
   tables: { table: TableName; snapshot: SnapshotName }[];
   /** Tables that no other run may work on meanwhile. */
   claims?: TableName[];
   findings?: Finding[];
+  /** If it succeeds, HBase is stopped at its end. Only its jobs and its record are removed then. */
+  endsStopped?: boolean;
   /** Digest of the clusters file without secrets; a worker whose file differs refuses the step. */
   inventoryDigest: string;
   /** sha256 over everything above. */

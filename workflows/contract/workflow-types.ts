@@ -35,6 +35,8 @@ export const WORKFLOW_TYPES = {
   listSnapshots: 'listSnapshots',
   removeSnapshots: 'removeSnapshots',
   copyTables: 'copyTables',
+  copyRoot: 'copyRoot',
+  openRootCopy: 'openRootCopy',
 } as const;
 
 /**
@@ -53,6 +55,8 @@ export const OPERATION_TYPES = {
   snapshot: ['snapshotTables'],
   'snapshot-restore': ['restoreSnapshot'],
   copy: ['copyTables'],
+  'root-copy': ['copyRoot'],
+  'root-opening': ['openRootCopy'],
 } as const satisfies Record<string, readonly (keyof typeof WORKFLOW_TYPES)[]>;
 
 /** What a run, a table's copy or an operation answers at any time. WARNING: in users' scripts; never rename it. */

@@ -30,20 +30,25 @@ export function setHeldStepBoard(ours: HeldStepBoard): void {
   board = ours;
 }
 
-/** Shows them for a workflow that takes no messages: no one can hurry them. */
-export function showHeldSteps(publish: (blockers: Blocker[]) => void): void {
+/** Shows them as blockers. @returns what tries all of them again at once. */
+export function showHeldSteps(publish: (blockers: Blocker[]) => void): () => void {
+  const lifted = new WeakSet<HeldStep>();
   const since = new Map<HeldStep, string>();
   const tell = (): void => publish([...since].map(([held, at]) => toBlocker(held, at)));
   setHeldStepBoard({
     show: (held) => {
+      lifted.delete(held);
       since.set(held, since.get(held) ?? toIso(Date.now()));
       tell();
     },
     clear: (held) => {
       if (since.delete(held)) tell();
     },
-    isLifted: () => false,
+    isLifted: (held) => lifted.has(held),
   });
+  return () => {
+    for (const held of since.keys()) lifted.add(held);
+  };
 }
 
 function toBlocker({ table, message }: HeldStep, since: string): Blocker {

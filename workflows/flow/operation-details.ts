@@ -23,7 +23,10 @@ function failure({ failure: cause }: OperationStatus): string {
 function blockers({ blockers: all = [] }: OperationStatus): string {
   return all
     .slice(0, 3)
-    .map(({ message, since }) => `**Waits** since ${shortTime(since)}: ${clip(message, 300)}`)
+    .map(
+      ({ message, since, fix }) =>
+        `**Waits** since ${shortTime(since)}: ${clip(message, 300)}${fix ? ` → ${fix}` : ''}`,
+    )
     .join('\n\n');
 }
 

@@ -12,13 +12,13 @@ import type { FailureCode } from '../contract/failures.ts';
 import { METRICS } from '../contract/metrics.ts';
 import type { Outcome, RunRef } from '../contract/run.ts';
 import { describeRecipe } from './describe-recipe.ts';
-import { showHeldSteps } from './held-steps.ts';
+import { OPERATION_BLOCKERS, takeOperationMessages } from './operation-messages.ts';
 import { toOperationDetails } from './operation-details.ts';
 import { recordMetric } from './metrics.ts';
 import { LiveOperation } from './live-operation.ts';
 import { toName } from './live-status.ts';
 import { mayBeginForMs } from './open-work.ts';
-import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from './settle.ts';
+import { auditAndClose, closeReading, settleAll, toLeaksFailure, uniqueResidues } from './settle.ts';
 import { step } from './step-proxies.ts';
 import { withFirstCause } from './workflow-failure.ts';
 import { STATUS_QUERY } from '../contract/workflow-types.ts';
@@ -81,7 +81,7 @@ function startLiveStatus(operation: OperationKind, input: unknown): LiveOperatio
   const about = { cluster: toName(cluster), target: toGiven(target), root: toGiven(root), set: toGiven(set) };
   const start = { operation, workflowId: workflowInfo().workflowId, ...about };
   const live = new LiveOperation(start, (status) => setCurrentDetails(toOperationDetails(status)));
-  showHeldSteps((blockers) => live.update({ blockers }));
+  takeOperationMessages(live);
   setHandler(defineQuery<OperationStatus>(STATUS_QUERY), () => live.status, {
     description: 'Where this operation is, as JSON.',
   });
@@ -120,10 +120,10 @@ async function reviewAndSettle<R>(operation: Operation<OperationPlan>, review: (
  * Runs the step after which nothing is undone any more. It does not start after a cancel, even one that the step
  * before it did not notice. Once it has started, a cancel cannot stop it.
  */
-export async function decideRun(work: () => Promise<unknown>): Promise<void> {
+export async function decideRun<T>(work: () => Promise<T>): Promise<T> {
   const scope = CancellationScope.current();
   if (scope.consideredCancelled) await scope.cancelRequested;
-  await CancellationScope.nonCancellable(work);
+  return CancellationScope.nonCancellable(work);
 }
 
 async function orUndo<R>(operation: Operation<OperationPlan>, work: () => Promise<R>): Promise<R> {
@@ -139,8 +139,10 @@ async function orUndo<R>(operation: Operation<OperationPlan>, work: () => Promis
 }
 
 /** It uses the record alone; what cannot be settled stays in it, for `clean`. */
-export async function settle({ ref, live }: Operation<OperationPlan>, outcome: Outcome): Promise<void> {
+export async function settle({ plan, ref, live }: Operation<OperationPlan>, outcome: Outcome): Promise<void> {
   live.enter(outcome === 'undone' ? 'undoing' : 'completing');
+  if (live.isBlocked(OPERATION_BLOCKERS.paused)) live.lift(OPERATION_BLOCKERS.paused);
+  if (outcome === 'completed' && plan.endsStopped) return closeReading(ref).then(() => live.update({ leaks: [] }));
   // H27: a look before that may find nothing, and then no record names what a cluster begins after it.
   const restMs = mayBeginForMs();
   if (restMs > 0) await sleep(restMs, { summary: 'until no cluster begins what a lost worker had asked for' });

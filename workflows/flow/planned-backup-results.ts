@@ -58,6 +58,8 @@ export const PLANNED_BACKUP_RESULTS: { [N in keyof BackupSteps]: DryAnswer<N> } 
   planExport: notPlanned,
   openExport: () => ({ number: 0, kind: 'base', fromMs: 0, toMs: 0, warnings: [] }),
   exportTable: ({ table }) => ({ table, rows: 0, bytes: 0, files: 0, digest: '' }),
+  protectRoot: changed,
+  copyExports: changed,
   sealExport: () => ({ digest: '' }),
   planImport: notPlanned,
   checkExports: () => ({ files: 0, bytes: 0 }),

@@ -26,6 +26,13 @@ function limitsOf(kind: TimeoutKind, { withinMs }: StepOptions): ActivityOptions
 
 type PrefixedSteps = { [N in StepName as `${typeof ACTIVITY_PREFIX}${N}`]: Steps[N] };
 
+/** What a step has to wait for before it starts. It answers nothing if the step may start now. */
+let findPause: (() => Promise<void> | undefined) | undefined;
+
+export function setStepPause(find: typeof findPause): void {
+  findPause = find;
+}
+
 /** Runs one step, or notes it in a dry run. The answer, or the failure of the closed table, is the step's own. */
 export function step<N extends StepName>(
   name: N,
@@ -33,6 +40,8 @@ export function step<N extends StepName>(
   options: StepOptions,
 ): ReturnType<Steps[N]> {
   if (isDryRun()) return noteStep(name, input, options);
+  const paused = findPause?.();
+  if (paused) return paused.then((): unknown => step(name, input, options)) as ReturnType<Steps[N]>;
   const kind = options.kind ?? KIND_OF_STEP[name];
   const summary = cutToBytes(options.summary, 200);
   const proxied = proxyActivities<PrefixedSteps>({ ...limitsOf(kind, options), summary });

@@ -1,4 +1,4 @@
-import type { OperationPlan, PlanOperationInput } from '../../../workflows/contract/operation.ts';
+import type { PlanOperationInput } from '../../../workflows/contract/operation.ts';
 import type { RootPlan } from '../../../workflows/contract/backup/plans.ts';
 import type { ParsedRequest } from '../../../workflows/contract/requests/parse-request.ts';
 import { type FrameField, openPlace, type OperationPlace, sealPlan } from '../../facts/plan-operation.ts';
@@ -33,9 +33,4 @@ export function planAsked<P extends RequestPlan>({ operation, parse, plan }: Pla
     const whole = { operation, workflowId, request, root, ...own } as unknown as P;
     return sealPlan<P>(whole, place, deps);
   };
-}
-
-/** Sorts by time; the run id keeps two of one second apart. */
-export function toSortedId({ runId, createdAt }: Pick<OperationPlan, 'runId' | 'createdAt'>): string {
-  return `${createdAt.replace(/\.\d+|[-:]/g, '')}-${runId}`;
 }

@@ -7,6 +7,7 @@ import type { StepDeps } from '../../step/deps.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { readRootState } from './read-root.ts';
+import { isInside } from '../../inventory/storage-uri.ts';
 
 /** @throws Failure `root.unusable`: a restore and a drill write an event, and hold the root while they read. */
 export async function openUsableRoot({
@@ -41,8 +42,4 @@ export function judgeInside(root: RootRef, { name, rootDir }: OperationCluster):
 export function requireOutside(root: RootRef, place: OperationCluster): void {
   const refusal = `Nothing in ${root.name} can be deleted`;
   requireAcceptable(judgeInside(root, place), { refusal, cluster: place.name, acceptWarnings: [] });
-}
-
-function isInside(uri: string, folder: string): boolean {
-  return `${uri}/`.startsWith(`${folder.replace(/\/+$/, '')}/`);
 }

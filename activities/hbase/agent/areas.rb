@@ -17,7 +17,8 @@ module TemporalHBase
       :readings => SnapshotReadings.new(cluster, files), :queues => queues,
       :wal_archive => WalArchive.new(cluster, files, queues, wals), :rows => Rows.new(cluster, tables),
       :wal_rows => WalRows.new(cluster), :digests => Digests.new(cluster), :limits => limits,
-      :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions)
+      :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
+      :hdfs => Hdfs.new(cluster)
     }
   end
 

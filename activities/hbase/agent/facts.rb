@@ -67,6 +67,12 @@ module TemporalHBase
       )
     end
 
+    # The master is asked only by a gateway that cannot read the root directory.
+    def read_identity(_request)
+      { 'clusterId' => stored_id || Status.read(@cluster).cluster_id, 'homeDir' => @cluster.files.getHomeDirectory.to_s,
+        'settings' => settings }
+    end
+
     # For those who look again and again: nothing of the servers, and no count of files.
     def read_space(_request)
       root = @cluster.root_dir
@@ -93,6 +99,14 @@ module TemporalHBase
     end
 
     private
+
+    def stored_id
+      root = @cluster.root_dir
+      id = HBUtil::FSUtils.getClusterId(root.getFileSystem(@cluster.conf), root)
+      id && id.toString
+    rescue Java::OrgApacheHadoopSecurity::AccessControlException
+      nil
+    end
 
     def identity(status)
       hello.merge(

@@ -4,6 +4,7 @@ module TemporalHBase
   VERBS = {
     'ping' => [:facts, :ping, :read],
     'readFacts' => [:facts, :read_facts, :read],
+    'readIdentity' => [:facts, :read_identity, :read],
     'readSpace' => [:facts, :read_space, :read],
     'readReportedClocks' => [:facts, :read_reported_clocks, :read],
     'readUnloggedMutations' => [:facts, :read_unlogged_mutations, :read],
@@ -85,6 +86,9 @@ module TemporalHBase
     'readEncryptionZone' => [:files, :read_encryption_zone, :read],
     'moveFile' => [:files, :move_file, :change],
     'removeFile' => [:files, :remove_file, :change],
+    'listOpenFiles' => [:hdfs, :list_open_files, :bulk],
+    'createFolderSnapshot' => [:hdfs, :create_folder_snapshot, :change],
+    'deleteFolderSnapshot' => [:hdfs, :delete_folder_snapshot, :change],
     'probeWrite' => [:files, :probe_write, :change]
   }
 end

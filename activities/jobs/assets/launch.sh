@@ -157,6 +157,8 @@ scan_log() {
       seen[id] = 1
     }
     match($0, /map +[0-9]+% +reduce/) { percent = substr($0, RSTART + 3, RLENGTH - 9) + 0 }
+    # AzCopy writes its line again and again, with a carriage return between.
+    / %, [0-9]+ Done/ { n = split($0, parts, "\r"); for (i = 1; i <= n; i++) if (parts[i] ~ /^[0-9.]+ %,/) percent = int(parts[i]) }
     END { printf "applications=%s\npercent=%s\n", ids, percent }'
 }
 

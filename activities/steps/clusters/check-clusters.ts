@@ -1,6 +1,6 @@
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { toFinalHint } from '../../../workflows/contract/failures.ts';
-import { type ClusterReport, compareLevels, type Finding } from '../../../workflows/contract/findings.ts';
+import { type ClusterReport, compareLevels, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { judgeOwnPorts } from '../../facts/closed-ports.ts';
@@ -9,14 +9,17 @@ import { describeCluster } from '../../facts/describe-cluster.ts';
 import { judgeClocks } from '../../facts/judge-clocks.ts';
 import { judgeGateways } from '../../facts/judge-gateways.ts';
 import { judgeLags, judgeMetrics, judgeNearlyFull, judgeSide, judgeStateStore } from '../../facts/judge-side.ts';
+import { readRootFindings, requireRootFolder } from '../../root-copy/root-directory.ts';
 
 /** Every fact of each cluster, and what the preflight would find; one that does not answer hides no other. */
 export const checkClusters = defineActivity({
   name: 'checkClusters',
-  run: async ({ clusters }, world) => {
+  run: async ({ clusters, root }, world) => {
     const names = clusters?.length ? clusters : [...world.deps.inventory.clusters.keys()];
     requireKnown(names, world);
-    return Promise.all(names.map((name) => checkOne(name, world)));
+    const uri = root && requireRootFolder(root, world.deps.inventory);
+    const check = (name: ClusterName) => (uri === undefined ? checkOne(name, world) : checkRoot(name, uri, world));
+    return Promise.all(names.map((name) => check(name).catch((error: unknown) => toUnanswered(name, error))));
   },
 });
 
@@ -28,31 +31,37 @@ function requireKnown(names: ClusterName[], { deps: { inventory } }: StepWorld):
 }
 
 async function checkOne(cluster: ClusterName, world: StepWorld): Promise<ClusterReport> {
-  try {
-    const side = await readSide(cluster, world);
-    const [closedPorts, stateFolder, survival] = await Promise.all([
-      judgeOwnPorts(side, world),
-      checkStateFolder(cluster, world),
-      world.deps.readSurvival?.(cluster),
-    ]);
-    const findings = [
-      ...judgeStateStore(side),
-      ...judgeSide(side),
-      ...judgeLags(side),
-      ...judgeNearlyFull(side),
-      ...judgeClocks({ source: side, target: side }),
-      ...judgeMetrics(side),
-      ...closedPorts,
-      ...stateFolder,
-      // The fence guard must go on when the worker's connection is gone: that is when it is needed.
-      ...judgeGateways(cluster, survival ?? []),
-    ];
-    return { cluster, facts: describeCluster(side), findings: findings.toSorted(compareLevels) };
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    const { code, message } = error;
-    return { cluster, facts: [], findings: [{ code, level: 'error', cluster, message, fix: toFinalHint(code) }] };
-  }
+  const side = await readSide(cluster, world);
+  const [closedPorts, stateFolder, survival] = await Promise.all([
+    judgeOwnPorts(side, world),
+    checkStateFolder(cluster, world),
+    world.deps.readSurvival?.(cluster),
+  ]);
+  const findings = [
+    ...judgeStateStore(side),
+    ...judgeSide(side),
+    ...judgeLags(side),
+    ...judgeNearlyFull(side),
+    ...judgeClocks({ source: side, target: side }),
+    ...judgeMetrics(side),
+    ...closedPorts,
+    ...stateFolder,
+    // The fence guard must go on when the worker's connection is gone: that is when it is needed.
+    ...judgeGateways(cluster, survival ?? []),
+  ];
+  return { cluster, facts: describeCluster(side), findings: findings.toSorted(compareLevels) };
+}
+
+async function checkRoot(cluster: ClusterName, uri: string, { deps }: StepWorld): Promise<ClusterReport> {
+  const findings = await readRootFindings(await deps.cluster(cluster), uri);
+  const verdict = worstLevel(findings) === 'error' ? 'no' : 'yes';
+  return { cluster, facts: [{ fact: `can start on ${uri}`, value: verdict }], findings };
+}
+
+function toUnanswered(cluster: ClusterName, error: unknown): ClusterReport {
+  if (!(error instanceof Failure)) throw error;
+  const { code, message } = error;
+  return { cluster, facts: [], findings: [{ code, level: 'error', cluster, message, fix: toFinalHint(code) }] };
 }
 
 async function checkStateFolder(name: ClusterName, { deps }: StepWorld): Promise<Finding[]> {

@@ -28,6 +28,7 @@ interface ExportFlags extends ChainFlags {
   from?: string;
   to?: string;
   newBase?: boolean;
+  copyTo?: string;
 }
 
 export const backupExportCommand = defineCommand<ExportFlags>({
@@ -47,11 +48,15 @@ export const backupExportCommand = defineCommand<ExportFlags>({
       '2026-11-21T07:15:00Z',
     ),
     newBase: flag('Start a new base: export all cells again'),
+    copyTo: text(
+      'Another storage root that gets the chain too, for a cluster that cannot read the first (default: none)',
+      'root',
+    ),
   },
   run: (call) => {
-    const { chain, tables, versions, families, raw, from, to, newBase } = call.flags;
+    const { chain, tables, versions, families, raw, from, to, newBase, copyTo } = call.flags;
     const more = { tables: splitList(tables), families: splitList(families) };
-    return startAndWarn('exportTables', call, { chain, versions, raw, from, to, newBase, ...more });
+    return startAndWarn('exportTables', call, { chain, versions, raw, from, to, newBase, copyTo, ...more });
   },
 });
 

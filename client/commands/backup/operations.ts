@@ -1,7 +1,7 @@
 import type { FlagParametersForType } from '@stricli/core';
 import type { RestorePlan } from '../../../workflows/contract/backup/plans.ts';
 import type { Operations, BackupOperation } from '../../backup/backup-client.ts';
-import { requireShownBy } from '../../runs/shown-by.ts';
+import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
@@ -127,15 +127,7 @@ export const backupDrillCommand = defineCommand<OperationFlags & { backup?: stri
   run: (call) => start('testRestore', call, { backup: call.flags.backup }),
 });
 
-export const backupFollowCommand = defineCommand<object>({
+export const backupFollowCommand = defineFollow('backup follow', {
   brief: 'Follow a backup, restore, drill, expiry, export or import to its end',
-  examples: ['temporal-hbase backup follow backup-3f2a9c01'],
-  flags: {},
-  arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start' }],
-  async run({ flags, arguments: [workflowId = ''], context, output }) {
-    await using connected = await context.connect(flags);
-    await requireShownBy('backup follow', connected.client, workflowId);
-    const { watchOperation } = await import('../../runs/watch-operation.ts');
-    output.document(await watchOperation({ connected, workflowId, context, output }));
-  },
+  example: 'backup-3f2a9c01',
 });

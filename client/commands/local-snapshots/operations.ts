@@ -1,6 +1,6 @@
 import type { FlagParametersForType } from '@stricli/core';
 import type { SnapshotRestorePlan } from '../../../workflows/contract/local-snapshots/plans.ts';
-import { requireShownBy } from '../../runs/shown-by.ts';
+import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
@@ -100,15 +100,7 @@ function isReplacingAgreed(call: CommandCall<RestoreFlags>, request: object): Pr
   });
 }
 
-export const snapshotFollowCommand = defineCommand<object>({
+export const snapshotFollowCommand = defineFollow('snapshot follow', {
   brief: 'Follow a run that takes or restores snapshots to its end',
-  examples: ['temporal-hbase snapshot follow snapshot-3f2a9c01'],
-  flags: {},
-  arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start' }],
-  async run({ flags, arguments: [workflowId = ''], context, output }) {
-    await using connected = await context.connect(flags);
-    await requireShownBy('snapshot follow', connected.client, workflowId);
-    const { watchOperation } = await import('../../runs/watch-operation.ts');
-    output.document(await watchOperation({ connected, workflowId, context, output }, 'snapshot follow'));
-  },
+  example: 'snapshot-3f2a9c01',
 });

@@ -12,7 +12,7 @@ import type { MigrationClient } from '../../migration/migration-client.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
 import { formatEvidence } from '../../render/migration/migration-status.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
-import { findShowCommand, requireShownBy } from '../../runs/shown-by.ts';
+import { findShowCommand, requireShownBy, STEERED } from '../../runs/shown-by.ts';
 import { count, flag, neededText, text, splitList } from '../../terminal/flags.ts';
 
 interface MessageFlags {
@@ -28,6 +28,8 @@ interface Message<Flags> extends Pick<
 > {
   /** It looks itself at what kind of run it is. */
   isForEveryRun?: true;
+  /** Backups, restores and copies take it too. */
+  isForOperations?: true;
   send(client: MigrationClient, message: Sending<Flags>): Promise<string>;
 }
 
@@ -42,14 +44,20 @@ interface Sending<Flags> {
 }
 
 /** A command that sends one update to a running migration and prints its answer. */
-function defineMessage<Flags extends object>({ send, isForEveryRun, ...docs }: Message<Flags>): Command<AppContext> {
+function defineMessage<Flags extends object>({
+  send,
+  isForEveryRun,
+  isForOperations,
+  ...docs
+}: Message<Flags>): Command<AppContext> {
   return defineCommand<Flags & MessageFlags>({
     ...docs,
     flags: { ...docs.flags, by: BY } as CommandDefinition<Flags & MessageFlags>['flags'],
     arguments: [WORKFLOW_ID, ...(docs.arguments ?? [])],
     async run({ flags, arguments: [workflowId = '', ...rest], context, output }) {
       await using connected = await context.connect(flags);
-      if (isForEveryRun !== true) await requireShownBy('status', connected.client, workflowId);
+      if (isForEveryRun !== true)
+        await requireShownBy(isForOperations ? STEERED : 'status', connected.client, workflowId);
       const client = await openMigrations(connected, output);
       const answer = await send(client, {
         workflowId,
@@ -117,7 +125,8 @@ export const rejectCommand = defineMessage<{ reason?: string }>({
 
 export const pauseCommand = defineMessage({
   brief: 'Pause: no new step starts, running steps finish',
-  examples: ['temporal-hbase pause migrate-dc-exit-1'],
+  examples: ['temporal-hbase pause migrate-dc-exit-1', 'temporal-hbase pause backup-3f2a9c01'],
+  isForOperations: true,
   flags: {},
   send: (client, { workflowId, by }) => client.pause(workflowId, by),
 });
@@ -125,8 +134,9 @@ export const pauseCommand = defineMessage({
 export const resumeCommand = defineMessage<{ what?: string }>({
   brief: 'Continue after a pause, a full disk or a fixed failure; after a rejection with `--what rejected`',
   examples: ['temporal-hbase resume migrate-dc-exit-1', 'temporal-hbase resume migrate-dc-exit-1 --what rejected'],
+  isForOperations: true,
   flags: {
-    what: text('Code of the one blocker to lift (default: all but `rejected`)', 'code'),
+    what: text('Code of the one blocker to lift (default: all but `rejected` and `approval`)', 'code'),
   },
   send: (client, { workflowId, by, flags: { what } }) => client.resume(workflowId, { by, code: what }),
 });

@@ -3,7 +3,6 @@ import {
   startWorkerProcess,
   startWriter,
   type SandboxDescription,
-  type StartedWorkerProcess,
   type StartedWriter,
 } from '../../../sandbox/index.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
@@ -11,7 +10,13 @@ import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
 import { DEMO_TABLES, DEMO_WAVES } from './demo-tables.ts';
 import { formatDemoResult, toDemoResult, toReportPage } from './demo-result.ts';
-import { type DemoOptions, type DemoSandbox, type FinishedDemo, withDemoSandbox } from '../demo-sandbox.ts';
+import {
+  createWorkerSlot,
+  type DemoOptions,
+  type DemoSandbox,
+  type FinishedDemo,
+  withDemoSandbox,
+} from '../demo-sandbox.ts';
 import { runWave } from './run-wave.ts';
 import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
 
@@ -65,20 +70,6 @@ function startWriters({ stateDir, clusters }: SandboxDescription): Promise<Start
       }),
     ),
   );
-}
-
-function createWorkerSlot({ stateDir, environment }: SandboxDescription, first: StartedWorkerProcess) {
-  let current = first;
-  let kills = 0;
-  return {
-    async replace() {
-      await current.kill();
-      kills += 1;
-      current = await startWorkerProcess({ stateDir, environment });
-    },
-    stop: () => current.stop(),
-    kills: () => kills,
-  };
 }
 
 async function listLeftRuns({ client, target }: ConnectedClient): Promise<string[]> {

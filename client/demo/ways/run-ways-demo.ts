@@ -4,12 +4,19 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { ReplicateTablesInput } from '../../../workflows/contract/migration/requests/replicate-tables.ts';
 import { WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
 import { MigrationClient } from '../../migration/migration-client.ts';
-import { ClusterClient } from '../../runs/cluster-client.ts';
+import { OperationClient } from '../../runs/operation-client.ts';
+import type { OperatorDesk } from './by-operator.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { newId } from '../../temporal/new-id.ts';
 import { toReportedFailure } from '../../temporal/reported-failure.ts';
-import { type DemoOptions, type DemoSandbox, type FinishedDemo, withDemoSandbox } from '../demo-sandbox.ts';
+import {
+  createWorkerSlot,
+  type DemoOptions,
+  type DemoSandbox,
+  type FinishedDemo,
+  withDemoSandbox,
+} from '../demo-sandbox.ts';
 import { MOVED_TABLE, type Way, WAYS, WAYS_TABLE } from './ways.ts';
 import { formatWaysResult, toWayResult, toWaysPage, toWaysResult, type WayResult } from './ways-result.ts';
 
@@ -20,7 +27,7 @@ const COPY_TIMEOUT_MS = 600_000;
 export function runWaysDemo(options: DemoOptions): Promise<FinishedDemo> {
   return withDemoSandbox(options, (sandbox) => runWays(options, sandbox), {
     // The client of `abfs://` for the emulator is in Hadoop 3.4 only.
-    pair: '2.6.1:2.6.1',
+    pair: '2.6.1-phoenix:2.6.1-phoenix',
     storage: ['s3', 'azure'],
   });
 }
@@ -28,7 +35,7 @@ export function runWaysDemo(options: DemoOptions): Promise<FinishedDemo> {
 async function runWays(options: DemoOptions, { description }: DemoSandbox): Promise<FinishedDemo> {
   const { context, output } = options;
   output.note('loading two tables and starting a worker');
-  const [, connected, worker] = await Promise.all([
+  const [, connected, firstWorker] = await Promise.all([
     loadTables(
       description.clusters.old,
       [WAYS_TABLE, MOVED_TABLE].map((name) => ({ name, regions: 3, rows: ROWS })),
@@ -37,14 +44,19 @@ async function runWays(options: DemoOptions, { description }: DemoSandbox): Prom
     startWorkerProcess(description),
   ]);
   await using _connected = connected;
-  const clusters = new ClusterClient({ client: connected.client, taskQueue: connected.target.taskQueue });
+  const { client, target } = connected;
+  const operations = new OperationClient({ client, taskQueue: target.taskQueue });
+  const worker = createWorkerSlot(description, firstWorker);
+  const desk = { sandbox: description, client, operations, replaceWorker: worker.replace };
   const ways: WayResult[] = [];
   for (const way of WAYS) {
     context.interrupted.throwIfAborted();
     output.note(`${way.way}: ${way.table} from ${way.from} to ${way.to}`);
-    ways.push(await runWay(way, { connected, clusters }));
+    const result = await runWay(way, { connected, desk });
+    if (result.failure !== undefined) output.note(`${way.way} failed: ${result.failure}`);
+    ways.push(result);
   }
-  const leaks = await clusters.findLeaks();
+  const leaks = await operations.findLeaks();
   if (!options.keep) await worker.stop();
   const result = toWaysResult(
     ways,
@@ -54,13 +66,14 @@ async function runWays(options: DemoOptions, { description }: DemoSandbox): Prom
 }
 
 /** One that fails is in the table with the reason, so that the others are seen too. */
-async function runWay(way: Way, at: { connected: ConnectedClient; clusters: ClusterClient }): Promise<WayResult> {
+async function runWay(way: Way, at: { connected: ConnectedClient; desk: OperatorDesk }): Promise<WayResult> {
   const startedMs = Date.now();
   try {
+    await way.before?.(at.desk);
     for (const run of way.runs) await execute(at.connected, run);
     await using _replication = way.standing && (await keepUpToDate(at.connected, way.standing));
     const durationMs = Date.now() - startedMs;
-    return toWayResult(way, { compared: await compare(way, at.clusters), durationMs });
+    return toWayResult(way, { compared: await compare(way, at.desk.operations), durationMs });
   } catch (error) {
     const { code, message } = toReportedFailure(error);
     const nothing = { rows: 0, lostRows: 0, differentCells: 0, durationMs: Date.now() - startedMs };
@@ -88,7 +101,7 @@ async function keepUpToDate({ client, target }: ConnectedClient, request: Replic
   };
 }
 
-async function compare({ table, copy }: Way, clusters: ClusterClient) {
+async function compare({ table, copy }: Way, clusters: OperationClient) {
   const workflowId = await clusters.startCompare({
     source: 'old',
     target: copy.cluster,

@@ -1,5 +1,6 @@
 import type { REQUESTS } from '../../../workflows/contract/both/requests.ts';
 import type { ReplicateTablesInput } from '../../../workflows/contract/migration/requests/replicate-tables.ts';
+import { createPhoenixTables, type OperatorDesk, startOnCopiedRoot } from './by-operator.ts';
 
 /** One way to bring a table to another place. */
 export interface Way {
@@ -8,6 +9,8 @@ export interface Way {
   from: string;
   to: string;
   table: string;
+  /** What an operator does first. */
+  before?(desk: OperatorDesk): Promise<void>;
   /** Workflows that an operator starts for it, one after another, with their requests. */
   runs: readonly (readonly [keyof typeof REQUESTS, object])[];
   /** A replication of these tables, which is cancelled when the copy was compared. */
@@ -24,6 +27,7 @@ const OLD_TO_NEW = { source: 'old', target: 'new' } as const;
 const ONE = { tables: [WAYS_TABLE] };
 /** These lines have a bug without a fix; every cell is compared before the cutover. */
 const ACCEPTED = ['bug.HBASE-29987'];
+const CUTOVER = { approval: 'automatic', switchClients: 'switch-writers', maxWritePause: '2m' };
 
 /** Small tables, so that each way takes seconds: what it costs is measured by `npm run bench`. */
 export const WAYS: readonly Way[] = [
@@ -56,6 +60,17 @@ export const WAYS: readonly Way[] = [
   toBackup({ way: 'backupAbfs', root: 'backups-on-abfs' }),
   toBackup({ way: 'backupWasb', root: 'backups-on-wasb' }),
   {
+    way: 'azcopy',
+    from: 'old',
+    to: 'new, by an export that AzCopy brings to Azure',
+    table: WAYS_TABLE,
+    runs: [
+      ['exportTables', { ...ONE, cluster: 'old', root: 'files', chain: 'ways', copyTo: 'by-azcopy' }],
+      ['importTables', { cluster: 'new', root: 'by-azcopy', chain: 'ways', as: { suffix: '_azcopy' } }],
+    ],
+    copy: { cluster: 'new', table: `${WAYS_TABLE}_azcopy` },
+  },
+  {
     way: 'replicate',
     from: 'old',
     to: 'new, and kept up to date',
@@ -76,12 +91,33 @@ export const WAYS: readonly Way[] = [
           ...OLD_TO_NEW,
           tables: [MOVED_TABLE],
           copy: { via: 'staging', staging: 'staging-on-s3' },
-          cutover: { approval: 'automatic', switchClients: 'switch-writers' },
+          cutover: CUTOVER,
           acceptWarnings: ACCEPTED,
         },
       ],
     ],
     copy: { cluster: 'new', table: MOVED_TABLE },
+  },
+  {
+    way: 'phoenix',
+    from: 'old',
+    to: 'new, with catalogue and index',
+    table: 'ORDERS',
+    before: createPhoenixTables,
+    runs: [
+      ['migrateTables', { ...OLD_TO_NEW, tables: ['ORDERS*', 'SYSTEM.*'], cutover: CUTOVER, acceptWarnings: ACCEPTED }],
+    ],
+    copy: { cluster: 'new', table: 'ORDERS' },
+  },
+  // It replaces all that `new` has, so it is last. No other way has brought this table there.
+  {
+    way: 'copyRoot',
+    from: 'old',
+    to: 'new, started on a copy of the root directory',
+    table: `${WAYS_TABLE}_copyTable`,
+    before: startOnCopiedRoot,
+    runs: [['openRootCopy', { cluster: 'new' }]],
+    copy: { cluster: 'new', table: `${WAYS_TABLE}_copyTable` },
   },
 ];
 

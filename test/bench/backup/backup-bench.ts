@@ -2,7 +2,12 @@ import { Client, Connection } from '@temporalio/client';
 import { createCatalogue } from '../../../activities/backup/catalogue/create-catalogue.ts';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { newId } from '../../../client/temporal/new-id.ts';
-import { startSandbox, startWorkerProcess, type SandboxDescription } from '../../../sandbox/index.ts';
+import {
+  startSandbox,
+  startWorkerProcess,
+  type SandboxDescription,
+  type SandboxOptions,
+} from '../../../sandbox/index.ts';
 import { createDeps } from '../../../worker/deps.ts';
 import { DEFAULT_TASK_QUEUE } from '../../../workflows/contract/workflow-types.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
@@ -28,11 +33,10 @@ import { writeSyntheticBackups } from './synthetic-backups.ts';
 
 /** The line whose ExportSnapshot compares checksums, so that both do the same work. */
 const CLUSTER = 'new';
-const SET = { cluster: CLUSTER, root: 'backups', set: 'bench' };
+const SET = { cluster: CLUSTER, set: 'bench' };
 const ONE: Shape = { tables: 1, regions: 4, first: 0, rows: 12_000, bytesPerRow: 100_000 };
 const SIX: Shape = { tables: 6, regions: 4, first: 0, rows: 2_000, bytesPerRow: 100_000 };
 const CHANGE = { regions: 4, first: 50_000, rows: 600, bytesPerRow: 100_000 };
-const ENTRIES = 1_000;
 
 export const BACKUP_PARTS = ['one', 'six', 'increment', 'expiry'] as const;
 export type BackupPart = (typeof BACKUP_PARTS)[number];
@@ -43,6 +47,8 @@ interface Shape extends Omit<Filling, 'tables'> {
 }
 
 interface BackupBench {
+  /** Storage root of the sandbox. */
+  root: string;
   sandbox: SandboxDescription;
   note(text: string): void;
   execute<T>(type: string, input: object): Promise<T>;
@@ -56,7 +62,16 @@ export async function runBackupBench({
   parts: readonly BackupPart[];
   note: (text: string) => void;
 }): Promise<BackupBenchResult> {
-  await using started = await startSandbox({ onProgress: note });
+  return withBackupBench({ note }, async (bench) =>
+    toBackupBenchResult(await measure(bench, parts), bench.sandbox.pair),
+  );
+}
+
+export async function withBackupBench<R>(
+  { note, ...options }: Pick<BackupBench, 'note'> & SandboxOptions,
+  use: (bench: BackupBench) => Promise<R>,
+): Promise<R> {
+  await using started = await startSandbox({ ...options, onProgress: note });
   const sandbox = started.description;
   await using _worker = await startWorkerProcess(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
@@ -71,7 +86,7 @@ export async function runBackupBench({
     };
     // As operators do before anything; a worker that runs for weeks has its agents warm.
     await new MigrationClient({ client }).checkClusters();
-    return toBackupBenchResult(await measure({ sandbox, note, execute }, parts), sandbox.pair);
+    return await use({ sandbox, root: 'backups', note, execute });
   } finally {
     await connection.close();
   }
@@ -97,8 +112,8 @@ async function measure(bench: BackupBench, parts: readonly BackupPart[]): Promis
 }
 
 /** Ours ÷ by hand, of tables of the same shape in two namespaces: what is copied once would be skipped then. */
-async function measureCopies(
-  { sandbox, note, execute }: BackupBench,
+export async function measureCopies(
+  { sandbox, root, note, execute }: BackupBench,
   { namespace, shape: { tables, ...filling } }: { namespace: string; shape: Shape },
 ) {
   const cluster = sandbox.clusters[CLUSTER];
@@ -108,17 +123,17 @@ async function measureCopies(
   await fillTable(cluster, { tables: ofBoth, ...filling });
   const snapshots = names.map((name) => ({ name: `${namespace}_${name}`, table: `${namespace}hand:${name}` }));
   await takeSnapshots(cluster, snapshots);
-  const root = new URL('/backups-by-hand', cluster.rootDir).href;
-  const set = { ...SET, set: namespace };
+  const byHand = `${loadInventory(sandbox.clustersFile).storageRoots.get(root)?.uri}-by-hand`;
+  const set = { ...SET, root, set: namespace };
   let bytes = 0;
   const backupMs = await timed(async () => {
     ({ bytes } = await execute<BackupReport>('backUpTables', { ...set, tables: [`${namespace}ours:*`] }));
   });
-  const exportMs = await exportByHand(cluster, { snapshots, from: cluster.rootDir, to: root });
+  const exportMs = await exportByHand(cluster, { snapshots, from: cluster.rootDir, to: byHand });
   note(`${namespace}: backup of ${bytes} bytes: ${seconds(backupMs)}; by hand: ${seconds(exportMs)}`);
   await deleteSnapshots(cluster, snapshots);
   const restoreMs = await timed(() => execute('restoreTables', { ...set, as: { namespace: `${namespace}back` } }));
-  const restoreByHandMs = await restoreByHand(cluster, { snapshots, from: root });
+  const restoreByHandMs = await restoreByHand(cluster, { snapshots, from: byHand });
   note(`${namespace}: restore: ${seconds(restoreMs)}; by hand: ${seconds(restoreByHandMs)}`);
   return {
     backup: exportMs / backupMs,
@@ -129,10 +144,10 @@ async function measureCopies(
 }
 
 /** Bytes copied ÷ bytes of the keys and values that were written since the backup before. */
-async function measureIncrement({ sandbox, note, execute }: BackupBench): Promise<number> {
+async function measureIncrement({ sandbox, root, note, execute }: BackupBench): Promise<number> {
   const cluster = sandbox.clusters[CLUSTER];
   const table = 'changed:rows';
-  const backUp = { ...SET, tables: [table] };
+  const backUp = { ...SET, root, tables: [table] };
   await fillTable(cluster, { tables: [table], ...CHANGE, first: 0, rows: 2_000 });
   await execute<BackupReport>('backUpTables', backUp);
   const changed = await fillTable(cluster, { tables: [table], ...CHANGE });
@@ -142,27 +157,27 @@ async function measureIncrement({ sandbox, note, execute }: BackupBench): Promis
 }
 
 /** Beside a real backup of their set, which stays. */
-async function measureExpiry({ sandbox, note, execute }: BackupBench): Promise<number> {
+export async function measureExpiry({ sandbox, root, note, execute }: BackupBench, entries = 1_000): Promise<number> {
   const table = 'kept:rows';
   await fillTable(sandbox.clusters[CLUSTER], { tables: [table], ...CHANGE, rows: 10 });
-  const set = { ...SET, set: 'expiry' };
+  const set = { ...SET, root, set: 'expiry' };
   const { backupId } = await execute<BackupReport>('backUpTables', { ...set, tables: [table] });
   const inventory = loadInventory(sandbox.clustersFile);
-  const rootUri = inventory.storageRoots.get(SET.root)?.uri ?? '';
+  const rootUri = inventory.storageRoots.get(root)?.uri ?? '';
   const deps = createDeps(inventory);
   try {
     const { files } = await deps.cluster(CLUSTER);
     const newest = (await createCatalogue({ files, rootUri, nowMs: () => Date.now() }).readOne(backupId)).record;
-    note(`writing ${ENTRIES} entries of the catalogue`);
-    await writeSyntheticBackups(files, { rootUri, newest, count: ENTRIES });
+    note(`writing ${entries} entries of the catalogue`);
+    await writeSyntheticBackups(files, { rootUri, newest, count: entries });
     note('expiring them');
   } finally {
     await deps.close();
   }
   const report = await execute<ExpiryReport>('expireBackups', { ...set, keep: { last: 1 }, grace: '0s' });
-  if (report.expired.length !== ENTRIES) throw new Error(`${report.expired.length} backups have expired`);
-  note(`expiry of ${ENTRIES} backups, ${report.freed.files} files: ${seconds(report.durationMs)}`);
-  return report.durationMs / ENTRIES;
+  if (report.expired.length !== entries) throw new Error(`${report.expired.length} backups have expired`);
+  note(`expiry of ${entries} backups, ${report.freed.files} files: ${seconds(report.durationMs)}`);
+  return report.durationMs / entries;
 }
 
 function seconds(ms: number): string {

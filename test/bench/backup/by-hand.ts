@@ -5,6 +5,8 @@ import type { SandboxCluster } from '../../../sandbox/index.ts';
 
 const FILL = fileURLToPath(new URL('./fill-table.rb', import.meta.url));
 const EXPORT = 'org.apache.hadoop.hbase.snapshot.ExportSnapshot';
+/** Without them it fails, or runs out of memory (HB107). */
+const FOR_BUCKETS = ['-Dsnapshot.export.skip.tmp=true', '-Dsnapshot.export.buffer.size=4194304', '-no-checksum-verify'];
 const TIMEOUT_MS = 10 * 60_000;
 
 /** What an operator types, one process per line. */
@@ -67,9 +69,21 @@ export function exportByHand(
   cluster: SandboxCluster,
   { snapshots, from, to }: { snapshots: SnapshotByHand[]; from: string; to: string },
 ): Promise<number> {
+  const options = [from, to].every((uri) => uri.startsWith('hdfs:')) ? [] : FOR_BUCKETS;
   return timed(async () => {
     for (const { name } of snapshots) {
-      await hbase(cluster, [EXPORT, '-snapshot', name, '-copy-from', from, '-copy-to', to, '-mappers', '4']);
+      await hbase(cluster, [
+        EXPORT,
+        ...options,
+        '-snapshot',
+        name,
+        '-copy-from',
+        from,
+        '-copy-to',
+        to,
+        '-mappers',
+        '4',
+      ]);
     }
   });
 }

@@ -16,6 +16,11 @@ export function defineVerbTests(open: () => HBaseCluster): void {
 
   test('facts: who is there, where the data is, what the line offers', async () => {
     const facts = await open().readFacts();
+    expect(await open().readIdentity()).toEqual({
+      clusterId: facts.clusterId,
+      homeDir: facts.homeDir,
+      settings: facts.settings,
+    });
     expect(facts.liveServers.length).toBeGreaterThan(0);
     expect(facts.clusterKey).toMatch(/^[^:]+:\d+:\/hbase$/);
     expect(facts.rootDir).toMatch(/^hdfs:\/\/.*\/hbase$/);

@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { isAlive, startRecorded } from '../../../sandbox/host/processes.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
@@ -9,17 +8,15 @@ import { startSandbox, type SandboxDescription } from '../../../sandbox/index.ts
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { ACCEPTED, approveWhenReady, openBench, readFailure, runWorkflow, waitForStatus } from '../support.ts';
+import { toScriptCommand } from '../../../sandbox/writer/run-script.ts';
 
-const SCRIPT = fileURLToPath(new URL('./phoenix.rb', import.meta.url));
 const WAVE = { source: 'old', target: 'new', acceptWarnings: ACCEPTED };
 const WHOLE = ['ORDERS*', 'SYSTEM.*'];
 
 type Cluster = SandboxDescription['clusters']['old'];
 
 const toCommand = (cluster: Cluster, args: string[]): [string, ...string[]] => [
-  path.join(cluster.binDir, 'hbase'),
-  'org.jruby.Main',
-  SCRIPT,
+  ...toScriptCommand(cluster, 'phoenix.rb'),
   ...args,
 ];
 
@@ -94,4 +91,26 @@ test('Phoenix: catalogue, tables and indexes move as one set under a live client
   expect(restored.tables.length).toBeGreaterThan(10);
   expect(await ask(target, 'read')).toEqual(moved);
   expect(await bench.findNewLeaks()).toEqual([]);
+});
+
+test('Phoenix 5.1 on HBase 2.4: a standing replication brings the set, and what a client writes afterwards', async () => {
+  await using started = await startSandbox({ pair: '2.4.17-phoenix:2.4.17-phoenix', pinnedTemporal: true });
+  const sandbox = started.description;
+  await using bench = await openBench(sandbox, 'phoenix');
+  const created = await ask(sandbox.clusters.old, 'create');
+  const writer = startWriter(sandbox);
+  await writer.waitFor(10);
+  const { workflowId } = await bench.hbase.startReplication({ ...WAVE, tables: WHOLE, name: 'phoenix' });
+  await waitForStatus(bench, workflowId, {
+    what: 'the copies',
+    timeoutMs: 600_000,
+    is: ({ phase, failure }) => phase === 'replicating' || failure !== undefined,
+  });
+  expect((await bench.hbase.readStatus(workflowId)).failure).toBeUndefined();
+  await writer.waitFor(100);
+  const last = await writer.end();
+  const rows = String(1_000 + last - 10_000);
+  await expect
+    .poll(() => ask(sandbox.clusters.new, 'read'), { timeout: 180_000 })
+    .toEqual({ ...created, rows, indexed: rows, last: String(last) });
 });

@@ -6,6 +6,7 @@ import type { FindingRow } from '../../../workflows/contract/finding-codes.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { PREFLIGHT_CODES } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { TABLE_COPY_CODES } from '../../../workflows/contract/table-copy/finding-codes.ts';
+import { ROOT_COPY_CODES } from '../../../workflows/contract/root-copy/finding-codes.ts';
 
 const read = (pattern: string): string =>
   globSync(pattern)
@@ -18,6 +19,7 @@ test.each([
   ['backups', BACKUP_CODES, 'activities/{backup/{preflight,roots},facts,steps/backup/archive,restoring}/*.ts', 25],
   ['local snapshots', OWN_SNAPSHOT_CODES, 'activities/local-snapshots/*.ts', 10],
   ['copies', TABLE_COPY_CODES, 'activities/table-copy/*.ts', 10],
+  ['root directories', ROOT_COPY_CODES, 'activities/{,steps/}root-copy/*.ts', 10],
 ] as const)('the table of findings of %s: has no code that no check finds', (_, codes, pattern, least) => {
   const sources = read(pattern);
   const toHead = (code: string) => code.replace(/<.*/, '');
@@ -31,7 +33,7 @@ test.each([
 test('what goes wrong: each failure and each finding says what to do', () => {
   const fixes = [
     ...Object.entries(FAILURES).map(([code, { hint }]) => [code, hint]),
-    ...[PREFLIGHT_CODES, BACKUP_CODES, OWN_SNAPSHOT_CODES, TABLE_COPY_CODES]
+    ...[PREFLIGHT_CODES, BACKUP_CODES, OWN_SNAPSHOT_CODES, TABLE_COPY_CODES, ROOT_COPY_CODES]
       .flatMap(Object.entries<FindingRow>)
       .map(([code, { fix }]) => [code, fix]),
   ];
@@ -43,7 +45,13 @@ test('what goes wrong: each failure and each finding says what to do', () => {
 /** A second table by hand would not follow the code. */
 test('levels and fixes of findings: are in one table, which is generated', () => {
   const codes = new Set(
-    Object.keys({ ...PREFLIGHT_CODES, ...BACKUP_CODES, ...OWN_SNAPSHOT_CODES, ...TABLE_COPY_CODES }),
+    Object.keys({
+      ...PREFLIGHT_CODES,
+      ...BACKUP_CODES,
+      ...OWN_SNAPSHOT_CODES,
+      ...TABLE_COPY_CODES,
+      ...ROOT_COPY_CODES,
+    }),
   );
   const rowsOf = (page: string) =>
     [...read(page).matchAll(/^\| `([^`]+)` \| (?:error|warn|info)/gm)]

@@ -3,6 +3,7 @@ import type { RunRef } from '../run.ts';
 import type { RootRef } from '../operation.ts';
 import type { DrillPlan, PlannedDrillTable } from './plans.ts';
 import type { BackupId, DrillResult } from './record.ts';
+import type { ContentDigest } from '../comparing/compare-tables.ts';
 
 export interface DigestExportInput {
   run: RunRef;
@@ -11,13 +12,6 @@ export interface DigestExportInput {
   root: RootRef;
   /** Digests every n-th region only, as in the plan. */
   everyNthRegion?: number | undefined;
-}
-
-/** Every cell that a reader without TTL would see, of the regions that were read, in order. */
-export interface ContentDigest {
-  rows: number;
-  cells: number;
-  digest: string;
 }
 
 export interface CompareScratchInput {

@@ -47,6 +47,8 @@ export interface BackupPlan extends RecordedPlan {
   tables: PlannedBackupTable[];
   /** Names and patterns of a scheduled run that match nothing any more: its backup is partial. */
   missing?: FailedTable[];
+  /** It ends with an HDFS snapshot of its root. */
+  isProtected?: true;
   findings: Finding[];
 }
 

@@ -32,7 +32,7 @@ import type {
   OpenedExport,
   SealExportInput,
 } from './export.ts';
-import type { PlanOperationInput } from '../operation.ts';
+import type { PlanOperationInput, RootRef } from '../operation.ts';
 import type {
   AdoptionPlan,
   BackupPlan,
@@ -46,7 +46,7 @@ import type { BackedUpTable, BackupAudit, BackupDetails, BackupId } from './reco
 import type { RetentionDecision } from './requests.ts';
 import type { CataloguePlace, CatalogueSummary } from './catalogue.ts';
 import type { CheckBackupInput, CompareFilesInput, ImportFromRootInput, RecordRestoreInput } from './restore.ts';
-import type { DrilledTable, CompareScratchInput, ContentDigest, DigestExportInput, RecordProofInput } from './drill.ts';
+import type { DrilledTable, CompareScratchInput, DigestExportInput, RecordProofInput } from './drill.ts';
 import type {
   DecideExpiryInput,
   EmptiedTrash,
@@ -57,6 +57,7 @@ import type {
 } from './expiry.ts';
 import type { ChosenCopies, CopiedArchive, CopyPlace, BackupCopyPlan, SealCopyInput } from './copies.ts';
 import type { DigestFilesInput, ExportToRootInput, SealBackupInput, SealedBackup, SourceClocks } from './back-up.ts';
+import type { ContentDigest } from '../comparing/compare-tables.ts';
 
 /**
  * Activities of backups, beside those that they share with others.
@@ -76,6 +77,8 @@ export interface BackupSteps {
   digestFiles(input: DigestFilesInput): Promise<Required<BackedUpTable>['read']>;
   /** Checks every file in the root, writes the file lists, and last the record: then it is a backup (H39). */
   sealBackup(input: SealBackupInput): Promise<SealedBackup>;
+  /** Takes an HDFS snapshot of the root, and deletes old ones. */
+  protectRoot(input: { run: RunRef; root: RootRef; backupId: string }): Promise<StepResult>;
 
   // --- copies of backups in other roots
   /** Looks at the cluster and all roots. All problems at once. */
@@ -155,6 +158,8 @@ export interface BackupSteps {
   exportTable(input: ExportTableInput): Promise<ExportedTableRef>;
   /** Looks at every file, and writes the record: then it is part of the chain. */
   sealExport(input: SealExportInput): Promise<{ digest: string }>;
+  /** Brings the exports of the chain that another root lacks. */
+  copyExports(input: { run: RunRef; plan: ExportPlan; into: RootRef }): Promise<StepResult>;
   /** Chooses the exports, names every table, looks at the cluster. All problems at once. */
   planImport(input: PlanOperationInput): Promise<ImportPlan>;
   /** Every file of these tables in these exports, before anything is written. */

@@ -13,6 +13,7 @@ import type { BackupSteps } from '../backup/steps.ts';
 import type { SnapshotSteps } from '../local-snapshots/plans.ts';
 import type { OperationSteps } from '../operation.ts';
 import type { TableCopySteps } from '../table-copy/copy-tables.ts';
+import type { RootCopySteps } from '../root-copy/copy-root.ts';
 
 /**
  * Every activity by its name, with what goes in and comes out: the contract between workflows and activities.
@@ -20,12 +21,13 @@ import type { TableCopySteps } from '../table-copy/copy-tables.ts';
  *
  * WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one.
  */
-export interface Steps extends MigrationSteps, OperationSteps, BackupSteps, SnapshotSteps, TableCopySteps {
+export interface Steps
+  extends MigrationSteps, OperationSteps, BackupSteps, SnapshotSteps, TableCopySteps, RootCopySteps {
   /** The request in the input of a short workflow, as its type says. */
   checkInput(input: { type: RequestType; input: unknown }): Promise<object>;
   /** Remote command, undo and idempotence test of each step that a dry run has noted. */
   describePlan(input: { acts: PlannedAct[] }): Promise<PlannedStep[]>;
-  checkClusters(input: { clusters?: ClusterName[] }): Promise<ClusterReport[]>;
+  checkClusters(input: { clusters?: ClusterName[]; root?: string }): Promise<ClusterReport[]>;
   /** Everything records on all clusters say, or of one run. */
   listRuns(input: { runId?: RunId }): Promise<RunOverview[]>;
   /**
@@ -51,7 +53,7 @@ export type StepName = keyof Steps;
 /** Steps that a migration, or a workflow beside it, may run. */
 export type MigrationStepName = Exclude<
   StepName,
-  keyof (OperationSteps & BackupSteps & SnapshotSteps & TableCopySteps)
+  keyof (OperationSteps & BackupSteps & SnapshotSteps & TableCopySteps & RootCopySteps)
 >;
 
 /** A step that a dry run has come to, as it was called; or a line that needs no description, as a wait does. */

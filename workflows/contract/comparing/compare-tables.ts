@@ -177,3 +177,10 @@ export interface ComparingTable {
   sizeBytes: number;
   differentRows?: number;
 }
+
+/** Every cell that a reader without TTL would see, of the regions that were read, in order. */
+export interface ContentDigest {
+  rows: number;
+  cells: number;
+  digest: string;
+}

@@ -28,6 +28,11 @@ export const named = (what: string) =>
     .regex(COMMAND_NAME, { error: `must be the name of ${what} in the clusters file, not a command line or a URL` })
     .describe(`Name of ${what} in the clusters file.`);
 
+/** A storage root of the clusters file, or one folder in it. */
+export const rootFolder = z.string({ error: 'must be text' }).regex(/^[A-Za-z0-9][\w.-]{0,62}(?:\/\w[\w.-]*)?$/, {
+  error: 'must be the name of a storage root, or "name/folder", such as "far/20261121T030000Z-k3x9"',
+});
+
 export const wholeNumber = ({ least, most }: { least: number; most: number }) => {
   const error = `must be a whole number from ${least} to ${most}`;
   return z.number({ error }).int({ error }).min(least, { error }).max(most, { error });

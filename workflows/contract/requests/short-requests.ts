@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { cluster, flag } from './fields.ts';
+import { cluster, flag, rootFolder } from './fields.ts';
 import { defineShortRequest } from './parse-request.ts';
 
 const runId = z.string({ error: 'must be the id of a run' }).min(1, { error: 'must be the id of a run' });
@@ -9,6 +9,7 @@ const clustersSchema = z.strictObject({
     .array(cluster('cluster'), { error: 'must be a list of names, such as ["old"]' })
     .optional()
     .describe('Names of clusters in the clusters file (default: all of them).'),
+  root: rootFolder.optional().describe('Check only whether HBase can start on this storage root, or on "name/folder".'),
 });
 export const CHECK = defineShortRequest(clustersSchema, { clusters: ['old'] });
 

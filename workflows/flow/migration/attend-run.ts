@@ -1,4 +1,4 @@
-import { CancellationScope, setCurrentDetails, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, defineQuery, setCurrentDetails, setHandler, workflowInfo } from '@temporalio/workflow';
 import type { CarriedRun } from '../../contract/migration/carried-run.ts';
 import type { MigrationPlan, PlanMigrationInput } from '../../contract/migration/plan.ts';
 import { type AskedAlerts, withAlarms } from './alarms.ts';
@@ -8,7 +8,11 @@ import { createHeldStepBoard, untilHealedOrRefused, untilUndone } from './until-
 import { wasReset } from './forgotten-copies.ts';
 import { Inbox } from './inbox.ts';
 import { createLastKnownMemo } from './last-known.ts';
-import { listen } from './listen.ts';
+import { type MessageName } from '../../contract/migration/messages.ts';
+import type { MigrationStatus } from '../../contract/migration/status.ts';
+import { MESSAGE_RULES } from './message-rules.ts';
+import { STATUS_QUERY } from '../../contract/workflow-types.ts';
+import { takeMessage } from '../take-message.ts';
 import { createMigrationGauges } from './migration-gauges.ts';
 import { createRun, type Run } from './run.ts';
 import { fromCarried } from './carry-run.ts';
@@ -138,4 +142,22 @@ interface Beginning {
   work: CancellationScope;
   isStanding: true | undefined;
   ask: (alerts: AskedAlerts | undefined) => void;
+}
+
+/** Sets every handler, before the workflow's first await. */
+function listen(inbox: Inbox): void {
+  setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => inbox.live.status, {
+    description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
+  });
+  for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) listenFor(inbox, name);
+}
+
+function listenFor(inbox: Inbox, name: MessageName): void {
+  const { description, judge } = MESSAGE_RULES[name];
+  takeMessage(name, {
+    description,
+    judge: (body) => judge(inbox, body),
+    notice: (message) => inbox.live.notice(message),
+    getCode: () => (inbox.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),
+  });
 }

@@ -5,7 +5,7 @@ import type { AdoptionRequest } from '../../../../workflows/contract/backup/requ
 import type { Problem } from '../../../../workflows/contract/failures.ts';
 import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { SnapshotName } from '../../../../workflows/contract/names.ts';
-import { type AskedOperation, type OwnPlan, planAsked, toSortedId } from '../../../backup/preflight/plan-asked.ts';
+import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { judgeRoot } from '../../../backup/preflight/judge-backup.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
@@ -14,6 +14,7 @@ import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import type { SnapshotDescription } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
+import { toSortedId } from '../../../facts/plan-operation.ts';
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planAdoption = defineActivity({

@@ -12,9 +12,10 @@ import { readSizedTable } from '../../../facts/read-sized-table.ts';
 import { resolveTables } from '../../../facts/resolve-tables.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { type BackupFacts, judgeBackup } from '../../../backup/preflight/judge-backup.ts';
-import { type AskedOperation, type OwnPlan, planAsked, toSortedId } from '../../../backup/preflight/plan-asked.ts';
+import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { readRootState } from '../../../backup/roots/read-root.ts';
+import { toSortedId } from '../../../facts/plan-operation.ts';
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planBackup = defineActivity({
@@ -41,6 +42,7 @@ async function plan(asked: AskedOperation<BackupRequest>, { deps }: StepWorld): 
       return { table, snapshot: mintSnapshotName(runId, { table }), sizeBytes, knownBy };
     }),
     missing,
+    ...(deps.inventory.storageRoots.get(root.name)?.protect && { isProtected: true }),
     findings,
   };
 }

@@ -1,12 +1,13 @@
 import type { BackedUpFamily, BackedUpTable, BackupFiles } from '../../../../workflows/contract/backup/record.ts';
-import type { CompareScratchInput, DrilledTable, ContentDigest } from '../../../../workflows/contract/backup/drill.ts';
+import type { CompareScratchInput, DrilledTable } from '../../../../workflows/contract/backup/drill.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { SnapshotDescription, SnapshotFile } from '../../../hbase/backup-verbs.ts';
 import type { FamilyDescription, HBaseCluster, RegionInfo } from '../../../hbase/cluster.ts';
 import { describeChanged, findChanged } from '../../../backup/compare/file-digests.ts';
-import { digestContent } from '../../../backup/compare/content-digest.ts';
+import { digestContent } from '../../../comparing/content-digest.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
+import type { ContentDigest } from '../../../../workflows/contract/comparing/compare-tables.ts';
 
 /** So many differences of one kind are told in words. */
 const MOST_TOLD = 5;

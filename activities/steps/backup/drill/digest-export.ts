@@ -1,8 +1,9 @@
-import type { ContentDigest, DigestExportInput } from '../../../../workflows/contract/backup/drill.ts';
+import type { DigestExportInput } from '../../../../workflows/contract/backup/drill.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { findScratchPlace } from '../../../backup/roots/scratch-place.ts';
-import { digestContent } from '../../../backup/compare/content-digest.ts';
+import { digestContent } from '../../../comparing/content-digest.ts';
+import type { ContentDigest } from '../../../../workflows/contract/comparing/compare-tables.ts';
 
 /** Every HFile is read whole, with its checksums, so that there is something to compare the scratch table with. */
 export const digestExport = defineActivity({

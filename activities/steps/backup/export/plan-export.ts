@@ -3,17 +3,19 @@ import { EXPORT } from '../../../../workflows/contract/backup/requests/export-ta
 import type { Problem } from '../../../../workflows/contract/failures.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
-import { defineActivity } from '../../../step/define-step.ts';
+import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { TableDescription } from '../../../hbase/cluster.ts';
-import { toRequestFailure } from '../../../backup/roots/check-names.ts';
+import { requireNames, toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { judgeRoot } from '../../../backup/preflight/judge-backup.ts';
-import { type AskedOperation, type OwnPlan, planAsked, toSortedId } from '../../../backup/preflight/plan-asked.ts';
+import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { readRootState } from '../../../backup/roots/read-root.ts';
 import { parseVersion } from '../../../hbase/versions.ts';
 import { findMissingFamilies } from '../../../facts/missing-families.ts';
 import { readSizedTable } from '../../../facts/read-sized-table.ts';
 import { findSkipped, resolveTables } from '../../../facts/resolve-tables.ts';
 import { inParallel } from '../../../in-parallel.ts';
+import { toSortedId } from '../../../facts/plan-operation.ts';
+import { listDestinationProblems } from '../../../copying/destination-problems.ts';
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planExport = defineActivity({
@@ -21,13 +23,21 @@ export const planExport = defineActivity({
   run: planAsked<ExportPlan>({ operation: 'export', parse: EXPORT.parse, plan }),
 });
 
-async function plan(asked: AskedOperation<ExportRequest>): Promise<OwnPlan<ExportPlan>> {
+async function plan(asked: AskedOperation<ExportRequest>, { deps }: StepWorld): Promise<OwnPlan<ExportPlan>> {
   const { request, root, cluster, facts, place } = asked;
   const existing = await cluster.listTables();
   const { tables: names, problems } = resolveTables(request.tables, { existing, cluster: request.cluster });
   const found = await inParallel({ items: names, limit: 8 }, (table) => readSizedTable(cluster, table));
   const tables = found.filter((table) => table !== undefined);
-  const all = [...problems, ...findProblems(request, { tables, version: facts.version })];
+  const into = request.copyTo && requireNames({ ...request, root: request.copyTo }, deps.inventory);
+  const unusable = into
+    ? await listDestinationProblems(asked, { from: root.uri, to: into.uri, sizeBytes: 0 }, deps.inventory)
+    : [];
+  const all = [
+    ...problems,
+    ...unusable.map((message) => ({ field: 'copyTo', message })),
+    ...findProblems(request, { tables, version: facts.version }),
+  ];
   if (all.length > 0) throw toRequestFailure(all, toInvalidMessage(all, 'export request'));
   const findings = judgeRoot({ request, root, place, state: await readRootState(cluster, root) });
   requireAcceptable(findings, {
@@ -38,6 +48,7 @@ async function plan(asked: AskedOperation<ExportRequest>): Promise<OwnPlan<Expor
   return {
     exportId: toSortedId(asked),
     tables: [],
+    ...(into && { intoRoots: [into] }),
     exported: tables.map(({ table, sizeBytes }) => ({ table, sizeBytes })),
     skipped: findSkipped(request.tables, existing),
   };

@@ -1,11 +1,9 @@
 import type { CopyResult, CopySnapshotInput } from '../../../../workflows/contract/copy.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { ensureStagingOwner } from '../../../run-record/staging-owner.ts';
-import { COPIERS, type CopierCall } from '../../../copying/copier-args.ts';
-import { toCopyLimitMs, toJobGeneration, toStagingFolder } from '../../../copying/export-job.ts';
+import { toCopierJob } from '../../../copying/copier-job.ts';
+import { toJobGeneration, toStagingFolder } from '../../../copying/export-job.ts';
 import { runCopy, SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
-
-const DISTCP: CopierCall['config'] = { copier: { kind: 'distcp', options: [] }, mapReduce: { options: [] } };
 
 /** The snapshot's staging folder, from where the source put it to the file system the target reaches. */
 export const transferStaging = defineActivity({
@@ -14,7 +12,7 @@ export const transferStaging = defineActivity({
   plan: (input) => {
     const { from, to } = toFolders(input);
     return {
-      command: `copy ${from} to ${to}, by the copier of ${input.run.target} in the clusters file`,
+      command: `copy ${from} to ${to}, by the copier of the clusters file`,
       undo: "remove the run's own staging folder",
       doneWhen: SNAPSHOT_COPIED,
     };
@@ -28,26 +26,9 @@ async function run(input: CopySnapshotInput, world: StepWorld): Promise<CopyResu
   const { from, to } = toFolders(input);
   await record.note('staging', snapshot, { uri: input.toRoot });
   await ensureStagingOwner(target.files, { uri: input.toRoot, runId: ref.runId });
-  const zones = await Promise.all([from, to].map((uri) => target.files.readEncryptionZone(uri)));
-  const config = world.deps.inventory.clusters.get(ref.target) ?? DISTCP;
-  const copier = COPIERS[config.copier.kind];
-  const call = { ...input, from, to, config, isEncrypted: zones.some((zone) => zone !== undefined) };
-  return runCopy({
-    input,
-    world,
-    cluster: ref.target,
-    job: {
-      key: `${ref.runId}/transferStaging/${snapshot}/${toJobGeneration(input)}`,
-      timeLimitMs: toCopyLimitMs(input.totalBytes),
-      kind: 'program',
-      program: 'hadoop',
-      args: copier.toArgs(call),
-    },
-    checksum: copier.comparesChecksums(call) ? 'file-checksum' : 'length-only',
-    phase: 'transfer',
-    toRoot: to,
-    explain: copier.explain,
-  });
+  const key = `${ref.runId}/transferStaging/${snapshot}/${toJobGeneration(input)}`;
+  const copier = await toCopierJob({ ...input, cluster: ref.target, from, to, key }, world.deps);
+  return runCopy({ ...copier, input, world, cluster: ref.target, phase: 'transfer', toRoot: to });
 }
 
 function toFolders({ fromRoot, toRoot, snapshot }: CopySnapshotInput): { from: string; to: string } {

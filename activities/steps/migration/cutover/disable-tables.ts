@@ -3,12 +3,7 @@ import type { FenceInput, FenceResult } from '../../../../workflows/contract/mig
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { BULK_LOAD_LOOKBACK_MS, requireNoBulkLoads } from '../../../migration/draining/bulk-loads.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import {
-  closeTable,
-  waitUntilClosed,
-  type TableFence,
-  TABLES_AT_ONCE,
-} from '../../../migration/fencing/fence-one-table.ts';
+import { closeTable, waitUntilClosed, type TableFence, TABLES_AT_ONCE } from '../../../fences/fence-one-table.ts';
 import { requireUnmarked } from '../../../migration/fencing/marks.ts';
 import { readClockMs, readOldestClockMs } from '../../../facts/read-clocks.ts';
 

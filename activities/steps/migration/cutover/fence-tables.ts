@@ -13,7 +13,7 @@ import {
   waitUntilFenced,
   type TableFence,
   TABLES_AT_ONCE,
-} from '../../../migration/fencing/fence-one-table.ts';
+} from '../../../fences/fence-one-table.ts';
 import { noteBeforeFence } from '../../../migration/fencing/fenced-descriptors.ts';
 import { requireUnmarked } from '../../../migration/fencing/marks.ts';
 import { readClockMs } from '../../../facts/read-clocks.ts';

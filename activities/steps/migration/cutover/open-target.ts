@@ -4,7 +4,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { StepContext } from '../../../step/context.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { TABLES_AT_ONCE } from '../../../migration/fencing/fence-one-table.ts';
+import { TABLES_AT_ONCE } from '../../../fences/fence-one-table.ts';
 import { listMissingSentinels, toHex } from '../../../migration/draining/sentinels.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 

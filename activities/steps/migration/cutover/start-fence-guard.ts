@@ -5,7 +5,7 @@ import type { StepDeps } from '../../../step/deps.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { FenceGuardOrder, JobKey, JobState } from '../../../jobs/jobs.ts';
 import { requireCommand } from '../../../migration/fencing/fence-application.ts';
-import { requireFree } from '../../../migration/fencing/fence-one-table.ts';
+import { requireFree } from '../../../fences/fence-one-table.ts';
 import {
   ensureWarm,
   type GuardJobs,

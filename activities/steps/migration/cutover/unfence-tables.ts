@@ -5,7 +5,7 @@ import type { FenceNote } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { callFenceCommand } from '../../../migration/fencing/fence-application.ts';
-import { giveBack, type TableFence, TABLES_AT_ONCE } from '../../../migration/fencing/fence-one-table.ts';
+import { giveBack, type TableFence, TABLES_AT_ONCE } from '../../../fences/fence-one-table.ts';
 import { wasFenced } from '../../../migration/fencing/first-fence.ts';
 import { requireUnfenceMark } from '../../../migration/fencing/marks.ts';
 import { readClockMs } from '../../../facts/read-clocks.ts';

@@ -1,7 +1,5 @@
-import { describe, expect, test } from 'vitest';
-import { COPIERS } from '../../../../activities/copying/copier-args.ts';
+import { expect, test } from 'vitest';
 import { toCopyLimitMs, toExportJob } from '../../../../activities/copying/export-job.ts';
-import type { CopierKind } from '../../../../activities/inventory/schema.ts';
 import { createStepsFixture, TABLE } from '../steps/steps-fixture.ts';
 
 const FIRST = { 'snapshot.export.skip.tmp': 'true' };
@@ -30,76 +28,4 @@ test.each<[string, string, Record<string, string>]>([
 test('toCopyLimitMs: a week for a small table, and enough for 10 TB over a quarter of 100 Mbit/s', () => {
   expect(toCopyLimitMs(0)).toBe(7 * 86_400_000);
   expect(toCopyLimitMs(10e12)).toBeGreaterThan((10e12 / (100e6 / 8 / 4)) * 1_000);
-});
-
-describe('COPIERS', () => {
-  const call = { from: 'hdfs://a/x', to: 'hdfs://b/x', mappers: 8, bandwidthMb: 50 };
-  const mapReduce = { queue: 'batch', options: ['-Dmapreduce.map.memory.mb=2048'] };
-  const configOf = (kind: CopierKind, ...options: string[]) => ({ copier: { kind, options }, mapReduce });
-
-  test('DistCp: updates, with queue, limits and options before the paths', () => {
-    expect(COPIERS.distcp.toArgs({ ...call, config: configOf('distcp', '-log', '/tmp/l') })).toEqual([
-      'distcp',
-      '-Dmapreduce.job.queuename=batch',
-      '-Dmapreduce.map.memory.mb=2048',
-      '-update',
-      '-pbc',
-      '-m',
-      '8',
-      '-bandwidth',
-      '50',
-      '-log',
-      '/tmp/l',
-      'hdfs://a/x',
-      'hdfs://b/x',
-    ]);
-  });
-
-  test('DistCp between unlike file systems: does not compare their checksums', () => {
-    const args = COPIERS.distcp.toArgs({ ...call, config: configOf('distcp'), to: 'oss://b/x' });
-    expect(args).toContain('-skipcrccheck');
-    expect(args).not.toContain('-pbc');
-  });
-
-  test('DistCp told what to preserve: is told nothing else', () => {
-    expect(COPIERS.distcp.toArgs({ ...call, config: configOf('distcp', '-pugp') })).not.toContain('-pbc');
-  });
-
-  test('JindoDistCp: runs the jar named first among the options, in the queue of the cluster', () => {
-    const config = configOf('jindo-distcp', '/opt/jindo.jar', '--disableChecksum');
-    expect(COPIERS['jindo-distcp'].toArgs({ ...call, config })).toEqual([
-      'jar',
-      '/opt/jindo.jar',
-      '--src',
-      'hdfs://a/x',
-      '--dest',
-      'hdfs://b/x',
-      '--update',
-      '--parallelism',
-      '8',
-      '--bandWidth',
-      '50',
-      '--hadoopConf',
-      'mapreduce.job.queuename=batch',
-      '--hadoopConf',
-      'mapreduce.map.memory.mb=2048',
-      '--disableChecksum',
-    ]);
-  });
-
-  test.each([
-    ['DistCp within HDFS', configOf('distcp'), {}, true],
-    ['DistCp told not to', configOf('distcp', '-skipcrccheck'), {}, false],
-    ['DistCp into an encryption zone', configOf('distcp'), { isEncrypted: true }, false],
-    ['DistCp into an object store', configOf('distcp'), { to: 'oss://b/x' }, false],
-    ['JindoDistCp', configOf('jindo-distcp', '/opt/jindo.jar'), {}, false],
-  ])('%s: is said to compare checksums only if it does', (_what, config, change, expected) => {
-    expect(COPIERS[config.copier.kind].comparesChecksums({ ...call, config, ...change })).toBe(expected);
-  });
-
-  test('exit codes: are those of DistCp, modulo 256, and JindoDistCp has none', () => {
-    expect(COPIERS.distcp.explain?.(255)).toMatch(/source is missing/);
-    expect(COPIERS.distcp.explain?.(7)).toBeUndefined();
-    expect(COPIERS['jindo-distcp'].explain).toBeUndefined();
-  });
 });

@@ -46,7 +46,8 @@ const requestSchema = z.strictObject({
   to: instant.optional().describe('End of the time range, e.g. "2026-11-21T07:15:00Z" (default: as late as is safe).'),
   newBase: flag.default(false).describe('Start a new base: export all cells again.'),
   allowOtherCluster: flag.default(false).describe('Allow a root that holds backups of another cluster.'),
-  copy: exportCopy,
+  copyTo: root.optional().describe('Another storage root that gets the chain too, by its copier (default: none).'),
+  copy: group(copySchema.extend({ mappers: copyLimits.mappers, bandwidthMb: copyLimits.bandwidthMb })),
   by,
 });
 

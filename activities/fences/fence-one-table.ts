@@ -1,8 +1,8 @@
-import type { TableName } from '../../../workflows/contract/names.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
-import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
-import type { StepContext } from '../../step/context.ts';
-import { type MissingPart, type LookResult, waitUntil } from '../../step/wait-until.ts';
+import type { TableName } from '../../workflows/contract/names.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import type { StepContext } from '../step/context.ts';
+import { type MissingPart, type LookResult, waitUntil } from '../step/wait-until.ts';
 
 /** A fence that HBase itself holds; an application's fence is in `fence-application.ts`. */
 export interface TableFence {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { digestContent } from '../../../../../activities/backup/compare/content-digest.ts';
+import { digestContent } from '../../../../activities/comparing/content-digest.ts';
 
 const RANGES = ['', '1', '2', '3', '4'].map((startKey, at, all) => ({ startKey, endKey: all[at + 1] ?? '' }));
 

@@ -1,7 +1,7 @@
-import type { ContentDigest } from '../../../workflows/contract/backup/drill.ts';
-import { digestOf } from '../../digest.ts';
-import type { RangeDigest } from '../../hbase/cluster.ts';
-import { inParallel } from '../../in-parallel.ts';
+import { digestOf } from '../digest.ts';
+import type { RangeDigest } from '../hbase/cluster.ts';
+import { inParallel } from '../in-parallel.ts';
+import type { ContentDigest } from '../../workflows/contract/comparing/compare-tables.ts';
 
 /** Two digests can only be compared if they were made of equal pages. */
 const PAGE_ROWS = 5_000;

@@ -1,0 +1,45 @@
+import type { Copier, CopierCall } from './copier.ts';
+
+/** Its negative codes as a shell shows them, modulo 256 (HB82). */
+const EXITS: Record<number, string> = {
+  255: 'arguments not accepted, or the source is missing',
+  254: 'two sources have the same name',
+  253: 'a file system without ACLs',
+  252: 'a file system without extended attributes',
+  25: 'unknown error, see the log',
+};
+
+/** Hadoop's own, for every file system that the gateway has a client of. */
+export const DISTCP: Copier = {
+  program: 'hadoop',
+  toArgs: (call) => [
+    'distcp',
+    ...call.settings.map((setting) => `-D${setting}`),
+    '-update',
+    ...(call.isChanging ? ['-i'] : []),
+    ...(needsSkip(call) ? ['-skipcrccheck'] : []),
+    ...(keepsChecksums(call) ? ['-pbc'] : []),
+    '-m',
+    String(call.mappers),
+    ...(call.bandwidthMb > 0 ? ['-bandwidth', String(call.bandwidthMb)] : []),
+    ...call.options,
+    call.from,
+    call.to,
+  ],
+  comparesChecksums: (call) => isInHdfs(call) && !needsSkip(call) && !call.options.includes('-skipcrccheck'),
+  explain: (exitCode) => EXITS[exitCode],
+};
+
+/** Checksums of unlike file systems cannot be compared, nor those of two zones, and DistCp fails on that (HB81, HB84). */
+function needsSkip({ from, to, isEncrypted = false }: CopierCall): boolean {
+  return isEncrypted || from.split(':')[0] !== to.split(':')[0];
+}
+
+function isInHdfs({ from, to }: CopierCall): boolean {
+  return [from, to].every((uri) => uri.startsWith('hdfs:'));
+}
+
+/** What HDFS compares depends on the sizes of blocks and the type of checksums, which clusters may have unlike (HB81). */
+function keepsChecksums(call: CopierCall): boolean {
+  return isInHdfs(call) && !call.options.some((option) => option.startsWith('-p'));
+}

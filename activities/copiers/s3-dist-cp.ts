@@ -1,0 +1,16 @@
+import type { Copier } from './copier.ts';
+
+/** That of Amazon EMR. Its reducers do the copying. It has no limit of bandwidth, and no option to skip files that exist. */
+export const S3_DIST_CP: Copier = {
+  program: { path: 's3-dist-cp' },
+  toArgs: ({ from, to, mappers, settings, options }) => [
+    ...[`mapreduce.job.reduces=${mappers}`, ...settings].map((setting) => `-D${setting}`),
+    `--src=${from}`,
+    `--dest=${to}`,
+    ...options,
+  ],
+  refuse: ({ from, to }) => {
+    const other = [from, to].find((uri) => !/^(?:hdfs|s3[an]?):/.test(uri));
+    return other && `S3DistCp cannot use ${other}: it knows only HDFS and S3. Use the copier "distcp".`;
+  },
+};

@@ -1,0 +1,32 @@
+import { Failure } from '../../workflows/contract/failure.ts';
+import { NO_ACCESS } from '../../workflows/contract/failures.ts';
+import { formatBytes } from '../../workflows/contract/quantities.ts';
+import type { OperationPlace } from '../facts/plan-operation.ts';
+import { HBASE_ID_FILE } from '../facts/seen-root.ts';
+import type { Inventory } from '../inventory/inventory.ts';
+import { isInside } from '../inventory/storage-uri.ts';
+import { findCopierRefusal } from './copier-job.ts';
+
+/** Why a copier on the gateway of a cluster cannot bring a folder into the storage root `to`, in sentences. */
+export async function listDestinationProblems(
+  { cluster: { name, files }, facts }: Pick<OperationPlace, 'cluster' | 'facts'>,
+  { from, to, sizeBytes }: { from: string; to: string; sizeBytes: number },
+  inventory: Inventory,
+): Promise<string[]> {
+  const outer = [from, facts.rootDir].find((folder) => isInside(to, folder));
+  if (outer !== undefined) return [`${to} is inside ${outer}.`];
+  const problems = [findCopierRefusal({ cluster: name, from, to }, inventory)];
+  try {
+    if ((await files.read(`${to}/${HBASE_ID_FILE}`)) !== undefined)
+      return [`${to} is the root directory of a cluster.`];
+    await files.probeWrite(to);
+    const freeBytes = (await files.readFreeBytes(to)) ?? Infinity;
+    const needBytes = sizeBytes * (to.startsWith('hdfs:') ? Number(facts.settings['dfs.replication'] ?? 3) : 1);
+    if (freeBytes < needBytes)
+      problems.push(`${to} has ${formatBytes(freeBytes)} free, and the copy needs ${formatBytes(needBytes)}.`);
+  } catch (error) {
+    if (!(error instanceof Failure) || NO_ACCESS.test(error.code)) throw error;
+    problems.push(`${to} cannot be written from ${name}: ${error.message}`);
+  }
+  return problems.filter((problem) => problem !== undefined);
+}

@@ -1,0 +1,35 @@
+import { defineActivity } from '../../step/define-step.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { SwitchHBaseInput } from '../../../workflows/contract/root-copy/copy-root.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { findSignOfLife } from '../../root-copy/root-directory.ts';
+import { switchHBase } from '../../root-copy/switch-hbase.ts';
+
+export const startHBase = defineActivity({
+  name: 'startHBase',
+  on: ({ run }) => run.source,
+  plan: ({ command }) => ({
+    command: command ?? 'none: you start HBase',
+    undo: 'none needed',
+    doneWhen: 'the master answers, and no region is in transition',
+  }),
+  run: async (input, world) => {
+    const cluster = await world.deps.cluster(input.run.source);
+    return switchHBase(input, world, () => findMissing(cluster, input));
+  },
+});
+
+async function findMissing(cluster: HBaseCluster, input: SwitchHBaseInput): Promise<string | undefined> {
+  // A client of HBase would try for a minute.
+  if ((await findSignOfLife(cluster, input)) === undefined) return 'HBase is stopped';
+  try {
+    // Only a master that has finished its start lists them.
+    await cluster.listTables();
+    const { liveServers, regionsInTransition } = await cluster.readFacts();
+    if (liveServers.length === 0) return 'no region server is running';
+    return regionsInTransition === 0 ? undefined : `${regionsInTransition} regions are in transition`;
+  } catch (error) {
+    if (error instanceof Failure && !error.code.startsWith('ssh.')) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,18 @@
+import { defineActivity } from '../../step/define-step.ts';
+import { findSignOfLife } from '../../root-copy/root-directory.ts';
+import { switchHBase } from '../../root-copy/switch-hbase.ts';
+
+/** Each server writes what it has in memory into files when it stops, also of HBase's own tables. */
+export const stopHBase = defineActivity({
+  name: 'stopHBase',
+  on: ({ run }) => run.source,
+  plan: ({ command }) => ({
+    command: command ?? 'none: you stop HBase',
+    undo: 'start HBase',
+    doneWhen: 'no server listens, and no WAL is open',
+  }),
+  run: async (input, world) => {
+    const cluster = await world.deps.cluster(input.run.source);
+    return switchHBase(input, world, () => findSignOfLife(cluster, input));
+  },
+});

@@ -1,0 +1,30 @@
+import type { Command } from '@stricli/core';
+import type { AppContext } from '../terminal/context.ts';
+import { defineCommand } from '../terminal/define-command.ts';
+import { requireShownBy, type ShowCommand } from './shown-by.ts';
+
+interface FollowSpec {
+  brief: string;
+  /** A workflow ID. */
+  example: string;
+  /** Lines for a person, of the report at the end. @default none */
+  format?(report: unknown): string[];
+}
+
+/** The command that comes back to an operation. */
+export function defineFollow(command: ShowCommand, { brief, example, format }: FollowSpec): Command<AppContext> {
+  return defineCommand<object>({
+    brief,
+    examples: [`temporal-hbase ${command} ${example}`],
+    flags: {},
+    arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start' }],
+    async run({ flags, arguments: [workflowId = ''], context, output }) {
+      await using connected = await context.connect(flags);
+      await requireShownBy(command, connected.client, workflowId);
+      const { watchOperation } = await import('./watch-operation.ts');
+      const report = await watchOperation({ connected, workflowId, context, output }, command);
+      output.document(report);
+      for (const line of format?.(report) ?? []) output.line(line);
+    },
+  });
+}

@@ -1,0 +1,91 @@
+import type { CopyResult } from '../copy.ts';
+import type { Finding } from '../findings.ts';
+import type { ClusterName, TableName } from '../names.ts';
+import type { OperationPlan, PlanOperationInput, RootRef } from '../operation.ts';
+import type { RunRef, StepResult } from '../run.ts';
+import type { CopyRootRequest, OpenRootCopyRequest } from './requests/copy-root.ts';
+
+export interface RootCopyPlan extends OperationPlan {
+  operation: 'root-copy';
+  request: CopyRootRequest;
+  root: RootRef;
+  /** Name of the new folder in the storage root. */
+  copyId: string;
+  /** URI of the root directory that is read: the cluster's, or an earlier copy. */
+  from: string;
+  /** What is copied of it, by the names of its top folders. */
+  folders: { folder: string; sizeBytes: number }[];
+  /** Masters and region servers, as HBase names them. */
+  servers: string[];
+  findings: Finding[];
+}
+
+export interface RootOpeningPlan extends OperationPlan {
+  operation: 'root-opening';
+  request: OpenRootCopyRequest;
+}
+
+/** What `copyRoot` answers. */
+export interface RootCopyReport extends Pick<CopyResult, 'checksum'> {
+  /** `<storage root>/<folder>`, as `from` and `check --root` take it. */
+  copy: string;
+  /** `hbase.rootdir` of a cluster that starts on it. */
+  uri: string;
+  files: number;
+  sizeBytes: number;
+  /** From the approval until the cluster took writes again, or with `move` until the copy was complete. 0 with `from`. */
+  downtimeMs: number;
+}
+
+/** What `openRootCopy` answers. */
+export interface RootOpeningReport {
+  cluster: ClusterName;
+  /** `rows` is absent if the cells of the table were not recorded. */
+  tables: { table: TableName; rows?: number | undefined }[];
+  /** Differences that the request has accepted. */
+  findings: Finding[];
+}
+
+export interface RootCopyInput {
+  run: RunRef;
+  from: string;
+  /** URI of the run's own folder. */
+  to: string;
+}
+
+export interface RootFolderInput extends RootCopyInput {
+  folder: string;
+  sizeBytes: number;
+  /** HBase is still running. */
+  isChanging: boolean;
+  copy: CopyRootRequest['copy'];
+}
+
+export interface SwitchHBaseInput extends RootCopyInput {
+  servers: string[];
+  /** Of the clusters file. If omitted, a person does it. */
+  command?: string | undefined;
+}
+
+/** WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one. */
+export interface RootCopySteps {
+  planRootCopy(input: PlanOperationInput): Promise<RootCopyPlan>;
+  copyRootFolder(input: RootFolderInput): Promise<Pick<CopyResult, 'checksum'>>;
+  /** Makes every enabled table READONLY. */
+  fenceCluster(input: RootCopyInput): Promise<StepResult>;
+  /** Writes into the copy what a cluster must have that starts on it. */
+  recordCluster(input: RootCopyInput & Pick<CopyRootRequest, 'compare'>): Promise<StepResult>;
+  /** Returns when no server listens, and no WAL is open. */
+  stopHBase(input: SwitchHBaseInput): Promise<StepResult>;
+  /** Returns when HBase serves again. */
+  startHBase(input: SwitchHBaseInput): Promise<StepResult>;
+  /** POINT OF NO RETURN: HBase can start on the copy from here on, and nothing of ours deletes it. */
+  sealRootCopy(
+    input: RootCopyInput & { folders: string[]; servers: string[] },
+  ): Promise<Pick<RootCopyReport, 'files' | 'sizeBytes'>>;
+  planRootOpening(input: PlanOperationInput): Promise<RootOpeningPlan>;
+  /** Compares the cluster with the record in its root directory. */
+  compareCluster(input: { run: RunRef; rootDir: string; acceptWarnings: string[] }): Promise<RootOpeningReport>;
+  /** Allows writes to the tables that `fenceCluster` has made READONLY. */
+  openCluster(input: { run: RunRef; rootDir: string }): Promise<StepResult>;
+}

@@ -1,0 +1,34 @@
+import { ApplicationFailure, defineSignal, defineUpdate, setHandler } from '@temporalio/workflow';
+import type { FailureCode } from '../contract/failures.ts';
+
+/** `accept` does what the message asks for, and answers its sender. */
+export type MessageVerdict = { accept(): string } | { refused: string };
+
+interface MessageTaker {
+  description: string;
+  /** Changes nothing: it is also the validator of the update. */
+  judge(body: unknown): MessageVerdict;
+  notice(message: string): void;
+  /** Code of a refusal. @default `message.refused` */
+  getCode?(): FailureCode;
+}
+
+/** Each message is a signal (a refusal is recorded in the status) and an update (the sender gets the answer at once). */
+export function takeMessage(name: string, { description, judge, notice, getCode }: MessageTaker): void {
+  const requireAccepted = (body: unknown) => {
+    const judged = judge(body);
+    if ('accept' in judged) return judged;
+    const code = getCode?.() ?? 'message.refused';
+    throw ApplicationFailure.nonRetryable(judged.refused, code, { code });
+  };
+  const onSignal = (body: unknown): void => {
+    const judged = judge(body);
+    if ('accept' in judged) judged.accept();
+    else notice(`${name} was refused: ${judged.refused}`);
+  };
+  setHandler(defineSignal<[unknown]>(name), onSignal, { description });
+  setHandler(defineUpdate<string, [unknown]>(name), (body) => requireAccepted(body).accept(), {
+    description,
+    validator: (body) => void requireAccepted(body),
+  });
+}
