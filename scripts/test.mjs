@@ -1,6 +1,6 @@
 // Everything that proves the product, in one command: first the static checks, then every layer of tests. Each layer
 // runs even when one before it failed; the last line counts over all of them.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority, tmpdir } from 'node:os';
@@ -81,11 +81,15 @@ const toArgs = (project) =>
     `--outputFile.json=${toReport(project)}`,
   );
 
-function runLayer([project, minutes]) {
+/** Never synchronous: Ctrl-C would end only the layer that is running, and the next one would start. */
+const run = (command, args, minutes) =>
+  once(spawn(command, args, { stdio: 'inherit', timeout: minutes * 60_000 }), 'exit');
+
+async function runLayer([project, minutes]) {
   const startedAt = Date.now();
   console.log(`\n=== ${project}`);
-  const run = spawnSync('vitest', toArgs(project), { stdio: 'inherit', timeout: minutes * 60_000 });
-  tellLayer(project, { startedAt, status: run.status, why: run.error?.message ?? run.signal });
+  const [status, why] = await run('vitest', toArgs(project), minutes);
+  tellLayer(project, { startedAt, status, why });
 }
 
 /** @returns what waits for its end, and then prints all that it has said. */
@@ -125,13 +129,13 @@ function tellLayer(project, { startedAt, status, why }) {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
 if (chosen.length === 0) {
-  const check = spawnSync(process.execPath, ['scripts/check.mjs'], { stdio: 'inherit', timeout: 20 * 60_000 });
-  totals[check.status === 0 ? 'passed' : 'failed'] += 1;
+  const [status] = await run(process.execPath, ['scripts/check.mjs'], 20);
+  totals[status === 0 ? 'passed' : 'failed'] += 1;
 }
 for (const layer of [...LAYERS, BESIDE, ...NAMED]) {
   const isChosen = chosen.some((name) => layer[0] === name || layer[0].startsWith(`${name}-`));
   const endBeside = chosen.length === 0 && layer[0] === 'e2e' ? startBeside(BESIDE) : undefined;
-  if (chosen.length === 0 ? LAYERS.includes(layer) : isChosen) runLayer(layer);
+  if (chosen.length === 0 ? LAYERS.includes(layer) : isChosen) await runLayer(layer);
   await endBeside?.();
 }
 
