@@ -61,6 +61,7 @@ const MATRIX = [
   'test/e2e/backup/adopt.test.ts',
   'test/e2e/backup/protected-root.test.ts',
   'test/e2e/faults/dead-storage.test.ts',
+  'test/e2e/faults/refusing-storage.test.ts',
   'test/e2e/backup/second-copies.test.ts',
   'test/e2e/backup/lost-blocks.test.ts',
   'test/e2e/backup/archive-on-yarn.test.ts',

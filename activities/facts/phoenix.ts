@@ -10,6 +10,8 @@ import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import { findSkipped } from './resolve-tables.ts';
 import { listCoprocessors } from './table-classes.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { ClusterFact } from '../../workflows/contract/findings.ts';
 
 /** The servers of each cluster write their own, so two of them are never equal. Phoenix creates the table if it is absent. */
 export const PHOENIX_STATISTICS: readonly TableName[] = ['SYSTEM.STATS', 'SYSTEM:STATS'];
@@ -52,6 +54,21 @@ export async function listOtherPhoenixTables(
 }
 
 export const isPhoenixCatalogue = (table: TableName): boolean => /^SYSTEM[.:]CATALOG$/.test(table);
+
+/** What `check` shows of a cluster that has Phoenix. */
+export async function readPhoenixFacts(cluster: HBaseCluster): Promise<ClusterFact[]> {
+  const catalogue = (await cluster.listTables()).find(isPhoenixCatalogue);
+  if (catalogue === undefined) return [];
+  const mapping = `namespace mapping ${catalogue.includes(':') ? 'on' : 'off'}`;
+  try {
+    const { version = 'version unknown', tables, indexes, views, systemTables } = await cluster.readPhoenix(catalogue);
+    const counts = `tables: ${tables}, indexes: ${indexes}, views: ${views}, SYSTEM tables: ${systemTables}`;
+    return [{ fact: 'phoenix', value: `${version}, ${mapping}; ${counts}` }];
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    return [{ fact: 'phoenix', value: `${mapping}; ${catalogue} cannot be read: ${error.message}` }];
+  }
+}
 
 interface KeptTables {
   /** As they were asked for. */

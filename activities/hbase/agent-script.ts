@@ -36,6 +36,7 @@ const SHARED = [
   'limits',
   'permissions',
   'surroundings',
+  'phoenix',
   'areas',
 ];
 

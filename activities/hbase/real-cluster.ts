@@ -163,6 +163,7 @@ export function createSurroundingVerbs(call: Call): SurroundingVerbs {
     findMissingClasses: (names) => call('findMissingClasses', { names }),
     findRefusedSchemas: (tables) => call('findRefusedSchemas', { tables }),
     readPeerLags: () => call('readPeerLags'),
+    readPhoenix: (table) => call('readPhoenix', { table }),
     setQuota: (request) => call('setQuota', { request }),
     moveToGroup: (table, group) => call('moveToGroup', { table, group }),
     grant: (grant) => call('grant', grant),

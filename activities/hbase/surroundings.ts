@@ -4,6 +4,8 @@ import { count, fields, text, texts } from './reply.ts';
 
 /** What the cluster has beside the tables themselves: for judging, never for proving. */
 export interface SurroundingVerbs {
+  /** What a catalogue of Phoenix holds. The version is that of Phoenix's classes on the gateway, if it has them. */
+  readPhoenix(catalogue: TableName): Promise<z.output<typeof phoenix>>;
   /** Counters of mutations written without WAL, of every live server. */
   readUnloggedMutations(): Promise<UnloggedCount[]>;
   /** What neither a snapshot nor replication carries (HB21). */
@@ -116,3 +118,11 @@ export interface Endpoint {
 /** `why`: what kept the connection from being made. */
 export const probedPort = z.object({ host: text, port: count, why: text.optional() });
 export type ProbedPort = z.output<typeof probedPort>;
+
+export const phoenix = z.object({
+  version: text.optional(),
+  tables: count,
+  indexes: count,
+  views: count,
+  systemTables: count,
+});

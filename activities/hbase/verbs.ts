@@ -18,7 +18,7 @@ import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, peer, queues, walRoot } from './replication-verbs.ts';
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
-import { limits, peerLag, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
+import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
 import { region, table } from './table-verbs.ts';
 
 /** Kind of the verb, as in `agent/verbs.rb`, the shape of its reply, and its time limit. */
@@ -59,6 +59,7 @@ export const VERBS = {
   findMissingClasses: read(texts),
   findRefusedSchemas: read(z.array(refusedSchema)),
   readPeerLags: read(z.array(peerLag)),
+  readPhoenix: read(phoenix),
   probePorts: read(z.array(probedPort)),
   setQuota: change,
   moveToGroup: change,

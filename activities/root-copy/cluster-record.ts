@@ -57,6 +57,33 @@ export async function readClusterRecord(cluster: HBaseCluster, rootDir: string):
   );
 }
 
+const toSizesPath = (rootDir: string): string => `${rootDir}/${RECORD_FOLDER}/sizes.json`;
+
+/** Bytes of each top folder of the stopped cluster. A copy of a copy has brought them along, and they stay. */
+export async function ensureSizes(
+  { files }: HBaseCluster,
+  { from, to, folders }: { from: string; to: string; folders: string[] },
+): Promise<void> {
+  const sizes = await Promise.all(
+    folders.map(async (folder) => [folder, (await files.measure(`${from}/${folder}`)).bytes]),
+  );
+  await files.create(toSizesPath(to), JSON.stringify(Object.fromEntries(sizes)));
+}
+
+/** Top folders of an unused copy that have lost files since. HBase would start without them, and report nothing. */
+export async function listShrunkFolders({ name, files }: HBaseCluster, rootDir: string): Promise<string[]> {
+  const path = toSizesPath(rootDir);
+  const sizes = requireSound(
+    { cluster: name },
+    path,
+    parseFile((await files.read(path)) ?? '{}', z.record(z.string(), z.number())),
+  );
+  const shrunk = Object.entries(sizes).map(async ([folder, bytes]) =>
+    (await files.measure(`${rootDir}/${folder}`)).bytes < bytes ? folder : [],
+  );
+  return (await Promise.all(shrunk)).flat();
+}
+
 export function digestTable(
   { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
   table: string,

@@ -5,6 +5,7 @@ import { findUnknownName, refuseProblems } from '../facts/plan-operation.ts';
 import { HBASE_ID_FILE } from '../facts/seen-root.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import type { Inventory } from '../inventory/inventory.ts';
+import { listShrunkFolders } from './cluster-record.ts';
 
 /** No master starts on tables without it (HB122), so a copy gets it last. */
 export const VERSION_FILE = 'hbase.version';
@@ -43,14 +44,19 @@ export async function readRootFindings(cluster: HBaseCluster, uri: string): Prom
   const { files } = cluster;
   const names = new Set((await files.list(uri)).map(({ name }) => name));
   if (!names.has(VERSION_FILE)) return toFindings('rootdir.incomplete', `${uri} has no ${VERSION_FILE}.`);
-  const [meta, wals, life, isKnown] = await Promise.all([
+  const [meta, wals, life, isKnown, shrunk] = await Promise.all([
     files.measure(`${uri}/data/hbase/meta`),
     files.measure(`${uri}/WALs`),
     findSignOfLife(cluster, { from: uri, servers: [] }),
     knowsMeta(cluster, uri),
+    names.has(HBASE_ID_FILE) ? [] : listShrunkFolders(cluster, uri),
   ]);
   return [
     ...toFindings('rootdir.incomplete', meta.files === 0 && `${uri} has no table hbase:meta.`),
+    ...toFindings(
+      'rootdir.incomplete',
+      shrunk.length > 0 && `${uri} has lost files since it was copied, in: ${shrunk.join(', ')}.`,
+    ),
     ...toFindings(
       'rootdir.too-old',
       !isKnown && `MasterData of ${uri} does not say where hbase:meta is, as it does from HBase 2.5 on.`,

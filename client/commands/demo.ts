@@ -9,6 +9,7 @@ import { flag, text } from '../terminal/flags.ts';
 interface DemoFlags {
   yes?: boolean;
   keep?: boolean;
+  kerberos?: boolean;
   report?: string;
 }
 
@@ -27,10 +28,12 @@ export const demoCommand = defineCommand<DemoFlags>({
     'temporal-hbase demo backup --yes',
     'temporal-hbase demo ways --json',
     'temporal-hbase demo --keep',
+    'temporal-hbase demo --kerberos',
   ],
   flags: {
     yes: flag('Agree to cutovers and restores without asking'),
     keep: flag('Leave everything running at the end'),
+    kerberos: flag('Both clusters secured by Kerberos, with tickets that end meanwhile'),
     report: text('Folder of the report (default: report)', 'folder'),
   },
   arguments: [{ placeholder: 'which', brief: '`migration` (the default), `backup` or `ways`', optional: true }],
@@ -44,9 +47,17 @@ export const demoCommand = defineCommand<DemoFlags>({
         `"${which}" is not a known demo; known demos: ${Object.keys(DEMOS).join(', ')}`,
       );
     }
+    if (flags.kerberos && which !== 'migration')
+      throw new Failure('request.invalid', '--kerberos is only for the demo of a migration');
     const run = await load();
     const isAttended = context.isTerminal && context.process.stdin?.isTTY === true;
-    const demo = await run({ yes: flags.yes === true || !isAttended, keep: flags.keep === true, context, output });
+    const demo = await run({
+      yes: flags.yes === true || !isAttended,
+      keep: flags.keep === true,
+      kerberos: flags.kerberos,
+      context,
+      output,
+    });
     const file = await writeReport(flags.report ?? 'report', demo);
     for (const line of demo.lines) output.line(line);
     output.line(`  report               ${file}`);

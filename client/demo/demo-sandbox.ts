@@ -18,6 +18,8 @@ export interface DemoOptions {
   yes: boolean;
   /** Leave everything up to play with. */
   keep: boolean;
+  /** Both clusters are secured. */
+  kerberos?: boolean;
   context: AppContext;
   output: Output;
 }
@@ -40,7 +42,7 @@ export interface DemoSandbox {
 
 /** A fresh sandbox in the demo's own folder, which is stopped at the end unless it is kept. */
 export async function withDemoSandbox<T>(
-  { output, keep }: DemoOptions,
+  { output, keep, kerberos }: DemoOptions,
   work: (sandbox: DemoSandbox) => Promise<T>,
   parts: Pick<SandboxOptions, 'pair' | 'storage'> = {},
 ): Promise<T> {
@@ -49,7 +51,7 @@ export async function withDemoSandbox<T>(
   await downSandbox({ stateDir });
   try {
     const [{ description }, bundle] = await Promise.all([
-      upSandbox({ ...parts, stateDir, onProgress: (line) => output.note(line) }),
+      upSandbox({ ...parts, kerberos, stateDir, onProgress: (line) => output.note(line) }),
       bundleWorkflows(path.join(stateDir, 'bundle')),
     ]);
     output.note(`Web UI: ${description.uiUrl}`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Keytab, StartedRealm } from '../kerberos/start-realm.ts';
 import type { Properties, SecuredConf } from './conf.ts';
 
-/** Whoever sends a request is who they say, and HBase asks what they may do. */
+/** HBase checks the permissions of each request. */
 export function getAclSite(superusers: readonly string[]): Properties {
   return {
     'hbase.security.authorization': true,
@@ -34,13 +34,10 @@ export function getKerberosConf({ servers, web, writer, gateway }: StartedRealm)
     },
     hbaseSite: {
       'hbase.security.authentication': 'kerberos',
-      'hbase.security.authorization': true,
+      ...getAclSite(['hbase', ...[gateway, writer].map(({ principal }) => principal.replace(/@.*/, ''))]),
       ...toLogin('hbase.master.kerberos.principal', 'hbase.master.keytab.file', servers),
       ...toLogin('hbase.regionserver.kerberos.principal', 'hbase.regionserver.keytab.file', servers),
-      'hbase.coprocessor.master.classes': ACCESS_CONTROLLER,
-      'hbase.coprocessor.regionserver.classes': ACCESS_CONTROLLER,
       'hbase.coprocessor.region.classes': `${TOKEN_PROVIDER},${ACCESS_CONTROLLER}`,
-      'hbase.superuser': ['hbase', ...[gateway, writer].map(({ principal }) => principal.split('@')[0])].join(','),
       'hbase.zookeeper.property.authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
       // HBase gives its nodes to users by their short names.
       'hbase.zookeeper.property.kerberos.removeHostFromPrincipal': true,

@@ -1,4 +1,4 @@
-import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -8,7 +8,7 @@ import { readLogTail } from '../host/read-log-tail.ts';
 import { runProgram, runProgramOrFail } from '../host/run-program.ts';
 import { waitUntil } from '../host/wait-until.ts';
 import { installKerberos, type KerberosPrograms } from './install-kerberos.ts';
-import { formatKdcConfig, formatKrb5Config, REALM, type RealmFiles } from './realm-files.ts';
+import { formatKdcConfig, formatKrb5Config, REALM, type RealmFiles, TICKET_SECONDS } from './realm-files.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -71,6 +71,13 @@ export async function startRealm(place: RealmPlace): Promise<StartedRealm> {
   const [servers, zooKeeper, web, gateway, writer] = keytabs as [Keytab, Keytab, Keytab, Keytab, Keytab];
   await startServer(place, { ...realm, first: gateway });
   return { krb5Config: environment.KRB5_CONFIG, binDir, servers, zooKeeper, web, gateway, writer };
+}
+
+/** Tickets for HBase and HDFS that the gateways got, and that have ended by now, as the log of the server has them. */
+export async function countExpiredTickets(stateDir: string): Promise<number> {
+  const log = await readFile(path.join(stateDir, 'kerberos', 'kdc.log'), 'utf8');
+  const issued = log.matchAll(new RegExp(`ISSUE: authtime (\\d+),.* ${GATEWAY}@\\S+ for ${SERVERS}@`, 'g'));
+  return [...issued].filter(([, seconds]) => (Number(seconds) + TICKET_SECONDS) * 1_000 < Date.now()).length;
 }
 
 interface Realm {

@@ -173,6 +173,7 @@ function createSurroundingVerbs(state: ClusterState) {
         why:
           Number(attributes['MAX_FILESIZE'] ?? Infinity) < LEAST_REGION_BYTES ? 'MAX_FILESIZE is too small' : undefined,
       })),
+    readPhoenix: async () => ({ tables: 0, indexes: 0, views: 0, systemTables: 1 }),
     readPeerLags: async () => [...state.otherPeerLags],
     probePorts: async (endpoints) =>
       endpoints.map((one) => (state.down ? { ...one, why: 'Connection refused' } : probePort(one))),

@@ -80,7 +80,8 @@ export const UNUSUAL_CELLS: UnusualTable[] = [
       { row: '10', timestampMs: 6 },
       { row: '10', timestampMs: 6, type: 'delete-family-version' },
     ]),
-    withCells('a counter', 1, [
+    // Each increment writes a version.
+    withCells('a counter', 2, [
       { row: '10', type: 'increment' },
       { row: '10', type: 'increment' },
     ]),

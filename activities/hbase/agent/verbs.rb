@@ -13,6 +13,7 @@ module TemporalHBase
     'findMissingClasses' => [:surroundings, :find_missing_classes, :read],
     'findRefusedSchemas' => [:surroundings, :find_refused_schemas, :read],
     'readPeerLags' => [:surroundings, :read_peer_lags, :read],
+    'readPhoenix' => [:phoenix, :read_phoenix, :read],
     'probePorts' => [:surroundings, :probe_ports, :read],
     'setQuota' => [:limits, :set_quota, :change],
     'moveToGroup' => [:limits, :move_to_group, :change],

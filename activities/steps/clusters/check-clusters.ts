@@ -10,6 +10,7 @@ import { judgeClocks } from '../../facts/judge-clocks.ts';
 import { judgeGateways } from '../../facts/judge-gateways.ts';
 import { judgeLags, judgeMetrics, judgeNearlyFull, judgeSide, judgeStateStore } from '../../facts/judge-side.ts';
 import { readRootFindings, requireRootFolder } from '../../root-copy/root-directory.ts';
+import { readPhoenixFacts } from '../../facts/phoenix.ts';
 
 /** Every fact of each cluster, and what the preflight would find; one that does not answer hides no other. */
 export const checkClusters = defineActivity({
@@ -32,10 +33,11 @@ function requireKnown(names: ClusterName[], { deps: { inventory } }: StepWorld):
 
 async function checkOne(cluster: ClusterName, world: StepWorld): Promise<ClusterReport> {
   const side = await readSide(cluster, world);
-  const [closedPorts, stateFolder, survival] = await Promise.all([
+  const [closedPorts, stateFolder, survival, phoenix] = await Promise.all([
     judgeOwnPorts(side, world),
     checkStateFolder(cluster, world),
     world.deps.readSurvival?.(cluster),
+    world.deps.cluster(cluster).then(readPhoenixFacts),
   ]);
   const findings = [
     ...judgeStateStore(side),
@@ -49,7 +51,7 @@ async function checkOne(cluster: ClusterName, world: StepWorld): Promise<Cluster
     // The fence guard must go on when the worker's connection is gone: that is when it is needed.
     ...judgeGateways(cluster, survival ?? []),
   ];
-  return { cluster, facts: describeCluster(side), findings: findings.toSorted(compareLevels) };
+  return { cluster, facts: [...describeCluster(side), ...phoenix], findings: findings.toSorted(compareLevels) };
 }
 
 async function checkRoot(cluster: ClusterName, uri: string, { deps }: StepWorld): Promise<ClusterReport> {

@@ -18,8 +18,6 @@ export const recordCluster = defineActivity({
   }),
   run: async ({ run, to }, world) => {
     const { cluster, record } = await openSide(run, world);
-    // A run that has ended must not come to the stop again, after a reset.
-    await record.readPlan();
     const fences = new Map(
       (await record.readNotes('fence')).map(({ subject, value }) => [subject, value as FenceNote]),
     );

@@ -4,6 +4,7 @@ import { compareFolders } from '../../copying/compare-folders.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { findSignOfLife, VERSION_FILE } from '../../root-copy/root-directory.ts';
 import { removeStagingOwner } from '../../run-record/staging-owner.ts';
+import { ensureSizes } from '../../root-copy/cluster-record.ts';
 
 /** The copy gets no `hbase.id`: its first master creates a new one (HB121). */
 export const sealRootCopy = defineActivity({
@@ -38,6 +39,7 @@ async function seal(cluster: HBaseCluster, input: StepInput<'sealRootCopy'>): Pr
     const path = missing[0] ?? surplus[0];
     if (path !== undefined) fail(`${folder}${path} has changed`);
   }
+  await ensureSizes(cluster, input);
   const life = await findSignOfLife(cluster, input);
   if (life !== undefined) fail(life);
   const version = (await files.read(`${from}/${VERSION_FILE}`)) ?? fail(`${VERSION_FILE} was deleted`);

@@ -1,4 +1,4 @@
-import { defineActivity } from '../../step/define-step.ts';
+import { defineActivity, openSide } from '../../step/define-step.ts';
 import { findSignOfLife } from '../../root-copy/root-directory.ts';
 import { switchHBase } from '../../root-copy/switch-hbase.ts';
 
@@ -12,7 +12,9 @@ export const stopHBase = defineActivity({
     doneWhen: 'no server listens, and no WAL is open',
   }),
   run: async (input, world) => {
-    const cluster = await world.deps.cluster(input.run.source);
+    const { cluster, record } = await openSide(input.run, world);
+    // This fails for a workflow that was reset after its end, which must not stop the cluster again.
+    await record.readPlan();
     return switchHBase(input, world, () => findSignOfLife(cluster, input));
   },
 });

@@ -15,6 +15,9 @@ export interface DemoResult {
   verifiedCells: number;
   workerKills: number;
   leaks: string[];
+  /** Both are there only with `--kerberos`: tickets of the gateways that have ended during the demo. */
+  kerberos?: true;
+  ticketsExpired?: number;
   /** Duration of each phase, both waves together. */
   durationsMs: Partial<Record<MigrationPhase | 'sandbox' | 'total', number>>;
 }
@@ -28,10 +31,11 @@ export interface DemoEvidence {
   workerKills: number;
   sandboxMs: number;
   totalMs: number;
+  ticketsExpired?: number | undefined;
 }
 
 export function toDemoResult(evidence: DemoEvidence): DemoResult {
-  const { reports, checks, pauses, leftRuns, workerKills } = evidence;
+  const { reports, checks, pauses, leftRuns, workerKills, ticketsExpired } = evidence;
   const lostWrites = sum(checks, ({ lost }) => lost.length);
   const resurrectedCells = sum(checks, ({ resurrected }) => resurrected.length);
   const leaks = [...reports.flatMap((report) => report.leaks ?? []), ...leftRuns.map((run) => `run record of ${run}`)];
@@ -55,6 +59,7 @@ export function toDemoResult(evidence: DemoEvidence): DemoResult {
     verifiedCells,
     workerKills,
     leaks,
+    ...(ticketsExpired !== undefined && { kerberos: true, ticketsExpired }),
     durationsMs: { sandbox: evidence.sandboxMs, ...addDurations(reports), total: evidence.totalMs },
   };
 }
@@ -70,6 +75,7 @@ export function formatDemoResult(result: DemoResult): string[] {
     `  verified cells       ${result.verifiedCells}`,
     `  writes paused for    ${pauses} (as the writers saw it, per table)`,
     `  worker kills         ${result.workerKills}`,
+    ...(result.kerberos ? [`  tickets that ended   ${result.ticketsExpired}`] : []),
     `  left behind          ${result.leaks.length === 0 ? 'nothing' : result.leaks.join('; ')}`,
     `  took                 ${formatDuration(result.durationsMs.total ?? 0)}`,
   ];

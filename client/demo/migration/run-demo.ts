@@ -19,6 +19,8 @@ import {
 } from '../demo-sandbox.ts';
 import { runWave } from './run-wave.ts';
 import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
+import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { countExpiredTickets } from '../../../sandbox/kerberos/start-realm.ts';
 
 /** Two waves of tables from one real cluster to another, under a live writer, with a worker killed in the middle. */
 export function runDemo(options: DemoOptions): Promise<FinishedDemo> {
@@ -41,16 +43,27 @@ async function runWaves(
   const writers = await startWriters(description);
   const workers = createWorkerSlot(description, firstWorker);
   const reports: MigrationReport[] = [];
-  for (const wave of DEMO_WAVES)
+  for (const wave of DEMO_WAVES) {
+    if (options.kerberos && reports.length > 0) await waitForExpiredTicket(options, description);
     reports.push(await runWave({ ...options, wave, connected, replaceWorker: workers.replace }));
+  }
   output.note('stopping the writers and comparing their ledgers with the target');
   const checks = await Promise.all(writers.map((writer) => writer.stop().then(() => writer.check(target))));
   const pauses = (await Promise.all(writers.map((writer) => writer.readPauses()))).flat();
   const leftRuns = await listLeftRuns(connected);
   if (!options.keep) await workers.stop();
   const evidence = { reports, checks, pauses, leftRuns, workerKills: workers.kills(), sandboxMs };
-  const result = toDemoResult({ ...evidence, totalMs: Date.now() - startedMs });
+  const ticketsExpired = options.kerberos ? await countExpiredTickets(description.stateDir) : undefined;
+  const result = toDemoResult({ ...evidence, ticketsExpired, totalMs: Date.now() - startedMs });
   return { name: 'demo', result, reports, lines: formatDemoResult(result), page: toReportPage(result, reports) };
+}
+
+/** A real migration takes days, and outlives many tickets. */
+async function waitForExpiredTicket({ output, context }: DemoOptions, { stateDir }: SandboxDescription): Promise<void> {
+  output.note('waiting until the first Kerberos ticket has ended, three minutes after the start');
+  const isOver = async () => context.interrupted.aborted || (await countExpiredTickets(stateDir)) || undefined;
+  await waitUntil(isOver, { what: 'a ticket to end', timeoutMs: 300_000, pollMs: 500 });
+  context.interrupted.throwIfAborted();
 }
 
 /** One writer per wave: the client switch moves the writers of the tables it is given. */

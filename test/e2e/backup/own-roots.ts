@@ -1,11 +1,12 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { parse, stringify } from 'yaml';
+import { parse, parseDocument, stringify } from 'yaml';
 import type { HBaseCluster } from '../../../activities/hbase/cluster.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { toldRun } from '../../support/describe-run.ts';
 import type { Bench } from '../support.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 
 /** The shared sandbox, with backup roots that no other test looks into: an expiry and damage are about a whole root. */
 export interface OwnRoots {
@@ -29,6 +30,23 @@ export async function makeOwnRoots(sandbox: SandboxDescription, namespace: strin
     sandbox: { ...sandbox, clustersFile: file, environment: { ...environment, TEMPORAL_HBASE_CLUSTERS: file } },
     uris,
   };
+}
+
+/** Changes one value of a test's own clusters file, before its worker starts. */
+export async function setInClustersFile(
+  { clustersFile }: SandboxDescription,
+  keys: string[],
+  value: string,
+): Promise<void> {
+  const document = parseDocument(await readFile(clustersFile, 'utf8'));
+  document.setIn(keys, value);
+  await writeFile(clustersFile, String(document));
+}
+
+/** The command `hdfs` on the cluster that has the root `own`. The user `hdfs` is its superuser. */
+export function runHdfs({ clusters }: SandboxDescription, user: string, args: string[]): Promise<string> {
+  const env = { ...process.env, HADOOP_USER_NAME: user };
+  return runProgramOrFail([path.join(clusters.new.binDir, 'hdfs'), ...args], { timeoutMs: 120_000, env });
 }
 
 export async function removeOwnRoots({ sandbox, uris }: OwnRoots, { files }: HBaseCluster): Promise<void> {

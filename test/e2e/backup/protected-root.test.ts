@@ -1,13 +1,9 @@
-import { readFile, writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import { expect, test } from 'vitest';
-import { parseDocument } from 'yaml';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { loadTables } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
 import { openBench, readFailure, runWorkflow, sharedSandbox } from '../support.ts';
-import { makeOwnRoots } from './own-roots.ts';
+import { makeOwnRoots, runHdfs, setInClustersFile } from './own-roots.ts';
 
 test('a root with HDFS snapshots: cannot be deleted, and what was deleted in it comes back', async () => {
   const namespace = newNamespace();
@@ -15,23 +11,16 @@ test('a root with HDFS snapshots: cannot be deleted, and what was deleted in it 
     sandbox,
     uris: { own },
   } = await makeOwnRoots(sharedSandbox(), namespace);
-  const document = parseDocument(await readFile(sandbox.clustersFile, 'utf8'));
-  document.setIn(['storageRoots', 'own', 'protect'], 'hdfsSnapshots');
-  await writeFile(sandbox.clustersFile, String(document));
+  await setInClustersFile(sandbox, ['storageRoots', 'own', 'protect'], 'hdfsSnapshots');
   await using bench = await openBench(sandbox, namespace);
   await using opened = openClusters(sandbox.clustersFile);
   const cluster = opened.cluster('old');
-  const hdfs = (user: string, ...args: string[]) =>
-    runProgramOrFail([path.join(sandbox.clusters.new.binDir, 'hdfs'), ...args], {
-      timeoutMs: 120_000,
-      env: { ...process.env, HADOOP_USER_NAME: user },
-    });
   await loadTables(sandbox.clusters.old, [{ name: `${namespace}:t`, rows: 100 }]);
   const place = { cluster: 'old', root: 'own' };
   const backUp = () => runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [`${namespace}:t`] });
   expect(await readFailure(backUp())).toMatchObject({ type: 'root.unprotected' });
 
-  await hdfs('hdfs', 'dfsadmin', '-allowSnapshot', own);
+  await runHdfs(sandbox, 'hdfs', ['dfsadmin', '-allowSnapshot', own]);
   const older = [1, 2, 3, 4, 5, 6, 7].map((day) => `thb_2020010${day}T030000Z-a`);
   for (const name of ['by-hand', ...older]) await cluster.createFolderSnapshot(own, name);
   const { backupId } = await backUp();
@@ -40,7 +29,7 @@ test('a root with HDFS snapshots: cannot be deleted, and what was deleted in it 
 
   await expect(cluster.files.remove(own, { recursive: true })).rejects.toThrow(/snapshot/);
   await cluster.files.remove(`${own}/archive`, { recursive: true });
-  await hdfs('hbase', 'dfs', '-cp', `${own}/.snapshot/thb_${backupId}/archive`, own);
+  await runHdfs(sandbox, 'hbase', ['dfs', '-cp', `${own}/.snapshot/thb_${backupId}/archive`, own]);
   expect(await runWorkflow(bench, 'verifyBackup', { ...place, backup: backupId })).toMatchObject({ damaged: [] });
   expect(await bench.findNewLeaks()).toEqual([]);
 });

@@ -59,15 +59,16 @@ export async function moveUnusualTables(bench: Bench): Promise<number> {
 
   await migrate(bench, moved);
   const held = { old: await readCells(clusters.old, moved), new: await readCells(clusters.new, moved) };
+  // A run takes a quarter of an hour, so it reports every table that is wrong.
   for (const one of moved) {
     const cells = held.new.get(one.table) ?? [];
-    expect([one.name, cells]).toEqual([one.name, held.old.get(one.table) ?? []]);
-    expect([one.name, cells.length]).toEqual([one.name, Number(one.targetHolds) + 1]);
+    expect.soft([one.name, cells]).toEqual([one.name, held.old.get(one.table) ?? []]);
+    expect.soft([one.name, cells.length]).toEqual([one.name, Number(one.targetHolds) + 1]);
     await expectSameSchema(one, { source, target });
   }
   const onTarget = await target.listTables();
   for (const { table, onTarget: before } of refused)
-    expect([table, onTarget.includes(table)]).toEqual([table, before !== undefined]);
+    expect.soft([table, onTarget.includes(table)]).toEqual([table, before !== undefined]);
   return moved.length;
 }
 
@@ -190,6 +191,6 @@ async function expectSameSchema(
 ): Promise<void> {
   const [before, after] = (await Promise.all([source.readTable(table), target.readTable(table)])) as TableDescription[];
   // A newer line gives a family more attributes, with their defaults.
-  expect([name, toLastingSchema(after)]).toMatchObject([name, toLastingSchema(before)]);
-  expect([name, after?.attributes]).toMatchObject([name, make.attributes ?? {}]);
+  expect.soft([name, toLastingSchema(after)]).toMatchObject([name, toLastingSchema(before)]);
+  expect.soft([name, after?.attributes]).toMatchObject([name, make.attributes ?? {}]);
 }

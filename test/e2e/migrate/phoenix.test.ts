@@ -58,6 +58,9 @@ test('Phoenix: catalogue, tables and indexes move as one set under a live client
   await using bench = await openBench(sandbox, 'phoenix');
   const { old, new: target } = sandbox.clusters;
   const created = await ask(old, 'create');
+  expect((await bench.hbase.checkClusters(['old']))[0]?.facts.at(-1)?.value).toContain(
+    '5.2.1, namespace mapping off; tables: 1, indexes: 1, views: 1',
+  );
   expect(created).toMatchObject({ rows: '1000', indexed: '1000', plan: 'OVER ORDERS_NAME' });
 
   const refused = await readFailure(runWorkflow(bench, 'migrateTables', { ...WAVE, tables: ['*'], name: 'half' }));
@@ -98,6 +101,9 @@ test('Phoenix 5.1 on HBase 2.4: a standing replication brings the set, and what 
   const sandbox = started.description;
   await using bench = await openBench(sandbox, 'phoenix');
   const created = await ask(sandbox.clusters.old, 'create');
+  expect((await bench.hbase.checkClusters(['old']))[0]?.facts.at(-1)?.value).toContain(
+    '5.1.3, namespace mapping off; tables: 1, indexes: 1, views: 1',
+  );
   const writer = startWriter(sandbox);
   await writer.waitFor(10);
   const { workflowId } = await bench.hbase.startReplication({ ...WAVE, tables: WHOLE, name: 'phoenix' });

@@ -155,6 +155,8 @@ describe.concurrent('copyRoot', () => {
       expect(site.switched).toEqual([UNATTENDED.stop, UNATTENDED.start]);
       expect((await cli(`check new --root ${second}`)).stdout).toMatch(/can start on \S+ +yes/);
       expect((await cli('check new --root cold')).stdout).toContain('rootdir.incomplete');
+      site.target.state.fileSystem.nodes.delete(`/${first}/data/shop/a/r/d/1`);
+      expect((await cli(`check new --root ${first}`)).stdout).toContain('has lost files since it was copied, in: data');
     });
   });
 });

@@ -16,8 +16,8 @@ export const ROOT_COPY_CODES = {
   ),
   'rootdir.incomplete': row(
     'error',
-    'The folder lacks `hbase.version` or `hbase:meta`',
-    'Name the root directory itself. If its copy is still running, wait for the end',
+    'The folder lacks `hbase.version`, `hbase:meta`, or files that were copied',
+    'Name the root directory itself. If its copy is still running, wait for the end. If it has lost files, use another copy',
   ),
   'rootdir.in-use': row(
     'error',
