@@ -24,11 +24,12 @@ module TemporalHBase
       scanner.close if scanner
     end
 
+    # Its third number is 0 in 5.1.3 and in 5.2.1.
     def version
       name = PROTOCOLS.find { |one| TemporalHBase.java_class?(one) }
       return nil if name.nil?
       protocol = java.lang.Class.forName(name, true, java.lang.Thread.currentThread.getContextClassLoader)
-      %w[MAJOR_VERSION MINOR_VERSION PATCH_NUMBER].map { |part| protocol.getField("PHOENIX_#{part}").get(nil) }.join('.')
+      %w[MAJOR MINOR].map { |part| protocol.getField("PHOENIX_#{part}_VERSION").get(nil) }.join('.')
     end
   end
 end

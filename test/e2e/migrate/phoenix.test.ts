@@ -59,7 +59,7 @@ test('Phoenix: catalogue, tables and indexes move as one set under a live client
   const { old, new: target } = sandbox.clusters;
   const created = await ask(old, 'create');
   expect((await bench.hbase.checkClusters(['old']))[0]?.facts.at(-1)?.value).toContain(
-    '5.2.1, namespace mapping off; tables: 1, indexes: 1, views: 1',
+    '5.2, namespace mapping off; tables: 1, indexes: 1, views: 1',
   );
   expect(created).toMatchObject({ rows: '1000', indexed: '1000', plan: 'OVER ORDERS_NAME' });
 
@@ -102,7 +102,7 @@ test('Phoenix 5.1 on HBase 2.4: a standing replication brings the set, and what 
   await using bench = await openBench(sandbox, 'phoenix');
   const created = await ask(sandbox.clusters.old, 'create');
   expect((await bench.hbase.checkClusters(['old']))[0]?.facts.at(-1)?.value).toContain(
-    '5.1.3, namespace mapping off; tables: 1, indexes: 1, views: 1',
+    '5.1, namespace mapping off; tables: 1, indexes: 1, views: 1',
   );
   const writer = startWriter(sandbox);
   await writer.waitFor(10);
