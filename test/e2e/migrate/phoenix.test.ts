@@ -106,7 +106,14 @@ test('Phoenix 5.1 on HBase 2.4: a standing replication brings the set, and what 
   );
   const writer = startWriter(sandbox);
   await writer.waitFor(10);
-  const { workflowId } = await bench.hbase.startReplication({ ...WAVE, tables: WHOLE, name: 'phoenix' });
+  // As a target, this line has one more bug without a fix.
+  const acceptWarnings = [...ACCEPTED, 'bug.HBASE-28850'];
+  const { workflowId } = await bench.hbase.startReplication({
+    ...WAVE,
+    acceptWarnings,
+    tables: WHOLE,
+    name: 'phoenix',
+  });
   await waitForStatus(bench, workflowId, {
     what: 'the copies',
     timeoutMs: 600_000,
