@@ -64,7 +64,11 @@ test('an encrypted table under a live writer: is migrated, compared, backed up a
   await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });
   expect(await runWorkflow<DrillReport>(bench, 'testRestore', place)).toMatchObject({ result: 'equal' });
   const before = await digestWhole(opened.cluster('new'), TABLE);
-  await runWorkflow(bench, 'restoreTables', { ...place, as: { suffix: '_again' } });
+  await runWorkflow(bench, 'restoreTables', {
+    ...place,
+    as: { suffix: '_again' },
+    acceptWarnings: ['family.encrypted'],
+  });
   expect(await digestWhole(opened.cluster('new'), `${TABLE}_again`)).toEqual(before);
   expect(await bench.findNewLeaks()).toEqual([]);
 });

@@ -8,7 +8,7 @@ test.each([
   ['status backup-1', 'backup follow backup-1'],
   ['status backup-1 --watch', 'backup follow backup-1'],
   ['approve backup-1', 'backup follow backup-1'],
-  ['pause backup-1', 'backup follow backup-1'],
+  ['pause compare-1', 'compare compare-1'],
   ['compare migrate-1', 'status migrate-1'],
   ['backup follow migrate-1', 'status migrate-1'],
   ['backup follow compare-1', 'compare compare-1'],
