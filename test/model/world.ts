@@ -122,7 +122,9 @@ function createState(
     nodes: new Map([['/hbase/hbase.id', { content: `PBUF\n$id-${name}`, bytes: 42, modifiedMs: 0 }]]),
     capacityBytes: chosen.capacityBytes,
     usedBytes: chosen.capacityBytes / 4,
-    extraBytes: (path) => (holdsLogs(path) ? heldWalBytes(state) : 0),
+    // Servers that stop in order move their WALs to `oldWALs`.
+    extraBytes: (path) =>
+      holdsLogs(path) && !(state.down === 'stopped' && path === '/hbase/WALs') ? heldWalBytes(state) : 0,
   };
   const state: ClusterState = {
     ...createEmptyParts(),
