@@ -4,12 +4,21 @@ import { holdAt, listLeft, PLACE } from './backup/backup-site.ts';
 import { cliOn } from './command-line.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from './model-environment.ts';
 import { type Handle, readError } from './workflow-environment.ts';
+import { UNATTENDED, withRoot } from './root-copy/root-site.ts';
 
 let env: ModelEnvironment;
 beforeAll(async () => {
   env = await startModelEnvironment();
 });
 afterAll(() => env.stop());
+
+async function untilIdle(handle: Handle): Promise<void> {
+  const isIdle = async () => {
+    const { raw } = await handle.describe();
+    return !raw.pendingWorkflowTask && raw.pendingActivities?.length === 0;
+  };
+  await waitUntil('no step is running', isIdle, 60_000);
+}
 
 /** Paused while it takes its snapshot; returns when nothing of it is running. */
 async function startPaused(site: Site): Promise<Handle> {
@@ -19,11 +28,7 @@ async function startPaused(site: Site): Promise<Handle> {
   await held.seen();
   await cliOn(env, site.taskQueue)(['pause', handle.workflowId, '--by', 'ann']);
   held.release();
-  const isIdle = async () => {
-    const { raw } = await handle.describe();
-    return !raw.pendingWorkflowTask && raw.pendingActivities?.length === 0;
-  };
-  await waitUntil('no step is running', isIdle, 60_000);
+  await untilIdle(handle);
   return handle;
 }
 
@@ -45,6 +50,20 @@ describe.concurrent('a paused operation', () => {
       await readError(handle);
       expect(await handle.query('status')).toMatchObject({ phase: 'cancelled', blockers: [] });
       expect(listLeft(site.source)).toEqual([]);
+    });
+  });
+
+  test('does not start a step that no cancel could stop', async () => {
+    await env.withWorld(async (site) => {
+      await withRoot(site);
+      const held = holdAt(site, { cluster: 'old', verb: 'digestRange' });
+      const handle = await site.launch('copyRoot', UNATTENDED);
+      await held.seen();
+      await handle.executeUpdate('pause');
+      held.release();
+      await untilIdle(handle);
+      expect(site.switched).toEqual([]);
+      await handle.terminate();
     });
   });
 

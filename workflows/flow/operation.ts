@@ -19,7 +19,7 @@ import { LiveOperation } from './live-operation.ts';
 import { toName } from './live-status.ts';
 import { mayBeginForMs } from './open-work.ts';
 import { auditAndClose, closeReading, settleAll, toLeaksFailure, uniqueResidues } from './settle.ts';
-import { step } from './step-proxies.ts';
+import { getStepPause, step } from './step-proxies.ts';
 import { withFirstCause } from './workflow-failure.ts';
 import { STATUS_QUERY } from '../contract/workflow-types.ts';
 
@@ -117,10 +117,12 @@ async function reviewAndSettle<R>(operation: Operation<OperationPlan>, review: (
 }
 
 /**
- * Runs the step after which nothing is undone any more. It does not start after a cancel, even one that the step
- * before it did not notice. Once it has started, a cancel cannot stop it.
+ * Runs the step after which nothing is undone any more. It does not start in a pause, nor after a cancel, even one
+ * that the step before it did not notice. Once it has started, a cancel cannot stop it.
  */
 export async function decideRun<T>(work: () => Promise<T>): Promise<T> {
+  const paused = getStepPause();
+  if (paused) await paused;
   const scope = CancellationScope.current();
   if (scope.consideredCancelled) await scope.cancelRequested;
   return CancellationScope.nonCancellable(work);

@@ -33,6 +33,8 @@ export function setStepPause(find: typeof findPause): void {
   findPause = find;
 }
 
+export const getStepPause = (): Promise<void> | undefined => findPause?.();
+
 /** Runs one step, or notes it in a dry run. The answer, or the failure of the closed table, is the step's own. */
 export function step<N extends StepName>(
   name: N,
@@ -40,7 +42,7 @@ export function step<N extends StepName>(
   options: StepOptions,
 ): ReturnType<Steps[N]> {
   if (isDryRun()) return noteStep(name, input, options);
-  const paused = findPause?.();
+  const paused = getStepPause();
   if (paused) return paused.then((): unknown => step(name, input, options)) as ReturnType<Steps[N]>;
   const kind = options.kind ?? KIND_OF_STEP[name];
   const summary = cutToBytes(options.summary, 200);
