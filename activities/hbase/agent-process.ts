@@ -108,7 +108,7 @@ export class AgentProcess {
   /** A withdrawn change that has not begun never begins; one that has begun is unknown until its reply. */
   #withdrawAt(id: number, { verb, limitMs, signal, isChange }: AgentCall): () => void {
     const withdraw = (): void => void this.#channel.stdin.write(formatRequest({ cancel: id }));
-    const waitMs = limitMs - performance.now();
+    const waitMs = Math.max(0, limitMs - performance.now());
     const timer = setTimeout(() => {
       const place = `${this.#cluster} (host ${this.#channel.host})`;
       const message = `${verb} on ${place} did not answer within ${formatDuration(waitMs)}; what it did is unknown.`;

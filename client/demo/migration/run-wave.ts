@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
+import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { toUiLink, type ConnectedClient } from '../../temporal/connect.ts';
@@ -24,6 +24,7 @@ export interface WaveRun {
 }
 
 const POLL_MS = 250;
+const MOST_ATTEMPTS = 3;
 
 /** Starts a wave, shows it, kills the worker when asked to, gets the approval, and returns the report. */
 export async function runWave(run: WaveRun): Promise<MigrationReport> {
@@ -32,7 +33,7 @@ export async function runWave(run: WaveRun): Promise<MigrationReport> {
   const { workflowId } = await client.startMigration(wave.request);
   output.note(`${wave.title}: ${toUiLink(connected.target, workflowId)}`);
   const painter = createPainter(context, output);
-  const pending = { kill: wave.killsWorker, approval: true };
+  const pending = { kill: wave.killsWorker, attempt: 0 };
   for (;;) {
     context.interrupted.throwIfAborted();
     const view = await readViewPatiently({ connected, workflowId, context, output });
@@ -43,14 +44,32 @@ export async function runWave(run: WaveRun): Promise<MigrationReport> {
       pending.kill = false;
       output.note('killing the worker in the middle of the copy (kill -9), and starting another one');
       await run.replaceWorker();
-    } else if (pending.approval && view.status.canCutOver) {
+    } else if (isApprovalDue(view.status, pending.attempt)) {
       painter.finish();
-      pending.approval = !(await approve(run, client, view));
+      if (await approve(run, client, view)) pending.attempt = view.status.cutovers.length + 1;
     }
     await sleep(POLL_MS);
   }
   painter.finish();
   return client.waitForMigration(workflowId);
+}
+
+/**
+ * On a busy machine a cutover may not fit its time. It is undone then, and needs another approval.
+ *
+ * @param approved number of the last attempt that was approved, from 1.
+ * @throws Failure `cutover.failed` after three attempts.
+ */
+export function isApprovalDue(
+  { phase, canCutOver, cutovers }: Pick<MigrationStatus, 'phase' | 'canCutOver'> & { cutovers: readonly unknown[] },
+  approved: number,
+): boolean {
+  if (phase !== 'awaiting-approval' || !canCutOver || cutovers.length < approved) return false;
+  if (cutovers.length < MOST_ATTEMPTS) return true;
+  throw new Failure(
+    'cutover.failed',
+    `${MOST_ATTEMPTS} cutovers were undone. Start the demo again when this machine is less busy.`,
+  );
 }
 
 function isCopying({ status, progress }: StatusView): boolean {
