@@ -6,6 +6,7 @@ import type { CellBounds, HBaseCluster, RowDigest } from '../hbase/cluster.ts';
 import { WHOLE_FAMILY } from '../hbase/row-verbs.ts';
 import type { StepContext } from '../step/context.ts';
 import { clipRanges, type KeyRange, toKeyRanges } from './key-ranges.ts';
+import { FOREVER_SECONDS } from '../hbase/table-verbs.ts';
 
 /** Two tables, mostly one name on two clusters, and what "the same" means. */
 export interface Comparison {
@@ -137,8 +138,6 @@ export function raiseBounds(
   return { ...bounds, ...Object.fromEntries(families.map(({ name }) => [name, Math.max(fromMs, bounds[name] ?? 0)])) };
 }
 
-/** HBase's FOREVER. */
-const FOREVER_SECONDS = 2_147_483_647;
 const MARGIN_MS = 120_000;
 
 /**

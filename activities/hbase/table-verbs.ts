@@ -24,6 +24,9 @@ export interface TableVerbs {
   isEveryRegionOpen(table: TableName): Promise<boolean>;
 }
 
+/** The TTL of a family whose cells never expire. */
+export const FOREVER_SECONDS = 2_147_483_647;
+
 export const family = z.object({
   name: text,
   scope: count,

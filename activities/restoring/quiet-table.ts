@@ -1,6 +1,5 @@
 import type { TableDescription, TableChange } from '../hbase/cluster.ts';
-
-const FOREVER_SECONDS = 2_147_483_647;
+import { FOREVER_SECONDS } from '../hbase/table-verbs.ts';
 
 /** No compaction purges a delete or a cell, and no split leaves references that a snapshot could not be taken of. */
 export const QUIET_ATTRIBUTES = {

@@ -2,6 +2,7 @@ import type { ExportRecord, ExportScope, ExportWarning } from '../../../workflow
 import type { BackedUpFamily } from '../../../workflows/contract/backup/record.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { toScanFromMs } from './chain-rules.ts';
+import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
 
 export interface WarningFacts extends Pick<ExportRecord, 'kind' | 'fromMs'>, ExportScope {
   tables: { table: TableName; families: Pick<BackedUpFamily, 'name' | 'maxVersions' | 'ttlSeconds'>[] }[];
@@ -12,8 +13,6 @@ export interface WarningFacts extends Pick<ExportRecord, 'kind' | 'fromMs'>, Exp
   /** Of Phoenix's catalogue. */
   skipped: readonly TableName[];
 }
-
-const FOREVER_SECONDS = 2_147_483_647;
 
 /** What a chain of time ranges cannot carry, said with every export that it is true of. Pure. */
 export function describeWarnings(facts: WarningFacts): ExportWarning[] {

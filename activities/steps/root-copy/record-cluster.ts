@@ -5,8 +5,7 @@ import { inParallel } from '../../in-parallel.ts';
 import { type ClusterRecord, digestTable, type RecordedTable, toRecordPath } from '../../root-copy/cluster-record.ts';
 import type { FenceNote } from '../../run-record/note-values.ts';
 import type { StepContext } from '../../step/context.ts';
-
-const NO_TTL_SECONDS = 2 ** 31 - 1;
+import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
 
 export const recordCluster = defineActivity({
   name: 'recordCluster',
@@ -41,6 +40,6 @@ export const recordCluster = defineActivity({
 
 async function readContent(at: { cluster: HBaseCluster; ctx: StepContext }, { table, families }: TableDescription) {
   const ranges = (await at.cluster.listRegions(table)).map(({ startKey, endKey }) => ({ startKey, endKey }));
-  const leftOut = families.filter(({ ttlSeconds }) => ttlSeconds < NO_TTL_SECONDS).map(({ name }) => name);
+  const leftOut = families.filter(({ ttlSeconds }) => ttlSeconds < FOREVER_SECONDS).map(({ name }) => name);
   return { ranges, leftOut, ...(await digestTable(at, table, { ranges, leftOut })) };
 }
