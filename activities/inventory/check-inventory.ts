@@ -69,6 +69,9 @@ function checkSsh(
       : []),
     ...(hosts !== undefined && ssh.host !== undefined ? problem('host', 'cannot be used together with "hosts"') : []),
     ...(hasLogin(ssh) ? [] : problem(undefined, 'must have one of keyFile, useAgent, passwordEnv')),
+    ...(ssh.certificateFile !== undefined && ssh.keyFile === undefined
+      ? problem('certificateFile', 'needs the keyFile that it certifies')
+      : []),
     ...(target.keyFile === undefined
       ? []
       : checkKeyFile(target.keyFile).flatMap((message) => problem('keyFile', message))),

@@ -7,6 +7,8 @@ export interface SshTarget {
   port: number;
   user: string;
   keyFile?: string;
+  /** OpenSSH certificate of that key. @default `<keyFile>-cert.pub`, if it exists */
+  certificateFile?: string;
   /** Environment variable of the worker that holds the key's passphrase. */
   passphraseEnv?: string;
   /** Environment variable of the worker that holds the password. */

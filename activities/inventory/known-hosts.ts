@@ -10,7 +10,8 @@ export interface HostKey {
 export interface KnownHostEntry extends HostKey {
   /** Comma-separated patterns, or one hashed name. */
   hosts: string;
-  revoked: boolean;
+  /** `authority`: it signs the certificates of these hosts. */
+  role: 'key' | 'authority' | 'revoked';
 }
 
 /** Reads the type from a public key blob: a length-prefixed string (RFC 4253 §6.6). */
@@ -33,19 +34,21 @@ export function parsePinnedKey(text: string): HostKey | undefined {
   return key.type === type ? key : undefined;
 }
 
-/**
- * Parses a known_hosts file (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"). Certificate authorities are left out: host
- * certificates are not supported. Lines that cannot be read are skipped, as OpenSSH does.
- */
+const ROLES: Partial<Record<string, KnownHostEntry['role']>> = {
+  '@cert-authority': 'authority',
+  '@revoked': 'revoked',
+};
+
+/** Parses a known_hosts file (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"). Lines that cannot be read are skipped, as OpenSSH does. */
 export function parseKnownHosts(text: string): KnownHostEntry[] {
   return text.split('\n').flatMap((line) => {
     const words = line.trim().split(/\s+/);
     if (words[0] === undefined || words[0] === '' || words[0].startsWith('#')) return [];
-    const marker = words[0].startsWith('@') ? words.shift() : undefined;
+    const role = words[0].startsWith('@') ? ROLES[words.shift() ?? ''] : 'key';
     const [hosts, ...rest] = words;
     const key = parsePinnedKey(rest.join(' '));
-    if (hosts === undefined || key === undefined || marker === '@cert-authority') return [];
-    return [{ hosts, ...key, revoked: marker === '@revoked' }];
+    if (hosts === undefined || key === undefined || role === undefined) return [];
+    return [{ hosts, ...key, role }];
   });
 }
 
@@ -78,7 +81,8 @@ function matchesList(list: string, name: string): boolean {
   return patterns.some((pattern) => !pattern.startsWith('!') && matchesPattern(pattern, name));
 }
 
-function matchesPattern(pattern: string, name: string): boolean {
+/** With `*` and `?`. */
+export function matchesPattern(pattern: string, name: string): boolean {
   const source = pattern
     .replace(/[.+^${}()|[\]\\]/g, String.raw`\$&`)
     .replaceAll('*', '.*')

@@ -33,12 +33,13 @@ function toLimited<Input extends Pick<CommandInput, 'timeout'>>({ timeout, ...re
 
 function toTarget(input: SshInput | JumpInput, file: string): SshTarget {
   const { host, port } = splitHost(input.host ?? '', input.port ?? SSH_PORT);
-  const { user, keyFile, knownHosts, jump, hostKeys = [] } = input;
+  const { user, keyFile, certificateFile, knownHosts, jump, hostKeys = [] } = input;
   return {
     host,
     port,
     user,
     keyFile: keyFile && toLocalPath(keyFile, file),
+    certificateFile: certificateFile && toLocalPath(certificateFile, file),
     passphraseEnv: input.passphraseEnv,
     passwordEnv: input.passwordEnv,
     useAgent: input.useAgent,

@@ -56,6 +56,7 @@ const sshShape = {
   port: port().optional(),
   user: text('must be a login name', /^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$/),
   keyFile: localFile('a private key').optional(),
+  certificateFile: localFile('a certificate of the key').optional(),
   passphraseEnv: variable("the key's passphrase").optional(),
   passwordEnv: variable('the password').optional(),
   useAgent: flag().optional(),

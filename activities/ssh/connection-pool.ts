@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SshTarget } from '../inventory/inventory.ts';
@@ -100,7 +100,7 @@ class Pool implements ConnectionPool {
       released = true;
     };
     const end = (): void => (release(), onEnd());
-    const openSocket = async (): Promise<Readable> => forward(await via.connection, { jump, target });
+    const openSocket = async (): Promise<Duplex> => forward(await via.connection, { jump, target });
     try {
       return await connect({ target, settings: this.#settings, openSocket, onEnd: end });
     } catch (error) {
@@ -139,7 +139,7 @@ class Pool implements ConnectionPool {
 }
 
 /** A `direct-tcpip` channel; it does not count towards `MaxSessions`. */
-function forward({ client }: Connection, { jump, target }: { jump: SshTarget; target: SshTarget }): Promise<Readable> {
+function forward({ client }: Connection, { jump, target }: { jump: SshTarget; target: SshTarget }): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const fail = (error: unknown): void =>
       reject(toSshFailure(error, { target, phase: 'connecting', tried: [`jump host ${jump.host}`] }));

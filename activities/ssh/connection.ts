@@ -1,12 +1,21 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Readable } from 'node:stream';
+import { createConnection } from 'node:net';
+import type { Duplex } from 'node:stream';
 import ssh2, { type Client, type ConnectConfig } from 'ssh2';
 import type { SshTarget } from '../inventory/inventory.ts';
 import type { Failure } from '../../workflows/contract/failure.ts';
 import { readCredentials, type Credentials } from './credentials.ts';
-import { judgeHostKey, LEGACY_KEY_EXCHANGES, orderHostKeyAlgorithms, readHostKeyPolicy } from './host-key.ts';
+import { acceptCertifiedKey } from './host-certificate.ts';
+import {
+  type HostKeyPolicy,
+  judgeHostKey,
+  LEGACY_KEY_EXCHANGES,
+  orderHostKeyAlgorithms,
+  readHostKeyPolicy,
+} from './host-key.ts';
 import { findUnmatched, toNoCommonAlgorithm } from './no-common-algorithm.ts';
 import { isDroppedBeforeLogin, toSshFailure } from './ssh-failure.ts';
+import { showCertificateFirst } from './ssh2-internals.ts';
 
 export interface ConnectSettings {
   environment: NodeJS.ProcessEnv;
@@ -29,7 +38,7 @@ export interface ConnectRequest {
   target: SshTarget;
   settings: ConnectSettings;
   /** Opens the byte stream through the jump host; absent for a direct connection. */
-  openSocket?: () => Promise<Readable>;
+  openSocket?: () => Promise<Duplex>;
   /** Called once, when the connection has ended for whatever reason. */
   onEnd: () => void;
 }
@@ -50,12 +59,10 @@ export async function connect(request: ConnectRequest): Promise<Connection> {
   }
 }
 
-async function login(
-  { target, settings, openSocket, onEnd }: ConnectRequest,
-  credentials: Credentials,
-): Promise<Connection> {
-  const policy = await readHostKeyPolicy(target);
+async function login(request: ConnectRequest, credentials: Credentials): Promise<Connection> {
+  const { target, settings, openSocket, onEnd } = request;
   const openSock = async () => (openSocket === undefined ? {} : { sock: await openSocket() });
+  const policy = await readPolicy(request);
   const client = new ssh2.Client();
   // One listener a channel.
   client.setMaxListeners(0);
@@ -74,25 +81,15 @@ async function login(
   });
   answerPrompts(client, credentials.config.password);
   const config: ConnectConfig = {
-    host: target.host,
-    port: target.port,
-    username: target.user,
+    ...toConfig(request, policy),
     ...credentials.config,
-    readyTimeout: settings.connectTimeoutMs,
-    keepaliveInterval: settings.keepAliveMs,
-    keepaliveCountMax: 3,
-    algorithms: {
-      serverHostKey: orderHostKeyAlgorithms(policy, target),
-      ...(target.legacyAlgorithms === true
-        ? { kex: { append: [...LEGACY_KEY_EXCHANGES], prepend: [], remove: [] } }
-        : {}),
-    },
     hostVerifier: (blob: Buffer) => {
       refusal = judgeHostKey(blob, { target, policy });
       return refusal === undefined;
     },
   };
   client.connect({ ...config, ...(await openSock()) });
+  if (credentials.certified !== undefined) showCertificateFirst(client, credentials.certified);
   try {
     await ready;
   } catch (error) {
@@ -104,6 +101,29 @@ async function login(
   // Nagle's algorithm against sshd's delayed ACK would add 40 ms to each small request of an agent.
   client.setNoDelay(true);
   return { client, broken: () => broken };
+}
+
+async function readPolicy({ target, settings, openSocket }: ConnectRequest): Promise<HostKeyPolicy> {
+  const policy = await readHostKeyPolicy(target);
+  if (policy.authorities.length === 0) return policy;
+  const socket = (await openSocket?.()) ?? createConnection(target.port, target.host);
+  return acceptCertifiedKey({ target, policy, socket, timeoutMs: settings.connectTimeoutMs });
+}
+
+function toConfig({ target, settings }: ConnectRequest, policy: HostKeyPolicy): ConnectConfig {
+  const legacy = { kex: { append: [...LEGACY_KEY_EXCHANGES], prepend: [], remove: [] } };
+  return {
+    host: target.host,
+    port: target.port,
+    username: target.user,
+    readyTimeout: settings.connectTimeoutMs,
+    keepaliveInterval: settings.keepAliveMs,
+    keepaliveCountMax: 3,
+    algorithms: {
+      serverHostKey: orderHostKeyAlgorithms(policy, target),
+      ...(target.legacyAlgorithms === true && legacy),
+    },
+  };
 }
 
 /** Many hosts ask for the password as a keyboard-interactive prompt; only one single prompt is answered. */

@@ -1,39 +1,47 @@
-import { open } from 'node:fs/promises';
-import ssh2, { type ConnectConfig } from 'ssh2';
+import { open, readFile } from 'node:fs/promises';
+import ssh2, { type ConnectConfig, type ParsedKey } from 'ssh2';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SshTarget } from '../inventory/inventory.ts';
 import { isOpenToOthers } from '../inventory/private-file.ts';
+import { createSigner, judgeTime, parseCertificate } from './certificate.ts';
+import type { CertifiedKey } from './ssh2-internals.ts';
 
 /** What the client will show, and its names for messages. Lives only while connecting. */
 export interface Credentials {
   config: Pick<ConnectConfig, 'privateKey' | 'passphrase' | 'password' | 'agent' | 'authHandler' | 'tryKeyboard'>;
+  /** Is shown before the key alone. */
+  certified?: CertifiedKey | undefined;
   tried: string[];
 }
 
 /** Resolves the references of the clusters file on this worker, just before they are used. */
 export async function readCredentials(target: SshTarget, environment: NodeJS.ProcessEnv): Promise<Credentials> {
   const key = target.keyFile === undefined ? undefined : await readKey(target, environment);
+  const certified = key && (await readCertificate(target, key.parsed));
   const agent = target.useAgent === true ? requireVariable('SSH_AUTH_SOCK', { target, environment }) : undefined;
   const password =
     target.passwordEnv === undefined ? undefined : requireVariable(target.passwordEnv, { target, environment });
   const tried = [
+    ...(certified === undefined ? [] : [certified.words]),
     ...(key === undefined ? [] : [`key file ${target.keyFile ?? ''}`]),
     ...(agent === undefined ? [] : ['ssh agent']),
     ...(password === undefined ? [] : [`password of ${target.passwordEnv ?? ''}`]),
   ];
   if (tried.length === 0) throw refuse(target, 'Name a keyFile, useAgent or passwordEnv in the clusters file.');
   const methods = [
+    ...(certified === undefined ? [] : ['publickey' as const]),
     ...(key === undefined ? [] : ['publickey' as const]),
     ...(agent === undefined ? [] : ['agent' as const]),
     ...(password === undefined ? [] : ['password' as const, 'keyboard-interactive' as const]),
   ];
   return {
     config: {
-      ...key,
+      ...key?.config,
       ...(agent === undefined ? {} : { agent }),
       ...(password === undefined ? {} : { password, tryKeyboard: true }),
       authHandler: methods,
     },
+    certified,
     tried,
   };
 }
@@ -41,14 +49,35 @@ export async function readCredentials(target: SshTarget, environment: NodeJS.Pro
 async function readKey(
   target: SshTarget,
   environment: NodeJS.ProcessEnv,
-): Promise<{ privateKey: Buffer; passphrase?: string }> {
+): Promise<{ config: { privateKey: Buffer; passphrase?: string }; parsed: ParsedKey }> {
   const file = target.keyFile ?? '';
   const passphrase =
     target.passphraseEnv === undefined ? undefined : requireVariable(target.passphraseEnv, { target, environment });
   const privateKey = await readPrivateFile(file, target);
   const parsed = ssh2.utils.parseKey(privateKey, passphrase);
   if (parsed instanceof Error) throw refuse(target, `The key file ${file} cannot be used: ${parsed.message}.`);
-  return { privateKey, passphrase };
+  return { config: { privateKey, passphrase }, parsed };
+}
+
+/** Read for each connection: certificates are for hours, and something else renews them. */
+async function readCertificate(
+  target: SshTarget,
+  key: ParsedKey,
+): Promise<(CertifiedKey & { words: string }) | undefined> {
+  const file = target.certificateFile ?? `${target.keyFile ?? ''}-cert.pub`;
+  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT' && target.certificateFile === undefined) return undefined;
+    throw refuse(target, `The certificate ${file} cannot be read: ${String(error)}.`);
+  });
+  if (text === undefined) return undefined;
+  const certificate = parseCertificate(Buffer.from(text.trim().split(/\s+/)[1] ?? '', 'base64'));
+  const signer = createSigner(key);
+  if (certificate?.key.base64 !== key.getPublicSSH().toString('base64') || signer === undefined) {
+    throw refuse(target, `${file} is not a certificate of the key ${target.keyFile ?? ''}.`);
+  }
+  // The host decides, by its own clock. If it refuses, this may be why.
+  const doubt = judgeTime(certificate, Date.now()) ?? `is for ${JSON.stringify(certificate.principals)}`;
+  return { blob: certificate.blob, signer, words: `certificate ${file}, which ${doubt}` };
 }
 
 /** One descriptor for the check and the read, so that the file cannot be exchanged in between. */

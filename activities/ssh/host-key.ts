@@ -17,6 +17,10 @@ import {
 export interface HostKeyPolicy {
   accepted: HostKey[];
   revoked: HostKey[];
+  /** Whose certificates are trusted for it. */
+  authorities: HostKey[];
+  /** Why none of them has certified a key of it, in a sentence. */
+  uncertified?: string;
   /** Name of the file or field that has the accepted keys, for messages. */
   source: string;
 }
@@ -26,9 +30,11 @@ export async function readHostKeyPolicy(target: SshTarget): Promise<HostKeyPolic
   const pinned = target.hostKeys.map(parsePinnedKey).filter((key) => key !== undefined);
   const file = target.knownHostsFile ?? (pinned.length === 0 ? join(homedir(), '.ssh', 'known_hosts') : undefined);
   const known = file === undefined ? [] : findKnownHosts(parseKnownHosts(await readKnownHosts(file, target)), target);
+  const { key = [], revoked = [], authority = [] } = Object.groupBy(known, ({ role }) => role);
   return {
-    accepted: [...pinned, ...known.filter((entry) => !entry.revoked)],
-    revoked: known.filter((entry) => entry.revoked),
+    accepted: [...pinned, ...key],
+    revoked,
+    authorities: authority,
     source: file ?? '"hostKeys" of the clusters file',
   };
 }
@@ -69,6 +75,7 @@ function refuse(
   const line = `${key.type} ${key.base64}`;
   const message =
     `${target.host}:${target.port} showed the ${key.type} host key ${formatFingerprint(key)}, which ${verdict} ${policy.source}. ` +
+    (policy.uncertified === undefined ? '' : `${policy.uncertified} `) +
     `Compare the fingerprint with the host (ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub); ` +
     `if it is right, add to "hostKeys": "${line}", or to known_hosts: "${name} ${line}".`;
   return new Failure('ssh.host-key', message, { host: target.host });

@@ -29,7 +29,7 @@ function codeOf(error: unknown, phase: SshFailureContext['phase']): FailureCode 
 
 function describe(code: FailureCode, { target, tried = [], command }: SshFailureContext): string {
   const place = `${target.host}:${target.port} as ${target.user}${formatJump(target)}`;
-  if (code === 'ssh.auth') return `${place} refused the login (tried: ${tried.join(', ') || 'nothing'})`;
+  if (code === 'ssh.auth') return `${place} refused the login (tried: ${tried.join('; ') || 'nothing'})`;
   if (code === 'ssh.unreachable') return `Cannot connect to ${place}`;
   return `The connection to ${place} broke${command === undefined ? '' : ` during \`${command}\``}, so its outcome is unknown`;
 }

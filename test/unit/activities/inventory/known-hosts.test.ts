@@ -53,9 +53,9 @@ test.each([22, 2222])('known_hosts: an entry hashed by ssh-keygen is found for p
   expect(finds(line, 'gw2', port)).toBe(false);
 });
 
-test('known_hosts: a revoked key is told apart, a certificate authority is left out', () => {
-  const entries = parseKnownHosts(`@revoked gw1 ${key}\n@cert-authority gw1 ${key}\n`);
-  expect(entries.map((entry) => entry.revoked)).toEqual([true]);
+test('known_hosts: a revoked key and a certificate authority are told apart, an unknown marker is left out', () => {
+  const entries = parseKnownHosts(`@revoked gw1 ${key}\n@cert-authority gw1 ${key}\n@new gw1 ${key}\ngw1 ${key}`);
+  expect(entries.map((entry) => entry.role)).toEqual(['revoked', 'authority', 'key']);
 });
 
 test('fingerprint: equals that of ssh-keygen', () => {

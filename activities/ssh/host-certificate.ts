@@ -1,0 +1,53 @@
+import type { Duplex } from 'node:stream';
+import type { SshTarget } from '../inventory/inventory.ts';
+import { formatFingerprint, type HostKey, matchesPattern } from '../inventory/known-hosts.ts';
+import { type Certificate, isSigned, judgeTime, parseCertificate } from './certificate.ts';
+import type { HostKeyPolicy } from './host-key.ts';
+import { readHostCertificate } from './read-host-certificate.ts';
+
+interface Asked {
+  target: SshTarget;
+  policy: HostKeyPolicy;
+  /** To the host, for this alone. */
+  socket: Duplex;
+  timeoutMs: number;
+}
+
+/**
+ * The policy, with the key that a trusted authority has certified for the host, or with the reason why there is none. The
+ * certificate comes by a connection of its own, which proves nothing and needs not: it is public, and the login that follows makes
+ * the host show that it has the key.
+ */
+export async function acceptCertifiedKey({ target, policy, socket, timeoutMs }: Asked): Promise<HostKeyPolicy> {
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => late.reject(new Error('timed out waiting for its certificate')), timeoutMs);
+  const blob = await Promise.race([readHostCertificate(socket), late.promise]).finally(() => {
+    clearTimeout(timer);
+    socket.destroy();
+  });
+  const certificate = blob && parseCertificate(blob);
+  if (certificate === undefined) return { ...policy, uncertified: 'The host shows no certificate.' };
+  const problem = judgeHostCertificate(certificate, { host: target.host, policy, nowMs: Date.now() });
+  if (problem !== undefined) return { ...policy, uncertified: `The certificate of the host ${problem}.` };
+  return { ...policy, accepted: [certificate.key, ...policy.accepted] };
+}
+
+/** What is wrong with it, as the end of a sentence. The rules are those of OpenSSH's `sshkey_cert_check_host`. */
+export function judgeHostCertificate(
+  certificate: Certificate,
+  { host, policy, nowMs }: { host: string; policy: HostKeyPolicy; nowMs: number },
+): string | undefined {
+  const { authority, principals } = certificate;
+  const isAuthority = ({ base64 }: HostKey): boolean => base64 === authority.base64;
+  const signer = `is signed by ${formatFingerprint(authority)}`;
+  if (policy.revoked.some(isAuthority)) return `${signer}, which is revoked`;
+  if (!policy.authorities.some(isAuthority)) return `${signer}, which is not a @cert-authority for this host`;
+  if (!isSigned(certificate)) return 'has a signature that is wrong, or that uses SHA-1';
+  if (!certificate.isOfHost) return 'is made for a user';
+  if (certificate.hasCriticalOptions) return 'has critical options';
+  // One without names would be that of every host.
+  if (!principals.some((name) => matchesPattern(name.toLowerCase(), host.toLowerCase()))) {
+    return `is for ${JSON.stringify(principals)}, and not for ${host}`;
+  }
+  return judgeTime(certificate, nowMs);
+}
