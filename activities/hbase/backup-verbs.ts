@@ -60,6 +60,7 @@ export interface BackupVerbs {
   /**
    * Copies one file to a name that does not exist, whole or not at all; one that is there already is read instead.
    * A WAL that moves meanwhile is followed. `bytes`: fails when another length was copied or found.
+   * If only one of the two names ends in `.gz`, it is compressed or expanded; `bytes` and the answer are of the plain file.
    */
   copyFile(copy: FileToCopy): Promise<FileCopy>;
   /** The same for a closed WAL, and tells what it holds. */
@@ -135,6 +136,8 @@ export const fileCopy = z.object({
 export type FileCopy = z.output<typeof fileCopy>;
 
 export const walCopy = fileCopy.extend({
+  /** Of the copy itself, if it was compressed. */
+  gzip: z.object({ bytes: count, sha256: text }).optional(),
   entries: count,
   /** Servers' clocks at the writes; absent when nothing is in it. */
   firstMs: count.optional(),

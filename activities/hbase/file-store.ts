@@ -33,6 +33,8 @@ export interface FileStore {
 export interface HdfsVerbs {
   /** Files below a folder that their writer has not closed: their length is not known. Other file systems report none. */
   listOpenFiles(folder: string): Promise<string[]>;
+  /** Also of a local folder. undefined if it does not exist, or is in a bucket. */
+  readFolderRights(folder: string): Promise<FolderRights | undefined>;
   /** Fails unless the superuser has allowed snapshots of the folder. They are listed in `<folder>/.snapshot`. */
   createFolderSnapshot(folder: string, name: string): Promise<void>;
   deleteFolderSnapshot(folder: string, name: string): Promise<void>;
@@ -42,3 +44,13 @@ export const fileEntry = z.object({ name: text, directory: z.boolean(), bytes: c
 export type FileEntry = z.output<typeof fileEntry>;
 
 export const measure = z.object({ bytes: count, files: count });
+
+export const folderRights = z.object({
+  owner: text,
+  group: text,
+  /** Octal. */
+  mode: text,
+  /** Every user may enter it, and each folder above it. */
+  isOpenToAll: z.boolean(),
+});
+export type FolderRights = z.output<typeof folderRights>;

@@ -216,6 +216,7 @@ async function listRoot(call: Call, rootUri: string, limit = 50_000): Promise<Ro
 
 function createHdfsVerbs(call: Call): HdfsVerbs {
   return {
+    readFolderRights: (folder) => call('readFolderRights', { folder }),
     listOpenFiles: (folder) => call('listOpenFiles', { folder }),
     createFolderSnapshot: (folder, name) => call('createFolderSnapshot', { folder, name }),
     deleteFolderSnapshot: (folder, name) => call('deleteFolderSnapshot', { folder, name }),

@@ -45,6 +45,7 @@ const FILE_VERBS = new Set([
   'measureFiles',
   'readFreeBytes',
   'readEncryptionZone',
+  'readFolderRights',
   'moveFile',
   'removeFile',
   'probeWrite',

@@ -13,7 +13,7 @@ import {
 } from './backup-verbs.ts';
 import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
-import { fileEntry, measure } from './file-store.ts';
+import { fileEntry, folderRights, measure } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, peer, queues, walRoot } from './replication-verbs.ts';
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
@@ -134,6 +134,7 @@ export const VERBS = {
   readEncryptionZone: read(text.optional()),
   moveFile: { ...write(flag), limitMs: MOVE_LIMIT_MS },
   removeFile: write(flag),
+  readFolderRights: read(folderRights.optional()),
   listOpenFiles: bulk(texts),
   createFolderSnapshot: change,
   deleteFolderSnapshot: change,

@@ -45,6 +45,10 @@ export interface StorageRoot {
   copier?: CopierChoice;
   /** Each backup ends with an HDFS snapshot of the root. */
   protect?: 'hdfsSnapshots';
+  /** The storage refuses to delete a file for so long after it was written. */
+  lockMs?: number;
+  /** Of WALs that are archived from now on. @default none */
+  walCompression?: 'gzip';
 }
 
 /** Receiver of alerts: a webhook, a command on the worker's host, or both. Secrets are given by reference. */

@@ -37,7 +37,11 @@ export function parseInventory(file: string, text: string): Inventory {
   const problems = checkInventory({ input: data, clusters, source });
   if (problems.length > 0) throw refuseConfigFile(CLUSTERS_FILE, { file, problems });
   const commands = mapValues(data.commands, toNamedCommand);
-  const storageRoots = mapValues(data.storageRoots, (name, input) => ({ name, ...input }));
+  const storageRoots = mapValues(data.storageRoots, (name, { lockedFor, ...input }) => ({
+    name,
+    ...input,
+    lockMs: lockedFor,
+  }));
   const alerts = mapValues(data.alerts, (name, input) => toAlertTarget(name, { input, file }));
   return { file, clusters, commands, storageRoots, alerts };
 }

@@ -213,6 +213,8 @@ const storageRootSchema = object({
   site: text('must be the name of a site').optional(),
   copier: copierSchema.optional(),
   protect: z.literal('hdfsSnapshots', { error: 'must be "hdfsSnapshots"' }).optional(),
+  lockedFor: durationSchema({ least: '1s', most: '3660d' }).optional(),
+  walCompression: z.literal('gzip', { error: 'must be "gzip"' }).optional(),
 })
   .refine(({ uri, copier }) => copier?.kind !== 'azcopy' || /^(?:wasb|abfs)s?:/.test(uri), {
     path: ['copier', 'kind'],

@@ -50,24 +50,28 @@ export async function measureWalReading({ sandbox, note }: Bench): Promise<numbe
 
 async function measure({ cluster, wals }: Reading, note: Bench['note']): Promise<number> {
   const bytes = wals.reduce((sum, wal) => sum + wal.bytes, 0);
-  let [rowsMs, entriesMs, copyMs] = [Infinity, Infinity, Infinity];
+  let [rowsMs, entriesMs, copyMs, gzipMs] = [Infinity, Infinity, Infinity, Infinity];
+  let storedBytes = 0;
   for (let round = 0; round < ROUNDS; round += 1) {
     entriesMs = Math.min(entriesMs, await timed(() => readRows({ cluster, wals }, OTHER_TABLE)));
     rowsMs = Math.min(rowsMs, await timed(() => readRows({ cluster, wals }, TABLE)));
     copyMs = Math.min(copyMs, await timed(() => copyAll({ cluster, wals })));
     await cluster.files.remove(COPIES, { recursive: true });
+    gzipMs = Math.min(gzipMs, await timed(() => copyAll({ cluster, wals }, '.gz')));
+    storedBytes = (await cluster.files.measure(COPIES)).bytes;
+    await cluster.files.remove(COPIES, { recursive: true });
   }
   const rate = (ms: number): string => `${(bytes / 1_000 / ms).toFixed(0)} MB/s`;
   note(
-    `${cluster.name}: ${wals.length} WALs of ${bytes} bytes: entries ${rate(entriesMs)}, rows ${rate(rowsMs)}, copied with what is in them ${rate(copyMs)}`,
+    `${cluster.name}: ${wals.length} WALs of ${bytes} bytes: entries ${rate(entriesMs)}, rows ${rate(rowsMs)}, copied with what is in them ${rate(copyMs)}, by gzip ${rate(gzipMs)} to ${(storedBytes / bytes).toFixed(2)} of the size`,
   );
   return rowsMs / entriesMs;
 }
 
 /** What an archive of WALs does. */
-async function copyAll({ cluster, wals }: Reading): Promise<void> {
+async function copyAll({ cluster, wals }: Reading, suffix = ''): Promise<void> {
   for (const { name, path = '', bytes } of wals)
-    await cluster.copyWal({ from: path, toUri: `${COPIES}/${name}`, draftsUri: COPIES, bytes });
+    await cluster.copyWal({ from: path, toUri: `${COPIES}/${name}${suffix}`, draftsUri: COPIES, bytes });
 }
 
 async function readRows({ cluster, wals }: Reading, table: string): Promise<void> {

@@ -38,6 +38,7 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
       const { clusterId, homeDir, settings } = readFacts(state);
       return { clusterId, homeDir, settings };
     },
+    readFolderRights: async () => undefined,
     listOpenFiles: async (folder) =>
       folder === `${state.rootDir}/WALs` && state.down !== 'stopped' ? [`${folder}/newest`] : [],
     createFolderSnapshot: async (folder, name) => void (await files.create(`${folder}/.snapshot/${name}`, '')),

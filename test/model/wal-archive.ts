@@ -69,15 +69,25 @@ export async function copyFile(world: SnapshotWorld, { from, toUri, bytes }: Fil
   const { state } = world;
   const to = locate(world.fileSystems, state, toUri);
   const known = to.fileSystem.nodes.get(to.path);
-  const node = known ?? readSource(world, from);
+  const node = known ?? toFormOf(toUri, { node: readSource(world, from), from });
   await pause(state, [20, 400]);
   const created = known === undefined && !to.fileSystem.nodes.has(to.path);
   if (created) to.fileSystem.nodes.set(to.path, { ...node, modifiedMs: state.clock.nowMs() });
-  if (bytes !== undefined && bytes !== node.bytes) {
+  const told = isGzip(toUri) ? toFormOf(from, { node, from: toUri }) : node;
+  if (bytes !== undefined && bytes !== told.bytes) {
     if (created) to.fileSystem.nodes.delete(to.path);
-    throw new Failure('hdfs.failed', `${toUri} has ${node.bytes} bytes, but ${from} has ${bytes}`);
+    throw new Failure('hdfs.failed', `${toUri} has ${told.bytes} bytes, but ${from} has ${bytes}`);
   }
-  return { bytes: node.bytes, sha256: digestNode(node), created };
+  return { bytes: told.bytes, sha256: digestNode(told), created };
+}
+
+const isGzip = (uri: string): boolean => uri.endsWith('.gz');
+
+/** A compressed file has another length, and keeps the plain one as its content. */
+function toFormOf(uri: string, { node, from }: { node: FileNode; from: string }): FileNode {
+  if (isGzip(uri) === isGzip(from)) return node;
+  if (isGzip(uri)) return { ...node, content: String(node.bytes), bytes: Math.ceil(node.bytes / 4) };
+  return { ...node, content: '', bytes: Number(node.content) };
 }
 
 function locate(fileSystems: ModelFileSystems, state: ClusterState, uri: string) {
@@ -88,11 +98,13 @@ function locate(fileSystems: ModelFileSystems, state: ClusterState, uri: string)
 
 export async function copyWal(world: SnapshotWorld, copy: FileToCopy): Promise<WalCopy> {
   const copied = await copyFile(world, copy);
-  const entries = (readSource(world, copy.toUri).payload ?? []) as WalEntry[];
+  const stored = readSource(world, copy.toUri);
+  const entries = (stored.payload ?? []) as WalEntry[];
   const times = entries.map(({ atMs }) => atMs);
   const tables = [...new Set(entries.map(({ table }) => table))];
   return {
     ...copied,
+    ...(isGzip(copy.toUri) && { gzip: { bytes: stored.bytes, sha256: digestNode(stored) } }),
     entries: entries.length,
     ...(times.length === 0 ? {} : { firstMs: Math.min(...times), lastMs: Math.max(...times) }),
     tables: tables.map((table) =>

@@ -22,8 +22,8 @@ export function createWalArchivePaths(rootUri: string, set: string) {
     wals: `${own}/wals/${name}`,
     /** Of WALs that are not copied whole yet. No server's folder begins with a dot. */
     drafts: `${own}/wals/${name}/.drafts`,
-    wal: ({ server, name: wal }: { server: string; name: string }) =>
-      `${own}/wals/${name}/${encodePathName(server)}/${requireWalName(wal)}`,
+    wal: ({ server, name: wal, gzip }: { server: string; name: string; gzip?: object | boolean | undefined }) =>
+      `${own}/wals/${name}/${encodePathName(server)}/${requireWalName(wal)}${gzip ? '.gz' : ''}`,
     /** Copies for one run, under names that WALPlayer takes. */
     staging: (runId: RunId) => `${own}/staging/${runId}`,
     index,

@@ -71,6 +71,8 @@ export interface WalArchive {
   raiseHorizon(ms: number): Promise<void>;
   /** 0 when nothing has gone. */
   readHorizon(): Promise<number>;
+  /** Paths of entries of the index, and of ticks, by the clock of the storage. A WAL is older than its entry. */
+  listWrittenAfter(ms: number): Promise<ReadonlySet<string>>;
   /** The index goes first: a WAL without it is nobody's, an index without its WAL would be a lie. */
   removeWal(wal: HeldName): Promise<void>;
   removeTick(name: string): Promise<void>;
@@ -125,9 +127,11 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       const newest = (await listNames(store, paths.horizons)).at(-1);
       return newest === undefined ? 0 : Number.parseInt(newest, 10);
     },
+    listWrittenAfter: (ms) => listWrittenAfter(store, ms === Infinity ? [] : [paths.index, paths.ticks], ms),
     removeWal: async (wal) => {
       await store.files.remove(paths.entry(wal));
-      await store.files.remove(paths.wal(wal));
+      // A tick that was killed may have left the other form.
+      for (const gzip of [false, true]) await store.files.remove(paths.wal({ ...wal, gzip }));
     },
     removeTick: async (name) => {
       await store.files.remove(paths.tick(name));
@@ -137,6 +141,11 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
         await store.files.remove(folder, { recursive: true });
     },
   };
+}
+
+/** Length and digest of the file in the root. */
+export function toStored(wal: ArchivedWal): { bytes: number; sha256: string } {
+  return wal.gzip ?? wal;
 }
 
 /** Sets that have an archive in the root. */
@@ -213,6 +222,12 @@ async function readAll<T>(
       return 'value' in parsed ? { name, value: parsed.value } : { name, damaged: { path, why: parsed.damage } };
     }),
   );
+}
+
+async function listWrittenAfter({ files }: CatalogueStore, folders: string[], ms: number): Promise<Set<string>> {
+  const list = async (folder: string): Promise<string[]> =>
+    (await files.list(folder)).flatMap(({ name, modifiedMs }) => (modifiedMs > ms ? `${folder}/${name}` : []));
+  return new Set((await Promise.all(folders.map(list))).flat());
 }
 
 async function listTickNames(store: CatalogueStore, { ticks }: WalArchivePaths): Promise<string[]> {

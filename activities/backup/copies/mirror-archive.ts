@@ -3,7 +3,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
-import type { NamedTick, WalArchive } from '../catalogue/wal-archive.ts';
+import { type NamedTick, toStored, type WalArchive } from '../catalogue/wal-archive.ts';
 
 const AT_ONCE = 4;
 
@@ -58,7 +58,7 @@ async function copyWals({ from, into, cluster, world }: MirroredArchive, wals: r
     world.ctx.signal.throwIfAborted();
     if (!(await copyWal({ from, into, cluster }, wal))) return;
     copied.wals += 1;
-    copied.bytes += wal.bytes;
+    copied.bytes += toStored(wal).bytes;
     world.ctx.progress({ phase: 'copying archived WALs', done: copied.wals, total: missing.length, unit: 'wals' });
   });
   return copied;
@@ -69,13 +69,14 @@ async function copyWal(
   { from, into, cluster }: Pick<MirroredArchive, 'from' | 'into' | 'cluster'>,
   wal: ArchivedWal,
 ): Promise<boolean> {
+  const stored = toStored(wal);
   try {
     const { sha256 } = await cluster.copyFile({
       from: from.paths.wal(wal),
       toUri: into.paths.wal(wal),
-      bytes: wal.bytes,
+      bytes: stored.bytes,
     });
-    if (sha256 !== wal.sha256) {
+    if (sha256 !== stored.sha256) {
       const message = `${into.paths.wal(wal)} does not hold what was recorded. If ${from.paths.wal(wal)} is undamaged, remove the copy and start again.`;
       throw new Failure('backup.damaged', message);
     }

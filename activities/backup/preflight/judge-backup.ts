@@ -43,6 +43,7 @@ export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFi
   const others = state.clusterIds.filter((id) => id !== place.clusterId);
   return [
     ...judgeInside(root, place),
+    ...judgeRights({ root, place, state }),
     ...findingIf(state.isHBaseRoot === true, () => ({
       ...about,
       code: 'root.inside-hbase',
@@ -72,6 +73,14 @@ export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFi
       }),
     ),
   ];
+}
+
+/** Only said: the mode may be the site's own choice, and a backup that is not made helps no one. */
+function judgeRights({ root, place, state: { rights } }: Omit<JudgedRoot, 'request'>): BackupFinding[] {
+  if (rights?.isOpenToAll !== true) return [];
+  const message = `${root.uri} belongs to ${rights.owner}:${rights.group} and has mode ${rights.mode}: every user can read the rows of all its backups, whatever HBase grants.`;
+  const fix = `Run \`hdfs dfs -chmod o-rwx ${root.uri}\`, and give other clusters their rights by name: see docs/security.md.`;
+  return [{ level: 'info', cluster: place.name, code: 'root.open', message, fix }];
 }
 
 interface JudgedCopyRoot extends Pick<JudgedRoot, 'place' | 'state'> {

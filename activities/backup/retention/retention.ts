@@ -11,13 +11,15 @@ export interface RetentionOptions {
   nowMs: number;
   /** Bases that the point-in-time window needs (H48). */
   neededBases?: ReadonlySet<BackupId>;
+  /** The root refuses to delete a file for so long after it was written. @default 0 */
+  lockMs?: number;
 }
 
 /**
  * Decides for every backup whether it stays, each set of each cluster by itself, and says why. Pure.
  *
  * A backup stays when any rule keeps it, when somebody keeps it, when it is damaged or its last drill found differences
- * (a person decides), when the point-in-time window needs it, and when it is the last complete or the last proven one
+ * (a person decides), when the point-in-time window needs it, while the root locks it, and when it is the last complete or the last proven one
  * of its set. What a rule keeps is complete; a partial backup is only kept where a period has no complete one, and
  * takes no complete one's place. An expiry that has begun is finished, unless the backup was kept since: its files may
  * be gone, so no rule relies on it.
@@ -65,10 +67,17 @@ function decide(
     ...(keptFor === undefined ? [] : [`kept: ${keptFor}`]),
     ...(doubt === undefined ? [] : [doubt]),
     ...(options.neededBases?.has(id) ? ['base of the point-in-time window'] : []),
+    ...sayLocked(record, options),
     ...rules,
   ];
   if (reasons.length > 0) return { id, action: 'keep', reason: reasons.join(', ') };
   return { id, action: 'expire', reason: partial ? 'partial, and no rule keeps it' : 'no rule keeps it' };
+}
+
+/** Its record is the last file that is written. */
+function sayLocked({ finishedAt, copyOf }: BackupState['record'], { lockMs = 0, nowMs }: RetentionOptions): string[] {
+  const untilMs = Date.parse(copyOf?.at ?? finishedAt) + lockMs;
+  return lockMs > 0 && nowMs < untilMs ? [`locked until ${new Date(untilMs).toISOString()}`] : [];
 }
 
 function decideBegun(begun: { id: BackupId; keptFor: string | undefined; expiringSince: string }): RetentionDecision {

@@ -4,6 +4,7 @@ import { readNeededBases } from '../wals/read-chain.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { RootView } from './leased-root.ts';
 import { decideRetention } from '../retention/retention.ts';
+import { getLockMs } from './root-lock.ts';
 
 /**
  * Decides about the backups that are asked for; what the point-in-time window needs stays (H48).
@@ -28,5 +29,5 @@ export async function decideInSet(
     ({ record }) => (set ?? record.set) === record.set && (copiesOf === undefined || record.copyOf?.uri === from),
   );
   const neededBases = await readNeededBases({ files, rootUri, backups, nowMs });
-  return decideRetention(asked, { policy: keep, nowMs, neededBases });
+  return decideRetention(asked, { policy: keep, nowMs, neededBases, lockMs: getLockMs(deps, rootUri) });
 }

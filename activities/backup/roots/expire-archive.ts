@@ -2,7 +2,8 @@ import type { ExpiredWals } from '../../../workflows/contract/backup/archive.ts'
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
-import type { WalArchive } from '../catalogue/wal-archive.ts';
+import { toStored, type WalArchive } from '../catalogue/wal-archive.ts';
+import { getLockedAfterMs } from './root-lock.ts';
 import { createEndedHolders } from './take-over.ts';
 import { type ReadChain, readChain } from '../wals/read-chain.ts';
 import { findNeededBases, isExpired } from '../wals/wal-chain.ts';
@@ -15,6 +16,7 @@ const TICK_MARGIN_MS = 3_600_000;
 
 export interface ExpiringArchive {
   archive: WalArchive;
+  rootUri: string;
   /** Of the root that holds the archive. */
   catalogue: RootCatalogue;
   clusterId: string;
@@ -42,12 +44,14 @@ export async function expireArchive(expiring: ExpiringArchive): Promise<ExpiredW
   const windowFromMs = Math.min(newest.coveredToMs, ...sinceMs) - (expiring.windowMs ?? newest.windowMs);
   const { walsFromMs } = findNeededBases(chain, windowFromMs);
   const horizonMs = Math.max(walsFromMs, chain.horizonMs);
-  const gone = chain.wals.filter((wal) => isExpired(wal, horizonMs));
+  const locked = await archive.listWrittenAfter(getLockedAfterMs(world.deps, expiring.rootUri));
+  const gone = chain.wals.filter((wal) => isExpired(wal, horizonMs) && !locked.has(archive.paths.entry(wal)));
   if (gone.length === 0) return nothing;
   await archive.raiseHorizon(horizonMs);
   await removeEach(expiring, gone, (wal) => archive.removeWal(wal));
-  await removeEach(expiring, listOldTicks(chain, horizonMs), (name) => archive.removeTick(name));
-  return { wals: gone.length, bytes: gone.reduce((sum, { bytes }) => sum + bytes, 0), horizonMs };
+  const ticks = listOldTicks(chain, horizonMs).filter((name) => !locked.has(archive.paths.tick(name)));
+  await removeEach(expiring, ticks, (name) => archive.removeTick(name));
+  return { wals: gone.length, bytes: gone.reduce((sum, wal) => sum + toStored(wal).bytes, 0), horizonMs };
 }
 
 /** The newest always stays: the next tick goes on from it. */

@@ -16,8 +16,10 @@ export interface UnreferencedFiles {
  *
  * Only what no kept backup, no manifest of anybody else and no unfinished export needs. Anything that cannot be read,
  * or that nobody's record names, stops deletion for the whole root (H39, H49).
+ *
+ * @param lockedAfterMs - Younger files are left to a later expiry: the storage would refuse to delete them.
  */
-export function findUnreferenced(needs: RootNeeds): UnreferencedFiles {
+export function findUnreferenced(needs: RootNeeds, lockedAfterMs = Infinity): UnreferencedFiles {
   const { files, manifests } = needs.listing;
   const unneeded = files.filter(({ path }) => !needs.isNeeded(path));
   const strange = unneeded.filter(({ path }) => !isExportedFile(path));
@@ -29,10 +31,11 @@ export function findUnreferenced(needs: RootNeeds): UnreferencedFiles {
     ),
   ];
   if (stops.length > 0) return { stops, manifests: [], files: [], bytes: 0 };
+  const going = unneeded.filter(({ modifiedMs }) => modifiedMs <= lockedAfterMs);
   return {
     stops,
     manifests: listFinal({ files, manifests }).filter((name) => !needs.manifests.has(name)),
-    files: unneeded.map(({ path, bytes }) => ({ path, bytes })),
-    bytes: unneeded.reduce((sum, { bytes }) => sum + bytes, 0),
+    files: going.map(({ path, bytes }) => ({ path, bytes })),
+    bytes: going.reduce((sum, { bytes }) => sum + bytes, 0),
   };
 }

@@ -3,6 +3,7 @@ import { createCatalogue } from '../catalogue/create-catalogue.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { HBASE_ID_FILE } from '../../facts/seen-root.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
+import type { FolderRights } from '../../hbase/file-store.ts';
 
 /** What a plan must know of a root, as one cluster's gateway sees it. */
 export interface RootState {
@@ -13,19 +14,22 @@ export interface RootState {
   /** Why a probe file could not be written. */
   unwritable?: string;
   freeBytes?: number | null;
+  rights?: FolderRights | undefined;
 }
 
 /** A root that cannot be used is a finding like others, since all reasons are told at once. */
-export async function readRootState({ files }: HBaseCluster, root: RootRef): Promise<RootState> {
+export async function readRootState(cluster: HBaseCluster, root: RootRef): Promise<RootState> {
+  const { files } = cluster;
   const catalogue = createCatalogue({ files, rootUri: root.uri, nowMs: () => 0 });
   try {
     await files.probeWrite(root.uri);
-    const [facts, freeBytes, id] = await Promise.all([
+    const [facts, freeBytes, rights, id] = await Promise.all([
       catalogue.readRoot(),
       files.readFreeBytes(root.uri),
+      cluster.readFolderRights(root.uri),
       files.read(`${root.uri}/${HBASE_ID_FILE}`),
     ]);
-    return { clusterIds: facts?.clusterIds ?? [], freeBytes, ...(id !== undefined && { isHBaseRoot: true }) };
+    return { clusterIds: facts?.clusterIds ?? [], freeBytes, rights, ...(id !== undefined && { isHBaseRoot: true }) };
   } catch (error) {
     // A broken connection heals by itself and is tried again; what the file system said is told.
     if (!(error instanceof Failure) || error.code.startsWith('ssh.') || error.code.startsWith('agent.')) throw error;

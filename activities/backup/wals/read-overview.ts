@@ -1,6 +1,6 @@
 import type { ArchiveOverview } from '../../../workflows/contract/backup/archive.ts';
 import type { BackupState } from '../../../workflows/contract/backup/record.ts';
-import { createWalArchive } from '../catalogue/wal-archive.ts';
+import { toStored, createWalArchive } from '../catalogue/wal-archive.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { findIntervals, findSpans, findNeededBases, listSeenTables } from './wal-chain.ts';
 import { listStanding } from './tick-world.ts';
@@ -39,7 +39,7 @@ export async function readOverview({
     spans: findSpans(chain),
     neededBases: [...findNeededBases(chain, windowFromMs).bases],
     wals: chain.wals.length,
-    bytes: chain.wals.reduce((sum, { bytes }) => sum + bytes, 0),
+    bytes: chain.wals.reduce((sum, wal) => sum + toStored(wal).bytes, 0),
     holders: (await listStanding(archive)).map(({ id }) => id),
     damaged: chain.damaged,
   };

@@ -10,6 +10,18 @@ module TemporalHBase
       files.respond_to?(:isFileClosed) ? open_below(files, path) : []
     end
 
+    # nil for a folder that does not exist, and in a bucket, whose modes are made up.
+    def read_folder_rights(request)
+      path, files = resolve(request)
+      return nil if Storages.object_store?(files)
+      status = files.getFileStatus(path)
+      mode = status.getPermission.toShort
+      { 'owner' => status.getOwner, 'group' => status.getGroup, 'mode' => mode.to_s(8),
+        'isOpenToAll' => mode & 1 == 1 && reachable?(files, path.getParent) }
+    rescue Java::JavaIo::FileNotFoundException
+      nil
+    end
+
     def create_folder_snapshot(request)
       path, files = resolve(request)
       request.change { files.createSnapshot(path, request.fetch('name')) }
@@ -27,6 +39,10 @@ module TemporalHBase
     def resolve(request)
       path = HadoopFs::Path.new(request.fetch('folder'))
       [path, path.getFileSystem(@cluster.conf)]
+    end
+
+    def reachable?(files, folder)
+      folder.nil? || (files.getFileStatus(folder).getPermission.toShort & 1 == 1 && reachable?(files, folder.getParent))
     end
 
     def open_below(files, path, is_folder = true)

@@ -87,6 +87,7 @@ module TemporalHBase
     'readEncryptionZone' => [:files, :read_encryption_zone, :read],
     'moveFile' => [:files, :move_file, :change],
     'removeFile' => [:files, :remove_file, :change],
+    'readFolderRights' => [:hdfs, :read_folder_rights, :read],
     'listOpenFiles' => [:hdfs, :list_open_files, :bulk],
     'createFolderSnapshot' => [:hdfs, :create_folder_snapshot, :change],
     'deleteFolderSnapshot' => [:hdfs, :delete_folder_snapshot, :change],

@@ -77,6 +77,13 @@ async function archive(
   // As a restore checks it.
   const { bytes, sha256 } = copied;
   expect(await cluster.copyFile(copy)).toEqual({ bytes, sha256, created: false });
+  const toGzip = { ...copy, toUri: `${copy.toUri}.gz` };
+  const { gzip, ...plain } = await cluster.copyWal(toGzip);
+  expect(plain).toEqual(copied);
+  expect(await cluster.copyWal(toGzip)).toEqual({ ...copied, gzip, created: false });
+  expect(await cluster.copyFile({ from: toGzip.toUri, toUri: toGzip.toUri })).toEqual({ ...gzip, created: false });
+  const expanded = await cluster.copyFile({ from: toGzip.toUri, toUri: `${copy.toUri}-again`, bytes });
+  expect(expanded).toEqual({ bytes, sha256, created: true });
   const mine = copied.tables.find((entry) => entry.table === table);
   if (mine === undefined) return 0;
   expect(mine).toMatchObject({ bulkLoadFiles: 0 });

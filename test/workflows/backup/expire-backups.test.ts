@@ -56,6 +56,28 @@ test('expiry: what no rule holds goes', async () => {
   });
 });
 
+test('expiry: in a locked root it keeps young backups and says until when; young files of no backup stay too', async () => {
+  await env.withWorld(async (site) => {
+    const ids = await twoBackups(site);
+    const root = site.roots.get('backups')!;
+    const { files } = site.source.cluster;
+    const orphan = `${root.uri}/archive/data/shop/a/0123/d/abcdef`;
+    await files.create(orphan, 'of an export that was cancelled');
+    site.roots.set('backups', { ...root, lockMs: 86_400_000 });
+    for (const dryRun of [true, false]) {
+      const report = await site.run<ExpiryReport>('expireBackups', { ...EXPIRY, dryRun });
+      expect(report).toMatchObject({ expired: [], freed: { files: 0 } });
+      expect(report.decisions[0]).toMatchObject({
+        action: 'keep',
+        reason: expect.stringMatching(/^locked until 20\S+Z$/),
+      });
+    }
+    site.roots.set('backups', { ...root, lockMs: 1 });
+    expect(await site.run('expireBackups', EXPIRY)).toMatchObject({ expired: ids.slice(0, 1) });
+    expect(await files.read(orphan)).toBeUndefined();
+  });
+});
+
 test('expiry: terminated while it moves, its lease goes with cleanRun, and the next one finishes it', async () => {
   await env.withWorld(async (site) => {
     const [first, second] = await twoBackups(site);

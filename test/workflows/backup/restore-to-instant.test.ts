@@ -117,6 +117,29 @@ describe.concurrent('restoreTables to an instant', () => {
     });
   });
 
+  test('compressed WALs: are replayed, also beside plain ones and from a second copy; a changed one is told', async () => {
+    await env.withWorld(async (site) => {
+      await live(site);
+      site.roots.set('backups', { ...site.roots.get('backups')!, walCompression: 'gzip' });
+      site.roots.set('cold', { name: 'cold', uri: 'hdfs://new:8020/cold' });
+      write(site.source, 'shop:a', ['50', 'dd']);
+      const instantMs = Date.now();
+      await untilReportedAfter(site, instantMs + IN_FLIGHT_MS);
+      await tick(site);
+      await site.run('copyBackups', { ...PLACE, set: 'shop', copies: [{ root: 'cold' }] });
+      await restore(site, instantMs, { root: 'cold' });
+      expect(await Promise.all(['30', '50'].map((row) => read(site.source, 'shop:a_then', row)))).toEqual(['bb', 'dd']);
+
+      const compressed = [...site.source.state.fileSystem.nodes].filter(([path]) => path.endsWith('.gz'));
+      for (const [, node] of compressed) node.payload = [];
+      const failure = await readFailure(
+        await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_2' } })),
+      );
+      expect([failure.type, failure.message]).toEqual(['backup.damaged', expect.stringContaining('does not match')]);
+      expect(leftOver(site)).toEqual([]);
+    });
+  });
+
   test('a WAL that is gone or changed is told, and nothing is replayed', async () => {
     await env.withWorld(async (site) => {
       const { instantMs } = await live(site);

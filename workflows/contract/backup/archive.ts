@@ -33,6 +33,8 @@ export interface ArchivePlan extends ArchiveRunPlan {
   watched: TableName[];
   /** More than that is copied by a MapReduce job; absent where there is no YARN. */
   jobAboveBytes?: number;
+  /** `walCompression` of the root. */
+  compression?: 'gzip';
 }
 
 export interface StopArchivePlan extends ArchiveRunPlan {

@@ -8,6 +8,11 @@ export const BACKUP_CODES = {
     'The root cannot be written from this cluster',
     'Check scheme, host, port and the rights of the gateway user',
   ),
+  'root.open': row(
+    'info',
+    'Every user can read the root, and so all rows in it',
+    'Take the rights of others away: `hdfs dfs -chmod o-rwx`',
+  ),
   'root.full': row('error', 'The root has less than 64 MB left', 'Free space, or expire backups'),
   'root.inside-hbase': row(
     'error',

@@ -12,7 +12,8 @@ import org.apache.hadoop.util.Progressable;
 
 /**
  * Copies one file to a name that does not exist, whole or not at all, and tells what was copied, as JSON. A copy that is
- * there already is read instead. For wal_archive.rb and WalCopies.
+ * there already is read instead. If only one of the two names ends in .gz, it is compressed or expanded on its way: what
+ * is told is of the plain one. For wal_archive.rb and WalCopies.
  */
 public final class FileCopy {
   private final Configuration conf;
@@ -53,7 +54,7 @@ public final class FileCopy {
 
   public String make() throws IOException {
     String created = files.exists(to) ? null : copy();
-    return created == null ? "{\"created\":false," + read(to, null) + "}" : "{\"created\":true," + created + "}";
+    return created == null ? "{\"created\":false," + readCopy() + "}" : "{\"created\":true," + created + "}";
   }
 
   /** null when somebody else was first. A WAL that moves away in the middle is looked for again. */
@@ -77,7 +78,7 @@ public final class FileCopy {
     try {
       String told;
       try (OutputStream out = files.create(draft, false)) {
-        told = read(found, out);
+        told = write(found, out);
       }
       files.mkdirs(to.getParent());
       if (files.rename(draft, to)) return told;
@@ -88,11 +89,45 @@ public final class FileCopy {
     }
   }
 
+  private boolean compresses() {
+    return Gzip.isNameOf(to) && !Gzip.isNameOf(from);
+  }
+
+  private String write(Path found, OutputStream out) throws IOException {
+    if (Gzip.isNameOf(from) && !Gzip.isNameOf(to)) {
+      Tally plain = new Tally(out);
+      Gzip.expand(found, plain, conf, progress);
+      requireBytes(found, plain.bytes());
+      return plain.tell();
+    }
+    if (!compresses()) return read(found, out);
+    Tally stored = new Tally(out);
+    String told;
+    try (OutputStream compressing = Gzip.compress(stored)) {
+      told = read(found, compressing);
+    }
+    return told + "," + Gzip.tell(stored);
+  }
+
+  /** HBase's reader seeks, which it cannot in a compressed copy: it reads the original, which must be the same. */
+  private String readCopy() throws IOException {
+    if (!compresses()) return read(to, null);
+    Tally plain = new Tally(null);
+    String stored = Gzip.expand(to, plain, conf, progress);
+    String told = read(WalPlaces.find(from, conf), null);
+    if (told.startsWith(plain.tell())) return told + "," + stored;
+    throw new IOException(to + " already exists with different content");
+  }
+
+  private void requireBytes(Path path, long found) throws IOException {
+    if (bytes >= 0 && bytes != found) throw new IOException(path + " has " + found + " bytes, not " + bytes);
+  }
+
   private String read(Path path, OutputStream copy) throws IOException {
     try (FileReading reading = new FileReading(path, copy, isWal, conf)) {
       while (reading.readOn()) progress.progress();
-      if (bytes < 0 || bytes == reading.bytes()) return reading.tell();
-      throw new IOException(path + " has " + reading.bytes() + " bytes, not " + bytes);
+      requireBytes(path, reading.bytes());
+      return reading.tell();
     }
   }
 }

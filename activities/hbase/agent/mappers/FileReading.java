@@ -7,12 +7,12 @@ import java.io.OutputStream;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.hbase.util.Bytes;
 
 /** One pass over a closed file: copies it, digests it, and learns what is in it if it is a WAL. */
 final class FileReading implements Closeable {
   private static final int STEP_BYTES = 1 << 20;
 
+  private final Tally copied;
   private final CopiedStream stream;
   private final WalRange range = new WalRange();
   private final boolean isWal;
@@ -22,7 +22,8 @@ final class FileReading implements Closeable {
   /** @param copy may be null. */
   FileReading(Path path, OutputStream copy, boolean isWal, Configuration conf) throws IOException {
     this.isWal = isWal;
-    stream = new CopiedStream(path.getFileSystem(conf), path, copy);
+    copied = new Tally(copy);
+    stream = new CopiedStream(path.getFileSystem(conf), path, copied);
     boolean isOpen = false;
     try {
       if (isWal) entries = open(path, conf);
@@ -44,13 +45,12 @@ final class FileReading implements Closeable {
   }
 
   long bytes() {
-    return stream.copied();
+    return copied.bytes();
   }
 
   /** Fields of an object in JSON. To be asked once. */
   String tell() throws IOException {
-    String copied = "\"bytes\":" + bytes() + ",\"sha256\":\"" + Bytes.toHex(stream.digest()) + "\"";
-    return isWal ? copied + "," + range.tell() : copied;
+    return isWal ? copied.tell() + "," + range.tell() : copied.tell();
   }
 
   @Override

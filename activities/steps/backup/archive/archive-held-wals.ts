@@ -53,6 +53,7 @@ interface ServerWal {
 /** What an attempt has done so far. */
 interface Archiving {
   tick: TickWorld;
+  gzip: boolean;
   done: Map<string, ArchivedWal>;
   newBytes: number;
   /** Hours may pass, and meanwhile the cluster keeps every WAL (H13). */
@@ -69,7 +70,13 @@ async function archiveAll(
   const { cluster, world } = tick;
   const { ctx } = world;
   const spare = atMostEach({ ctx, everyMs: DISK_MS }, () => spareDisk(cluster, world));
-  const archiving: Archiving = { tick, done: new Map(), newBytes: 0, spareDisk: spare };
+  const archiving: Archiving = {
+    tick,
+    gzip: plan.compression === 'gzip',
+    done: new Map(),
+    newBytes: 0,
+    spareDisk: spare,
+  };
   // The time limit is for what is not closed yet: a copy may take longer than that.
   await archiveClosed(archiving, await listFound(tick, oldest), plan.jobAboveBytes);
   const { done } = archiving;
@@ -92,7 +99,7 @@ async function archiveClosed(archiving: Archiving, found: ServerWal[], jobAboveB
   const { tick, done, spareDisk: spare } = archiving;
   const { ctx } = tick.world;
   const closed = found.filter(({ wal }) => wal.closed && wal.path !== undefined && !done.has(wal.name));
-  const wanted = closed.map((one) => toWanted(tick, one)).toSorted((a, b) => a.wal.startedMs - b.wal.startedMs);
+  const wanted = closed.map((one) => toWanted(archiving, one)).toSorted((a, b) => a.wal.startedMs - b.wal.startedMs);
   // Each holder begins with WALs that the tick before has archived.
   const standing = await inParallel({ items: wanted, limit: READERS }, ({ wal, owner }) =>
     tick.archive.readWal({ server: owner, name: wal.name, startedMs: wal.startedMs }),
@@ -123,10 +130,11 @@ interface WantedWal extends WalToCopy {
   owner: string;
 }
 
-function toWanted({ archive: { paths } }: TickWorld, { server, wal }: ServerWal): WantedWal {
+function toWanted({ tick, gzip }: Archiving, { server, wal }: ServerWal): WantedWal {
+  const { paths } = tick.archive;
   const { name, path = '', bytes } = wal;
   const owner = toOwner(name, server);
-  const copy = { from: path, toUri: paths.wal({ server: owner, name }), draftsUri: paths.drafts };
+  const copy = { from: path, toUri: paths.wal({ server: owner, name, gzip }), draftsUri: paths.drafts };
   return { wal, owner, ...copy, ...(bytes > 0 ? { bytes } : {}) };
 }
 

@@ -19,6 +19,7 @@ async function expire({ archive, world }: TickWorld, { run, plan }: HolderInput)
   const { cluster, root, request } = plan;
   return expireArchive({
     archive,
+    rootUri: root.uri,
     catalogue: await openCatalogue(world.deps, { cluster: cluster.name, rootUri: root.uri }),
     clusterId: cluster.clusterId,
     windowMs: request.windowMs,

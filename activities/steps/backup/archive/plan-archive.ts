@@ -62,7 +62,13 @@ async function plan(asked: AskedOperation<ArchiveRequest>, { deps }: StepWorld):
   // A table of the set that was dropped is a break of its chain, and no reason to stop archiving: its last WALs bring it back.
   const begun = await readBegun(asked, deps);
   if (tables.length === 0 && begun === undefined) throw toRequestFailure(problems);
-  return { ...toRun(asked, begun), watched: tables, ...(isYarn(facts) ? { jobAboveBytes: JOB_ABOVE_BYTES } : {}) };
+  const compression = deps.inventory.storageRoots.get(root.name)?.walCompression;
+  return {
+    ...toRun(asked, begun),
+    watched: tables,
+    ...(compression && { compression }),
+    ...(isYarn(facts) ? { jobAboveBytes: JOB_ABOVE_BYTES } : {}),
+  };
 }
 
 async function readBegun(

@@ -38,6 +38,13 @@ async function copy(
   // A base that is still missing may need them.
   if (!expires) return { ...copied, expired: 0 };
   const { clusterId } = about;
-  const { wals: expired } = await expireArchive({ archive: into, catalogue, clusterId, requireHeld, world });
+  const { wals: expired } = await expireArchive({
+    archive: into,
+    rootUri: root.uri,
+    catalogue,
+    clusterId,
+    requireHeld,
+    world,
+  });
   return { ...copied, expired };
 }

@@ -5,6 +5,7 @@ import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.t
 import { findKept, isWhole, readCopiesThere, rulesOf } from '../../../backup/copies/choose-copies.ts';
 import { decideRetention } from '../../../backup/retention/retention.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
+import { getLockMs } from '../../../backup/roots/root-lock.ts';
 import { readNeededBases } from '../../../backup/wals/read-chain.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 
@@ -28,6 +29,8 @@ interface Moving {
   backups: BackupState[];
   neededBases: ReadonlySet<BackupId>;
   nowMs: number;
+  /** Of the root of the originals. */
+  lockMs: number;
   open(this: void, root: { uri: string }): Promise<RootCatalogue>;
 }
 
@@ -45,8 +48,9 @@ async function expire(place: CopyPlace, world: StepWorld): Promise<{ moved: Back
   const neededBases = await readNeededBases({ files: cluster.files, rootUri: plan.root.uri, backups, nowMs });
   const { request } = plan;
   const about = { at: new Date(nowMs).toISOString(), by: request.by ?? run.workflowId, workflowId: run.workflowId };
+  const lockMs = getLockMs(deps, plan.root.uri);
   const moved: BackupId[] = [];
-  for (const { record } of await findMovable({ place, backups, neededBases, nowMs, open })) {
+  for (const { record } of await findMovable({ place, backups, neededBases, nowMs, lockMs, open })) {
     // What was complete when it was copied may have lost files since.
     const copied = { record, root: { rootUri: root.uri, catalogue: copy }, cluster };
     if ((await auditBackup(copied, world)).damaged.length > 0) continue;
@@ -65,10 +69,10 @@ function isSafe(copy: BackupState): boolean {
  * Copies whose originals may go: no rule of the first root needs them, the other root keeps them whatever comes next, and no third
  * root still waits for them.
  */
-async function findMovable({ place, backups, neededBases, nowMs, open }: Moving): Promise<BackupState[]> {
+async function findMovable({ place, backups, neededBases, nowMs, lockMs, open }: Moving): Promise<BackupState[]> {
   const { plan, root } = place;
   const { request, intoRoots } = plan;
-  const decisions = decideRetention(backups, { policy: NEWEST, nowMs, neededBases });
+  const decisions = decideRetention(backups, { policy: NEWEST, nowMs, neededBases, lockMs });
   const unneeded = new Set(decisions.flatMap(({ id, action }) => (action === 'expire' ? [id] : [])));
   const originals = new Map(backups.map((state) => [state.record.id, state]));
   const waited = new Set<BackupId>();

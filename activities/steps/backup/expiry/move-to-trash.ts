@@ -3,6 +3,7 @@ import { defineActivity } from '../../../step/define-step.ts';
 import { findUnreferenced } from '../../../backup/roots/find-unreferenced.ts';
 import { changeEach, type LeasedRoot, withLeasedRoot } from '../../../backup/roots/leased-root.ts';
 import { readNeeds } from '../../../backup/roots/read-needs.ts';
+import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import {
   countTrash,
   type FoundTrash,
@@ -25,7 +26,7 @@ export const moveToTrash = defineActivity({
 
 async function move(held: LeasedRoot): Promise<MovedToTrash> {
   const { needs } = await readNeeds(held);
-  const { stops, manifests, files } = findUnreferenced(needs);
+  const { stops, manifests, files } = findUnreferenced(needs, getLockedAfterMs(held.world.deps, held.rootUri));
   const trash = await readTrash(held);
   if (stops.length > 0) return toAnswer(stops, trash);
   const { rootUri, cluster, input } = held;

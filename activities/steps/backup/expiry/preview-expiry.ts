@@ -11,6 +11,7 @@ import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { requireOutside } from '../../../backup/roots/usable-root.ts';
 import { proveOperationCluster } from '../../../facts/plan-operation.ts';
 import { readNeeds } from '../../../backup/roots/read-needs.ts';
+import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import { countTrash, readTrash } from '../../../backup/roots/root-trash.ts';
 
 /** Beside exports and backups, so it may name a file that is being exported, or stop at one: an expiry waits. */
@@ -39,7 +40,10 @@ async function preview({ request, root }: ResolvedRequest<ExpiryRequest>, world:
   const trash = await readTrash(seen);
   // What is needed of the trash would go back first.
   const findStops = (): string[] => read.needs.findStops([...trash.manifests.keys()]);
-  const { stops, manifests, files, bytes } = findUnreferenced({ ...read.needs, findStops });
+  const { stops, manifests, files, bytes } = findUnreferenced(
+    { ...read.needs, findStops },
+    getLockedAfterMs(deps, root.uri),
+  );
   const old = stops.length > 0 ? { manifests: 0, files: 0, bytes: 0 } : countTrash(trash);
   return {
     root: root.name,

@@ -1,6 +1,6 @@
 import type { ArchivedWal, ReplayedWals, ReplayInput } from '../../../../workflows/contract/backup/archive.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import type { WalArchive } from '../../../backup/catalogue/wal-archive.ts';
+import { toStored, type WalArchive } from '../../../backup/catalogue/wal-archive.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
@@ -100,17 +100,23 @@ async function verifyAll(wals: ArchivedWal[], verified: Replay): Promise<string[
     (await cluster.files.list(folder)).map(({ name, bytes }): [string, number] => [`${folder}/${name}`, bytes]),
   );
   const standing = new Map(listed.flat());
-  const isSkipped = ({ startedMs }: ArchivedWal): boolean => startedMs < fromMs || startedMs > verified.input.toMs;
-  const staging = wals.some(isSkipped) ? await openStaging(verified) : '';
+  const isStaged = ({ startedMs, gzip }: ArchivedWal): boolean =>
+    gzip !== undefined || startedMs < fromMs || startedMs > verified.input.toMs;
+  const staging = wals.some(isStaged) ? await openStaging(verified) : '';
   let done = 0;
   return inParallel({ items: wals, limit: AT_ONCE }, async (wal) => {
     ctx.signal.throwIfAborted();
     const uri = archive.paths.wal(wal);
-    if (standing.get(uri) !== wal.bytes) throw toDamaged(wal, 'is missing or of another length');
-    const toUri = isSkipped(wal) ? `${staging}/wal-${wals.indexOf(wal) + 1}.${fromMs}` : uri;
-    // What is there already is read, and not copied.
-    const { sha256 } = await cluster.copyFile({ from: uri, toUri, bytes: wal.bytes });
-    if (sha256 !== wal.sha256) throw toDamaged(wal, 'does not match its index');
+    if (standing.get(uri) !== toStored(wal).bytes) throw toDamaged(wal, 'is missing or of another length');
+    const copy = async (toUri: string, { bytes, sha256 }: Pick<ArchivedWal, 'bytes' | 'sha256'>): Promise<void> => {
+      // What is there already is read, and not copied.
+      const found = await cluster.copyFile({ from: uri, toUri, bytes });
+      if (found.sha256 !== sha256) throw toDamaged(wal, 'does not match its index');
+    };
+    // First as it is: damage that is only met while it is expanded would look like an error of the storage.
+    if (wal.gzip !== undefined) await copy(uri, wal.gzip);
+    const toUri = isStaged(wal) ? `${staging}/wal-${wals.indexOf(wal) + 1}.${fromMs}` : uri;
+    await copy(toUri, wal);
     done += 1;
     ctx.progress({ phase: 'verifying WALs', done, total: wals.length, unit: 'wals' });
     return toUri;
@@ -119,7 +125,8 @@ async function verifyAll(wals: ArchivedWal[], verified: Replay): Promise<string[
 
 /**
  * From 2.4 on WALPlayer goes by the names of the files, and skips others without a word (HB57): those that were being written
- * when the base began, and those that a clock ahead has named (HB101). So it gets them by another name.
+ * when the base began, and those that a clock ahead has named (HB101). So it gets them by another name, and
+ * compressed ones expanded.
  */
 async function openStaging({ input: { run }, archive, cluster, world }: Replay): Promise<string> {
   const uri = archive.paths.staging(run.runId);

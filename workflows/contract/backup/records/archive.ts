@@ -26,8 +26,11 @@ export const archivedWal = z.looseObject({
   firstMs: ms.optional(),
   lastMs: ms.optional(),
   tables: z.array(archivedWalTable),
+  /** As HBase wrote it. */
   bytes: size,
   sha256: z.string(),
+  /** Of the file in the root, if that is compressed. Its name ends in `.gz` then. */
+  gzip: z.looseObject({ bytes: size, sha256: z.string() }).optional(),
 });
 export type ArchivedWal = KnownFields<z.output<typeof archivedWal>>;
 

@@ -54,6 +54,20 @@ describe('judgeBackup', () => {
     expect(judgeBackup(known).map(({ code, level }) => `${level} ${code}`)).toEqual(['info cluster.hbase-backup']);
   });
 
+  test('a root that every user can read: is said with owner and mode, and nothing is against it', async () => {
+    const judge = async (isOpenToAll: boolean) => {
+      const known = await factsOf({});
+      return judgeBackup({
+        ...known,
+        state: { ...known.state, rights: { owner: 'ops', group: 'staff', mode: '755', isOpenToAll } },
+      });
+    };
+    expect(await judge(true)).toMatchObject([
+      { level: 'info', code: 'root.open', message: expect.stringContaining('ops:staff and has mode 755') },
+    ]);
+    expect(await judge(false)).toEqual([]);
+  });
+
   test('HBase before 1.4: is refused, since its rows cannot be read back', async () => {
     const known = await factsOf({});
     known.facts.version = '1.2.0-cdh5.16.2';

@@ -64,6 +64,14 @@ const expire = (windowMs: number) => fixture.call(expireWals, { run: fixture.run
 const left = async () => (await archive.listWals()).wals.map(({ name }) => name);
 
 describe('expireWals', () => {
+  test('in a locked root, nothing goes that was written within the lock', async () => {
+    await fill();
+    await writeBackup(catalogue(), ID);
+    fixture.deps.inventory.storageRoots.set(ROOT.name, { ...ROOT, lockMs: HOUR_MS });
+    expect(await expire(1_000)).toMatchObject({ wals: 0, horizonMs: 0 });
+    expect(await left()).toHaveLength(3);
+  });
+
   test('lets go of what the base of the window does not need, of this set alone', async () => {
     await fill();
     await writeBackup(catalogue(), ID);
