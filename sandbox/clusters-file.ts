@@ -3,7 +3,7 @@ import path from 'node:path';
 
 import { stringify } from 'yaml';
 
-import type { Keytab, StartedRealm } from './kerberos/start-realm.ts';
+import type { Keytab, StartedRealms } from './kerberos/start-realm.ts';
 import type { StartedSshServer } from './ssh/start-ssh-server.ts';
 import type { SandboxCluster } from './state.ts';
 import { toAzCopyPath } from './storage/azure-storage.ts';
@@ -17,7 +17,7 @@ export interface ClustersFileInput {
   switchScript: string;
   /** URIs by name, for backups and staging. */
   buckets: Readonly<Record<string, string>>;
-  realm?: StartedRealm | undefined;
+  realms?: StartedRealms | undefined;
 }
 
 /** Writes `clusters.yaml`, in the format of `activities/inventory`, and returns its path. */
@@ -28,12 +28,11 @@ export async function writeClustersFile(input: ClustersFileInput): Promise<strin
 }
 
 export function formatClustersFile(input: ClustersFileInput): string {
-  const { stateDir, clusters, gateways, switchScript, buckets, realm } = input;
-  const kerberos = realm?.gateway;
+  const { stateDir, clusters, gateways, switchScript, buckets, realms } = input;
   const document = {
     clusters: {
-      old: toClusterEntry(clusters.old, { stateDir, gateways: gateways.old, kerberos }),
-      new: toClusterEntry(clusters.new, { stateDir, gateways: gateways.new, kerberos }),
+      old: toClusterEntry(clusters.old, { stateDir, gateways: gateways.old, kerberos: realms?.old.gateway }),
+      new: toClusterEntry(clusters.new, { stateDir, gateways: gateways.new, kerberos: realms?.new.gateway }),
     },
     commands: {
       // Target and tables come from the workflow, so that the same command serves the way back.

@@ -3,14 +3,13 @@ import { userInfo } from 'node:os';
 import path from 'node:path';
 
 import { quote } from '../activities/ssh/quote.ts';
-import { Failure } from '../workflows/contract/failure.ts';
 import { defaultCacheDir } from './host/folders.ts';
 import { HDFS_USER } from './hbase/daemons.ts';
 import { getAclSite } from './hbase/kerberos-conf.ts';
 import { startHBaseCluster } from './hbase/cluster.ts';
 import type { StartedHBaseCluster } from './hbase/started-cluster.ts';
 import { createReporter, reportWhile, type OnProgress } from './hbase/progress.ts';
-import { startRealm, type StartedRealm } from './kerberos/start-realm.ts';
+import { startRealms, type StartedRealm, type StartedRealms } from './kerberos/start-realm.ts';
 import { startReaper } from './reaper.ts';
 import { SESSION_VARIABLE } from './host/session-processes.ts';
 import { startSshServer, type StartedSshServer } from './ssh/start-ssh-server.ts';
@@ -42,8 +41,10 @@ export interface SandboxOptions {
   yarn?: boolean;
   /** Storage services beside the clusters, which their gateways can use. @default [] */
   storage?: readonly StorageName[];
-  /** Both clusters in a Kerberos realm of the sandbox, with tickets for three minutes. Not with `yarn`. @default false */
+  /** Both clusters in a Kerberos realm of the sandbox, with tickets for three minutes. @default false */
   kerberos?: boolean;
+  /** Kerberos with a realm for each cluster, which trust each other. `new` is on 127.0.0.2 then. @default false */
+  twoRealms?: boolean;
   /** HBase's AccessController on both clusters, without Kerberos: everyone is who they say. @default false */
   acl?: boolean;
   /** Number of sshd per cluster, to test the loss of a gateway host. @default 1 */
@@ -107,17 +108,14 @@ export type SandboxParts = Omit<StartedSandbox, 'stop' | keyof AsyncDisposable>;
 /** Starts everything into a cleared folder whose lock the caller holds; on failure the caller clears it. */
 export async function startParts(options: SandboxOptions & { stateDir: string }): Promise<SandboxParts> {
   const { stateDir } = options;
-  if (options.kerberos && options.yarn) {
-    throw new Failure('request.invalid', 'The sandbox has no YARN that uses Kerberos: leave out one of the two.');
-  }
   await claimStateDir(stateDir);
   await mkdir(path.join(stateDir, 'storage'), { recursive: true });
   const storages = await Promise.all((options.storage ?? []).map((name) => planStorage(name, options)));
-  const realm = options.kerberos ? await startRealmPart(options) : undefined;
+  const realms = options.kerberos || options.twoRealms ? await startRealmPart(options) : undefined;
   const [temporal, gateways, clusters] = await settleAll([
     startTemporalPart(options),
-    startGateways(options, realm),
-    startClusters(options, { storages, realm }),
+    startGateways(options, realms?.old),
+    startClusters(options, { storages, realms }),
     ...storages.map((storage) => storage.start()),
   ]);
   const names = {
@@ -126,7 +124,7 @@ export async function startParts(options: SandboxOptions & { stateDir: string })
   };
   const switchScript = await writeSwitchScript(stateDir);
   const buckets = Object.assign({}, ...storages.map((storage) => storage.buckets)) as Record<string, string>;
-  const clustersFile = await writeClustersFile({ stateDir, clusters: names, gateways, switchScript, buckets, realm });
+  const clustersFile = await writeClustersFile({ stateDir, clusters: names, gateways, switchScript, buckets, realms });
   const environment = {
     TEMPORAL_ADDRESS: temporal.address,
     TEMPORAL_NAMESPACE: temporal.namespace,
@@ -141,7 +139,8 @@ export async function startParts(options: SandboxOptions & { stateDir: string })
     yarn: options.yarn ?? false,
     storage: [...(options.storage ?? [])],
     buckets,
-    kerberos: options.kerberos ?? false,
+    kerberos: realms !== undefined,
+    twoRealms: options.twoRealms ?? false,
     acl: options.acl ?? false,
     startedAt: new Date().toISOString(),
     stateDir,
@@ -176,12 +175,12 @@ async function startTemporalPart(options: SandboxOptions & { stateDir: string })
   return temporal;
 }
 
-async function startRealmPart(options: SandboxOptions & { stateDir: string }): Promise<StartedRealm> {
+async function startRealmPart(options: SandboxOptions & { stateDir: string }): Promise<StartedRealms> {
   const report = createReporter('Kerberos', options.onProgress);
   const { stateDir, cacheDir = defaultCacheDir() } = options;
-  const realm = await startRealm({ stateDir, cacheDir, report });
-  report(`ready, krb5.conf: ${realm.krb5Config}`);
-  return realm;
+  const realms = await startRealms({ stateDir, cacheDir, report }, { areTwo: options.twoRealms ?? false });
+  report(`ready, krb5.conf: ${realms.old.krb5Config}`);
+  return realms;
 }
 
 const STORAGE_PLANS: Record<StorageName, typeof planS3Storage> = { s3: planS3Storage, azure: planAzureStorage };
@@ -199,7 +198,7 @@ function planStorage(name: StorageName, options: SandboxOptions & { stateDir: st
 
 async function startClusters(
   options: SandboxOptions & { stateDir: string },
-  { storages, realm }: { storages: readonly PlannedStorage[]; realm: StartedRealm | undefined },
+  { storages, realms }: { storages: readonly PlannedStorage[]; realms: StartedRealms | undefined },
 ): Promise<StartedSandbox['clusters']> {
   const lines = parseHBasePair(options.pair ?? DEFAULT_HBASE_PAIR);
   const start = (name: 'old' | 'new', line: typeof lines.source) =>
@@ -215,7 +214,7 @@ async function startClusters(
       hbaseSite: { ...(options.acl && getAclSite([HDFS_USER, userInfo().username])), ...options.hbaseSite?.[name] },
       nameservice: options.nameservice,
       isLarge: options.isLarge ?? false,
-      realm,
+      realm: realms?.[name],
       storages,
       onProgress: options.onProgress,
     });

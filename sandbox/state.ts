@@ -34,6 +34,7 @@ export interface SandboxDescription {
   /** URIs of the buckets of `storage`, by the name that their storage roots end in. */
   buckets: Readonly<Record<string, string>>;
   kerberos: boolean;
+  twoRealms: boolean;
   acl: boolean;
   /** ISO 8601. */
   startedAt: string;

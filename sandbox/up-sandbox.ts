@@ -71,14 +71,24 @@ function assertSameSandbox(running: SandboxDescription, options: SandboxOptions)
   throw new Failure('sandbox.failed', `Another sandbox runs in ${running.stateDir}: ${list}. Stop it first.`);
 }
 
-function toShape({ pair, regionServers, multiwal, yarn, storage = [], kerberos, acl }: SandboxOptions) {
+function toShape({
+  pair,
+  regionServers,
+  multiwal,
+  yarn,
+  storage = [],
+  kerberos,
+  twoRealms = false,
+  acl,
+}: SandboxOptions) {
   return {
     pair: pair ?? DEFAULT_HBASE_PAIR,
     regionServers: regionServers ?? 1,
     multiwal: multiwal ?? false,
     yarn: yarn ?? false,
     storage: storage.join() || 'none',
-    kerberos: kerberos ?? false,
+    kerberos: twoRealms || (kerberos ?? false),
+    twoRealms,
     acl: acl ?? false,
   };
 }

@@ -1,4 +1,4 @@
-import type { CopyResult } from '../../workflows/contract/copy.ts';
+import type { MirroredFolder } from '../../workflows/contract/copy.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { FileStore } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
@@ -14,11 +14,12 @@ export interface Mirror extends CopierWork {
 
 /**
  * Makes a folder of the run's own equal to another one, by the copier of the clusters file. What an earlier copy has brought is
- * not copied again, and what the source does not have is removed. Of a source that `isChanging`, it only brings what it gets.
+ * not copied again, and what the source does not have is removed. Of a source that `isChanging`, it only brings what it gets,
+ * and answers how much is left.
  *
  * @throws Failure `job.failed` unless the copier reports success AND every file is listed with its length.
  */
-export async function mirrorFolder(mirror: Mirror, world: StepWorld): Promise<Pick<CopyResult, 'checksum'>> {
+export async function mirrorFolder(mirror: Mirror, world: StepWorld): Promise<MirroredFolder> {
   const { cluster, from, to, key, isChanging = false } = mirror;
   const [{ files }, jobs] = await Promise.all([world.deps.cluster(cluster), world.deps.jobs(cluster)]);
   const { job, checksum, explain } = await toCopierJob(mirror, world.deps);
@@ -27,7 +28,9 @@ export async function mirrorFolder(mirror: Mirror, world: StepWorld): Promise<Pi
   const size = await files.measure(from);
   if (size.files === 0) return { checksum };
   const finished = await runJob({ world, cluster, job, phase: `copying ${from}`, totalBytes: size.bytes });
-  if (isChanging && (await files.measure(to)).files > 0) return { checksum };
+  const brought = isChanging ? await files.measure(to) : undefined;
+  if (brought !== undefined && brought.files > 0)
+    return { checksum, leftBytes: Math.max(0, size.bytes - brought.bytes) };
   const meaning = explain?.(finished.exitCode, finished.logTail);
   if (finished.exitCode !== 0 || meaning !== undefined)
     throw toFailure(mirror, finished, `ended with exit code ${finished.exitCode}${meaning ? ` (${meaning})` : ''}`);

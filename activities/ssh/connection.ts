@@ -60,7 +60,7 @@ export async function connect(request: ConnectRequest): Promise<Connection> {
 }
 
 async function login(request: ConnectRequest, credentials: Credentials): Promise<Connection> {
-  const { target, settings, openSocket, onEnd } = request;
+  const { target, openSocket, onEnd } = request;
   const openSock = async () => (openSocket === undefined ? {} : { sock: await openSocket() });
   const policy = await readPolicy(request);
   const client = new ssh2.Client();

@@ -5,7 +5,7 @@ import { type Certificate, isSigned, judgeTime, parseCertificate } from './certi
 import type { HostKeyPolicy } from './host-key.ts';
 import { readHostCertificate } from './read-host-certificate.ts';
 
-interface Asked {
+interface AskedHost {
   target: SshTarget;
   policy: HostKeyPolicy;
   /** To the host, for this alone. */
@@ -18,7 +18,7 @@ interface Asked {
  * certificate comes by a connection of its own, which proves nothing and needs not: it is public, and the login that follows makes
  * the host show that it has the key.
  */
-export async function acceptCertifiedKey({ target, policy, socket, timeoutMs }: Asked): Promise<HostKeyPolicy> {
+export async function acceptCertifiedKey({ target, policy, socket, timeoutMs }: AskedHost): Promise<HostKeyPolicy> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new Error('timed out waiting for its certificate')), timeoutMs);
   const blob = await Promise.race([readHostCertificate(socket), late.promise]).finally(() => {

@@ -50,8 +50,8 @@ function answerOffer(offer: WireReader): Buffer | undefined {
 }
 
 /** RFC 4253 §6: at least four bytes of padding, and a multiple of eight in all. */
-function toPacket(message: number, ...fields: Buffer[]): Buffer {
-  const payload = Buffer.concat([Buffer.of(message), ...fields]);
+function toPacket(messageCode: number, ...fields: Buffer[]): Buffer {
+  const payload = Buffer.concat([Buffer.of(messageCode), ...fields]);
   const padding = 4 + ((8 - ((payload.length + 9) % 8)) % 8);
   return toWire(Buffer.concat([Buffer.of(padding), payload, Buffer.alloc(padding)]));
 }

@@ -1,4 +1,4 @@
-// ssh2 knows no certificates (its issue 551). All that a user's one needs of its insides is here. WARNING: this holds for the one version in
+// ssh2 knows no certificates. All that a user's one needs of its insides is here. WARNING: this holds for the one version in
 // package.json; after an update, test/ssh/certificates.test.ts shows whether it still does.
 import { createRequire } from 'node:module';
 import type { Client } from 'ssh2';

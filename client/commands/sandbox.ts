@@ -19,6 +19,7 @@ interface UpFlags extends FolderFlags {
   yarn?: boolean;
   storage?: StorageName[];
   kerberos?: boolean;
+  twoRealms?: boolean;
   acl?: boolean;
   phoenix?: boolean;
 }
@@ -46,6 +47,7 @@ const upCommand = defineCommand<UpFlags>({
     multiwal: flag('Several WALs per region server'),
     yarn: flag('MapReduce on YARN'),
     kerberos: flag('Both clusters secured by Kerberos, with tickets for three minutes'),
+    twoRealms: flag('Kerberos with a realm for each cluster; they trust each other'),
     acl: flag('HBase asks for permissions, without Kerberos'),
     phoenix: flag('Both clusters with Phoenix, on the HBase of the source of --pair, or on 2.6.1'),
     storage: {

@@ -15,12 +15,12 @@ import {
   readClusterState,
   writeClusterState,
 } from './cluster-state.ts';
-import { type Properties, writeConf } from './conf.ts';
+import { type Properties, toHost, writeConf } from './conf.ts';
 import { type ClusterPlace, getProcesses, isReady, startDaemons, toWhat, waitForDaemons } from './daemons.ts';
 import { writeGateway } from './gateway.ts';
 import { installHBase } from './install.ts';
 import { installStorageClient } from './install-storage-client.ts';
-import { getKerberosConf, writeJaas } from './kerberos-conf.ts';
+import { getKerberosConf, getKerberosFlags, writeJaas } from './kerberos-conf.ts';
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
 import { createHandle, type StartedHBaseCluster } from './started-cluster.ts';
 import { getYarnConf } from './yarn-conf.ts';
@@ -48,7 +48,7 @@ export interface HBaseClusterOptions {
   nameservice?: string | undefined;
   /** Heaps for thousands of regions. @default false */
   isLarge?: boolean;
-  /** Its servers and clients log in there. MapReduce runs inside the caller's JVM then. @default no login */
+  /** Its servers and clients log in there. @default no login */
   realm?: StartedRealm | undefined;
   /** What its gateway can use beside HDFS. @default [] */
   storages?: readonly StorageToUse[];
@@ -174,6 +174,11 @@ async function writeFiles(
   const { realm } = state;
   const clients = storages.map(({ name }) => installStorageClient(name, state.line, { cacheDir, onProgress }));
   const clientJars = (await Promise.all(clients)).flat();
+  const containers = {
+    host: toHost(state),
+    flags: realm ? getKerberosFlags(realm) : [],
+    jars: [...installation.jars, ...clientJars],
+  };
   await writeConf({
     folder: folders.confDir,
     dataDir: folders.dataDir,
@@ -185,9 +190,7 @@ async function writeFiles(
     nameservice: state.nameservice,
     realm,
     secured: realm && getKerberosConf(realm),
-    ...(state.yarn === undefined
-      ? {}
-      : { yarn: getYarnConf({ ports: state.yarn, folders, jars: [...installation.jars, ...clientJars] }) }),
+    ...(state.yarn === undefined ? {} : { yarn: getYarnConf({ ports: state.yarn, folders, ...containers }) }),
   });
   if (realm !== undefined) await writeJaas(folders.confDir, realm);
   await writeGateway({ clusterDir: folders.clusterDir, installation, clientJars, realm });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import { getLogging } from './logging-conf.ts';
 
 export const CLUSTER_PORTS = [
   'nameNode',
@@ -15,7 +16,7 @@ export const CLUSTER_PORTS = [
   'masterInfo',
 ] as const;
 
-/** Ports of one cluster, all on 127.0.0.1. */
+/** Ports of one cluster, all on its address. */
 export type ClusterPorts = Record<(typeof CLUSTER_PORTS)[number], number>;
 
 export interface ConfOptions {
@@ -53,11 +54,10 @@ export interface SecuredConf {
   hdfsSite: Properties;
   hbaseSite: Properties;
   mapredSite: Properties;
+  yarnSite: Properties;
 }
 
 export type Properties = Readonly<Record<string, string | number | boolean>>;
-
-const HOST = '127.0.0.1';
 
 /** Writes the conf folder that daemons and gateway commands share. */
 export async function writeConf(options: ConfOptions): Promise<void> {
@@ -71,7 +71,7 @@ export async function writeConf(options: ConfOptions): Promise<void> {
       ...(options.yarn?.mapredSite ?? getLocalMapredSite(options)),
       ...secured?.mapredSite,
     }),
-    ...(options.yarn === undefined ? {} : formatYarn(options.yarn)),
+    ...(options.yarn === undefined ? {} : formatYarn(options.yarn, secured)),
     ...getLogging(),
   };
   const writes = Object.entries(files).map(([name, text]) => writeFile(join(options.folder, name), text));
@@ -90,8 +90,11 @@ function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-function formatYarn(yarn: YarnConf): Record<string, string> {
-  return { 'yarn-site.xml': formatXml(yarn.yarnSite), 'capacity-scheduler.xml': formatXml(yarn.capacityScheduler) };
+function formatYarn(yarn: YarnConf, secured: SecuredConf | undefined): Record<string, string> {
+  return {
+    'yarn-site.xml': formatXml({ ...yarn.yarnSite, ...secured?.yarnSite }),
+    'capacity-scheduler.xml': formatXml(yarn.capacityScheduler),
+  };
 }
 
 /** Without a path. */
@@ -101,7 +104,11 @@ export function toDefaultFs(options: Pick<ConfOptions, 'nameservice' | 'ports' |
 
 /** By which clients know the servers: the one of their principals has to be the same. */
 export function toHost({ realm }: Pick<ConfOptions, 'realm'>): string {
-  return realm === undefined ? HOST : 'localhost';
+  return realm?.host ?? toAddress({ realm });
+}
+
+export function toAddress({ realm }: Pick<ConfOptions, 'realm'>): string {
+  return realm?.address ?? '127.0.0.1';
 }
 
 function getCoreSite(options: ConfOptions): Properties {
@@ -115,16 +122,17 @@ function getCoreSite(options: ConfOptions): Properties {
 }
 
 function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Properties {
+  const address = toAddress({ realm });
   return {
-    ...(nameservice === undefined ? {} : getNameservice(nameservice, `${HOST}:${ports.nameNode}`)),
+    ...(nameservice === undefined ? {} : getNameservice(nameservice, `${address}:${ports.nameNode}`)),
     'dfs.replication': 1,
     'dfs.namenode.name.dir': pathToFileURL(join(dataDir, 'namenode')).href,
     'dfs.datanode.data.dir': pathToFileURL(join(dataDir, 'datanode')).href,
-    'dfs.namenode.rpc-address': `${HOST}:${ports.nameNode}`,
-    'dfs.namenode.http-address': `${HOST}:${ports.nameNodeHttp}`,
-    'dfs.datanode.address': `${HOST}:${ports.dataNode}`,
-    'dfs.datanode.ipc.address': `${HOST}:${ports.dataNodeIpc}`,
-    'dfs.datanode.http.address': `${HOST}:${ports.dataNodeHttp}`,
+    'dfs.namenode.rpc-address': `${address}:${ports.nameNode}`,
+    'dfs.namenode.http-address': `${address}:${ports.nameNodeHttp}`,
+    'dfs.datanode.address': `${address}:${ports.dataNode}`,
+    'dfs.datanode.ipc.address': `${address}:${ports.dataNodeIpc}`,
+    'dfs.datanode.http.address': `${address}:${ports.dataNodeHttp}`,
     'dfs.datanode.max.transfer.threads': 4096,
     'dfs.namenode.datanode.registration.ip-hostname-check': false,
     'dfs.namenode.safemode.extension': 0,
@@ -157,7 +165,7 @@ function getHBaseSite(options: ConfOptions): Properties {
     'hbase.rootdir': `${toDefaultFs(options)}/hbase`,
     'hbase.cluster.distributed': true,
     'hbase.tmp.dir': join(options.dataDir, 'hbase'),
-    ...getServerAddresses(options.ports),
+    ...getServerAddresses(options),
     ...getZooKeeper(options),
     ...getWal(options.multiwal),
     ...SMALL,
@@ -172,18 +180,19 @@ function getHBaseSite(options: ConfOptions): Properties {
   };
 }
 
-function getServerAddresses(ports: ClusterPorts): Properties {
+function getServerAddresses({ ports, realm }: ConfOptions): Properties {
+  const [address, host] = [toAddress({ realm }), realm?.host ?? 'localhost'];
   return {
     'hbase.master.port': ports.master,
     'hbase.master.info.port': ports.masterInfo,
-    'hbase.master.info.bindAddress': HOST,
-    'hbase.master.ipc.address': HOST,
-    'hbase.master.hostname': 'localhost',
-    'hbase.regionserver.info.bindAddress': HOST,
-    'hbase.regionserver.ipc.address': HOST,
+    'hbase.master.info.bindAddress': address,
+    'hbase.master.ipc.address': address,
+    'hbase.master.hostname': host,
+    'hbase.regionserver.info.bindAddress': address,
+    'hbase.regionserver.ipc.address': address,
     // The name of this setting differs between 1.x and 2.x.
-    'hbase.regionserver.hostname': 'localhost',
-    'hbase.unsafe.regionserver.hostname': 'localhost',
+    'hbase.regionserver.hostname': host,
+    'hbase.unsafe.regionserver.hostname': host,
   };
 }
 
@@ -191,7 +200,7 @@ function getZooKeeper({ ports, dataDir, realm }: ConfOptions): Properties {
   return {
     'hbase.zookeeper.quorum': toHost({ realm }),
     'hbase.zookeeper.property.clientPort': ports.zooKeeper,
-    'hbase.zookeeper.property.clientPortAddress': HOST,
+    'hbase.zookeeper.property.clientPortAddress': toAddress({ realm }),
     'hbase.zookeeper.property.dataDir': join(dataDir, 'zookeeper'),
     'hbase.zookeeper.property.admin.enableServer': false,
     'hbase.zookeeper.property.maxClientCnxns': 1000,
@@ -253,41 +262,4 @@ function getLocalMapredSite({ dataDir }: ConfOptions): Properties {
     'mapreduce.cluster.local.dir': join(dataDir, 'mapred'),
     'mapreduce.jobtracker.staging.root.dir': join(dataDir, 'staging'),
   };
-}
-
-/** Daemons log to stdout, which goes to a file; commands to stderr, as a real gateway's do. */
-function getLogging(): Record<string, string> {
-  return {
-    'log4j2-daemon.properties': formatLog4j2('SYSTEM_OUT'),
-    'log4j2-client.properties': formatLog4j2('SYSTEM_ERR'),
-    'log4j-daemon.properties': formatLog4j1('System.out'),
-    'log4j-client.properties': formatLog4j1('System.err'),
-  };
-}
-
-function formatLog4j2(target: string): string {
-  return `rootLogger.level = \${sys:sandbox.log.level:-INFO}
-rootLogger.appenderRef.console.ref = console
-appender.console.type = Console
-appender.console.name = console
-appender.console.target = ${target}
-appender.console.layout.type = PatternLayout
-appender.console.layout.pattern = %d{ISO8601} %-5p [%t] %c{2}: %m%n
-logger.block.name = BlockStateChange
-logger.block.level = WARN
-logger.zookeeper.name = org.apache.zookeeper
-logger.zookeeper.level = ERROR
-`;
-}
-
-function formatLog4j1(target: string): string {
-  return `sandbox.log.level=INFO
-log4j.rootLogger=\${sandbox.log.level},console
-log4j.appender.console=org.apache.log4j.ConsoleAppender
-log4j.appender.console.target=${target}
-log4j.appender.console.layout=org.apache.log4j.PatternLayout
-log4j.appender.console.layout.ConversionPattern=%d{ISO8601} %-5p [%t] %c{2}: %m%n
-log4j.logger.BlockStateChange=WARN
-log4j.logger.org.apache.zookeeper=ERROR
-`;
 }

@@ -15,18 +15,30 @@ export function getAclSite(superusers: readonly string[]): Properties {
   };
 }
 
-/** Of the clients that read and write, for `writer/assets/login.rb`. */
+/** Of the clients that read and write, for `assets/login.rb`. */
 const WRITER_PREFIX = 'sandbox.writer.';
 const ACCESS_CONTROLLER = 'org.apache.hadoop.hbase.security.access.AccessController';
 const TOKEN_PROVIDER = 'org.apache.hadoop.hbase.security.token.TokenProvider';
 
-export function getKerberosConf({ servers, web, writer, gateway }: StartedRealm): SecuredConf {
+/** A user is the first word of a principal, in whichever realm. */
+const TO_USERS = 'RULE:[1:$1] RULE:[2:$1]';
+
+export function getKerberosConf({ name, host, servers, web, writer, gateway }: StartedRealm): SecuredConf {
+  // A client takes the principal of another cluster's servers from its own settings.
+  const anyHost = { ...servers, principal: `hbase/_HOST@${name}` };
   return {
-    coreSite: { 'hadoop.security.authentication': 'kerberos', 'hadoop.security.authorization': true },
+    coreSite: {
+      'hadoop.security.authentication': 'kerberos',
+      'hadoop.security.authorization': true,
+      'hadoop.security.auth_to_local': TO_USERS,
+    },
     hdfsSite: {
       ...toLogin('dfs.namenode.kerberos.principal', 'dfs.namenode.keytab.file', servers),
       ...toLogin('dfs.datanode.kerberos.principal', 'dfs.datanode.keytab.file', servers),
       ...toLogin('dfs.web.authentication.kerberos.principal', 'dfs.web.authentication.kerberos.keytab', web),
+      // The NameNode sees it come from 127.0.0.1, wherever it listens.
+      'dfs.datanode.hostname': host,
+      'dfs.client.use.datanode.hostname': true,
       'dfs.block.access.token.enable': true,
       // Sandbox only: as if the DataNode had ports that only root can open. Not `dfs.data.transfer.protection`, the other
       // way to trust it: one client of Hadoop 2.10 makes a DataNode of 3.4 refuse everyone (HB113).
@@ -35,8 +47,8 @@ export function getKerberosConf({ servers, web, writer, gateway }: StartedRealm)
     hbaseSite: {
       'hbase.security.authentication': 'kerberos',
       ...getAclSite(['hbase', ...[gateway, writer].map(({ principal }) => principal.replace(/@.*/, ''))]),
-      ...toLogin('hbase.master.kerberos.principal', 'hbase.master.keytab.file', servers),
-      ...toLogin('hbase.regionserver.kerberos.principal', 'hbase.regionserver.keytab.file', servers),
+      ...toLogin('hbase.master.kerberos.principal', 'hbase.master.keytab.file', anyHost),
+      ...toLogin('hbase.regionserver.kerberos.principal', 'hbase.regionserver.keytab.file', anyHost),
       'hbase.coprocessor.region.classes': `${TOKEN_PROVIDER},${ACCESS_CONTROLLER}`,
       'hbase.zookeeper.property.authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
       // HBase gives its nodes to users by their short names.
@@ -46,6 +58,10 @@ export function getKerberosConf({ servers, web, writer, gateway }: StartedRealm)
     },
     // Whoever asks HDFS for a token names who may renew it, also where no YARN is (HB110).
     mapredSite: { 'yarn.resourcemanager.principal': servers.principal },
+    yarnSite: {
+      ...toLogin('yarn.resourcemanager.principal', 'yarn.resourcemanager.keytab', servers),
+      ...toLogin('yarn.nodemanager.principal', 'yarn.nodemanager.keytab', servers),
+    },
   };
 }
 
@@ -71,11 +87,16 @@ function formatSection(name: string, { principal, keytab }: Keytab): string {
 }
 
 /** Of every JVM that talks to the cluster. */
-export function getKerberosFlags({ krb5Config }: StartedRealm): string[] {
-  return [`-Djava.security.krb5.conf=${krb5Config}`, '-Dzookeeper.sasl.client.canonicalize.hostname=false'];
+export function getKerberosFlags({ krb5Config, hostsFile }: StartedRealm): string[] {
+  const names = hostsFile === undefined ? [] : [`-Djdk.net.hosts.file=${hostsFile}`];
+  return [`-Djava.security.krb5.conf=${krb5Config}`, '-Dzookeeper.sasl.client.canonicalize.hostname=false', ...names];
 }
 
 /** Of its servers. */
 export function getServerFlags(confDir: string, realm: StartedRealm): string[] {
-  return [...getKerberosFlags(realm), `-Djava.security.auth.login.config=${join(confDir, JAAS_FILE)}`];
+  return [
+    ...getKerberosFlags(realm),
+    `-Dzookeeper.security.auth_to_local=${TO_USERS}`,
+    `-Djava.security.auth.login.config=${join(confDir, JAAS_FILE)}`,
+  ];
 }

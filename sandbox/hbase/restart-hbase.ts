@@ -8,13 +8,15 @@ import { runProgramOrFail } from '../host/run-program.ts';
 import { startAll } from './cluster.ts';
 import { getClusterFolders, readClusterState } from './cluster-state.ts';
 import { toWhat } from './daemons.ts';
-import { installHBase } from './install.ts';
+import { getAssetPath, installHBase } from './install.ts';
 
 const SHUTDOWN = 'Java::OrgApacheHadoopHbaseClient::ConnectionFactory.createConnection.getAdmin.shutdown';
 
 /** Asks the master to stop all servers in order, as `stop-hbase.sh` does, and returns at once. HDFS continues. */
 export async function stopHBase({ binDir }: { binDir: string }): Promise<void> {
-  await runProgramOrFail([join(binDir, 'hbase'), ...JRUBY, '-e', SHUTDOWN], { timeoutMs: 120_000 });
+  await runProgramOrFail([join(binDir, 'hbase'), ...JRUBY, '-r', getAssetPath('login.rb'), '-e', SHUTDOWN], {
+    timeoutMs: 120_000,
+  });
 }
 
 /**

@@ -4,8 +4,6 @@ import type { ClusterFolders } from './cluster-folders.ts';
 import type { YarnConf } from './conf.ts';
 import { JVM_LIGHT, JVM_OPENS } from './jvm.ts';
 
-const HOST = '127.0.0.1';
-
 export const YARN_PORTS = [
   'resourceManager',
   'scheduler',
@@ -22,6 +20,9 @@ export type YarnPorts = Record<(typeof YARN_PORTS)[number], number>;
 
 export interface YarnPlace {
   ports: YarnPorts;
+  host: string;
+  /** More options of the JVMs of its containers. */
+  flags: readonly string[];
   folders: ClusterFolders;
   /** Class path of its containers. */
   jars: readonly string[];
@@ -32,23 +33,23 @@ export function getYarnConf(place: YarnPlace): YarnConf {
   return { yarnSite: getYarnSite(place), mapredSite: getMapredSite(place), capacityScheduler: CAPACITY_SCHEDULER };
 }
 
-function getYarnSite({ ports, folders, jars }: YarnPlace): YarnConf['yarnSite'] {
+function getYarnSite({ ports, host, folders, jars }: YarnPlace): YarnConf['yarnSite'] {
   return {
-    'yarn.resourcemanager.hostname': HOST,
-    'yarn.resourcemanager.bind-host': HOST,
-    'yarn.resourcemanager.address': `${HOST}:${ports.resourceManager}`,
-    'yarn.resourcemanager.scheduler.address': `${HOST}:${ports.scheduler}`,
-    'yarn.resourcemanager.resource-tracker.address': `${HOST}:${ports.resourceTracker}`,
-    'yarn.resourcemanager.admin.address': `${HOST}:${ports.admin}`,
-    'yarn.resourcemanager.webapp.address': `${HOST}:${ports.resourceManagerHttp}`,
+    'yarn.resourcemanager.hostname': host,
+    'yarn.resourcemanager.bind-host': host,
+    'yarn.resourcemanager.address': `${host}:${ports.resourceManager}`,
+    'yarn.resourcemanager.scheduler.address': `${host}:${ports.scheduler}`,
+    'yarn.resourcemanager.resource-tracker.address': `${host}:${ports.resourceTracker}`,
+    'yarn.resourcemanager.admin.address': `${host}:${ports.admin}`,
+    'yarn.resourcemanager.webapp.address': `${host}:${ports.resourceManagerHttp}`,
     // Otherwise a client asks a stopped ResourceManager for a quarter of an hour.
     'yarn.resourcemanager.connect.max-wait.ms': 8000,
     'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100,
-    'yarn.nodemanager.hostname': HOST,
-    'yarn.nodemanager.bind-host': HOST,
-    'yarn.nodemanager.address': `${HOST}:${ports.nodeManager}`,
-    'yarn.nodemanager.localizer.address': `${HOST}:${ports.localizer}`,
-    'yarn.nodemanager.webapp.address': `${HOST}:${ports.nodeManagerHttp}`,
+    'yarn.nodemanager.hostname': host,
+    'yarn.nodemanager.bind-host': host,
+    'yarn.nodemanager.address': `${host}:${ports.nodeManager}`,
+    'yarn.nodemanager.localizer.address': `${host}:${ports.localizer}`,
+    'yarn.nodemanager.webapp.address': `${host}:${ports.nodeManagerHttp}`,
     'yarn.nodemanager.aux-services': 'mapreduce_shuffle',
     'mapreduce.shuffle.port': ports.shuffle,
     'yarn.nodemanager.local-dirs': join(folders.dataDir, 'yarn-local'),
@@ -63,8 +64,8 @@ function getYarnSite({ ports, folders, jars }: YarnPlace): YarnConf['yarnSite'] 
   };
 }
 
-function getMapredSite({ ports, folders, jars }: YarnPlace): YarnConf['mapredSite'] {
-  const java = ['-Xmx300m', ...JVM_LIGHT, ...JVM_OPENS].join(' ');
+function getMapredSite({ ports, flags, folders, jars }: YarnPlace): YarnConf['mapredSite'] {
+  const java = ['-Xmx300m', ...JVM_LIGHT, ...JVM_OPENS, ...flags].join(' ');
   return {
     'mapreduce.framework.name': 'yarn',
     'mapreduce.application.classpath': toContainerClassPath(folders, jars),

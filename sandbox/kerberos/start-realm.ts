@@ -8,19 +8,22 @@ import { readLogTail } from '../host/read-log-tail.ts';
 import { runProgram, runProgramOrFail } from '../host/run-program.ts';
 import { waitUntil } from '../host/wait-until.ts';
 import { installKerberos, type KerberosPrograms } from './install-kerberos.ts';
-import { formatKdcConfig, formatKrb5Config, REALM, type RealmFiles, TICKET_SECONDS } from './realm-files.ts';
+import {
+  FIRST_REALM,
+  formatHosts,
+  formatKdcConfig,
+  formatKrb5Config,
+  type RealmFiles,
+  type RealmHost,
+  SECOND_REALM,
+  TICKET_SECONDS,
+} from './realm-files.ts';
 
 const TIMEOUT_MS = 30_000;
 
-/**
- * Hadoop logs in once for each JVM, and several servers share one here: all are this one. The host has to be the name
- * by which clients know them.
- */
-const SERVERS = 'hbase/localhost';
-const ZOOKEEPER = 'zookeeper/localhost';
-const WEB = 'HTTP/localhost';
+/** Hadoop logs in once for each JVM, and several servers share one here: all are this one. */
+const SERVERS = 'hbase';
 const GATEWAY = 'gateway';
-const WRITER = 'writer';
 
 /** Who may log in, and with which file. */
 export interface Keytab {
@@ -31,16 +34,18 @@ export interface Keytab {
 }
 
 /** A Kerberos server of this machine, with a principal for each part of the sandbox. */
-export interface StartedRealm {
+export interface StartedRealm extends RealmHost {
+  /** Names and addresses for Java, where there is a second realm. */
+  hostsFile?: string;
   /** Absolute path of the `krb5.conf` of its clients. */
   krb5Config: string;
   /** Folder with `kinit`, and nothing else. */
   binDir: string;
-  /** HDFS and HBase of both clusters. */
+  /** HDFS, YARN and HBase. */
   servers: Keytab;
   zooKeeper: Keytab;
   web: Keytab;
-  /** The product, on the gateways of both clusters. */
+  /** The product, on the gateways. */
   gateway: Keytab;
   /** Clients that read and write. */
   writer: Keytab;
@@ -53,40 +58,45 @@ export interface RealmPlace {
   report: (message: string) => void;
 }
 
-/** Starts a new realm on loopback in about a second. It needs no rights, and nothing of the machine's own Kerberos. */
-export async function startRealm(place: RealmPlace): Promise<StartedRealm> {
+/** The realm of each cluster. */
+export type StartedRealms = Record<'old' | 'new', StartedRealm>;
+
+/**
+ * Starts a new realm on loopback in about a second, or two that trust each other. It needs no rights, and nothing of the machine's own
+ * Kerberos.
+ */
+export async function startRealms(place: RealmPlace, { areTwo }: { areTwo: boolean }): Promise<StartedRealms> {
   const programs = await installKerberos(place);
   const folder = path.join(place.stateDir, 'kerberos');
   const binDir = path.join(folder, 'bin');
   await mkdir(binDir, { recursive: true, mode: 0o700 });
   await symlink(programs.kinit, path.join(binDir, 'kinit'));
   const [port = 0] = await findFreePorts(1);
-  const environment = await writeRealm({ folder, port });
-  const realm = { programs, folder, environment };
-  await runProgramOrFail([programs.kdb5_util, '-r', REALM, '-P', 'of the sandbox', 'create', '-s'], toOptions(realm));
-  const names = [SERVERS, ZOOKEEPER, WEB, GATEWAY, WRITER] as const;
-  const keytabs: Keytab[] = [];
-  // One after another: each locks the database.
-  for (const name of names) keytabs.push(await addPrincipal(realm, name));
-  const [servers, zooKeeper, web, gateway, writer] = keytabs as [Keytab, Keytab, Keytab, Keytab, Keytab];
-  await startServer(place, { ...realm, first: gateway });
-  return { krb5Config: environment.KRB5_CONFIG, binDir, servers, zooKeeper, web, gateway, writer };
+  const realms = areTwo ? [FIRST_REALM, SECOND_REALM] : [FIRST_REALM];
+  const environment = await writeRealms({ folder, port, realms });
+  const kdc = { programs, folder, environment, realms };
+  const shared = { krb5Config: environment.KRB5_CONFIG, binDir };
+  const old = { ...shared, ...(await createRealm(kdc, FIRST_REALM)) };
+  const fresh = areTwo ? { ...shared, ...(await createRealm(kdc, SECOND_REALM)) } : old;
+  await startServer(place, { ...kdc, first: old.gateway });
+  return { old, new: fresh };
 }
 
 /** Tickets for HBase and HDFS that the gateways got, and that have ended by now, as the log of the server has them. */
 export async function countExpiredTickets(stateDir: string): Promise<number> {
   const log = await readFile(path.join(stateDir, 'kerberos', 'kdc.log'), 'utf8');
-  const issued = log.matchAll(new RegExp(`ISSUE: authtime (\\d+),.* ${GATEWAY}@\\S+ for ${SERVERS}@`, 'g'));
+  const issued = log.matchAll(new RegExp(`ISSUE: authtime (\\d+),.* ${GATEWAY}@\\S+ for ${SERVERS}/`, 'g'));
   return [...issued].filter(([, seconds]) => (Number(seconds) + TICKET_SECONDS) * 1_000 < Date.now()).length;
 }
 
-interface Realm {
+interface Kdc {
+  realms: readonly RealmHost[];
   programs: KerberosPrograms;
   folder: string;
   environment: Record<'KRB5_CONFIG' | 'KRB5_KDC_PROFILE' | 'KRB5CCNAME', string>;
 }
 
-async function writeRealm(files: RealmFiles): Promise<Realm['environment']> {
+async function writeRealms(files: RealmFiles): Promise<Kdc['environment']> {
   const inside = (name: string): string => path.join(files.folder, name);
   await writeFile(inside('krb5.conf'), formatKrb5Config(files));
   await writeFile(inside('kdc.conf'), formatKdcConfig(files));
@@ -97,33 +107,53 @@ async function writeRealm(files: RealmFiles): Promise<Realm['environment']> {
   };
 }
 
-function toOptions({ environment, folder }: Realm) {
+function toOptions({ environment, folder }: Kdc) {
   return { timeoutMs: TIMEOUT_MS, cwd: folder, env: { ...process.env, ...environment } };
 }
 
-async function addPrincipal(realm: Realm, name: string): Promise<Keytab> {
-  const keytab = path.join(realm.folder, `${name.replace('/', '-')}.keytab`);
+/** One command after another: each locks the database. */
+async function createRealm(kdc: Kdc, realm: RealmHost): Promise<Omit<StartedRealm, 'krb5Config' | 'binDir'>> {
+  const { name, host } = realm;
+  await runProgramOrFail([kdc.programs.kdb5_util, '-r', name, '-P', 'of the sandbox', 'create', '-s'], toOptions(kdc));
   const ask = (query: string) =>
-    runProgramOrFail([realm.programs['kadmin.local'], '-r', REALM, '-q', query], toOptions(realm));
-  await ask(`addprinc -randkey ${name}`);
-  await ask(`ktadd -k ${keytab} ${name}`);
-  return { principal: `${name}@${REALM}`, keytab };
+    runProgramOrFail([kdc.programs['kadmin.local'], '-r', name, '-q', query], toOptions(kdc));
+  const add = async (user: string): Promise<Keytab> => {
+    const keytab = path.join(kdc.folder, `${realm === FIRST_REALM ? '' : 'new-'}${user.replace('/', '-')}.keytab`);
+    const principal = `${user}@${name}`;
+    await ask(`addprinc -randkey ${principal}`);
+    await ask(`ktadd -k ${keytab} ${principal}`);
+    return { principal, keytab };
+  };
+  // Two realms trust each other by two keys that both have.
+  for (const { name: other } of kdc.realms.filter((one) => one !== realm)) {
+    for (const trust of [`${name}@${other}`, `${other}@${name}`]) await ask(`addprinc -pw sandbox krbtgt/${trust}`);
+  }
+  const [servers, zooKeeper, web] = [
+    await add(`${SERVERS}/${host}`),
+    await add(`zookeeper/${host}`),
+    await add(`HTTP/${host}`),
+  ];
+  const logins = { servers, zooKeeper, web, gateway: await add(GATEWAY), writer: await add('writer') };
+  if (kdc.realms.length === 1) return { ...realm, ...logins };
+  const hostsFile = path.join(kdc.folder, `${name}.hosts`);
+  await writeFile(hostsFile, formatHosts(kdc.realms, realm));
+  return { ...realm, ...logins, hostsFile };
 }
 
-async function startServer({ stateDir }: RealmPlace, realm: Realm & { first: Keytab }): Promise<void> {
-  const { programs, folder, environment, first } = realm;
+async function startServer({ stateDir }: RealmPlace, kdc: Kdc & { first: Keytab }): Promise<void> {
+  const { programs, folder, environment, realms, first } = kdc;
   const logFile = path.join(stateDir, 'logs', 'kerberos.log');
   const server = startRecorded(stateDir, {
     what: 'kerberos',
     command: programs.krb5kdc,
-    args: ['-n', '-r', REALM, '-P', path.join(folder, 'pid')],
+    args: ['-n', ...realms.flatMap(({ name }) => ['-r', name]), '-P', path.join(folder, 'pid')],
     cwd: folder,
     env: environment,
     logFile,
   });
   const logsIn = async () => {
     await assertAlive(server, logFile);
-    const result = await runProgram([programs.kinit, '-k', '-t', first.keytab, first.principal], toOptions(realm));
+    const result = await runProgram([programs.kinit, '-k', '-t', first.keytab, first.principal], toOptions(kdc));
     if (result.exitCode !== 0) throw new Error(result.stderr.trim());
     return true;
   };

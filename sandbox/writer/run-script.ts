@@ -2,6 +2,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { getAssetPath } from '../hbase/install.ts';
 import { runProgramOrFail } from '../host/run-program.ts';
 
 /** The cluster a script works on: the folder of its gateway commands, which know everything else. */
@@ -14,8 +15,8 @@ export type ScriptName = 'writer.rb' | 'read-rows.rb' | 'load-tables.rb' | 'dele
 
 /** The command of one of our scripts on the JRuby that comes with HBase. */
 export function toScriptCommand(cluster: ScriptCluster, script: ScriptName): readonly [string, ...string[]] {
-  const [login, file] = ['login.rb', script].map((name) => fileURLToPath(new URL(`./assets/${name}`, import.meta.url)));
-  return [path.join(cluster.binDir, 'hbase'), ...JRUBY, '-r', login ?? '', file ?? ''];
+  const file = fileURLToPath(new URL(`./assets/${script}`, import.meta.url));
+  return [path.join(cluster.binDir, 'hbase'), ...JRUBY, '-r', getAssetPath('login.rb'), file];
 }
 
 /** Runs a script to its end and returns its stdout. */

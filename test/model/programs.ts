@@ -69,6 +69,8 @@ async function distCp({ state, fileSystems }: ProgramWorld, handle: ProcessHandl
   let skipped = 0;
   for (const [at, [path, node]] of sources.entries()) {
     await handle.sleep(state.random.between(5, 200));
+    // As for a file that a compaction has removed since the listing.
+    if (node.content === 'unreadable') return 25;
     const place = `${to.path}${path.slice(from.path.length)}`;
     const there = to.fileSystem.nodes.get(place);
     if (there?.bytes === node.bytes && args.includes('-update')) skipped += 1;

@@ -98,3 +98,9 @@ export interface CopyResult {
   checksum: 'file-checksum' | 'composite-crc' | 'length-only';
   durationMs: number;
 }
+
+/** What the copy of a whole folder answers. */
+export interface MirroredFolder extends Pick<CopyResult, 'checksum'> {
+  /** Of a source that changes meanwhile: how much less the copy has than the source had at the start. @default 0 */
+  leftBytes?: number;
+}

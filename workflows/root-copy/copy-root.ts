@@ -1,6 +1,7 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
 import { NO_ACCESS } from '../contract/failures.ts';
-import { formatDuration } from '../contract/quantities.ts';
+import type { MirroredFolder } from '../contract/copy.ts';
+import { formatBytes, formatDuration } from '../contract/quantities.ts';
 import type { RootCopyInput, RootCopyPlan, RootCopyReport } from '../contract/root-copy/copy-root.ts';
 import { noteWait } from '../flow/dry-run.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
@@ -42,8 +43,13 @@ async function work(operation: RootCopy): Promise<RootCopyReport> {
   live.enter('working');
   if (plan.request.from !== undefined) return { ...(await copyAndSeal(operation)), downtimeMs: 0 };
   if (plan.request.approval === 'automatic') requireFresh(`stop ${ref.source}`);
-  await copyFolders(operation, { isChanging: true });
-  if (plan.request.approval === 'manual') await waitForApproval(operation);
+  const { leftBytes } = await copyFolders(operation, { isChanging: true });
+  const copied =
+    leftBytes === 0
+      ? 'the first pass is complete'
+      : `the first pass has not copied ${formatBytes(leftBytes)}, which makes the downtime longer`;
+  if (leftBytes > 0) live.notice(copied);
+  if (plan.request.approval === 'manual') await waitForApproval(operation, copied);
   const startedMs = Date.now();
   const sealed = await withinDowntime(operation, () => copyOffline(operation));
   if (plan.request.move) noteStopped(operation);
@@ -51,10 +57,10 @@ async function work(operation: RootCopy): Promise<RootCopyReport> {
   return { ...sealed, downtimeMs: Date.now() - startedMs };
 }
 
-async function waitForApproval({ ref, live }: RootCopy): Promise<void> {
+async function waitForApproval({ ref, live }: RootCopy, copied: string): Promise<void> {
   const code = OPERATION_BLOCKERS.approval;
   const fix = `temporal-hbase resume ${ref.workflowId} --what ${code}`;
-  const message = `most files are copied; the downtime of ${ref.source} needs an approval (resume with {"code": "${code}"})`;
+  const message = `${copied}; the downtime of ${ref.source} needs an approval (resume with {"code": "${code}"})`;
   live.block({ code, message, fix });
   const line = { cluster: ref.source, summary: 'a person approves the downtime', undo: 'cancel the run' };
   noteWait({ ...line, command: `temporal-hbase resume <workflow-id> --what ${code}`, doneWhen: 'it is approved' }, () =>
@@ -122,7 +128,7 @@ async function switchHBase(operation: RootCopy, action: 'stop' | 'start'): Promi
 
 async function copyAndSeal(operation: RootCopy): Promise<SealedCopy> {
   const { plan, live } = operation;
-  const checksum = await copyFolders(operation, { isChanging: false });
+  const { checksum } = await copyFolders(operation, { isChanging: false });
   live.enter('sealing');
   const input = { ...toInput(operation), servers: plan.servers, folders: plan.folders.map(({ folder }) => folder) };
   const size = await decideRun(() =>
@@ -134,16 +140,17 @@ async function copyAndSeal(operation: RootCopy): Promise<SealedCopy> {
 async function copyFolders(
   operation: RootCopy,
   { isChanging }: { isChanging: boolean },
-): Promise<SealedCopy['checksum']> {
+): Promise<Required<MirroredFolder>> {
   const { folders, request } = operation.plan;
-  let weakest: SealedCopy['checksum'] = 'file-checksum';
+  const all: Required<MirroredFolder> = { checksum: 'file-checksum', leftBytes: 0 };
   for (const planned of folders.filter(({ folder }) => !isChanging || EARLY_FOLDERS.has(folder))) {
     const input = { ...toInput(operation), ...planned, isChanging, copy: request.copy };
     const summary = `copy ${planned.folder}${isChanging ? ' while HBase runs' : ''}`;
-    const { checksum } = await step('copyRootFolder', input, { summary });
-    if (checksum === 'length-only') weakest = checksum;
+    const { checksum, leftBytes = 0 } = await step('copyRootFolder', input, { summary });
+    if (checksum === 'length-only') all.checksum = checksum;
+    all.leftBytes += leftBytes;
   }
-  return weakest;
+  return all;
 }
 
 /** A forgotten client must get no acknowledgement from the old cluster, if someone starts it again (H9). */

@@ -114,12 +114,7 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       await ensureFile(store, { path: paths.lineage(digest), content: JSON.stringify(content) });
       return digest;
     },
-    readLineage: async (digest) => {
-      const path = paths.lineage(digest);
-      const text = await store.files.read(path);
-      if (text === undefined) throw new Failure('backup.damaged', `${path} is missing.`);
-      return requireSound(path, parseLineage(text)).tables;
-    },
+    readLineage: (digest) => readLineage(store, paths.lineage(digest)),
     raiseHorizon: async (ms) => {
       await store.files.create(`${paths.horizons}/${toHorizonName(ms)}`, JSON.stringify({ at: nowIso() }));
     },
@@ -174,6 +169,12 @@ async function ensureArchive(store: CatalogueStore, paths: WalArchivePaths, file
 async function readArchive(store: CatalogueStore, paths: WalArchivePaths): Promise<ArchiveFile | undefined> {
   const text = await store.files.read(paths.archive);
   return text === undefined ? undefined : requireSound(paths.archive, parseArchive(text));
+}
+
+async function readLineage(store: CatalogueStore, path: string): Promise<TableLineage[]> {
+  const text = await store.files.read(path);
+  if (text === undefined) throw new Failure('backup.damaged', `${path} is missing.`);
+  return requireSound(path, parseLineage(text)).tables;
 }
 
 async function listHolders(store: CatalogueStore, { holders }: WalArchivePaths): Promise<ArchiveHolder[]> {

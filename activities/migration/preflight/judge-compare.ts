@@ -6,7 +6,7 @@ import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 
 /** Who reads what is compared, and whether it can. */
 export function judgeCompare(facts: PreflightFacts): PreflightFinding[] {
-  return [...judgeEngines(facts), ...judgeWalReading(facts)];
+  return [...judgeEngines(facts), ...judgeCounting(facts), ...judgeWalReading(facts)];
 }
 
 /** Small rows of the wave, by one core of a gateway (docs/sizing.md); a link of 1 Gbit/s carries no more. */
@@ -41,4 +41,16 @@ function judgeEngines({ request, source, target, tables }: PreflightFacts): Pref
       fix: 'If that takes too long, set mapreduce.framework.name=yarn in the mapred-site.xml of the gateway.',
     })),
   );
+}
+
+/** Jobs compare cells, so rows are always counted by the agents. */
+function judgeCounting({ request: { verify }, source, tables }: PreflightFacts): PreflightFinding[] {
+  const large = tables.filter((table) => chooseCompareMethod({ ...verify, level: 'cells' }, table.source) === 'jobs');
+  return findingIf(verify.level === 'rows' && large.length > 0, () => ({
+    code: 'compare.one-process',
+    level: 'info',
+    cluster: source.name,
+    message: `With "level": "rows", one process on each gateway reads ${large.map(({ table }) => table).join(', ')}, also where there is YARN.`,
+    fix: 'Use "level": "cells": jobs read large tables then, and it proves more.',
+  }));
 }

@@ -50,8 +50,8 @@ function judgeSecurity({ source, target }: PreflightFacts): PreflightFinding[] {
         code: 'security.kerberos',
         level: isOld ? 'warn' : 'info',
         cluster: first.name,
-        message: `Both clusters use Kerberos, in the realm ${[...realms].join()}. Migrations were tested from HBase 2.4.17 to 2.6.1, never from 1.x, and never with YARN.`,
-        fix: isOld ? 'Try one small table first.' : 'Nothing. If a job fails on YARN, read its log on the gateway.',
+        message: `Both clusters use Kerberos, in the realm ${[...realms].join()}. Migrations were tested from HBase 2.4.17 and 2.6.1, never from 1.x.`,
+        fix: isOld ? 'Try one small table first.' : 'Nothing.',
       },
     ];
   }
@@ -64,8 +64,8 @@ function judgeSecurity({ source, target }: PreflightFacts): PreflightFinding[] {
       code: 'security.realms',
       level: 'warn',
       cluster: first.name,
-      message: `${which}: replication and copies need each side to accept the other's principals, and this was never tested.`,
-      fix: 'Set up trust between the realms, and auth_to_local on both sides; try one small table first.',
+      message: `${which}: replication and copies need each side to accept the other's principals. The preflight cannot see whether their servers do.`,
+      fix: 'Check the list "Two realms" in docs/security.md, and try one small table first.',
     },
   ];
 }

@@ -25,7 +25,8 @@ export function forecastTime(facts: PreflightFacts): TimeForecast {
   const sizeBytes = facts.tables.reduce((sum, { source }) => sum + source.sizeBytes, 0);
   const limit = toCopyLimit(facts);
   const copyBytesPerSecond = limit === 0 ? USUAL_COPY_RATE : limit;
-  const readers = Math.min(facts.request.verify.mappers, ...[facts.source, facts.target].map(countReaders));
+  const { level, mappers } = facts.request.verify;
+  const readers = Math.min(level === 'rows' ? 1 : mappers, ...[facts.source, facts.target].map(countReaders));
   return {
     sizeBytes,
     copyBytesPerSecond,
@@ -57,7 +58,7 @@ export function judgeTime(facts: PreflightFacts): PreflightFinding[] {
     message:
       `Copying ${formatBytes(sizeBytes)} to ${target.name} takes about ${formatDuration(copyMs)} at ` +
       `${formatBytes(copyBytesPerSecond)} per second${isAssumed ? ' (assumed)' : ''}, and comparing it about ` +
-      `${formatDuration(compareMs)}. Until the copy has ended, ${source.name} keeps about ${formatBytes(walBytes)} of WALs.`,
+      `${formatDuration(compareMs)} (assumed). Until the copy has ended, ${source.name} keeps about ${formatBytes(walBytes)} of WALs.`,
     fix: '`status` shows the time that is left at the real rate.',
   }));
 }

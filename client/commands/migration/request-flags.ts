@@ -20,6 +20,7 @@ export interface RequestFlags {
   carry?: string;
   alertTo?: string;
   alertAfter?: string;
+  approvers?: string;
   automatic?: boolean;
 }
 
@@ -48,6 +49,7 @@ export const REQUEST_FLAGS: FlagParametersForType<RequestFlags, AppContext> = {
     'on-call',
   ),
   alertAfter: text('Notify them about a blocker that is older than this (default: 10m)', '10m'),
+  approvers: text('Names of those who may approve the cutover, comma-separated (default: anyone)', 'ann,bob'),
   automatic: flag('Cut over without approval (drills only)'),
 };
 
@@ -62,7 +64,13 @@ export async function readMigration(flags: RequestFlags): Promise<MigrateTablesI
     acceptWarnings: splitList(flags.acceptWarnings),
     carry: splitList(flags.carry),
     copy: { via },
-    cutover: { maxWritePause, fence, switchClients, approval: automatic === true ? 'automatic' : undefined },
+    cutover: {
+      maxWritePause,
+      fence,
+      switchClients,
+      approvers: splitList(flags.approvers),
+      approval: automatic === true ? 'automatic' : undefined,
+    },
     alerts: { to: splitList(alertTo), blockerAfter: alertAfter },
   };
   return (await readRequest('migrateTables', { file: flags.input, options })) as unknown as MigrateTablesInput;

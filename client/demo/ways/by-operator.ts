@@ -12,6 +12,7 @@ import type { Client } from '@temporalio/client';
 export interface OperatorDesk {
   sandbox: SandboxDescription;
   client: Client;
+  taskQueue: string;
   operations: OperationClient;
   replaceWorker(): Promise<void>;
 }

@@ -6,7 +6,6 @@ import { WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
 import { MigrationClient } from '../../migration/migration-client.ts';
 import { OperationClient } from '../../runs/operation-client.ts';
 import type { OperatorDesk } from './by-operator.ts';
-import type { ConnectedClient } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { newId } from '../../temporal/new-id.ts';
 import { toReportedFailure } from '../../temporal/reported-failure.ts';
@@ -47,12 +46,12 @@ async function runWays(options: DemoOptions, { description }: DemoSandbox): Prom
   const { client, target } = connected;
   const operations = new OperationClient({ client, taskQueue: target.taskQueue });
   const worker = createWorkerSlot(description, firstWorker);
-  const desk = { sandbox: description, client, operations, replaceWorker: worker.replace };
+  const desk = { sandbox: description, client, taskQueue: target.taskQueue, operations, replaceWorker: worker.replace };
   const ways: WayResult[] = [];
   for (const way of WAYS) {
     context.interrupted.throwIfAborted();
     output.note(`${way.way}: ${way.table} from ${way.from} to ${way.to}`);
-    const result = await runWay(way, { connected, desk });
+    const result = await runWay(way, desk);
     if (result.failure !== undefined) output.note(`${way.way} failed: ${result.failure}`);
     ways.push(result);
   }
@@ -66,14 +65,14 @@ async function runWays(options: DemoOptions, { description }: DemoSandbox): Prom
 }
 
 /** One that fails is in the table with the reason, so that the others are seen too. */
-async function runWay(way: Way, at: { connected: ConnectedClient; desk: OperatorDesk }): Promise<WayResult> {
+export async function runWay(way: Way, desk: OperatorDesk): Promise<WayResult> {
   const startedMs = Date.now();
   try {
-    await way.before?.(at.desk);
-    for (const run of way.runs) await execute(at.connected, run);
-    await using _replication = way.standing && (await keepUpToDate(at.connected, way.standing));
+    await way.before?.(desk);
+    for (const run of way.runs) await execute(desk, run);
+    await using _replication = way.standing && (await keepUpToDate(desk, way.standing));
     const durationMs = Date.now() - startedMs;
-    return toWayResult(way, { compared: await compare(way, at.desk.operations), durationMs });
+    return toWayResult(way, { compared: await compare(way, desk.operations), durationMs });
   } catch (error) {
     const { code, message } = toReportedFailure(error);
     const nothing = { rows: 0, lostRows: 0, differentCells: 0, durationMs: Date.now() - startedMs };
@@ -81,14 +80,13 @@ async function runWay(way: Way, at: { connected: ConnectedClient; desk: Operator
   }
 }
 
-async function execute({ client, target }: ConnectedClient, [type, request]: Way['runs'][number]): Promise<void> {
-  const { taskQueue } = target;
+async function execute({ client, taskQueue }: OperatorDesk, [type, request]: Way['runs'][number]): Promise<void> {
   await client.workflow.execute(WORKFLOW_TYPES[type], { taskQueue, workflowId: `demo-${newId()}`, args: [request] });
 }
 
 /** Resolves when the target is up to date; disposed of, it ends, and the copy stays. */
-async function keepUpToDate({ client, target }: ConnectedClient, request: ReplicateTablesInput) {
-  const migrations = new MigrationClient({ client, taskQueue: target.taskQueue });
+async function keepUpToDate({ client, taskQueue }: OperatorDesk, request: ReplicateTablesInput) {
+  const migrations = new MigrationClient({ client, taskQueue });
   const { workflowId } = await migrations.startReplication(request);
   const isUpToDate = async () => (await migrations.readStatus(workflowId)).phase === 'replicating' || undefined;
   await waitUntil(isUpToDate, { what: `${workflowId} to be up to date`, timeoutMs: COPY_TIMEOUT_MS, pollMs: 500 });

@@ -16,7 +16,7 @@ const MANY = 1_000;
 /** Tables. A run takes up to 300, so more of them are moved in several, one after another. */
 const IN_ONE_RUN = 250;
 /** As the workflow does it. */
-const SCOPES_AT_ONCE = 8;
+const SCOPES_AT_ONCE = 1;
 const COPIES_AT_ONCE = 4;
 const CREATED_AT_ONCE = 16;
 

@@ -105,11 +105,11 @@ puts "copied back: #{back['bytes']}"
 long = org.apache.hadoop.fs.Path.new("file://#{folder}/long")
 java.io.RandomAccessFile.new("#{folder}/long", 'rw').setLength(2**32)
 loader = Java::Temporalhbase::FileCopy.java_class.to_java.getClassLoader
-copied, watched = %w[CopiedStream WatchedStream].map { |name| java.lang.Class.forName("temporalhbase.#{name}", true, loader) }
-maker = copied.getDeclaredConstructors[0]
-maker.setAccessible(true)
-stream = maker.newInstance(long.getFileSystem(conf), long, nil)
+copied, watched, tally = %w[CopiedStream WatchedStream Tally].map { |name| java.lang.Class.forName("temporalhbase.#{name}", true, loader) }
+maker, tally_maker = [copied, tally].map { |type| type.getDeclaredConstructors[0].tap { |one| one.setAccessible(true) } }
+copy = tally_maker.newInstance(java.io.ByteArrayOutputStream.new)
+stream = maker.newInstance(long.getFileSystem(conf), long, copy)
 inside(watched, 'open', stream)
 inside(watched, 'seek', stream, 2**32 - 10)
 inside(watched, 'fill', stream)
-puts "copied out of order: #{inside(copied, 'copied', stream)}"
+puts "copied out of order: #{inside(tally, 'bytes', copy)}"

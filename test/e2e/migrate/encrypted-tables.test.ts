@@ -6,9 +6,10 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { startSandbox } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
+import { runHdfs } from '../backup/own-roots.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
-import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
+import { ACCEPTED, approveWhenReady, openBench, runWorkflow, sharedSandbox, startTraffic } from '../support.ts';
 import { runShell } from './run-shell.ts';
 
 const TABLE = 'sealed:t';
@@ -31,10 +32,18 @@ async function createKeys(folder: string) {
     'hbase.regionserver.hlog.writer.impl': `${wal}Writer`,
     'hbase.regionserver.wal.encryption': true,
   };
-  return { old: { ...ofKeys, ...ofWals }, new: ofKeys };
+  // What a KMS would have: HDFS takes a file of keys as well.
+  const zoneKeys = `jceks://file${path.join(folder, 'hdfs.jks')}`;
+  const keyShell = [
+    path.join(sharedSandbox().clusters.new.binDir, 'hbase'),
+    'org.apache.hadoop.crypto.key.KeyShell',
+  ] as const;
+  await runProgramOrFail([...keyShell, 'create', 'zone', '-provider', zoneKeys], { timeoutMs: 60_000 });
+  const ofZones = { 'hadoop.security.key.provider.path': zoneKeys };
+  return { old: { ...ofKeys, ...ofWals }, new: { ...ofKeys, ...ofZones } };
 }
 
-test('an encrypted table under a live writer: is migrated, compared, backed up and restored', async () => {
+test('an encrypted table under a live writer: is migrated, compared, backed up into an encryption zone and restored', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'thb-keys-'));
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rm(folder, { recursive: true }));
@@ -60,6 +69,21 @@ test('an encrypted table under a live writer: is migrated, compared, backed up a
   await writer.stop();
   expect(await writer.check(clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
 
+  const zone = '/backups-of-sandbox';
+  await runHdfs(description, 'hbase', ['dfs', '-mkdir', zone]);
+  await runProgramOrFail(
+    [
+      path.join(clusters.new.binDir, 'hbase'),
+      'org.apache.hadoop.hdfs.tools.CryptoAdmin',
+      '-createZone',
+      '-keyName',
+      'zone',
+      '-path',
+      zone,
+    ],
+    { timeoutMs: 60_000, env: { ...process.env, HADOOP_USER_NAME: 'hdfs' } },
+  );
+  expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
   await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });
   expect(await runWorkflow<DrillReport>(bench, 'testRestore', place)).toMatchObject({ result: 'equal' });

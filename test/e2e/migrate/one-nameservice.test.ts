@@ -6,8 +6,15 @@ import { ACCEPTED, approveWhenReady, openBench, type OwnBench, startTraffic } fr
 let sandbox: StartedSandbox;
 let bench: OwnBench;
 
+/** More that a grown source has: WALs outside of its root directory, and files of other blocks than the target's. */
+const old = {
+  'hbase.wal.dir': 'hdfs://ns1/hbase-wals',
+  'dfs.blocksize': 2 ** 20,
+  'hbase.regionserver.hlog.blocksize': 2 ** 26,
+};
+
 beforeAll(async () => {
-  sandbox = await startSandbox({ nameservice: 'ns1', pinnedTemporal: true });
+  sandbox = await startSandbox({ nameservice: 'ns1', hbaseSite: { old }, pinnedTemporal: true });
   bench = await openBench(sandbox.description, 'ha');
 });
 
@@ -22,7 +29,9 @@ test.each([
 ] as const)('migrateTables: two clusters with one nameservice name, %s', async (_how, copy) => {
   const name = `ha-${Object.keys(copy).length}`;
   const table = `${name.replace('-', '')}:t`;
-  await using writer = await startTraffic(bench, [{ name: table, regions: 2, rows: 200 }], { name });
+  await using writer = await startTraffic(bench, [{ name: table, regions: 2, rows: 300, bytesPerRow: 20_000 }], {
+    name,
+  });
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',
     target: 'new',

@@ -67,6 +67,41 @@ test('gate: an approval that comes too early, is stale, or names nobody is refus
   });
 });
 
+test('scopes: are set one table after the other, since each change reopens regions', async () => {
+  await env.withWorld(async ({ addTables, start }) => {
+    await addTables(['shop:a', 'shop:b', 'shop:c']);
+    const handle = await start(requestFor(['shop:*']));
+    await until(handle, ({ canCutOver }) => canCutOver);
+    const events = (await handle.fetchHistory()).events ?? [];
+    const scopes = events.filter(
+      (event) => event.activityTaskScheduledEventAttributes?.activityType?.name === 'hbase.setReplicationScope',
+    );
+    const startedBy = scopes.map((event) =>
+      String(event.activityTaskScheduledEventAttributes?.workflowTaskCompletedEventId),
+    );
+    expect(new Set(startedBy).size).toBe(3);
+    await handle.signal('cancelMigration', {});
+    expect((await readFailure(handle)).type).toBe('cancelled');
+  });
+});
+
+test('gate: with approvers, only one of them can approve', async () => {
+  await env.withWorld(async ({ addTables, start }) => {
+    await addTables(['shop:a']);
+    const request = requestFor(['shop:a']);
+    const handle = await start({ ...request, cutover: { ...request.cutover, approvers: ['bob', 'eve'] } });
+    const { evidenceDigest: digest } = await until(handle, ({ canCutOver }) => canCutOver);
+    const refused = {
+      cause: { message: expect.stringContaining('ann may not approve; only bob or eve may') as string },
+    };
+    await expect(handle.executeUpdate('approveCutover', { args: [{ by: 'ann', digest }] })).rejects.toMatchObject(
+      refused,
+    );
+    await handle.signal('approveCutover', { by: 'eve', digest });
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+  });
+});
+
 test('gate: a rejection holds approvals back until resume, the same approval again is one, another is refused', async () => {
   await env.withWorld(async ({ addTables, start, target }) => {
     await addTables(['shop:a']);

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { OperationPreview } from '../../../workflows/contract/operation.ts';
+import type { OperationStatus } from '../../../workflows/contract/operation-status.ts';
 import type { RootCopyReport } from '../../../workflows/contract/root-copy/copy-root.ts';
 import { holdAt, readWaits, runIdOf, write } from '../backup/backup-site.ts';
 import { cliOn } from '../command-line.ts';
@@ -58,6 +59,18 @@ describe.concurrent('copyRoot', () => {
       expect(listCopied(site).filter((path) => /compacted|oldWALs|hbase\.id|owner/.test(path))).toEqual([]);
       expect(await cluster.files.read(`${uri}/hbase.version`)).toBe('a');
       expect(seeSource(site)).toEqual(AS_BEFORE);
+    });
+  });
+
+  test('a first pass that fails after some files: the one who approves is told how much is left', async () => {
+    await onRoot(async (site) => {
+      putFile(site, 'data/shop/z/r/d/1', 'unreadable');
+      const handle = await site.launch('copyRoot', BY_HAND);
+      await untilBlocked(handle, 'approval');
+      const { blockers } = await handle.query<OperationStatus>('status');
+      expect(blockers?.[0]?.message).toContain('the first pass has not copied 10 B');
+      await handle.cancel();
+      await readError(handle);
     });
   });
 

@@ -196,7 +196,7 @@ export const PREFLIGHT_CODES = {
   ),
   'security.kerberos': row(
     'info',
-    'Both clusters use Kerberos, in one realm. Tested from HBase 2.4.17 to 2.6.1, never with YARN; a warning if one has HBase 1.x',
+    'Both clusters use Kerberos, in one realm. A warning if one has HBase 1.x',
     'Nothing; with HBase 1.x, try one small table first',
   ),
   'security.no-renewer': row(
@@ -206,8 +206,8 @@ export const PREFLIGHT_CODES = {
   ),
   'security.realms': row(
     'warn',
-    'One cluster uses Kerberos and the other does not, or they are in two realms. This was never tested',
-    'Set up trust between the realms, and `auth_to_local`; try one small table first',
+    'One cluster uses Kerberos and the other does not, or they are in two realms. The preflight cannot see whether their servers accept each other',
+    'Check [the list](security.md#kerberos); try one small table first',
   ),
   'hdfs.encryption-zone': row(
     'warn',
@@ -257,7 +257,7 @@ export const PREFLIGHT_CODES = {
   'disk.staging-full': row('error', 'The staging root has too little room', 'Free space, or name another root'),
   'compare.one-process': row(
     'info',
-    'MapReduce of a cluster is local, so one process on its gateway reads all of a large table to prove it',
+    'MapReduce of a cluster is local, or `verify.level` is `rows`, so one process on its gateway reads all of a large table to prove it',
     'Nothing for some hundred GB. Else set `mapreduce.framework.name=yarn` in the `mapred-site.xml` of the gateway',
   ),
   'cluster.other-defaults': row(

@@ -133,6 +133,8 @@ export interface MigrationStatus {
   evidenceDigest?: string;
   /** ISO time after which no one can approve until `resume`. Only while it waits for an approval. */
   approvalExpiresAt?: string;
+  /** `cutover.approvers` of the request, from the first time that it waits for one of them. */
+  approvers?: string[];
   /** Writes that replication still has to ship. Absent until it ships. */
   backlog?: ReplicationBacklog;
   /** Disk space that the migration uses on the source, and in `target` on the target. */

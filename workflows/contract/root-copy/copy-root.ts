@@ -1,4 +1,4 @@
-import type { CopyResult } from '../copy.ts';
+import type { CopyResult, MirroredFolder } from '../copy.ts';
 import type { Finding } from '../findings.ts';
 import type { ClusterName, TableName } from '../names.ts';
 import type { OperationPlan, PlanOperationInput, RootRef } from '../operation.ts';
@@ -70,7 +70,7 @@ export interface SwitchHBaseInput extends RootCopyInput {
 /** WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one. */
 export interface RootCopySteps {
   planRootCopy(input: PlanOperationInput): Promise<RootCopyPlan>;
-  copyRootFolder(input: RootFolderInput): Promise<Pick<CopyResult, 'checksum'>>;
+  copyRootFolder(input: RootFolderInput): Promise<MirroredFolder>;
   /** Makes every enabled table READONLY. */
   fenceCluster(input: RootCopyInput): Promise<StepResult>;
   /** Writes into the copy what a cluster must have that starts on it. */

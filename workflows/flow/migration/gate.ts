@@ -216,7 +216,13 @@ function expire({ live, plan }: Run): void {
 function openGate({ live, plan }: Run, digest: string): void {
   const expiresAt = live.status.approvalExpiresAt ?? toIso(Date.now() + plan.request.cutover.approvalExpiresMs);
   live.enter('awaiting-approval');
-  live.update({ evidenceDigest: digest, canCutOver: true, approvalExpiresAt: expiresAt });
+  const { approvers } = plan.request.cutover;
+  live.update({
+    evidenceDigest: digest,
+    canCutOver: true,
+    approvalExpiresAt: expiresAt,
+    ...(approvers && { approvers }),
+  });
   live.block({
     code: 'approval',
     message: `every table is proven equal; waiting for an approval until ${expiresAt}`,

@@ -150,6 +150,8 @@ function refuseApproval(inbox: Inbox, approval: Approval): string | undefined {
   const { status } = inbox.live;
   if (status.standing) return standing(inbox);
   if (isSameApproval(inbox, approval)) return inbox.cancel && 'it is being cancelled';
+  if (status.approvers?.includes(by) === false)
+    return `${by} may not approve; only ${status.approvers.join(' or ')} may`;
   if (inbox.approval) return `approved already, by ${inbox.approval.by}`;
   const rejected = status.blockers.find(({ code }) => code === 'rejected');
   if (rejected) return `${rejected.message}; send resume with {"code": "rejected"} before approving again`;

@@ -43,8 +43,15 @@ const copySchema = z.strictObject({
     ),
 });
 
+const NAMES = 'must be a list of names, such as ["ann", "bob"]';
+
 const cutoverSchema = z.strictObject({
   approval: oneOf(['required', 'automatic']).default('required').describe('Must a person approve the cutover?'),
+  approvers: z
+    .array(z.string({ error: NAMES }).min(1, { error: NAMES }), { error: NAMES })
+    .min(1, { error: NAMES })
+    .optional()
+    .describe('Only an approval whose "by" is one of these names counts (default: any name).'),
   approvalExpires: durationSchema({ least: '1m', most: '30d' }).default(86_400_000),
   maxWritePause: durationSchema({ least: '1s', most: '1h' }).default(30_000),
   fence: oneOf(['readonly', 'disable', 'command'])
@@ -175,6 +182,10 @@ export function findContradictions({ cutover, copy, tables }: CheckedRequest): P
     ...problem(cutover.fence === 'command' && cutover.fenceCommand === undefined, {
       field: 'cutover.fenceCommand',
       message: 'is missing; "fence": "command" needs the name of a command that fences the application',
+    }),
+    ...problem(cutover.approval === 'automatic' && cutover.approvers !== undefined, {
+      field: 'cutover.approvers',
+      message: 'has no effect with "approval": "automatic"; leave one of them out',
     }),
     ...problem(copy.via === 'direct' && copy.staging !== undefined, {
       field: 'copy.staging',

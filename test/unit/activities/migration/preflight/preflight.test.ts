@@ -155,6 +155,7 @@ describe('runPreflight', () => {
       (f) => (f.source.facts.settings['mapreduce.framework.name'] = 'local'),
       'info compare.one-process',
     ],
+    ['a large table whose rows are only counted', (f) => (f.request.verify.level = 'rows'), 'info compare.one-process'],
     [
       'quotas on the source',
       (f) => f.surroundings.source.quotas.push(toQuota('table shop:orders')),

@@ -1,0 +1,88 @@
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { JRUBY } from '../../../activities/hbase/jruby.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { loadTables } from '../../../sandbox/index.ts';
+import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import type { ExpiryReport } from '../../../workflows/contract/backup/expiry.ts';
+import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
+import { type Bench, openBench, runWorkflow, sharedSandbox } from '../support.ts';
+import { makeOwnRoots, runHdfs, setInClustersFile } from './own-roots.ts';
+
+const PLACE = { cluster: 'old', root: 'own' };
+const EXPIRY = { ...PLACE, keep: { last: 1 }, grace: '0s' };
+
+const backUp = async (bench: Bench, table: string): Promise<string> =>
+  (await runWorkflow<BackupReport>(bench, 'backUpTables', { ...PLACE, tables: [table], digests: true })).backupId;
+
+async function expectWaiting(bench: Bench, id: string): Promise<void> {
+  const { expired, decisions } = await runWorkflow<ExpiryReport>(bench, 'expireBackups', EXPIRY);
+  expect(expired).toEqual([]);
+  expect(decisions).toContainEqual({ id, action: 'keep', reason: expect.stringContaining('locked until') });
+}
+
+test('a root whose files belong to another user: takes backups and drills; an expiry waits until they are given back', async () => {
+  const namespace = newNamespace();
+  const table = `${namespace}:t`;
+  const { sandbox, uris } = await makeOwnRoots(sharedSandbox(), namespace);
+  await setInClustersFile(sandbox, ['storageRoots', 'own', 'lockedFor'], '30d');
+  await using bench = await openBench(sandbox, namespace);
+  await using opened = openClusters(sandbox.clustersFile);
+  const cluster = opened.cluster('old');
+  const asSuperuser = (...words: string[]) => runHdfs(sandbox, 'hdfs', ['dfs', ...words, uris.own]);
+  await loadTables(sandbox.clusters.old, [{ name: table, rows: 100 }]);
+  const first = await backUp(bench, table);
+  expect(await cluster.readFolderRights(uris.own)).toMatchObject({ owner: 'hbase', mode: '755', isOpenToAll: true });
+
+  // Everyone may add to a folder, and only the owner of a file may remove it.
+  const listed = (await runHdfs(sandbox, 'hdfs', ['dfs', '-ls', '-R', uris.own])).split('\n');
+  const folders = listed.filter((line) => line.startsWith('d')).map((line) => line.slice(line.lastIndexOf(' ') + 1));
+  await asSuperuser('-chown', '-R', 'vault');
+  await asSuperuser('-chmod', '1777', ...folders);
+  await expect(cluster.files.remove(`${uris.own}/archive`, { recursive: true })).rejects.toThrow(/sticky bit/);
+  await cluster.putRow(table, { row: '00', family: 'a', qualifier: 'q', value: '00' });
+  await backUp(bench, table);
+  expect(await runWorkflow(bench, 'testRestore', { ...PLACE, cluster: 'new', backup: first })).toMatchObject({
+    result: 'equal',
+  });
+  await expectWaiting(bench, first);
+
+  await asSuperuser('-chown', '-R', 'hbase');
+  await asSuperuser('-chmod', '700');
+  expect(await cluster.readFolderRights(`${uris.own}/archive`)).toMatchObject({ isOpenToAll: false });
+  await setInClustersFile(sandbox, ['storageRoots', 'own', 'lockedFor'], '1s');
+  await bench.replaceWorker();
+  await runWorkflow(bench, 'testRestore', { ...PLACE, cluster: 'new' });
+  expect(await runWorkflow(bench, 'expireBackups', EXPIRY)).toMatchObject({ expired: [first] });
+  expect(await bench.findNewLeaks()).toEqual([]);
+});
+
+test('a bucket with Object Lock: takes backups, and has them again after someone has deleted everything', async () => {
+  const bucket = newNamespace().replaceAll('_', '-');
+  const namespace = newNamespace();
+  const table = `${namespace}:t`;
+  const { sandbox } = await makeOwnRoots(sharedSandbox(), namespace);
+  const script = [
+    path.join(sandbox.clusters.old.binDir, 'hbase'),
+    ...JRUBY,
+    path.join(import.meta.dirname, 'object-lock.rb'),
+  ] as const;
+  const asOwner = (...words: string[]) => runProgramOrFail([...script, ...words], { timeoutMs: 120_000 });
+  await asOwner('create', bucket);
+  await setInClustersFile(sandbox, ['storageRoots', 'own', 'uri'], `s3a://${bucket}/backups`);
+  await setInClustersFile(sandbox, ['storageRoots', 'own', 'lockedFor'], '1d');
+  await using bench = await openBench(sandbox, namespace);
+  await loadTables(sandbox.clusters.old, [{ name: table, rows: 100 }]);
+  const first = await backUp(bench, table);
+  await backUp(bench, table);
+  await expectWaiting(bench, first);
+
+  const attackedMs = Date.now();
+  expect(await asOwner('destroy', bucket)).toMatch(/refused: \d\d/);
+  expect(await runWorkflow(bench, 'listBackups', PLACE)).toMatchObject({ backups: [] });
+  await asOwner('undelete', bucket, String(attackedMs));
+  expect(await runWorkflow(bench, 'testRestore', { ...PLACE, cluster: 'new', backup: first })).toMatchObject({
+    result: 'equal',
+  });
+  expect(await bench.findNewLeaks()).toEqual([]);
+});

@@ -1,0 +1,156 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runWay } from '../../../client/demo/ways/run-ways-demo.ts';
+import { WAYS, WAYS_TABLE } from '../../../client/demo/ways/ways.ts';
+import { OperationClient } from '../../../client/runs/operation-client.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { checkLedger, loadTables, startSandbox, type StartedSandbox, WRITER_FAMILIES } from '../../../sandbox/index.ts';
+import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import { openClusters } from '../hbase/open-clusters.ts';
+import {
+  ACCEPTED,
+  listRunningSteps,
+  openBench,
+  type OwnBench,
+  runWorkflow,
+  startTraffic,
+  waitForStatus,
+} from '../support.ts';
+
+const PASSWORD = 'of-the-keystore';
+const LONG = { timeoutMs: 600_000, pollMs: 500 };
+
+let folder: string;
+let sandbox: StartedSandbox;
+let bench: OwnBench;
+
+/** Nothing crosses the network in plain text: calls of HBase by TLS and by SASL, blocks of HDFS by AES. */
+async function encryptWires() {
+  const store = path.join(folder, 'tls.jks');
+  const key = [
+    '-genkeypair',
+    '-keyalg',
+    'EC',
+    '-dname',
+    'CN=sandbox',
+    '-ext',
+    'SAN=dns:localhost,dns:new.sandbox.test',
+  ];
+  const secret = ['-keystore', store, '-storetype', 'JKS', '-storepass', PASSWORD, '-keypass', PASSWORD];
+  await runProgramOrFail(['keytool', ...key, ...secret], { timeoutMs: 60_000 });
+  const trusted = path.join(folder, 'trusted.pem');
+  await runProgramOrFail(['keytool', '-exportcert', '-rfc', '-file', trusted, ...secret], { timeoutMs: 60_000 });
+  return {
+    'hbase.server.netty.tls.enabled': true,
+    'hbase.server.netty.tls.supportplaintext': false,
+    'hbase.server.netty.tls.verify.client.hostname': false,
+    'hbase.client.netty.tls.enabled': true,
+    'hbase.rpc.tls.keystore.location': store,
+    'hbase.rpc.tls.keystore.password': PASSWORD,
+    'hbase.rpc.tls.truststore.location': trusted,
+    'hbase.rpc.protection': 'privacy',
+    'dfs.encrypt.data.transfer': true,
+    'dfs.encrypt.data.transfer.cipher.suites': 'AES/CTR/NoPadding',
+  };
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(path.join(tmpdir(), 'thb-tls-'));
+  const site = await encryptWires();
+  const parts = { pair: '2.6.1:2.6.1', twoRealms: true, yarn: true, pinnedTemporal: true } as const;
+  sandbox = await startSandbox({ ...parts, hbaseSite: { old: site, new: site } });
+  bench = await openBench(sandbox.description, 'realms');
+  await loadTables(sandbox.clusters.old, [{ name: WAYS_TABLE, regions: 1, rows: 200 }]);
+});
+
+afterAll(async () => {
+  await bench?.[Symbol.asyncDispose]();
+  await sandbox?.stop();
+  await rm(folder, { recursive: true });
+});
+
+test('migrateTables: between two realms, on YARN, with every wire encrypted and the worker killed', async () => {
+  await using writer = await startTraffic(bench, [{ name: 'realms:t', regions: 2, rows: 300 }], {
+    name: 'realms',
+    rate: 20,
+  });
+  const { workflowId } = await bench.hbase.startMigration({
+    source: 'old',
+    target: 'new',
+    tables: ['realms:t'],
+    name: 'realms',
+    cutover: { switchClients: 'switch-writers', maxWritePause: '90s' },
+    acceptWarnings: [...ACCEPTED, 'acl.not-carried', 'security.realms'],
+  });
+  const isCopying = async () => (await listRunningSteps(bench, workflowId)).includes('exportSnapshot') || undefined;
+  await waitUntil(isCopying, { what: 'the export', ...LONG });
+  await bench.replaceWorker();
+  const { evidenceDigest } = await waitForStatus(bench, workflowId, {
+    what: 'the gate',
+    is: ({ canCutOver }) => canCutOver,
+    ...LONG,
+  });
+  await bench.hbase.approveCutover(workflowId, { by: 'test', digest: evidenceDigest ?? '' });
+  expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+  await writer.stop();
+  expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+});
+
+test('a point in time: is archived into the other realm, and restored there, under a live writer', async () => {
+  const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
+  await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
+  const place = { cluster: 'old', root: 'backups', set: 'then' };
+  const set = { ...place, tables: [spec.name] };
+  const untilAfter = (ms: number) =>
+    waitUntil(() => (Date.now() > ms ? Date.now() : undefined), { what: 'later', ...LONG });
+  const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', set);
+  await untilAfter(coveredToMs + 5_000);
+  const { backupId } = await runWorkflow<BackupReport>(bench, 'backUpTables', set);
+  const { record } = await runWorkflow<BackupDetails>(bench, 'showBackup', {
+    cluster: 'old',
+    root: 'backups',
+    backup: backupId,
+  });
+  await untilAfter(record.endMs + record.skewMs);
+  await writer.waitForAcknowledged(50);
+  await writer.fence();
+  const instantMs = await untilAfter(Date.now());
+  await untilAfter(instantMs);
+  await writer.unfence();
+  await writer.waitForAcknowledged(150);
+  await runWorkflow(bench, 'archiveWals', set);
+  await writer.stop();
+  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new', to: new Date(instantMs).toISOString() });
+  const check = await checkLedger({ ledger: writer.ledgerFile, cluster: sandbox.clusters.new, asOfMs: instantMs });
+  expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+  await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
+  await using opened = openClusters(sandbox.clustersFile);
+  expect(await opened.cluster('old').listPeers()).toEqual([]);
+});
+
+/** The others are the same ways on other storages. */
+const BY_KERBEROS = new Set(['copyTable', 'copyTableAcross', 'exportImport', 'localSnapshot', 'replicate', 'copyRoot']);
+
+test.each(WAYS.filter(({ way }) => BY_KERBEROS.has(way)))('$way: between two realms', async (way) => {
+  const { temporal: client, taskQueue } = bench;
+  const operations = new OperationClient({ client, taskQueue });
+  const desk = {
+    sandbox: sandbox.description,
+    client,
+    taskQueue,
+    operations,
+    replaceWorker: () => bench.replaceWorker(),
+  };
+  const standing = way.standing && {
+    ...way.standing,
+    acceptWarnings: [...ACCEPTED, 'acl.not-carried', 'security.realms'],
+  };
+  const { failure, ...result } = await runWay({ ...way, standing }, desk);
+  expect(failure).toBeUndefined();
+  expect(result).toMatchObject({ rows: 200, lostRows: 0, differentCells: 0 });
+  expect(await bench.findNewLeaks()).toEqual([]);
+});
