@@ -1,14 +1,15 @@
 import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import type { ClusterFacts } from '../hbase/cluster.ts';
 import type { ProbedPort } from '../hbase/surroundings.ts';
+import type { SideFacts } from './facts.ts';
 import type { StepWorld } from '../step/define-step.ts';
 import { parseAddresses, toShippingEndpoints } from './endpoints.ts';
-import type { SideFacts } from './facts.ts';
 
 const NAMED = 3;
 
 /** Connects from one gateway to the addresses that a cluster itself reports, as replication and every request do. */
 export async function findClosedPorts(
-  { from, to }: Record<'from' | 'to', Pick<SideFacts, 'name' | 'facts'>>,
+  { from, to }: Record<'from' | 'to', { name: string; facts: ClusterFacts }>,
   { deps }: StepWorld,
 ): Promise<ProbedPort[]> {
   const clusterKey = deps.inventory.clusters.get(to.name)?.overrides.clusterKey ?? to.facts.clusterKey;

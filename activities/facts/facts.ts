@@ -3,6 +3,7 @@ import type { MigrationRequest } from '../../workflows/contract/migration/plan.t
 import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import type {
   ClusterFacts,
+  PeeredFacts,
   FamilyDescription,
   PeerLag,
   ProbedPort,
@@ -39,7 +40,7 @@ export interface PreflightFacts extends SchemaDoubts {
 
 export interface SideFacts {
   name: string;
-  facts: ClusterFacts;
+  facts: PeeredFacts;
   root: SeenRoot;
   wals: WalRoot;
   clocks: ServerClock[];

@@ -12,6 +12,7 @@ import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
 import { readSizedTable } from './read-sized-table.ts';
 import { readSchemaDoubts } from './table-classes.ts';
+import { addPeers } from './add-peers.ts';
 import { findClosedPorts } from './closed-ports.ts';
 import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts.ts';
 import { readSeenRoot } from './seen-root.ts';
@@ -112,7 +113,7 @@ export async function readSide(name: ClusterName, { deps, ctx }: StepWorld): Pro
 /** They include the address by which the other cluster reaches it. */
 export async function readReachableFacts(cluster: HBaseCluster): Promise<SideFacts['facts']> {
   const [found, clusterKey] = await Promise.all([cluster.readFacts(), cluster.readClusterKey()]);
-  return { ...found, clusterKey };
+  return addPeers(cluster, { ...found, clusterKey });
 }
 
 async function readOwnRoot(cluster: HBaseCluster): Promise<Pick<SideFacts, 'facts' | 'root'>> {

@@ -75,7 +75,9 @@ function findTwice(patterns: string[], matches: TableName[][]): Problem[] {
 }
 
 function whyMissing(pattern: string, { existing, cluster }: ExistingTables): string {
-  if (pattern.includes('*')) return `"${pattern}" matches no table on ${cluster}`;
+  // HBase hides tables from a user without a grant (HB123).
+  const doubt = existing.length === 0 ? ', or the user of its gateway has no grant for it' : '';
+  if (pattern.includes('*')) return `"${pattern}" matches no table on ${cluster}${doubt}`;
   const nearest = findNearest(pattern, existing);
-  return `"${pattern}" does not exist on ${cluster}${nearest === undefined ? '' : `; did you mean "${nearest}"?`}`;
+  return `"${pattern}" does not exist on ${cluster}${nearest === undefined ? doubt : `; did you mean "${nearest}"?`}`;
 }

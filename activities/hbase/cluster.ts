@@ -9,7 +9,7 @@ import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
 import type { TableVerbs } from './table-verbs.ts';
 
-export type { ClusterFacts, ServerClock } from './fact-verbs.ts';
+export type { ClusterFacts, PeeredFacts, ServerClock } from './fact-verbs.ts';
 export type { FenceProbe, TableLocks } from './fence-verbs.ts';
 export type { FileEntry, FileStore } from './file-store.ts';
 export type { BulkLoads, PeerInfo, PeerQueues, PeerSpec, TableFamilies, WalRoot } from './replication-verbs.ts';

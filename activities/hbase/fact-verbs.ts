@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { TableName } from '../../workflows/contract/names.ts';
 import { count, fields, space, text, texts } from './reply.ts';
-import { peer } from './replication-verbs.ts';
+import type { PeerInfo } from './replication-verbs.ts';
 
 export interface FactVerbs {
-  /** Everything, with the load of each region: not for what looks again and again. */
+  /** Everything but the peers, which only a global admin may list (HB123). With the load of each region: not for what looks again and again. */
   readFacts(): Promise<ClusterFacts>;
   /** What tells the cluster from others, and how its files are reached. It also answers while HBase is stopped. */
   readIdentity(): Promise<z.output<typeof identity>>;
@@ -46,13 +46,15 @@ export const facts = z.object({
   regions: count,
   /** Bytes under WALs and oldWALs. */
   walBytes: count,
-  peers: z.array(peer),
   /** Settings that preflight judges: `hbase.replication`, WAL compression, snapshot TTL and so on. */
   settings: fields,
   /** What this line's Admin API offers, probed by `respond_to?`. */
   abilities: texts,
 });
 export type ClusterFacts = z.output<typeof facts>;
+
+/** For what creates or replaces tables, which a peer may ship. */
+export type PeeredFacts = ClusterFacts & { peers: PeerInfo[] };
 
 export const identity = facts.pick({ clusterId: true, homeDir: true, settings: true });
 

@@ -7,7 +7,7 @@ import { judgeSchemas } from '../facts/judge-schemas.ts';
 import { judgeStateStore } from '../facts/judge-side.ts';
 import type { SchemaDoubts } from '../facts/table-classes.ts';
 import type { SnapshotDescription } from '../hbase/backup-verbs.ts';
-import type { ClusterFacts, SnapshotFiles, SnapshotInfo, Surroundings, TableDescription } from '../hbase/cluster.ts';
+import type { PeeredFacts, SnapshotFiles, SnapshotInfo, Surroundings, TableDescription } from '../hbase/cluster.ts';
 import { judgeCloneName, sayTooLong } from '../names/clone-limits.ts';
 import { comesByScratch } from '../restoring/restored-scopes.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../restoring/judge-return.ts';
@@ -17,7 +17,7 @@ import { type OlderSnapshots, toExpiryMs } from './choose-snapshots.ts';
 export interface SnapshotRestoreFacts {
   request: SnapshotRestoreRequest;
   cluster: string;
-  facts: ClusterFacts;
+  facts: PeeredFacts;
   protectedClusters: readonly string[];
   otherClusters: readonly string[];
   namespaces: readonly string[];

@@ -1,7 +1,7 @@
 import { type FamilyName, splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { findingIf } from '../facts/facts.ts';
-import type { ClusterFacts, TableDescription } from '../hbase/cluster.ts';
+import type { PeeredFacts, TableDescription } from '../hbase/cluster.ts';
 import { listShippedFamilies } from '../hbase/peer-match.ts';
 import { formatReplicate } from '../replication/scope-command.ts';
 import { toRecordedScope } from './restored-scopes.ts';
@@ -19,7 +19,7 @@ export interface ReturningTable {
 /** Where it comes to, and from what. */
 export interface ReturnPlace {
   cluster: string;
-  facts: Pick<ClusterFacts, 'peers'>;
+  facts: Pick<PeeredFacts, 'peers'>;
   overwrite: boolean;
   source: 'backup' | 'snapshot';
 }

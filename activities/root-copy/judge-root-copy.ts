@@ -2,7 +2,7 @@ import type { Finding } from '../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration } from '../../workflows/contract/quantities.ts';
 import type { CopyRootRequest } from '../../workflows/contract/root-copy/requests/copy-root.ts';
 import { HBASE_ID_FILE } from '../facts/seen-root.ts';
-import type { ClusterFacts, FileEntry } from '../hbase/cluster.ts';
+import type { PeeredFacts, FileEntry } from '../hbase/cluster.ts';
 import { isBefore } from '../hbase/versions.ts';
 import { toFindings, VERSION_FILE } from './root-directory.ts';
 
@@ -12,7 +12,7 @@ const LONG_MS = 10 * 60_000;
 
 interface RunningCluster {
   request: Pick<CopyRootRequest, 'cluster' | 'compare'>;
-  facts: Pick<ClusterFacts, 'version' | 'settings' | 'rootDir' | 'peers' | 'regionsInTransition'>;
+  facts: Pick<PeeredFacts, 'version' | 'settings' | 'rootDir' | 'peers' | 'regionsInTransition'>;
   /** What is at the top of its root directory. */
   entries: FileEntry[];
   sizeBytes: number;
@@ -54,7 +54,7 @@ export function judgeRootCopy({ request: { cluster, compare }, facts, entries, s
 
 export function judgeTransitions(
   cluster: string,
-  { regionsInTransition: count }: Pick<ClusterFacts, 'regionsInTransition'>,
+  { regionsInTransition: count }: Pick<PeeredFacts, 'regionsInTransition'>,
 ): Finding[] {
   return toFindings('rootdir.in-transition', count > 0 && `${count} regions of ${cluster} are in transition.`);
 }

@@ -1,3 +1,4 @@
+import { Failure } from '../../workflows/contract/failure.ts';
 import { OWN_PREFIX, type TableName } from '../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../workflows/contract/run.ts';
 import { type StepWorld } from '../step/define-step.ts';
@@ -43,7 +44,13 @@ async function listPlannedTables({ runId, source }: RunRef, deps: StepDeps): Pro
 
 /** The queue of the run's first peer is asked for by name: a removed peer can leave queues that no listing shows. */
 async function findPeers(cluster: HBaseCluster, { runId }: RunRef): Promise<string[]> {
-  const listed = (await cluster.listPeers()).map(({ id }) => id).filter((id) => isOwnName(id, runId));
+  const peers = await cluster.listPeers().catch((error: unknown) => {
+    // A user who may not list peers may not add one either (HB123). One that was noted is looked for by its note.
+    if (error instanceof Failure && error.code === 'hbase.denied') return undefined;
+    throw error;
+  });
+  if (peers === undefined) return [];
+  const listed = peers.map(({ id }) => id).filter((id) => isOwnName(id, runId));
   if (listed.length > 0) return listed.map((id) => `peer ${id}`);
   const left = await describeLeft(cluster, ownName(runId));
   return left === undefined ? [] : [left];
@@ -62,11 +69,9 @@ async function findTables(
   cluster: HBaseCluster,
   { run: { runId }, source }: { run: RunRef; source: HBaseCluster },
 ): Promise<string[]> {
-  const peers = await source.listPeers();
-  const tables = (await cluster.listTables()).filter(
-    (table) => isOwnName(table, runId) && toMarkerTakers(peers, table).length === 0,
-  );
-  return tables.map((table) => `table ${table}`);
+  const tables = (await cluster.listTables()).filter((table) => isOwnName(table, runId));
+  const peers = tables.length === 0 ? [] : await source.listPeers();
+  return tables.filter((table) => toMarkerTakers(peers, table).length === 0).map((table) => `table ${table}`);
 }
 
 async function findScratch(cluster: HBaseCluster, { runId }: RunRef): Promise<string[]> {

@@ -7,7 +7,7 @@ import { namePorts } from '../facts/closed-ports.ts';
 import { findingIf, type SizedTable } from '../facts/facts.ts';
 import { judgeStateStore } from '../facts/judge-side.ts';
 import type { SchemaDoubts } from '../facts/table-classes.ts';
-import type { ClusterFacts, ProbedPort, TableDescription } from '../hbase/cluster.ts';
+import type { ClusterFacts, PeeredFacts, ProbedPort, TableDescription } from '../hbase/cluster.ts';
 import { isYarn } from '../hbase/map-reduce.ts';
 import { listShippedFamilies } from '../hbase/peer-match.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
@@ -25,7 +25,7 @@ export interface TableToCopy {
 
 export interface CopyFacts {
   request: CopyTablesRequest;
-  facts: Record<'source' | 'target', ClusterFacts>;
+  facts: { source: ClusterFacts; target: PeeredFacts };
   namespaces: string[];
   closedPorts: ProbedPort[];
   protectedClusters: string[];

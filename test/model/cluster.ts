@@ -228,7 +228,6 @@ function readFacts(state: ClusterState): ClusterFacts {
     capacityBytes: traits.capacityBytes,
     freeBytes: traits.capacityBytes - fileSystem.usedBytes - walBytes,
     walBytes,
-    peers: [...state.peers.values()].map(toPeerInfo),
     settings: {
       'hbase.replication': 'true',
       'hbase.regionserver.wal.enablecompression': 'false',

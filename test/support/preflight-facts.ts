@@ -1,4 +1,4 @@
-import type { ClusterFacts, FamilyDescription, PeerInfo, Surroundings } from '../../activities/hbase/cluster.ts';
+import type { PeeredFacts, FamilyDescription, PeerInfo, Surroundings } from '../../activities/hbase/cluster.ts';
 import type { PreflightFacts, SideFacts, SizedTable, TableFacts } from '../../activities/facts/facts.ts';
 import { MIGRATION } from '../../workflows/contract/migration/requests/migrate-tables.ts';
 
@@ -36,7 +36,7 @@ function nothingAround(): Surroundings {
   };
 }
 
-export function clusterFacts(name: string, version: string): ClusterFacts {
+export function clusterFacts(name: string, version: string): PeeredFacts {
   return {
     clusterId: `id-${name}`,
     version,

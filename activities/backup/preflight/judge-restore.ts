@@ -1,7 +1,7 @@
 import type { BackedUpTable, BackupRecord, DrillResult } from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
-import type { ClusterFacts, Surroundings, TableDescription } from '../../hbase/cluster.ts';
+import type { PeeredFacts, Surroundings, TableDescription } from '../../hbase/cluster.ts';
 import { findingIf } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
@@ -16,7 +16,7 @@ import { formatBytes } from '../../../workflows/contract/quantities.ts';
 /** The cluster that tables come to. */
 export interface ArrivalFacts {
   cluster: string;
-  facts: ClusterFacts;
+  facts: PeeredFacts;
   /** Clusters that the clusters file marks as `protected`. */
   protectedClusters: readonly string[];
   otherClusters: readonly string[];

@@ -12,7 +12,7 @@ module TemporalHBase
     permissions = Permissions.new(cluster, limits)
     {
       :cluster => cluster, :files => files, :tables => tables, :work => work, :peers => peers, :wals => wals,
-      :facts => Facts.new(cluster, peers), :fences => Fences.new(cluster, tables),
+      :facts => Facts.new(cluster), :fences => Fences.new(cluster, tables),
       :snapshots => Snapshots.new(cluster), :snapshot_files => SnapshotFiles.new(cluster),
       :readings => SnapshotReadings.new(cluster, files), :queues => queues,
       :wal_archive => WalArchive.new(cluster, files, queues, wals), :rows => Rows.new(cluster, tables),

@@ -45,9 +45,8 @@ module TemporalHBase
     METRICS_TRIES = 30
     METRICS_PAUSE_SECONDS = 0.5
 
-    def initialize(cluster, peers)
+    def initialize(cluster)
       @cluster = cluster
-      @peers = peers
     end
 
     def hello
@@ -62,9 +61,7 @@ module TemporalHBase
 
     def read_facts(_request)
       status = Status.read(@cluster)
-      identity(status).merge(servers(status)).merge(storage).merge(
-        'peers' => @peers.list, 'settings' => settings, 'abilities' => abilities
-      )
+      identity(status).merge(servers(status)).merge(storage).merge('settings' => settings, 'abilities' => abilities)
     end
 
     # The master is asked only by a gateway that cannot read the root directory.

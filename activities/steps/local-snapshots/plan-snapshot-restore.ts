@@ -10,6 +10,7 @@ import {
   requireClusterRequest,
   sealPlan,
 } from '../../facts/plan-operation.ts';
+import { addPeers } from '../../facts/add-peers.ts';
 import { findForgotten } from '../../facts/phoenix.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../facts/table-classes.ts';
@@ -35,7 +36,8 @@ export const planSnapshotRestore = defineActivity({
   run: async ({ request: given, workflowId }, { deps }) => {
     const request = requireClusterRequest(SNAPSHOT_RESTORE.parse(given), deps.inventory);
     const place = await openPlace(request.cluster, deps);
-    const { cluster, facts, runId } = place;
+    const { cluster, runId } = place;
+    const facts = await addPeers(cluster, place.facts);
     const listed = await cluster.listSnapshots();
     const kept = await (await deps.runs(cluster.name)).listKeptSnapshots();
     const known = { cluster: cluster.name, listed, owned: findOwned(listed, kept) };
@@ -43,7 +45,10 @@ export const planSnapshotRestore = defineActivity({
     refuseProblems(problems, SNAPSHOT_RESTORE.noun);
     const tables = await inParallel({ items: chosen, limit: 8 }, (one) => readWanted(cluster, one));
     const mixed = findOlder(request, { owned: known.owned, chosen: tables.map(({ info }) => info) });
-    const findings = judgeSnapshotRestore({ ...(await readFacts({ request, tables }, place, deps)), mixed });
+    const findings = judgeSnapshotRestore({
+      ...(await readFacts({ request, tables }, { cluster, facts }, deps)),
+      mixed,
+    });
     requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
     const own = {
       operation: 'snapshot-restore' as const,
@@ -74,7 +79,7 @@ async function readWanted(
 
 async function readFacts(
   { request, tables }: Pick<SnapshotRestoreFacts, 'request' | 'tables'>,
-  { cluster, facts }: OperationPlace,
+  { cluster, facts }: Pick<OperationPlace, 'cluster'> & Pick<SnapshotRestoreFacts, 'facts'>,
   deps: StepDeps,
 ): Promise<SnapshotRestoreFacts> {
   const clusters = [...deps.inventory.clusters.values()];

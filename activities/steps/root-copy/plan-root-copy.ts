@@ -12,6 +12,7 @@ import {
   sealPlan,
   toSortedId,
 } from '../../facts/plan-operation.ts';
+import { addPeers } from '../../facts/add-peers.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import type { FileEntry, HBaseCluster } from '../../hbase/cluster.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
@@ -44,7 +45,9 @@ async function plan({ request: given, workflowId }: PlanOperationInput, { deps }
   const sizeBytes = folders.reduce((sum, folder) => sum + folder.sizeBytes, 0);
   const problems = await listDestinationProblems(place, { from, to: root.uri, sizeBytes }, inventory);
   const findings = [
-    ...(stored ? await readCopyFindings(cluster, stored) : judgeRootCopy({ request, facts, entries, sizeBytes })),
+    ...(stored
+      ? await readCopyFindings(cluster, stored)
+      : judgeRootCopy({ request, facts: await addPeers(cluster, facts), entries, sizeBytes })),
     ...problems.flatMap((message) => toFindings('rootdir.destination', message)),
   ];
   requireAcceptable(findings, { refusal: `${from} cannot be copied into ${root.name} yet`, ...request });

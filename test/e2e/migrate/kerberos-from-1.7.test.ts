@@ -7,9 +7,9 @@ test('a source of 1.7 that uses Kerberos: its peers and queues, which only HBase
   await using opened = openClusters(sandbox.clustersFile);
   await loadTables(sandbox.clusters.old, [{ name: 't' }]);
   const [old, target] = [opened.cluster('old'), opened.cluster('new')];
-  expect((await old.readFacts()).peers).toEqual([]);
+  expect(await old.listPeers()).toEqual([]);
   const { clusterKey } = await target.readFacts();
   await old.addPeer({ id: 'p1', clusterKey, tables: [{ table: 't', families: [] }] });
-  expect((await old.readFacts()).peers).toMatchObject([{ id: 'p1', enabled: false }]);
+  expect(await old.listPeers()).toMatchObject([{ id: 'p1', enabled: false }]);
   expect((await old.readPeerQueues('p1')).queues).toHaveLength(1);
 });

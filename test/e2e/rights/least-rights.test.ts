@@ -25,7 +25,8 @@ const NEEDS = readRows('workflow').map(([[type = ''] = [], here = [], onSource =
   rights: [...here.map((right) => `${right} on new`), ...onSource.map((right) => `${right} on old`)],
 }));
 const ALL = [...COMMANDS.keys()].flatMap((right) => [`${right} on new`, `${right} on old`]);
-const DENIED = /Permission denied|Insufficient permissions|AccessDenied|NoAuth/;
+/** The last one is all that HBase says of a table without a grant (HB123). */
+const DENIED = /Permission denied|Insufficient permissions|AccessDenied|does not exist on/;
 
 const KEPT = { cluster: 'new', root: 'vault', set: 'kept' };
 const BETWEEN = { source: 'old', target: 'new' };
@@ -108,7 +109,8 @@ async function attempt(type: string, rights: readonly string[]): Promise<{ isDon
   const handle = await temporal.workflow.start(type, { taskQueue, workflowId: name, args: [request] });
   let end: { isDone: boolean; said: string } | undefined;
   const ended = handle.result().then(
-    (report: { leaks?: unknown[] }) => (end = { isDone: !report.leaks?.length, said: JSON.stringify(report) }),
+    (report: { leaks?: unknown[] }) =>
+      (end = { isDone: !report.leaks?.length, said: JSON.stringify({ ...report, findings: [] }) }),
     (error: Error) => (end = { isDone: false, said: String(error.cause) }),
   );
   const look = async () => {

@@ -3,6 +3,7 @@ import type { BackedUpTable, BackupState, Catalogue } from '../../../../workflow
 import type { DrillRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { DRILL } from '../../../../workflows/contract/backup/requests/test-restore.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { addPeers } from '../../../facts/add-peers.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
@@ -29,7 +30,7 @@ async function plan(
   const clusters = [...deps.inventory.clusters.values()];
   const findings = judgeBringIn({
     cluster: request.cluster,
-    facts,
+    facts: await addPeers(cluster, facts),
     record,
     tables: record.tables,
     doubts: await readSchemaDoubts(cluster, record.tables),

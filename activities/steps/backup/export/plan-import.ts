@@ -11,6 +11,7 @@ import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { type ResolvedRequest, toRequestFailure } from '../../../backup/roots/check-names.ts';
+import { addPeers } from '../../../facts/add-peers.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
 import { nameRestored, type NamedTable } from '../../../restoring/name-restored.ts';
@@ -99,7 +100,7 @@ async function readKnown(
   return {
     request,
     cluster: request.cluster,
-    facts,
+    facts: await addPeers(cluster, facts),
     namespaces,
     families: last.families,
     protectedClusters: clusters.filter((one) => one.protected).map(({ name }) => name),

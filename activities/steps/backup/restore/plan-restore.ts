@@ -4,11 +4,12 @@ import type { RestoreRequest } from '../../../../workflows/contract/backup/reque
 import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-tables.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { addPeers } from '../../../facts/add-peers.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
-import type { ClusterFacts, HBaseCluster } from '../../../hbase/cluster.ts';
+import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
 import { type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
 import { chooseScopes } from '../../../restoring/restored-scopes.ts';
 import { scratchNamespace } from '../../../names/own-names.ts';
@@ -27,17 +28,18 @@ export const planRestore = defineActivity({
 });
 
 async function plan(
-  { request, root, cluster, facts, runId }: AskedOperation<RestoreRequest>,
+  { request, root, cluster, facts: own, runId }: AskedOperation<RestoreRequest>,
   { deps }: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
   const catalogue = await openUsableRoot({ cluster, root, deps });
   const { chosen, instant } = await choose(
-    { request, root, cluster, clusterId: facts.clusterId, catalogue: await catalogue.readAll() },
+    { request, root, cluster, clusterId: own.clusterId, catalogue: await catalogue.readAll() },
     deps,
   );
   const { record, lastDrill } = chosen;
   const { tables, problems } = nameRestored(record, request);
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
+  const facts = await addPeers(cluster, own);
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
   const findings = judgeRestore(known);
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
@@ -105,7 +107,7 @@ async function readKnown(
 }
 
 function toPlanned(
-  { runId, facts: { peers }, isBase }: { runId: string; facts: ClusterFacts; isBase: boolean },
+  { runId, facts: { peers }, isBase }: { runId: string; facts: PeeredFacts; isBase: boolean },
   { as, backedUp, found }: RestoreFacts['tables'][number],
 ): PlannedRestore {
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { judgeRestore, type RestoreFacts } from '../../../../../activities/backup/preflight/judge-restore.ts';
 import { requireAcceptable } from '../../../../../activities/facts/require-acceptable.ts';
-import type { ClusterFacts, PeerInfo } from '../../../../../activities/hbase/cluster.ts';
+import type { PeeredFacts, PeerInfo } from '../../../../../activities/hbase/cluster.ts';
 import type { BackedUpFamily, BackedUpTable } from '../../../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../../../workflows/contract/backup/requests.ts';
 import { tableDescription } from '../../../../support/preflight-facts.ts';
@@ -28,7 +28,7 @@ const PEER: PeerInfo = {
 
 interface Given {
   request?: Partial<RestoreRequest>;
-  facts?: Partial<ClusterFacts>;
+  facts?: Partial<PeeredFacts>;
   table?: Partial<BackedUpTable>;
   as?: string;
   exists?: boolean;
