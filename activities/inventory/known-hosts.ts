@@ -62,9 +62,12 @@ export function findKnownHosts(
   entries: KnownHostEntry[],
   { host, port }: { host: string; port: number },
 ): KnownHostEntry[] {
-  const name = formatKnownHostName(host.toLowerCase(), port);
-  return entries.filter((entry) =>
-    entry.hosts.startsWith('|') ? matchesHash(entry.hosts, name) : matchesList(entry.hosts, name),
+  const bare = host.toLowerCase();
+  const matches = ({ hosts }: KnownHostEntry, name: string): boolean =>
+    hosts.startsWith('|') ? matchesHash(hosts, name) : matchesList(hosts, name);
+  // An authority is one for all ports of its hosts, as with OpenSSH.
+  return entries.filter(
+    (entry) => matches(entry, formatKnownHostName(bare, port)) || (entry.role !== 'key' && matches(entry, bare)),
   );
 }
 

@@ -20,6 +20,9 @@ export interface JobClaim {
 
 const LAUNCHED = '.launched';
 
+/** Each job has one such file in its folder. The others are drafts, or say that it was started. */
+export const isClaimName = (name: string): boolean => !name.startsWith('.') && !name.endsWith(LAUNCHED);
+
 /**
  * Claims on the cluster's HDFS (H28, H29), below `<runsDir>/<runId>/jobs/`:
  *
@@ -94,7 +97,7 @@ export class JobClaims {
   async list(runId: string): Promise<JobKey[]> {
     const entries = await this.#files.list(`${this.#runsDir}/${runId}/jobs`);
     return entries
-      .filter(({ name, directory }) => !directory && !name.endsWith(LAUNCHED))
+      .filter(({ name, directory }) => !directory && isClaimName(name))
       .map(({ name }) => fromClaimName(runId, name))
       .filter((key) => key !== undefined)
       .sort();

@@ -3,6 +3,7 @@ import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import { inParallel } from '../in-parallel.ts';
 import type { RunId } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
+import { isClaimName } from '../jobs/job-claims.ts';
 import { type ClaimStore, listClaims, READERS, type TableClaim } from './claims.ts';
 import { listKeptSnapshots } from './kept-snapshots.ts';
 import { openRecord } from './open-record.ts';
@@ -74,7 +75,7 @@ async function summarize(store: ClaimStore, runId: RunId, claims: TableClaim[]):
     notes: await record.readNotes(),
     claims: held.map(({ table }) => table),
     marks: await record.readMarks(),
-    jobs: (await store.files.list(store.paths.jobs(runId))).map(({ name }) => name),
+    jobs: (await store.files.list(store.paths.jobs(runId))).map(({ name }) => name).filter(isClaimName),
   };
 }
 

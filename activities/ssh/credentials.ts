@@ -17,12 +17,12 @@ export interface Credentials {
 /** Resolves the references of the clusters file on this worker, just before they are used. */
 export async function readCredentials(target: SshTarget, environment: NodeJS.ProcessEnv): Promise<Credentials> {
   const key = target.keyFile === undefined ? undefined : await readKey(target, environment);
-  const certified = key && (await readCertificate(target, key.parsed));
+  const { certified, words } = key === undefined ? {} : await readCertificate(target, key.parsed);
   const agent = target.useAgent === true ? requireVariable('SSH_AUTH_SOCK', { target, environment }) : undefined;
   const password =
     target.passwordEnv === undefined ? undefined : requireVariable(target.passwordEnv, { target, environment });
   const tried = [
-    ...(certified === undefined ? [] : [certified.words]),
+    ...(words === undefined ? [] : [words]),
     ...(key === undefined ? [] : [`key file ${target.keyFile ?? ''}`]),
     ...(agent === undefined ? [] : ['ssh agent']),
     ...(password === undefined ? [] : [`password of ${target.passwordEnv ?? ''}`]),
@@ -59,25 +59,28 @@ async function readKey(
   return { config: { privateKey, passphrase }, parsed };
 }
 
-/** Read for each connection: certificates are for hours, and something else renews them. */
+/**
+ * Read for each connection: certificates are for hours, and something else renews them. One that cannot be used does not keep the
+ * key and the other logins from being tried; its `words` say so if all of them fail.
+ */
 async function readCertificate(
   target: SshTarget,
   key: ParsedKey,
-): Promise<(CertifiedKey & { words: string }) | undefined> {
+): Promise<{ certified?: CertifiedKey; words?: string }> {
   const file = target.certificateFile ?? `${target.keyFile ?? ''}-cert.pub`;
-  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT' && target.certificateFile === undefined) return undefined;
-    throw refuse(target, `The certificate ${file} cannot be read: ${String(error)}.`);
-  });
-  if (text === undefined) return undefined;
+  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => error);
+  if (typeof text !== 'string') {
+    const isUnwanted = text.code === 'ENOENT' && target.certificateFile === undefined;
+    return isUnwanted ? {} : { words: `not ${file}, which cannot be read (${text.code})` };
+  }
   const certificate = parseCertificate(Buffer.from(text.trim().split(/\s+/)[1] ?? '', 'base64'));
   const signer = createSigner(key);
   if (certificate?.key.base64 !== key.getPublicSSH().toString('base64') || signer === undefined) {
-    throw refuse(target, `${file} is not a certificate of the key ${target.keyFile ?? ''}.`);
+    return { words: `not ${file}, which is not a certificate of the key` };
   }
   // The host decides, by its own clock. If it refuses, this may be why.
   const doubt = judgeTime(certificate, Date.now()) ?? `is for ${JSON.stringify(certificate.principals)}`;
-  return { blob: certificate.blob, signer, words: `certificate ${file}, which ${doubt}` };
+  return { certified: { blob: certificate.blob, signer }, words: `certificate ${file}, which ${doubt}` };
 }
 
 /** One descriptor for the check and the read, so that the file cannot be exchanged in between. */

@@ -12,10 +12,12 @@ import {
   toHostKey,
   type HostKey,
 } from '../inventory/known-hosts.ts';
+import { parseCertificate } from './certificate.ts';
 
 /** What is known of one host's keys before it is contacted. */
 export interface HostKeyPolicy {
   accepted: HostKey[];
+  /** With a certificate its key is revoked, as OpenSSH has it. */
   revoked: HostKey[];
   /** Whose certificates are trusted for it. */
   authorities: HostKey[];
@@ -33,7 +35,7 @@ export async function readHostKeyPolicy(target: SshTarget): Promise<HostKeyPolic
   const { key = [], revoked = [], authority = [] } = Object.groupBy(known, ({ role }) => role);
   return {
     accepted: [...pinned, ...key],
-    revoked,
+    revoked: revoked.map((one) => parseCertificate(Buffer.from(one.base64, 'base64'))?.key ?? one),
     authorities: authority,
     source: file ?? '"hostKeys" of the clusters file',
   };

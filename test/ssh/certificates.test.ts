@@ -52,7 +52,7 @@ async function startCertifiedHost({ type = 'ed25519', options = ['-n', '127.0.0.
   const [authority, key] = [createKey(type), createKey(type)];
   const certificate = certify(key, authority, ['-h', ...options]);
   const sshd = await startSshd([`HostKey ${key}`, `HostCertificate ${certificate}`]);
-  return { sshd, authority, key, certificate, trust: `@cert-authority [127.0.0.?]:* ${readPublic(authority)}` };
+  return { sshd, authority, key, certificate, trust: `@cert-authority 127.0.0.? ${readPublic(authority)}` };
 }
 
 describe('certificate of a host', () => {
@@ -80,12 +80,13 @@ describe('certificate of a host', () => {
   });
 
   test('is refused if its authority is another one, is one of other hosts, or if it or the key is revoked', async () => {
-    const { sshd, authority, key, trust } = await startCertifiedHost();
+    const { sshd, authority, key, certificate, trust } = await startCertifiedHost();
     const refusal = (...lines: string[]) => run(knowing(sshd, lines)).catch(String);
     expect(await refusal(`@cert-authority * ${readPublic(createKey())}`)).toContain('which is not a @cert-authority');
     expect(await refusal(`@cert-authority gw1 ${readPublic(authority)}`)).toContain('is not known from');
     expect(await refusal(trust, `@revoked * ${readPublic(authority)}`)).toContain('which is revoked');
     expect(await refusal(trust, `@revoked * ${readPublic(key)}`)).toContain('is revoked in');
+    expect(await refusal(trust, `@revoked 127.0.0.1 ${readFileSync(certificate, 'utf8')}`)).toContain('is revoked in');
   });
 
   test('a host without one is reached by its known key, and otherwise refused', async () => {
@@ -144,11 +145,15 @@ describe('certificate of the user', () => {
     expect(await run(sshd.target())).toBe('hello');
   });
 
-  test('one that is missing, or is of another key, is named', async () => {
+  test('one that is missing, or is of another key, does not hinder the key, and is named if that fails too', async () => {
     const { sshd, authority, keyFile } = await startTrustingHost();
     const certificateFile = certify(keyFile, authority, ['-n', USER]);
-    await expect(run(sshd.target({ certificateFile }))).rejects.toThrow('is not a certificate of the key');
-    await expect(run(sshd.target({ certificateFile: '/nowhere' }))).rejects.toThrow('/nowhere cannot be read');
+    expect(await run(sshd.target({ certificateFile }))).toBe('hello');
+    const stranger = { keyFile: createKey(), certificateFile };
+    await expect(run(sshd.target(stranger))).rejects.toThrow('which is not a certificate of the key');
+    await expect(run(sshd.target({ keyFile, certificateFile: '/nowhere' }))).rejects.toThrow(
+      '/nowhere, which cannot be read',
+    );
   });
 });
 

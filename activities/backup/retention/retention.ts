@@ -11,8 +11,8 @@ export interface RetentionOptions {
   nowMs: number;
   /** Bases that the point-in-time window needs (H48). */
   neededBases?: ReadonlySet<BackupId>;
-  /** The root refuses to delete a file for so long after it was written. @default 0 */
-  lockMs?: number;
+  /** Those that the root refuses to delete, and until when (ISO). */
+  locks?: ReadonlyMap<BackupId, string>;
 }
 
 /**
@@ -67,17 +67,11 @@ function decide(
     ...(keptFor === undefined ? [] : [`kept: ${keptFor}`]),
     ...(doubt === undefined ? [] : [doubt]),
     ...(options.neededBases?.has(id) ? ['base of the point-in-time window'] : []),
-    ...sayLocked(record, options),
+    ...(options.locks?.has(id) ? [`locked until ${options.locks.get(id)}`] : []),
     ...rules,
   ];
   if (reasons.length > 0) return { id, action: 'keep', reason: reasons.join(', ') };
   return { id, action: 'expire', reason: partial ? 'partial, and no rule keeps it' : 'no rule keeps it' };
-}
-
-/** Its record is the last file that is written. */
-function sayLocked({ finishedAt, copyOf }: BackupState['record'], { lockMs = 0, nowMs }: RetentionOptions): string[] {
-  const untilMs = Date.parse(copyOf?.at ?? finishedAt) + lockMs;
-  return lockMs > 0 && nowMs < untilMs ? [`locked until ${new Date(untilMs).toISOString()}`] : [];
 }
 
 function decideBegun(begun: { id: BackupId; keptFor: string | undefined; expiringSince: string }): RetentionDecision {

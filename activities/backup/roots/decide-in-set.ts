@@ -4,7 +4,7 @@ import { readNeededBases } from '../wals/read-chain.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { RootView } from './leased-root.ts';
 import { decideRetention } from '../retention/retention.ts';
-import { getLockMs } from './root-lock.ts';
+import { readLocks } from './root-lock.ts';
 
 /**
  * Decides about the backups that are asked for; what the point-in-time window needs stays (H48).
@@ -29,5 +29,6 @@ export async function decideInSet(
     ({ record }) => (set ?? record.set) === record.set && (copiesOf === undefined || record.copyOf?.uri === from),
   );
   const neededBases = await readNeededBases({ files, rootUri, backups, nowMs });
-  return decideRetention(asked, { policy: keep, nowMs, neededBases, lockMs: getLockMs(deps, rootUri) });
+  const locks = await readLocks({ files, rootUri, backups: asked }, deps);
+  return decideRetention(asked, { policy: keep, nowMs, neededBases, locks });
 }

@@ -50,7 +50,18 @@ export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
     if ('refused' in answer) continue;
     const bytes = answer.wals.reduce((sum, wal) => sum + wal.bytes, 0);
     const { fromMs, wals } = answer;
-    return { record, instant: { set, toMs: request.toMs, fromMs, wals: wals.length, bytes } };
+    const expandedBytes = wals.reduce((sum, wal) => sum + (wal.gzip ? wal.bytes : 0), 0);
+    return {
+      record,
+      instant: {
+        set,
+        toMs: request.toMs,
+        fromMs,
+        wals: wals.length,
+        bytes,
+        ...(expandedBytes > 0 && { expandedBytes }),
+      },
+    };
   }
   throw refuse(wish, { chain, newest: candidates.find(({ record }) => record.endMs <= request.toMs) ?? candidates[0] });
 }

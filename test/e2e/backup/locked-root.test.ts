@@ -37,9 +37,13 @@ test('a root whose files belong to another user: takes backups and drills; an ex
   // Everyone may add to a folder, and only the owner of a file may remove it.
   const listed = (await runHdfs(sandbox, 'hdfs', ['dfs', '-ls', '-R', uris.own])).split('\n');
   const folders = listed.filter((line) => line.startsWith('d')).map((line) => line.slice(line.lastIndexOf(' ') + 1));
+  await asSuperuser('-setfacl', '-R', '-m', 'user:hbase:rwx,default:user:hbase:rwx');
   await asSuperuser('-chown', '-R', 'vault');
+  await asSuperuser('-chmod', '-R', 'a-w');
   await asSuperuser('-chmod', '1777', ...folders);
   await expect(cluster.files.remove(`${uris.own}/archive`, { recursive: true })).rejects.toThrow(/sticky bit/);
+  const cut = ['dfs', '-truncate', '0', `${uris.own}/.temporal-hbase/root.json`];
+  await expect(runHdfs(sandbox, 'hbase', cut)).rejects.toThrow(/Permission denied/);
   await cluster.putRow(table, { row: '00', family: 'a', qualifier: 'q', value: '00' });
   await backUp(bench, table);
   expect(await runWorkflow(bench, 'testRestore', { ...PLACE, cluster: 'new', backup: first })).toMatchObject({

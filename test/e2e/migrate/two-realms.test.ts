@@ -10,6 +10,7 @@ import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { checkLedger, loadTables, startSandbox, type StartedSandbox, WRITER_FAMILIES } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import { setInClustersFile } from '../backup/own-roots.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import {
   ACCEPTED,
@@ -63,6 +64,7 @@ beforeAll(async () => {
   const site = await encryptWires();
   const parts = { pair: '2.6.1:2.6.1', twoRealms: true, yarn: true, pinnedTemporal: true } as const;
   sandbox = await startSandbox({ ...parts, hbaseSite: { old: site, new: site } });
+  await setInClustersFile(sandbox.description, ['storageRoots', 'backups', 'walCompression'], 'gzip');
   bench = await openBench(sandbox.description, 'realms');
   await loadTables(sandbox.clusters.old, [{ name: WAYS_TABLE, regions: 1, rows: 200 }]);
 });
@@ -100,7 +102,7 @@ test('migrateTables: between two realms, on YARN, with every wire encrypted and 
   expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
 });
 
-test('a point in time: is archived into the other realm, and restored there, under a live writer', async () => {
+test('a point in time: is archived into the other realm, compressed, and restored there, under a live writer', async () => {
   const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
   await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
   const place = { cluster: 'old', root: 'backups', set: 'then' };

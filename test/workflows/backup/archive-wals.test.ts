@@ -281,6 +281,10 @@ describe('archiveWals', () => {
       expect((await readFailure(await site.launch('archiveWals', {}))).message).toContain('"window": "7d"');
       await begin(site);
       await tick(site);
+      const root = site.roots.get('backups')!;
+      site.roots.set('backups', { ...root, lockMs: 86_400_000 });
+      await expect(stop(site, { dropWals: true })).rejects.toMatchObject({ cause: { type: 'request.invalid' } });
+      site.roots.set('backups', root);
       expect((await stop(site, { dropWals: true })).droppedWals).toBeGreaterThan(0);
       expect(await archiveOf(site).listTicks()).toEqual({ ticks: [], damaged: [] });
       // Nothing is left that a gap could be measured by.

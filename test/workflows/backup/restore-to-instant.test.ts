@@ -130,6 +130,15 @@ describe.concurrent('restoreTables to an instant', () => {
       await restore(site, instantMs, { root: 'cold' });
       expect(await Promise.all(['30', '50'].map((row) => read(site.source, 'shop:a_then', row)))).toEqual(['bb', 'dd']);
 
+      const { fileSystem } = site.source.state;
+      const { capacityBytes } = fileSystem;
+      fileSystem.capacityBytes = 0;
+      const full = await readFailure(
+        await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
+      );
+      expect(full.message).toContain('The compressed WALs are expanded into');
+      fileSystem.capacityBytes = capacityBytes;
+
       const compressed = [...site.source.state.fileSystem.nodes].filter(([path]) => path.endsWith('.gz'));
       for (const [, node] of compressed) node.payload = [];
       const failure = await readFailure(

@@ -13,7 +13,11 @@ export const BACKUP_CODES = {
     'Every user can read the root, and so all rows in it',
     'Take the rights of others away: `hdfs dfs -chmod o-rwx`',
   ),
-  'root.full': row('error', 'The root has less than 64 MB left', 'Free space, or expire backups'),
+  'root.full': row(
+    'error',
+    'The root has less than 64 MB left, or less than compressed WALs need in a restore',
+    'Free space, or expire backups',
+  ),
   'root.inside-hbase': row(
     'error',
     'The root is inside of an `hbase.rootdir`, or the other way round',

@@ -82,6 +82,8 @@ export interface PlannedInstant {
   fromMs: number;
   wals: number;
   bytes: number;
+  /** What those that are compressed need in the root meanwhile. @default 0 */
+  expandedBytes?: number;
   /** Namespace of this run, in which the WALs are replayed before anyone sees the tables. */
   namespace: string;
 }

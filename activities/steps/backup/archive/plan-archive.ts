@@ -14,6 +14,7 @@ import { findingIf } from '../../../facts/facts.ts';
 import type { ClusterFacts } from '../../../hbase/cluster.ts';
 import { isYarn } from '../../../hbase/map-reduce.ts';
 import type { BackupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
+import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import { judgeInside } from '../../../backup/roots/usable-root.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
@@ -86,11 +87,23 @@ async function planStop(
   const { request, cluster, root } = asked;
   try {
     await openUsableRoot({ cluster, root, deps });
+    if (request.dropWals) await requireUnlocked(asked, deps);
     return toRun(asked, await readBegun(asked, deps));
   } catch (error) {
     if (!(error instanceof Failure) || request.dropWals) throw error;
     return { ...toRun(asked), unusable: error.message };
   }
+}
+
+/** Otherwise the archive would say that its WALs are gone, and keep them. */
+async function requireUnlocked(
+  { request: { set }, cluster, root }: AskedOperation<StopArchiveRequest>,
+  deps: StepDeps,
+): Promise<void> {
+  const archive = await openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set });
+  if ((await archive.listWrittenAfter(getLockedAfterMs(deps, root.uri))).size === 0) return;
+  const message = `cannot be done yet: ${root.name} has "lockedFor", and locks the newest WALs of ${set}. Stop the archive without it, and repeat with it when the lock is over`;
+  throw toRequestFailure([{ field: 'dropWals', message }]);
 }
 
 /** Where a root was moved with all that is in it, the archive goes on under the name that its peers have. */

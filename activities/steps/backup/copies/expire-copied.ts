@@ -5,7 +5,7 @@ import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.t
 import { findKept, isWhole, readCopiesThere, rulesOf } from '../../../backup/copies/choose-copies.ts';
 import { decideRetention } from '../../../backup/retention/retention.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
-import { getLockMs } from '../../../backup/roots/root-lock.ts';
+import { readLocks } from '../../../backup/roots/root-lock.ts';
 import { readNeededBases } from '../../../backup/wals/read-chain.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 
@@ -30,7 +30,7 @@ interface Moving {
   neededBases: ReadonlySet<BackupId>;
   nowMs: number;
   /** Of the root of the originals. */
-  lockMs: number;
+  locks: ReadonlyMap<BackupId, string>;
   open(this: void, root: { uri: string }): Promise<RootCatalogue>;
 }
 
@@ -48,9 +48,9 @@ async function expire(place: CopyPlace, world: StepWorld): Promise<{ moved: Back
   const neededBases = await readNeededBases({ files: cluster.files, rootUri: plan.root.uri, backups, nowMs });
   const { request } = plan;
   const about = { at: new Date(nowMs).toISOString(), by: request.by ?? run.workflowId, workflowId: run.workflowId };
-  const lockMs = getLockMs(deps, plan.root.uri);
+  const locks = await readLocks({ files: cluster.files, rootUri: plan.root.uri, backups }, deps);
   const moved: BackupId[] = [];
-  for (const { record } of await findMovable({ place, backups, neededBases, nowMs, lockMs, open })) {
+  for (const { record } of await findMovable({ place, backups, neededBases, nowMs, locks, open })) {
     // What was complete when it was copied may have lost files since.
     const copied = { record, root: { rootUri: root.uri, catalogue: copy }, cluster };
     if ((await auditBackup(copied, world)).damaged.length > 0) continue;
@@ -69,10 +69,10 @@ function isSafe(copy: BackupState): boolean {
  * Copies whose originals may go: no rule of the first root needs them, the other root keeps them whatever comes next, and no third
  * root still waits for them.
  */
-async function findMovable({ place, backups, neededBases, nowMs, lockMs, open }: Moving): Promise<BackupState[]> {
+async function findMovable({ place, backups, neededBases, nowMs, locks, open }: Moving): Promise<BackupState[]> {
   const { plan, root } = place;
   const { request, intoRoots } = plan;
-  const decisions = decideRetention(backups, { policy: NEWEST, nowMs, neededBases, lockMs });
+  const decisions = decideRetention(backups, { policy: NEWEST, nowMs, neededBases, locks });
   const unneeded = new Set(decisions.flatMap(({ id, action }) => (action === 'expire' ? [id] : [])));
   const originals = new Map(backups.map((state) => [state.record.id, state]));
   const waited = new Set<BackupId>();

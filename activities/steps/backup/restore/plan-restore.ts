@@ -5,6 +5,9 @@ import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
+import { findingIf } from '../../../facts/facts.ts';
+import type { BackupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
+import { formatBytes } from '../../../../workflows/contract/quantities.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
@@ -41,7 +44,7 @@ async function plan(
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const facts = await addPeers(cluster, own);
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
-  const findings = judgeRestore(known);
+  const findings = [...judgeRestore(known), ...(await judgeExpansion({ root, cluster, instant }))];
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
   return {
     backupId: record.id,
@@ -51,6 +54,25 @@ async function plan(
     instant: instant && { ...instant, namespace: scratchNamespace(runId) },
     findings,
   };
+}
+
+/** A root that gets full in the middle of a restore stops the archive too. */
+async function judgeExpansion({
+  root,
+  cluster,
+  instant,
+}: Pick<AskedOperation<RestoreRequest>, 'root' | 'cluster'> & Partial<Pick<ChosenInstant, 'instant'>>): Promise<
+  BackupFinding[]
+> {
+  const bytes = instant?.expandedBytes ?? 0;
+  const freeBytes = bytes === 0 ? null : await cluster.files.readFreeBytes(root.uri);
+  return findingIf(bytes > (freeBytes ?? Infinity), () => ({
+    level: 'error',
+    cluster: cluster.name,
+    code: 'root.full',
+    message: `The compressed WALs are expanded into ${root.uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
+    fix: 'Free space, or choose a time that is nearer to a backup.',
+  }));
 }
 
 /** For an instant: the base that archived WALs lead on from, or the intervals that there are. */

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { digestOf } from '../../../../activities/digest.ts';
 import type { HBaseCluster } from '../../../../activities/hbase/cluster.ts';
-import { decodePathName, encodePathName } from '../../../../activities/run-record/record-paths.ts';
+import { createRecordPaths, decodePathName, encodePathName } from '../../../../activities/run-record/record-paths.ts';
 import { createRunRecords } from '../../../../activities/run-record/run-records.ts';
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import { createMemoryFiles } from '../../../support/memory-files.ts';
@@ -245,4 +245,13 @@ describe('encodePathName', () => {
     expect(encodePathName(`${long}a`)).not.toBe(encodePathName(`${long}b`));
     expect(encodePathName(long).length).toBeLessThanOrEqual(200);
   });
+});
+
+test('list: a job that was started is named once', async () => {
+  const { files, records } = await createRecords();
+  await openRun(records, planOf('r1', []));
+  const folder = createRecordPaths('/state').jobs('r1');
+  for (const name of ['copy~t~1', 'copy~t~1.launched', '.copy~t~2.draft'])
+    await files.create(`${folder}/${name}`, '{}');
+  expect(await records.list()).toMatchObject([{ jobs: ['copy~t~1'] }]);
 });
