@@ -96,6 +96,7 @@ export function isSigned({ authority, signed, signature }: Certificate): boolean
     if (algorithm?.keyType !== authority.type || key instanceof Error) return false;
     const { hash = null, numberBytes } = algorithm;
     const plain = numberBytes === undefined ? value : joinNumbers(value, numberBytes);
+    if (numberBytes !== undefined && !splitNumbers(plain).equals(value)) return false;
     return verify(hash, signed, { key: key.getPublicPEM(), dsaEncoding: 'ieee-p1363' }, plain);
   } catch (error) {
     if (error instanceof RangeError) return false;
