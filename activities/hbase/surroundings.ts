@@ -92,6 +92,8 @@ export const surroundings = z.object({
   namespaces: z.array(z.object({ name: text, properties: fields })),
   /** The HDFS encryption zone that holds the root. */
   encryptionZone: text.optional(),
+  /** Check values of the master key for encrypted families, then of the alternate one; absent if the gateway cannot read them. */
+  masterKeys: texts.optional(),
   /** What an HDFS quota on the root leaves, replicas counted; absent without a quota. */
   spaceLeftBytes: count.optional(),
   /** What could not be looked at, and why. */

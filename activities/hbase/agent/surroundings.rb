@@ -28,6 +28,7 @@ module TemporalHBase
         'hasGroups' => look.call('region server groups', false, :exists?, 'hbase:rsgroup'),
         'namespaces' => look.call('namespaces', [], :namespace_properties, tables),
         'encryptionZone' => look.call('the encryption zone of the root', nil, :encryption_zone),
+        'masterKeys' => master_keys,
         'spaceLeftBytes' => look.call('the HDFS quota of the root', nil, :space_left), 'unread' => unread
       }
     end
@@ -79,6 +80,23 @@ module TemporalHBase
     rescue Java::JavaIo::IOException => e
       unread << { 'what' => what, 'why' => ErrorReport.clip(e.message) }
       absent
+    end
+
+    # nil where the gateway cannot read them, as is usual. Why is not said: the address of a keystore has its password.
+    def master_keys
+      conf = @cluster.conf
+      return nil if conf.get('hbase.crypto.keyprovider').nil?
+      names = [conf.get('hbase.crypto.master.key.name', 'hbase'), conf.get('hbase.crypto.master.alternate.key.name')].compact
+      names.map { |name| check_value(Java::OrgApacheHadoopHbaseIoCrypto::Encryption.getSecretKeyForSubject(name, conf)) }
+    rescue Java::JavaIo::IOException, Java::JavaLang::RuntimeException
+      nil
+    end
+
+    # The usual key check value: the first bytes of a block of zeros, encrypted. It tells keys apart, and nothing of them.
+    def check_value(key)
+      cipher = javax.crypto.Cipher.getInstance('AES/ECB/NoPadding')
+      cipher.init(javax.crypto.Cipher::ENCRYPT_MODE, javax.crypto.spec.SecretKeySpec.new(key.getEncoded, 'AES'))
+      Hex.encode(cipher.doFinal(Java::byte[16].new))[0, 6]
     end
 
     # A class whose parent is gone is there, and cannot be used.

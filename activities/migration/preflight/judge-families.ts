@@ -9,11 +9,29 @@ export function judgeFamilies(facts: PreflightFacts): PreflightFinding[] {
   const context = { cluster: source.name, targetVersion: target.facts.version };
   return tables.flatMap((table) => [
     ...judgeChoice(table, facts),
+    ...judgeKey(table, facts),
     // A snapshot has the files of all.
     ...[...table.source.families, ...table.leftOut].flatMap((family) =>
       judgeFamily({ table: table.table, family }, context),
     ),
   ]);
+}
+
+/** Without the key, regions of the restored table would never open. */
+function judgeKey(
+  { table, source: found, leftOut }: TableFacts,
+  { source, target, surroundings }: PreflightFacts,
+): PreflightFinding[] {
+  const [needed] = surroundings.source.masterKeys ?? [];
+  const isMissing = needed !== undefined && surroundings.target.masterKeys?.includes(needed) === false;
+  return findingIf(isMissing && [...found.families, ...leftOut].some(({ encryption }) => Boolean(encryption)), () => ({
+    code: 'family.other-key',
+    level: 'error',
+    table,
+    cluster: target.name,
+    message: `${table} is encrypted, and ${target.name} has another master key than ${source.name}: it cannot read the files.`,
+    fix: `Add the master key of ${source.name} to the keystore of ${target.name}, as hbase.crypto.master.alternate.key.name, on its servers and its gateway.`,
+  }));
 }
 
 /** Judges a table of which only some families are migrated. */

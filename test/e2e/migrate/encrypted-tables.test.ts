@@ -56,6 +56,10 @@ test('an encrypted table under a live writer: is migrated, compared, backed up i
   const encrypt = families.map((name) => `alter '${TABLE}', {NAME => '${name}', ENCRYPTION => 'AES'}`);
   await runShell(clusters.old, [...encrypt, `flush '${TABLE}'`, `major_compact '${TABLE}'`]);
 
+  const readKeys = async (name: string) => (await opened.cluster(name).readSurroundings([])).masterKeys;
+  expect(await readKeys('old')).toEqual([expect.stringMatching(/^[0-9a-f]{6}$/)]);
+  expect(await readKeys('new')).toEqual(await readKeys('old'));
+
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',
     target: 'new',

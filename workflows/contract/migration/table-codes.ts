@@ -96,6 +96,11 @@ export const TABLE_CODES = {
     'Leave the table out, or turn `NEW_VERSION_BEHAVIOR` off first',
   ),
   'family.encrypted': row('warn', 'The target needs the same master key', 'Give it the same key provider'),
+  'family.other-key': row(
+    'error',
+    'A family is encrypted, and the gateway of the target does not have the master key of the source',
+    'Give the target that key, as its alternate one',
+  ),
   'family.keep-deleted-cells': row(
     'info',
     'The family keeps deleted cells, which the compare does not see',
