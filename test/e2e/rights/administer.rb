@@ -39,7 +39,8 @@ end
 
 def create_table(name)
   table = HB.TableName.valueOf(name)
-  family = HB.client.ColumnFamilyDescriptorBuilder.of('a')
+  # Otherwise a migration sets the scope, and gets all rights on the table by that (HB124).
+  family = HB.client.ColumnFamilyDescriptorBuilder.newBuilder('a'.to_java_bytes).setScope(1).build
   ADMIN.createTable(HB.client.TableDescriptorBuilder.newBuilder(table).setColumnFamily(family).build)
   rows = CONNECTION.getTable(table)
   %w[1 2 3].each { |row| rows.put(HB.client.Put.new(row.to_java_bytes).addColumn(family.getName, family.getName, family.getName)) }
