@@ -206,19 +206,6 @@ describe('runPreflight', () => {
     expect(findingsAfter(change)).toEqual([finding]);
   });
 
-  test.each([
-    ['other keys', ['bbbbbb'], ['error family.other-key']],
-    ['the key as its alternate one', ['bbbbbb', 'aaaaaa'], []],
-    ['keys that its gateway cannot read', undefined, []],
-  ])('an encrypted family, and a target with %s', (_what, keys, expected) => {
-    const found = findingsAfter((facts) => {
-      sourceFamily(facts).encryption = 'AES';
-      facts.surroundings.source = { ...facts.surroundings.source, masterKeys: ['aaaaaa'] };
-      facts.surroundings.target = { ...facts.surroundings.target, masterKeys: keys };
-    });
-    expect(found).toEqual([...expected, 'warn family.encrypted']);
-  });
-
   test('a wave of 300 tables: is the largest, since a history is bounded', () => {
     const wave = (size: number) => (facts: PreflightFacts) => {
       facts.tables = Array.from({ length: size }, (_, at) => ({ ...facts.tables[0]!, table: `shop:t${at}` }));

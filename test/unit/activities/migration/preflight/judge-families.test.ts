@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { judgeFamilies } from '../../../../../activities/migration/preflight/judge-families.ts';
+import { healthyFacts } from '../../../../support/preflight-facts.ts';
+
+test.each([
+  ['other keys', ['bbbbbb'], ['error family.other-key']],
+  ['the key as its alternate one', ['bbbbbb', 'aaaaaa'], []],
+  ['keys that its gateway cannot read', undefined, []],
+])(
+  'an encrypted family, and a target with %s: is refused only if the key is known to lack',
+  (_what, keys, expected) => {
+    const facts = healthyFacts();
+    facts.tables[0]!.source.families[0]!.encryption = 'AES';
+    facts.surroundings.source = { ...facts.surroundings.source, masterKeys: ['aaaaaa'] };
+    facts.surroundings.target = { ...facts.surroundings.target, masterKeys: keys };
+    const found = judgeFamilies(facts).map(({ level, code }) => `${level} ${code}`);
+    expect(found).toEqual([...expected, 'warn family.encrypted']);
+  },
+);
