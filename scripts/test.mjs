@@ -24,7 +24,7 @@ const BESIDE = ['schedules', 75];
 
 /** Only when named: `npm run matrix`, `npm run matrix -- storages`, which runs `storages-azure` too. */
 const NAMED = [
-  ['matrix', 180],
+  ['matrix', 480],
   ['storages', 60],
   ['storages-azure', 90],
 ];

@@ -39,6 +39,8 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   forgotten: TableName[];
   /** Only for a point in time. */
   surroundings?: Pick<Surroundings, 'grants' | 'unread'> | undefined;
+  /** Only for compressed WALs: the root in which they are expanded. */
+  expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & { found: TableDescription | undefined })[];
 }
 
@@ -53,9 +55,23 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: cluster, facts }),
     ...judgeNamespaces(known),
     ...judgeLost(known),
+    ...judgeExpansion(known),
     ...judgeCatalogue(known.forgotten, place),
     ...tables.flatMap(({ backedUp, ...table }) => judgeReturn({ ...backedUp, ...table, from: backedUp.table }, place)),
   ];
+}
+
+/** A root that gets full in the middle of a restore stops the archive too. */
+function judgeExpansion({ cluster, expansion }: RestoreFacts): BackupFinding[] {
+  if (expansion === undefined) return [];
+  const { uri, bytes, freeBytes } = expansion;
+  return findingIf(bytes > (freeBytes ?? Infinity), () => ({
+    level: 'error',
+    cluster,
+    code: 'root.full',
+    message: `The compressed WALs are expanded into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
+    fix: 'Free space, or choose a time that is nearer to a backup.',
+  }));
 }
 
 /** Consent is in the ID of the backup, or in nothing that is replaced. */

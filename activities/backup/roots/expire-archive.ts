@@ -44,8 +44,10 @@ export async function expireArchive(expiring: ExpiringArchive): Promise<ExpiredW
   const windowFromMs = Math.min(newest.coveredToMs, ...sinceMs) - (expiring.windowMs ?? newest.windowMs);
   const { walsFromMs } = findNeededBases(chain, windowFromMs);
   const horizonMs = Math.max(walsFromMs, chain.horizonMs);
+  const expired = chain.wals.filter((wal) => isExpired(wal, horizonMs));
+  if (expired.length === 0) return nothing;
   const locked = await archive.listWrittenAfter(getLockedAfterMs(world.deps, expiring.rootUri));
-  const gone = chain.wals.filter((wal) => isExpired(wal, horizonMs) && !locked.has(archive.paths.entry(wal)));
+  const gone = expired.filter((wal) => !locked.has(archive.paths.entry(wal)));
   if (gone.length === 0) return nothing;
   await archive.raiseHorizon(horizonMs);
   await removeEach(expiring, gone, (wal) => archive.removeWal(wal));

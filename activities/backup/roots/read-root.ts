@@ -18,18 +18,30 @@ export interface RootState {
 }
 
 /** A root that cannot be used is a finding like others, since all reasons are told at once. */
-export async function readRootState(cluster: HBaseCluster, root: RootRef): Promise<RootState> {
-  const { files } = cluster;
-  const catalogue = createCatalogue({ files, rootUri: root.uri, nowMs: () => 0 });
-  try {
-    await files.probeWrite(root.uri);
-    const [facts, freeBytes, rights, id] = await Promise.all([
-      catalogue.readRoot(),
-      files.readFreeBytes(root.uri),
+export const readRootState = (cluster: HBaseCluster, root: RootRef): Promise<RootState> =>
+  orUnwritable(async () => {
+    const clusterIds = await enter(cluster, root);
+    const [freeBytes, rights, id] = await Promise.all([
+      cluster.files.readFreeBytes(root.uri),
       cluster.readFolderRights(root.uri),
-      files.read(`${root.uri}/${HBASE_ID_FILE}`),
+      cluster.files.read(`${root.uri}/${HBASE_ID_FILE}`),
     ]);
-    return { clusterIds: facts?.clusterIds ?? [], freeBytes, rights, ...(id !== undefined && { isHBaseRoot: true }) };
+    return { clusterIds, freeBytes, rights, ...(id !== undefined && { isHBaseRoot: true }) };
+  });
+
+/** Only whether it can be written and read: enough for work on the backups that it holds already. */
+export const probeRoot = (cluster: HBaseCluster, root: RootRef): Promise<Pick<RootState, 'unwritable'>> =>
+  orUnwritable(async () => ({ clusterIds: await enter(cluster, root) }));
+
+async function enter({ files }: HBaseCluster, root: RootRef): Promise<string[]> {
+  await files.probeWrite(root.uri);
+  const facts = await createCatalogue({ files, rootUri: root.uri, nowMs: () => 0 }).readRoot();
+  return facts?.clusterIds ?? [];
+}
+
+async function orUnwritable(read: () => Promise<RootState>): Promise<RootState> {
+  try {
+    return await read();
   } catch (error) {
     // A broken connection heals by itself and is tried again; what the file system said is told.
     if (!(error instanceof Failure) || error.code.startsWith('ssh.') || error.code.startsWith('agent.')) throw error;

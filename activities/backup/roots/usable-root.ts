@@ -6,7 +6,7 @@ import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import type { StepDeps } from '../../step/deps.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import { readRootState } from './read-root.ts';
+import { probeRoot } from './read-root.ts';
 import { isInside } from '../../inventory/storage-uri.ts';
 
 /** @throws Failure `root.unusable`: a restore and a drill write an event, and hold the root while they read. */
@@ -19,7 +19,7 @@ export async function openUsableRoot({
   root: RootRef;
   deps: StepDeps;
 }): Promise<RootCatalogue> {
-  const { unwritable } = await readRootState(cluster, root);
+  const { unwritable } = await probeRoot(cluster, root);
   if (unwritable === undefined) {
     return createCatalogue({ files: cluster.files, rootUri: root.uri, nowMs: () => deps.nowMs() });
   }

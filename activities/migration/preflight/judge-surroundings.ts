@@ -58,7 +58,7 @@ function judgeSecurity({ source, target }: PreflightFacts): PreflightFinding[] {
   const which =
     secure.length === 2
       ? `The clusters are in the realms ${[...realms].join(' and ')}`
-      : `Only ${first.name} uses Kerberos`;
+      : `Only ${first.name} uses Kerberos, which was never tested`;
   return [
     {
       code: 'security.realms',

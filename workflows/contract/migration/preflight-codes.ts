@@ -206,7 +206,7 @@ export const PREFLIGHT_CODES = {
   ),
   'security.realms': row(
     'warn',
-    'One cluster uses Kerberos and the other does not, or they are in two realms. The preflight cannot see whether their servers accept each other',
+    'The clusters are in two realms, or only one uses Kerberos (never tested). The preflight cannot see whether their servers accept each other',
     'Check [the list](security.md#kerberos); try one small table first',
   ),
   'hdfs.encryption-zone': row(

@@ -102,7 +102,7 @@ async function requireUnlocked(
 ): Promise<void> {
   const archive = await openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set });
   if ((await archive.listWrittenAfter(getLockedAfterMs(deps, root.uri))).size === 0) return;
-  const message = `cannot be done yet: ${root.name} has "lockedFor", and locks the newest WALs of ${set}. Stop the archive without it, and repeat with it when the lock is over`;
+  const message = `cannot be done yet: ${root.name} has "lockedFor", and locks the newest WALs of ${set}. Stop the archive without "dropWals" now, and once more with "dropWals" when the lock is over`;
   throw toRequestFailure([{ field: 'dropWals', message }]);
 }
 

@@ -5,9 +5,6 @@ import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
-import { findingIf } from '../../../facts/facts.ts';
-import type { BackupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
-import { formatBytes } from '../../../../workflows/contract/quantities.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
@@ -44,7 +41,8 @@ async function plan(
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const facts = await addPeers(cluster, own);
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
-  const findings = [...judgeRestore(known), ...(await judgeExpansion({ root, cluster, instant }))];
+  const expansion = await readExpansion({ root, cluster }, instant?.expandedBytes);
+  const findings = judgeRestore({ ...known, expansion });
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
   return {
     backupId: record.id,
@@ -56,23 +54,12 @@ async function plan(
   };
 }
 
-/** A root that gets full in the middle of a restore stops the archive too. */
-async function judgeExpansion({
-  root,
-  cluster,
-  instant,
-}: Pick<AskedOperation<RestoreRequest>, 'root' | 'cluster'> & Partial<Pick<ChosenInstant, 'instant'>>): Promise<
-  BackupFinding[]
-> {
-  const bytes = instant?.expandedBytes ?? 0;
-  const freeBytes = bytes === 0 ? null : await cluster.files.readFreeBytes(root.uri);
-  return findingIf(bytes > (freeBytes ?? Infinity), () => ({
-    level: 'error',
-    cluster: cluster.name,
-    code: 'root.full',
-    message: `The compressed WALs are expanded into ${root.uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
-    fix: 'Free space, or choose a time that is nearer to a backup.',
-  }));
+async function readExpansion(
+  { root, cluster }: Pick<AskedOperation<RestoreRequest>, 'root' | 'cluster'>,
+  bytes = 0,
+): Promise<RestoreFacts['expansion']> {
+  if (bytes === 0) return undefined;
+  return { uri: root.uri, bytes, freeBytes: await cluster.files.readFreeBytes(root.uri) };
 }
 
 /** For an instant: the base that archived WALs lead on from, or the intervals that there are. */

@@ -29,3 +29,10 @@ test('Kerberos, with HBase 1.7, and a gateway that cannot name who renews tokens
     ['warn', 'security.no-renewer', facts.target.name],
   ]);
 });
+
+test('Kerberos on one side only: the warning says that it was never tested', () => {
+  const facts = healthyFacts();
+  facts.target.facts.settings['hbase.security.authentication'] = 'kerberos';
+  const realms = judgeSurroundings(facts).find(({ code }) => code === 'security.realms');
+  expect(realms?.message).toContain('never tested');
+});
