@@ -47,6 +47,7 @@ module TemporalHBase
 
     def initialize(cluster)
       @cluster = cluster
+      @info_ports = {}
     end
 
     def hello
@@ -88,14 +89,24 @@ module TemporalHBase
 
     # Of every live server, by its metrics page, since no call of HBase tells.
     def read_unlogged_mutations(_request)
-      status = Status.read_loads(@cluster)
-      @cluster.fan_out.map(status.servers) do |server|
-        count = unlogged(server.getHostname, status.load(server).getInfoServerPort)
-        { 'server' => server.to_s }.merge(count)
+      @cluster.fan_out.map(info_ports) do |server, port|
+        { 'server' => server.to_s }.merge(unlogged(server.getHostname, port))
       end
     end
 
     private
+
+    # [[server, port], ...] of all live servers. A port comes only with the load of every region, so it is asked once for
+    # each server: one that starts again has a new name. It is 0 until the server's first report.
+    def info_ports
+      known = @info_ports
+      live = Status.read_servers(@cluster).map { |server| [server, known.fetch(server.to_s, 0)] }
+      return live if live.all? { |_, port| port != 0 }
+      status = Status.read_loads(@cluster)
+      live = status.servers.map { |server| [server, status.load(server).getInfoServerPort] }
+      @info_ports = Hash[live.map { |server, port| [server.to_s, port] }]
+      live
+    end
 
     def stored_id
       root = @cluster.root_dir

@@ -15,6 +15,7 @@ import {
   judgePeerChanges,
   judgeStuckRefs,
   judgeTableTakers,
+  listOthers,
 } from './watch-peers.ts';
 import { isHolderOf } from '../proof-window/window-holders.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
@@ -160,7 +161,7 @@ async function lookAtPeers(watch: RunWatch): Promise<WatchEvent[]> {
   const taken = [...judgeMarkerTakers(peers), ...judgeTableTakers(peers, watch.input)];
   const isNew = ({ key }: WatchEvent): boolean => key.endsWith(':removed') && !watch.input.seen.includes(key);
   const limited = await guardDisk(watch, { isRemoved: ours.some(isNew) });
-  return [...limited, ...ours, ...taken, ...(await lookAtOthers(watch, peers))];
+  return [...limited, ...ours, ...taken, ...(await lookAtOthers(watch, listOthers(peers)))];
 }
 
 /** Before the peers that are gone by it, it is told that a guard has removed them. */
@@ -174,12 +175,13 @@ async function guardDisk(watch: RunWatch, { isRemoved }: { isRemoved: boolean })
   return watch.unguarded;
 }
 
-async function lookAtOthers(watch: RunWatch, peers: Parameters<typeof judgeOthers>[0]): Promise<WatchEvent[]> {
+/** Lags come only with the load of every region, so they are asked seldom, and only if there is a peer to ask about. */
+async function lookAtOthers(watch: RunWatch, others: readonly PeerInfo[]): Promise<WatchEvent[]> {
   const nowMs = watch.world.ctx.nowMs();
-  if (nowMs - watch.lagsReadAtMs < LAGS_EVERY_MS) return [];
+  if (others.length === 0 || nowMs - watch.lagsReadAtMs < LAGS_EVERY_MS) return [];
   const lags = await (await open(watch, 'source')).readPeerLags();
   watch.lagsReadAtMs = nowMs;
-  return judgeOthers(peers, lags);
+  return judgeOthers(others, lags);
 }
 
 /** One that was told of as disabled stays so until it is enabled, also for a watch that began later. */

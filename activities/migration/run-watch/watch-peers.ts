@@ -42,13 +42,14 @@ export function judgePeerChanges({ peerIds, noted, disabledTooLong, now }: PeerW
   });
 }
 
-/** H25: while our peer is disabled it keeps read buffers that all peers share. Said, and left to a person. */
-export function judgeOthers(
-  { peerIds, noted, now }: Omit<PeerWatch, 'disabledTooLong'>,
-  lags: PeerLag[],
-): WatchEvent[] {
+/** Enabled peers that are not the run's. */
+export function listOthers({ peerIds, noted, now }: Omit<PeerWatch, 'disabledTooLong'>): PeerInfo[] {
   const own = new Set([...peerIds, ...noted.map(({ id }) => id)]);
-  const others = now.filter(({ id }) => !own.has(id));
+  return now.filter(({ id, enabled }) => enabled && !own.has(id));
+}
+
+/** H25: while our peer is disabled it keeps read buffers that all peers share. Said, and left to a person. */
+export function judgeOthers(others: readonly PeerInfo[], lags: PeerLag[]): WatchEvent[] {
   return findLagging(others, lags).map(({ id, message }) => ({
     key: `peer-lags:${id}`,
     kind: 'peer-lags',

@@ -55,8 +55,11 @@ export function defineFenceVerbTests(open: () => HBaseCluster): void {
   });
 
   test('unlogged mutations: are counted by each live server', async () => {
-    const counts = await open().readUnloggedMutations();
-    expect(counts.filter(({ mutations = -1 }) => mutations < 0)).toEqual([]);
-    expect(counts.map(({ server }) => server)).toEqual((await open().readFacts()).liveServers);
+    const { liveServers } = await open().readFacts();
+    // The second time the agent knows their ports.
+    for (const counts of [await open().readUnloggedMutations(), await open().readUnloggedMutations()]) {
+      expect(counts.filter(({ mutations = -1 }) => mutations < 0)).toEqual([]);
+      expect(counts.map(({ server }) => server).toSorted()).toEqual(liveServers.toSorted());
+    }
   });
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { holdLock } from '../../../model/tables.ts';
+import { tableSpec } from '../../../model/model-fixture.ts';
 import { fenceTables } from '../../../../activities/steps/migration/cutover/fence-tables.ts';
 import { setMark } from '../../../../activities/steps/migration/cutover/set-mark.ts';
 import { warmFenceGuard } from '../../../../activities/steps/migration/cutover/warm-fence-guard.ts';
@@ -173,4 +174,20 @@ describe('settleNotes: fence and guard', () => {
     await settle(fixture, 'job');
     expect(await fixture.settle(fixture.old.jobs.list(RUN_ID))).toEqual([]);
   });
+});
+
+test('settleNotes: scopes are set back table by table, since each change reopens all regions of its table', async () => {
+  const fixture = await createStepsFixture();
+  const tables = ['shop:a', 'shop:b', 'shop:c'];
+  for (const table of tables) {
+    await fixture.settle(fixture.old.cluster.createTable(tableSpec(table, 1)));
+    await note(fixture, 'old', { kind: 'scope', subject: table, value: { table, scopes: { d: 0 } } });
+  }
+  const calls: string[] = [];
+  fixture.link.onCall = ({ verb, args: [table] }) => {
+    if (['alterTable', 'readTable'].includes(verb)) calls.push(String(table));
+  };
+  await settle(fixture, 'scope');
+  expect(calls.filter((table, at) => table !== calls[at - 1])).toEqual(tables);
+  expect(await notesOf(fixture, 'old', 'scope')).toEqual([]);
 });

@@ -31,6 +31,11 @@ async function eventAfter(fixture: StepsFixture, change: () => Promise<void> | v
   return fixture.settle(watching);
 }
 
+async function addOtherPeer({ old: { cluster }, settle }: StepsFixture): Promise<void> {
+  await settle(cluster.addPeer({ ...PEER, id: 'reports', tables: [{ table: 'x', families: [] }] }));
+  await settle(cluster.enablePeer('reports'));
+}
+
 const loadInBulk = ({ old }: StepsFixture): void =>
   old.bulkLoad(TABLE, [{ row: 'aa', family: 'd', qualifier: '61', value: '61' }]);
 
@@ -200,10 +205,7 @@ describe('watchRun', () => {
   test('a peer that is not ours and falls behind: said once, our own never', async () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
-    await fixture.settle(
-      fixture.old.cluster.addPeer({ ...PEER, id: 'reports', tables: [{ table: 'x', families: [] }] }),
-    );
-    await fixture.settle(fixture.old.cluster.enablePeer('reports'));
+    await addOtherPeer(fixture);
     const behind = (peer: string) => ({ server: 'rs1-old', peer, lagMs: 900_000, queuedWals: 4 });
     const event = await eventAfter(
       fixture,
@@ -230,6 +232,7 @@ describe('watchRun', () => {
     for (const [verb, kind] of Object.entries(VERBS)) {
       const fixture = await createStepsFixture({ decide: refusing(verb) });
       await fixture.replicate();
+      await addOtherPeer(fixture);
       const startedMs = fixture.clock.nowMs();
       const event = await fixture.settle(watch(fixture));
       expect(event).toMatchObject({ key: `watch-blind:${kind}`, kind: 'watch-blind' });

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
+import { createStepsFixture, PEER, PEER_ID } from '../../steps-fixture.ts';
+
+/** The verbs that make the master send the load of every region. */
+const DEAR = ['readFacts', 'readPeerLags', 'readClocks'];
+
+test('a watch asks for the loads of regions only while another peer ships, and then twice a minute', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  const { clock, run, table, link, old } = fixture;
+  const asked: string[] = [];
+  link.onCall = ({ verb }) => void (DEAR.includes(verb) && asked.push(verb));
+  const input = { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] };
+  void watchRun.run(input, fixture.stepWorld);
+  await clock.runFor(120_000);
+  expect(asked).toEqual([]);
+
+  await fixture.settle(old.cluster.addPeer({ ...PEER, id: 'reports', tables: [{ table: 'x', families: [] }] }));
+  await fixture.settle(old.cluster.enablePeer('reports'));
+  await clock.runFor(59_000);
+  expect(asked).toEqual(['readPeerLags', 'readPeerLags']);
+});
