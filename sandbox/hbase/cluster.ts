@@ -19,7 +19,7 @@ import { type Properties, toHost, writeConf } from './conf.ts';
 import { type ClusterPlace, getProcesses, isReady, startDaemons, toWhat, waitForDaemons } from './daemons.ts';
 import { writeGateway } from './gateway.ts';
 import { installHBase } from './install.ts';
-import { installStorageClient } from './install-storage-client.ts';
+import { installStorageClient } from './install-extras.ts';
 import { getKerberosConf, getKerberosFlags, writeJaas } from './kerberos-conf.ts';
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
 import { createHandle, type StartedHBaseCluster } from './started-cluster.ts';

@@ -3,20 +3,21 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
-import { startSandbox } from '../../../sandbox/index.ts';
+import { type SandboxDescription, startSandbox } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
 import { runHdfs } from '../backup/own-roots.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
-import { ACCEPTED, approveWhenReady, openBench, runWorkflow, sharedSandbox, startTraffic } from '../support.ts';
+import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
+import { type KeyServer, startKeyServer } from './key-server.ts';
 import { runShell } from './run-shell.ts';
 
 const TABLE = 'sealed:t';
 const PASSWORD = 'of-the-keystore';
 
 /** A master key for both clusters, and the settings by which HBase encrypts families and WALs with it. */
-async function createKeys(folder: string) {
+async function createKeys(folder: string, kms: KeyServer) {
   const store = path.join(folder, 'hbase.jks');
   const key = ['-genseckey', '-alias', 'hbase', '-keyalg', 'AES', '-keysize', '128', '-storetype', 'JCEKS'];
   const secret = ['-keystore', store, '-storepass', PASSWORD, '-keypass', PASSWORD];
@@ -32,22 +33,23 @@ async function createKeys(folder: string) {
     'hbase.regionserver.hlog.writer.impl': `${wal}Writer`,
     'hbase.regionserver.wal.encryption': true,
   };
-  // What a KMS would have: HDFS takes a file of keys as well.
-  const zoneKeys = `jceks://file${path.join(folder, 'hdfs.jks')}`;
-  const keyShell = [
-    path.join(sharedSandbox().clusters.new.binDir, 'hbase'),
-    'org.apache.hadoop.crypto.key.KeyShell',
-  ] as const;
-  await runProgramOrFail([...keyShell, 'create', 'zone', '-provider', zoneKeys], { timeoutMs: 60_000 });
-  const ofZones = { 'hadoop.security.key.provider.path': zoneKeys };
+  const ofZones = { 'hadoop.security.key.provider.path': kms.uri };
   return { old: { ...ofKeys, ...ofWals }, new: { ...ofKeys, ...ofZones } };
 }
 
-test('an encrypted table under a live writer: is migrated, compared, backed up into an encryption zone and restored', async () => {
+async function createZone(sandbox: SandboxDescription, { zone, key }: { zone: string; key: string }): Promise<void> {
+  await runHdfs(sandbox, 'hbase', ['dfs', '-mkdir', zone]);
+  const admin = [path.join(sandbox.clusters.new.binDir, 'hbase'), 'org.apache.hadoop.hdfs.tools.CryptoAdmin'] as const;
+  const env = { ...process.env, HADOOP_USER_NAME: 'hdfs' };
+  await runProgramOrFail([...admin, '-createZone', '-keyName', key, '-path', zone], { timeoutMs: 60_000, env });
+}
+
+test('an encrypted table under a live writer: is migrated, compared, backed up into an encryption zone of a KMS and restored', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'thb-keys-'));
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rm(folder, { recursive: true }));
-  await using sandbox = await startSandbox({ hbaseSite: await createKeys(folder), pinnedTemporal: true });
+  await using kms = await startKeyServer(folder, { ours: 'hbase', foreign: 'someone-else' });
+  await using sandbox = await startSandbox({ hbaseSite: await createKeys(folder, kms), pinnedTemporal: true });
   const { clusters, description } = sandbox;
   await using bench = await openBench(description, 'sealed');
   await using opened = openClusters(description.clustersFile);
@@ -74,19 +76,9 @@ test('an encrypted table under a live writer: is migrated, compared, backed up i
   expect(await writer.check(clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
 
   const zone = '/backups-of-sandbox';
-  await runHdfs(description, 'hbase', ['dfs', '-mkdir', zone]);
-  await runProgramOrFail(
-    [
-      path.join(clusters.new.binDir, 'hbase'),
-      'org.apache.hadoop.hdfs.tools.CryptoAdmin',
-      '-createZone',
-      '-keyName',
-      'zone',
-      '-path',
-      zone,
-    ],
-    { timeoutMs: 60_000, env: { ...process.env, HADOOP_USER_NAME: 'hdfs' } },
-  );
+  await createZone(description, { zone, key: 'ours' });
+  await createZone(description, { zone: '/foreign', key: 'foreign' });
+  await expect(opened.cluster('new').files.probeWrite('/foreign')).rejects.toThrow(/DECRYPT_EEK.*foreign/);
   expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
   await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });

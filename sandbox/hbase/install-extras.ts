@@ -14,14 +14,11 @@ import { getJavaTools } from './java.ts';
 import { formatClientPom } from './pom.ts';
 import { createReporter, reportWhile } from './progress.ts';
 
-/**
- * The jars by which a line uses a storage, in a folder of their own: clusters without it keep their class path, and so
- * the class archives that are recorded for it.
- */
+/** The jars by which a line uses a storage. */
 export async function installStorageClient(
   storage: StorageName,
   lineName: HBaseLineName,
-  { cacheDir = defaultCacheDir(), onProgress }: InstallOptions = {},
+  options: InstallOptions = {},
 ): Promise<string[]> {
   const { hadoop } = HBASE_LINES[lineName];
   const artifacts = STORAGE_CLIENTS[storage][hadoop];
@@ -29,16 +26,28 @@ export async function installStorageClient(
     const message = `The sandbox has no client of ${storage} for HBase ${lineName} (Hadoop ${hadoop}). Take another pair.`;
     throw new Failure('sandbox.failed', message);
   }
+  const what = `${storage} client of HBase ${lineName}`;
+  return installExtras({ name: `${storage}-client-${hadoop}`, what, artifacts }, options);
+}
+
+/**
+ * Jars beside those of a line, in a folder of their own: clusters without them keep their class path, and so the class
+ * archives that are recorded for it.
+ */
+export async function installExtras(
+  { name, what, artifacts }: { name: string; what: string; artifacts: readonly string[] },
+  { cacheDir = defaultCacheDir(), onProgress }: InstallOptions = {},
+): Promise<string[]> {
   const pom = formatClientPom(artifacts);
   const hash = createHash('sha256').update(pom).digest('hex').slice(0, 12);
-  const folder = join(cacheDir, 'hbase', `${storage}-client-${hadoop}-${hash}`);
+  const folder = join(cacheDir, 'hbase', `${name}-${hash}`);
   await withFileLock(`${folder}.lock`, async () => {
     if (existsSync(folder)) return;
-    const report = createReporter(`${storage} client of HBase ${lineName}`, onProgress);
+    const report = createReporter(what, onProgress);
     const java = getJavaTools();
     await withScratch(folder, (scratch) =>
       reportWhile(report, 'fetching with Maven', copyJars({ pom, folder: scratch, java })),
     );
   });
-  return (await readdir(join(folder, 'lib'))).toSorted().map((name) => join(folder, 'lib', name));
+  return (await readdir(join(folder, 'lib'))).toSorted().map((jar) => join(folder, 'lib', jar));
 }
