@@ -13,6 +13,7 @@ const SHARED = [
   'guarded_places',
   'storages',
   'files',
+  'public_bucket',
   'hdfs',
   'marks',
   'descriptors',

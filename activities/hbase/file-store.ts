@@ -33,7 +33,7 @@ export interface FileStore {
 export interface HdfsVerbs {
   /** Files below a folder that their writer has not closed: their length is not known. Other file systems report none. */
   listOpenFiles(folder: string): Promise<string[]>;
-  /** Also of a local folder. undefined if it does not exist, or is in a bucket. */
+  /** Also of a local folder. undefined if it does not exist, or is in a bucket that cannot be tried without a login. */
   readFolderRights(folder: string): Promise<FolderRights | undefined>;
   /** Fails unless the superuser has allowed snapshots of the folder. They are listed in `<folder>/.snapshot`. */
   createFolderSnapshot(folder: string, name: string): Promise<void>;
@@ -46,11 +46,9 @@ export type FileEntry = z.output<typeof fileEntry>;
 export const measure = z.object({ bytes: count, files: count });
 
 export const folderRights = z.object({
-  owner: text,
-  group: text,
-  /** Octal. */
-  mode: text,
-  /** Every user may enter it, and each folder above it. */
+  /** A folder in a bucket has neither owner nor mode. The mode is octal. */
+  posix: z.object({ owner: text, group: text, mode: text }).optional(),
+  /** Every user may enter it, and each folder above it. In a bucket: it can be listed or read without a login. */
   isOpenToAll: z.boolean(),
 });
 export type FolderRights = z.output<typeof folderRights>;

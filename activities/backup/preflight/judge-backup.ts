@@ -78,9 +78,17 @@ export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFi
 /** Only said: the mode may be the site's own choice, and a backup that is not made helps no one. */
 function judgeRights({ root, place, state: { rights } }: Omit<JudgedRoot, 'request'>): BackupFinding[] {
   if (rights?.isOpenToAll !== true) return [];
-  const message = `${root.uri} belongs to ${rights.owner}:${rights.group} and has mode ${rights.mode}: every user can read the rows of all its backups, whatever HBase grants.`;
-  const fix = `Run \`hdfs dfs -chmod o-rwx ${root.uri}\`, and give other clusters their rights by name: see docs/security.md.`;
-  return [{ level: 'info', cluster: place.name, code: 'root.open', message, fix }];
+  const { posix } = rights;
+  const said = posix
+    ? {
+        message: `${root.uri} belongs to ${posix.owner}:${posix.group} and has mode ${posix.mode}: every user can read the rows of all its backups, whatever HBase grants.`,
+        fix: `Run \`hdfs dfs -chmod o-rwx ${root.uri}\`, and give other clusters their rights by name: see docs/security.md.`,
+      }
+    : {
+        message: `${root.uri} can be listed or read without a login, at least from the gateway of ${place.name}.`,
+        fix: 'Block public access to the bucket, and let its policy name the users of the clusters: see docs/security.md.',
+      };
+  return [{ level: 'info', cluster: place.name, code: 'root.open', ...said }];
 }
 
 interface JudgedCopyRoot extends Pick<JudgedRoot, 'place' | 'state'> {

@@ -10,13 +10,13 @@ module TemporalHBase
       files.respond_to?(:isFileClosed) ? open_below(files, path) : []
     end
 
-    # nil for a folder that does not exist, and in a bucket, whose modes are made up.
+    # nil for a folder that does not exist. In a bucket, owner and mode are made up.
     def read_folder_rights(request)
       path, files = resolve(request)
-      return nil if Storages.object_store?(files)
+      return bucket_rights(files, path) if Storages.object_store?(files)
       status = files.getFileStatus(path)
       mode = status.getPermission.toShort
-      { 'owner' => status.getOwner, 'group' => status.getGroup, 'mode' => mode.to_s(8),
+      { 'posix' => { 'owner' => status.getOwner, 'group' => status.getGroup, 'mode' => mode.to_s(8) },
         'isOpenToAll' => mode & 1 == 1 && reachable?(files, path.getParent) }
     rescue Java::JavaIo::FileNotFoundException
       nil
@@ -39,6 +39,11 @@ module TemporalHBase
     def resolve(request)
       path = HadoopFs::Path.new(request.fetch('folder'))
       [path, path.getFileSystem(@cluster.conf)]
+    end
+
+    def bucket_rights(files, path)
+      open = PublicBucket.new(files).open?(path)
+      open.nil? ? nil : { 'isOpenToAll' => open }
     end
 
     def reachable?(files, folder)

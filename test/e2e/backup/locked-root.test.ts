@@ -15,6 +15,12 @@ const EXPIRY = { ...PLACE, keep: { last: 1 }, grace: '0s' };
 const backUp = async (bench: Bench, table: string): Promise<string> =>
   (await runWorkflow<BackupReport>(bench, 'backUpTables', { ...PLACE, tables: [table], digests: true })).backupId;
 
+function asOwner(...words: string[]): Promise<string> {
+  const hbase = path.join(sharedSandbox().clusters.old.binDir, 'hbase');
+  const script = path.join(import.meta.dirname, 'bucket-owner.rb');
+  return runProgramOrFail([hbase, ...JRUBY, script, ...words], { timeoutMs: 120_000 });
+}
+
 async function expectWaiting(bench: Bench, id: string): Promise<void> {
   const { expired, decisions } = await runWorkflow<ExpiryReport>(bench, 'expireBackups', EXPIRY);
   expect(expired).toEqual([]);
@@ -32,7 +38,10 @@ test('a root whose files belong to another user: takes backups and drills; an ex
   const asSuperuser = (...words: string[]) => runHdfs(sandbox, 'hdfs', ['dfs', ...words, uris.own]);
   await loadTables(sandbox.clusters.old, [{ name: table, rows: 100 }]);
   const first = await backUp(bench, table);
-  expect(await cluster.readFolderRights(uris.own)).toMatchObject({ owner: 'hbase', mode: '755', isOpenToAll: true });
+  expect(await cluster.readFolderRights(uris.own)).toMatchObject({
+    posix: { owner: 'hbase', mode: '755' },
+    isOpenToAll: true,
+  });
 
   // Everyone may add to a folder, and only the owner of a file may remove it.
   const listed = (await runHdfs(sandbox, 'hdfs', ['dfs', '-ls', '-R', uris.own])).split('\n');
@@ -66,12 +75,6 @@ test('a bucket with Object Lock: takes backups, and has them again after someone
   const namespace = newNamespace();
   const table = `${namespace}:t`;
   const { sandbox } = await makeOwnRoots(sharedSandbox(), namespace);
-  const script = [
-    path.join(sandbox.clusters.old.binDir, 'hbase'),
-    ...JRUBY,
-    path.join(import.meta.dirname, 'object-lock.rb'),
-  ] as const;
-  const asOwner = (...words: string[]) => runProgramOrFail([...script, ...words], { timeoutMs: 120_000 });
   await asOwner('create', bucket);
   await setInClustersFile(sandbox, ['storageRoots', 'own', 'uri'], `s3a://${bucket}/backups`);
   await setInClustersFile(sandbox, ['storageRoots', 'own', 'lockedFor'], '1d');
@@ -89,4 +92,21 @@ test('a bucket with Object Lock: takes backups, and has them again after someone
     result: 'equal',
   });
   expect(await bench.findNewLeaks()).toEqual([]);
+});
+
+test('a bucket whose policy lets everyone in: the clients of both lines see it, also if it can only be read', async () => {
+  const bucket = newNamespace().replaceAll('_', '-');
+  const root = `s3a://${bucket}/backups`;
+  await using opened = openClusters(sharedSandbox().clustersFile);
+  const look = () => Promise.all(['old', 'new'].map((name) => opened.cluster(name).readFolderRights(root)));
+  const [open, closed] = [{ isOpenToAll: true }, { isOpenToAll: false }];
+  await asOwner('create', bucket);
+  expect(await look()).toEqual([closed, closed]);
+  await asOwner('allow', bucket, 'ListBucket', '');
+  expect(await look()).toEqual([open, open]);
+  await opened.cluster('old').files.create(`${root}/a folder/file`, 'rows');
+  await asOwner('allow', bucket, 'GetObject', '/others/*');
+  expect(await look()).toEqual([closed, closed]);
+  await asOwner('allow', bucket, 'GetObject', '/backups/*');
+  expect(await look()).toEqual([open, open]);
 });

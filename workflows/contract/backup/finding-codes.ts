@@ -11,7 +11,7 @@ export const BACKUP_CODES = {
   'root.open': row(
     'info',
     'Every user can read the root, and so all rows in it',
-    'Take the rights of others away: `hdfs dfs -chmod o-rwx`',
+    'Take the rights of others away: `hdfs dfs -chmod o-rwx`, or block public access to the bucket',
   ),
   'root.full': row(
     'error',

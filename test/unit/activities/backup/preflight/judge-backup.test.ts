@@ -55,16 +55,20 @@ describe('judgeBackup', () => {
   });
 
   test('a root that every user can read: is said with owner and mode, and nothing is against it', async () => {
-    const judge = async (isOpenToAll: boolean) => {
+    const judge = async (
+      isOpenToAll: boolean,
+      held: object = { posix: { owner: 'ops', group: 'staff', mode: '755' } },
+    ) => {
       const known = await factsOf({});
       return judgeBackup({
         ...known,
-        state: { ...known.state, rights: { owner: 'ops', group: 'staff', mode: '755', isOpenToAll } },
+        state: { ...known.state, rights: { ...held, isOpenToAll } },
       });
     };
     expect(await judge(true)).toMatchObject([
       { level: 'info', code: 'root.open', message: expect.stringContaining('ops:staff and has mode 755') },
     ]);
+    expect(await judge(true, {})).toMatchObject([{ message: expect.stringContaining('without a login') }]);
     expect(await judge(false)).toEqual([]);
   });
 

@@ -1,5 +1,6 @@
 # The owner of the S3 server. `create BUCKET`: with Object Lock for a day. `destroy BUCKET` tries to delete every version, and prints how
-# many are left. `undelete BUCKET` removes the delete markers, as docs/security.md says.
+# many are left. `undelete BUCKET` removes the delete markers, as docs/security.md says. `allow BUCKET ACTION PATH` makes that the
+# whole policy, for everyone.
 require 'java'
 
 S3 = com.amazonaws.services.s3
@@ -33,6 +34,9 @@ when 'create'
   request.putCustomRequestHeader('x-amz-bucket-object-lock-enabled', 'true')
   client.createBucket(request)
   lock(client, bucket)
+when 'allow'
+  rule = %({"Effect":"Allow","Principal":{"AWS":["*"]},"Action":["s3:#{ARGV[2]}"],"Resource":["arn:aws:s3:::#{bucket}#{ARGV[3]}"]})
+  client.setBucketPolicy(bucket, %({"Version":"2012-10-17","Statement":[#{rule}]}))
 when 'destroy'
   refused = versions(client, bucket).select { |one| !one.isDeleteMarker && one.getSize > 0 }.count do |one|
     client.deleteObject(bucket, one.getKey)
