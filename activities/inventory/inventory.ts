@@ -47,6 +47,8 @@ export interface StorageRoot {
   protect?: 'hdfsSnapshots';
   /** The storage refuses to delete a file for so long after it was written. */
   lockMs?: number;
+  /** The events of a backup stay for so long after it has expired. @default for ever */
+  auditMs?: number;
   /** Of WALs that are archived from now on. @default none */
   walCompression?: 'gzip';
 }

@@ -37,10 +37,11 @@ export function parseInventory(file: string, text: string): Inventory {
   const problems = checkInventory({ input: data, clusters, source });
   if (problems.length > 0) throw refuseConfigFile(CLUSTERS_FILE, { file, problems });
   const commands = mapValues(data.commands, toNamedCommand);
-  const storageRoots = mapValues(data.storageRoots, (name, { lockedFor, ...input }) => ({
+  const storageRoots = mapValues(data.storageRoots, (name, { lockedFor, auditFor, ...input }) => ({
     name,
     ...input,
     lockMs: lockedFor,
+    auditMs: auditFor,
   }));
   const alerts = mapValues(data.alerts, (name, input) => toAlertTarget(name, { input, file }));
   return { file, clusters, commands, storageRoots, alerts };

@@ -214,6 +214,7 @@ const storageRootSchema = object({
   copier: copierSchema.optional(),
   protect: z.literal('hdfsSnapshots', { error: 'must be "hdfsSnapshots"' }).optional(),
   lockedFor: durationSchema({ least: '1s', most: '3660d' }).optional(),
+  auditFor: durationSchema({ least: '1d', most: '36600d' }).optional(),
   walCompression: z.literal('gzip', { error: 'must be "gzip"' }).optional(),
 })
   .refine(({ uri, copier }) => copier?.kind !== 'azcopy' || /^(?:wasb|abfs)s?:/.test(uri), {

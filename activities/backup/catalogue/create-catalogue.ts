@@ -15,7 +15,7 @@ import type { FileStore } from '../../hbase/cluster.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
 import { ensureRoot, readRoot, type RootClaim, type RootFacts } from './catalogue-root.ts';
 import { boundReads, type CatalogueStore } from './catalogue-store.ts';
-import { appendEvent, type EventsOfBackup, readEvents } from './events.ts';
+import { appendEvent, type EventsOfBackup, readEvents, removeEvents } from './events.ts';
 import { addDigests, type DigestedTable, readDigests, readFileList, writeFiles } from './file-lists.ts';
 import { createLeases, type Leases } from './leases.ts';
 import { type BackupHistory, listExpired, listUnfinished, readAll, readHistory, readOne } from './read-catalogue.ts';
@@ -65,6 +65,8 @@ export interface RootCatalogue {
   listExpired(): Promise<BackupId[]>;
   /** Removes record and file lists of a backup with the event `expired`; its events stay. */
   removeExpired(id: BackupId): Promise<void>;
+  /** Removes the events of an expired backup, the last that is left of it. */
+  removeEvents(backup: BackupHistory): Promise<void>;
   readonly leases: Leases;
   /** One run at a time copies backups into the root: the undo of another would remove what it has just copied. */
   readonly copyLeases: Leases;
@@ -96,6 +98,7 @@ export function createCatalogue({ files, rootUri, nowMs }: CatalogueOptions): Ro
     removeUnfinished: async (id) => removeUnfinished(store, requireBackupId(id)),
     listExpired: () => listExpired(store),
     removeExpired: async (id) => removeExpired(store, requireBackupId(id)),
+    removeEvents: async ({ id, events }) => removeEvents(store, requireBackupId(id), events),
     leases: createLeases(store),
     copyLeases: createLeases({ ...store, paths: { ...paths, leases: paths.copyLeases } }),
   };

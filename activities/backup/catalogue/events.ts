@@ -46,12 +46,18 @@ async function readEvent(
 ): Promise<NamedEvent | DamagedBackup> {
   const path = `${store.paths.eventsOf(id)}/${name}`;
   const text = await store.files.read(path);
-  if (text === undefined)
-    return { id, path, why: 'it was listed, but does not exist any more; events are never deleted' };
+  if (text === undefined) return { id, path, why: 'it was listed, but does not exist any more' };
   const parsed = parseEvent(text);
   if ('damage' in parsed) return { id, path, why: parsed.damage };
   if (nameEvent(parsed.value) !== name) return { id, path, why: 'its name does not match its content' };
   return { name, event: parsed.value };
+}
+
+/** The last one, `expired`, goes last: without it, those that a crash leaves would tell of a record that was lost. */
+export async function removeEvents(store: CatalogueStore, id: BackupId, events: readonly NamedEvent[]): Promise<void> {
+  const folder = store.paths.eventsOf(id);
+  for (const { name } of events.slice(0, -1)) await store.files.remove(`${folder}/${name}`);
+  await store.files.remove(folder, { recursive: true });
 }
 
 /** `<time>~<kind>~<8 hex of the content's sha256>.json`: sorts by time, and tells a changed content. */

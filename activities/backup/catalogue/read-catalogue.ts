@@ -98,7 +98,9 @@ async function readFound(store: CatalogueStore, id: BackupId, hasEvents: boolean
     store.files.read(store.paths.record(id)),
     hasEvents ? readEvents(store, id) : { events: [], damaged: [] },
   ]);
-  return { id, record: text === undefined ? undefined : parseRecordOf(id, text), events };
+  if (text !== undefined) return { id, record: parseRecordOf(id, text), events };
+  // An expiry may have deleted them between the listing and the reading.
+  return { id, record: undefined, events: events.damaged.length > 0 ? await readEvents(store, id) : events };
 }
 
 function parseRecordOf(id: BackupId, text: string): ParsedFile<BackupRecord> {

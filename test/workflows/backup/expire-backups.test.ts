@@ -110,3 +110,18 @@ test('expiry: cancelled it lets the root go, and the next one finishes it', asyn
     expect(await site.run('expireBackups', EXPIRY)).toMatchObject({ expired: [first] });
   });
 });
+
+test('expiry: deletes the events of a backup that expired longer ago than auditFor', async () => {
+  await env.withWorld(async (site) => {
+    const ids = [...(await twoBackups(site)), await backUp(site, {})];
+    const root = site.roots.get('backups')!;
+    const listEvents = async () =>
+      (await site.source.cluster.files.list(`${root.uri}/.temporal-hbase/events`)).map(({ name }) => name);
+    await site.run('expireBackups', EXPIRY);
+    expect(await listEvents()).toEqual(ids.slice(0, 2).toSorted());
+    site.roots.set('backups', { ...root, auditMs: 1 });
+    await site.run('expireBackups', EXPIRY);
+    expect(await listEvents()).toEqual(ids.slice(1, 2));
+    expect(await site.run('auditBackups', PLACE)).toMatchObject({ unread: [] });
+  });
+});

@@ -5,6 +5,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import { withRoot } from '../../../backup/roots/with-root.ts';
 import { findTampering } from '../../../backup/catalogue/find-tampering.ts';
 import { openChain, listChains } from '../../../backup/exports/open-chain.ts';
+import { readKeptHistory } from '../../../backup/audit/audit-retention.ts';
 import { toAuditEntries } from '../../../backup/audit/to-audit-entries.ts';
 import { type ChainAudit, readChainAudit } from '../../../backup/audit/to-export-entries.ts';
 
@@ -49,7 +50,7 @@ function readAuditPage({ question, root, world }: RootAsked): Promise<Omit<Audit
   const place = { cluster: question.cluster, root };
   return withRoot({ place, world, phase: `reading the audit of ${root}` }, async ({ catalogue, rootUri }, { deps }) => {
     const [history, chains] = await Promise.all([
-      catalogue.readHistory(),
+      readKeptHistory({ catalogue, rootUri }, deps),
       readChains(deps, { cluster: question.cluster, rootUri }),
     ]);
     const damaged = [...[...history, ...chains].flatMap((one) => one.damaged), ...findTampering(history)];

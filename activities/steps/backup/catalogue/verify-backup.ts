@@ -2,6 +2,7 @@ import { defineActivity } from '../../../step/define-step.ts';
 import { withRoot } from '../../../backup/roots/with-root.ts';
 import { findTampering } from '../../../backup/catalogue/find-tampering.ts';
 import { recordDamage } from '../../../backup/catalogue/record-damage.ts';
+import { readKeptHistory } from '../../../backup/audit/audit-retention.ts';
 import { auditBackup } from '../../../backup/audit/audit-backup.ts';
 
 /**
@@ -19,7 +20,7 @@ export const verifyBackup = defineActivity({
       const at = new Date(world.deps.nowMs()).toISOString();
       const about = state.record.tables.every(({ read }) => read !== undefined) ? 'everything' : undefined;
       await recordDamage(root.catalogue, backup, { kind: 'audit', at, by, about, damaged: audit.damaged });
-      const tampered = findTampering(await root.catalogue.readHistory()).map(({ path, why }) => `${path}: ${why}`);
+      const tampered = findTampering(await readKeptHistory(root, world.deps)).map(({ path, why }) => `${path}: ${why}`);
       return { ...audit, tampered };
     }),
 });

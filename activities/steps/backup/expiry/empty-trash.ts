@@ -1,6 +1,7 @@
 import type { BackupState } from '../../../../workflows/contract/backup/record.ts';
 import type { EmptiedTrash, EmptyTrashInput, ExpiryCounts } from '../../../../workflows/contract/backup/expiry.ts';
 import { defineActivity } from '../../../step/define-step.ts';
+import { listOutdated } from '../../../backup/audit/audit-retention.ts';
 import { changeEach, type LeasedRoot, requireAlone, withLeasedRoot } from '../../../backup/roots/leased-root.ts';
 import { countAll, putBackNeeded } from '../../../backup/roots/put-back-needed.ts';
 import { countTrash, type FoundTrash, splitTrash } from '../../../backup/roots/root-trash.ts';
@@ -38,6 +39,7 @@ async function empty(held: LeasedRoot, input: EmptyTrashInput): Promise<EmptiedT
     await deleteTrash(held, old);
     // Another expiry, or an attempt before this one, may have finished it.
     const expired = new Set([...input.expiring.filter((id) => !known.has(id)), ...(await removeRecords(held))]);
+    await removeOutdatedEvents(held);
     return { stops, putBack, freed: countTrash(old), expired: [...expired] };
   }
 }
@@ -72,4 +74,9 @@ async function removeRecords(held: LeasedRoot): Promise<string[]> {
   const expired = await catalogue.listExpired();
   await changeEach(held, { items: expired, phase: 'removing records' }, (id) => catalogue.removeExpired(id));
   return expired;
+}
+
+async function removeOutdatedEvents(held: LeasedRoot): Promise<void> {
+  const items = await listOutdated(held, held.world.deps);
+  await changeEach(held, { items, phase: 'removing old events' }, (backup) => held.catalogue.removeEvents(backup));
 }

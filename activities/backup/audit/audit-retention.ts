@@ -1,0 +1,41 @@
+import type { StepDeps } from '../../step/deps.ts';
+import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
+import type { BackupHistory } from '../catalogue/read-catalogue.ts';
+import { getLockedAfterMs } from '../roots/root-lock.ts';
+
+type Deps = Pick<StepDeps, 'inventory' | 'nowMs'>;
+
+interface AuditedRoot {
+  rootUri: string;
+  catalogue: RootCatalogue;
+}
+
+/** What the audit of a root holds. What is outdated is left out already: an expiry may be deleting its events now. */
+export async function readKeptHistory({ rootUri, catalogue }: AuditedRoot, deps: Deps): Promise<BackupHistory[]> {
+  const history = await catalogue.readHistory();
+  const outdated = new Set(findOutdated(history, getAuditFromMs(deps, rootUri)));
+  return history.filter((backup) => !outdated.has(backup));
+}
+
+/** Expired backups whose events have been kept for as long as `auditFor` of the root says. */
+export async function listOutdated({ rootUri, catalogue }: AuditedRoot, deps: Deps): Promise<BackupHistory[]> {
+  const fromMs = getAuditFromMs(deps, rootUri);
+  return fromMs === -Infinity ? [] : findOutdated(await catalogue.readHistory(), fromMs);
+}
+
+/** Of two names for one root, the longer time counts. */
+function getAuditFromMs(deps: Deps, rootUri: string): number {
+  const same = [...deps.inventory.storageRoots.values()].filter(({ uri }) => uri === rootUri);
+  const keptMs = same.length === 0 ? Infinity : Math.max(...same.map(({ auditMs = Infinity }) => auditMs));
+  return Math.min(deps.nowMs() - keptMs, getLockedAfterMs(deps, rootUri));
+}
+
+/** One that a record names as the backup before it stays: only its events show that no one has removed it. */
+function findOutdated(history: readonly BackupHistory[], fromMs: number): BackupHistory[] {
+  const named = new Set(history.map(({ record }) => record?.follows?.id));
+  return history.filter(({ id, record, events, damaged }) => {
+    const last = events.at(-1)?.event;
+    const isGone = record === undefined && damaged.length === 0 && last?.kind === 'expired';
+    return isGone && Date.parse(last.at) < fromMs && !named.has(id);
+  });
+}
