@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Application, buildApplication, buildRouteMap, text_en } from '@stricli/core';
+import { auditCommand } from './commands/audit.ts';
 import { backupRoutes } from './commands/backup.ts';
 import { checkCommand } from './commands/check.ts';
 import { compareCommand } from './commands/compare.ts';
@@ -55,6 +56,7 @@ const routes = buildRouteMap<string, AppContext>({
     clean: cleanCommand,
     unfence: unfenceCommand,
     list: listCommand,
+    audit: auditCommand,
     backup: backupRoutes,
     snapshot: snapshotRoutes,
     root: rootRoutes,

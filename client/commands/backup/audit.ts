@@ -1,8 +1,8 @@
-import { Failure } from '../../../workflows/contract/failure.ts';
 import { openBackups } from '../../backup/open-backups.ts';
 import { requireWorker } from '../../temporal/require-worker.ts';
+import { AUDIT_FLAGS, toSince } from '../../terminal/audit-flags.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
-import { flag, neededText, text, ONE_SET } from '../../terminal/flags.ts';
+import { neededText, text, ONE_SET } from '../../terminal/flags.ts';
 import type { AuditPage } from '../../../workflows/contract/backup/audit.ts';
 import { formatColumns } from '../../render/columns.ts';
 
@@ -27,13 +27,12 @@ export const backupAuditCommand = defineCommand<AuditFlags>({
     cluster: neededText('Cluster whose gateway reads the roots', 'cluster'),
     root: text('Storage root of the clusters file (default: every root)', 'root'),
     set: ONE_SET,
-    since: text('Only entries since this time, or younger than this (default: all)', '30d'),
-    lines: flag('Print JSON Lines: one object per line'),
+    ...AUDIT_FLAGS,
   },
   exits: { [UNSOUND]: 'a root could not be read, so entries are missing' },
   async run({ flags, context, output }) {
     const { cluster, root, set } = flags;
-    const since = flags.since === undefined ? undefined : await toSince(flags.since, context.nowMs());
+    const since = await toSince(flags.since, context.nowMs());
     await using connected = await context.connect(flags);
     await requireWorker(connected);
     const client = await openBackups(connected, output);
@@ -50,16 +49,6 @@ export const backupAuditCommand = defineCommand<AuditFlags>({
     return audit.unread.length === 0 ? 0 : UNSOUND;
   },
 });
-
-/** An age such as `30d`, or a time with its zone. */
-async function toSince(given: string, nowMs: number): Promise<string> {
-  const { parseDuration } = await import('../../../workflows/contract/requests/duration.ts');
-  const ageMs = parseDuration(given);
-  const ms = ageMs === undefined ? Date.parse(given) : nowMs - ageMs;
-  if (!Number.isNaN(ms)) return new Date(ms).toISOString();
-  const message = `--since ${JSON.stringify(given)} must be an age or a time, such as 30d or 2026-11-01T00:00:00Z.`;
-  throw new Failure('request.invalid', message);
-}
 
 /** A line for each, oldest first, and what could not be read. */
 export function formatAudit({ entries, unread }: AuditPage): string[] {

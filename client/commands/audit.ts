@@ -1,0 +1,32 @@
+import { formatColumns } from '../render/columns.ts';
+import type { RunAuditEntry } from '../runs/read-run-audit.ts';
+import { AUDIT_FLAGS, toSince } from '../terminal/audit-flags.ts';
+import { defineCommand } from '../terminal/define-command.ts';
+
+export const auditCommand = defineCommand<{ since?: string; lines?: boolean }>({
+  brief: 'Show who started, approved or cancelled which run, and who asked for row keys; needs no worker',
+  examples: ['temporal-hbase audit --since 30d', 'temporal-hbase audit --lines > runs.jsonl'],
+  flags: AUDIT_FLAGS,
+  async run({ flags, context, output }) {
+    const since = await toSince(flags.since, context.nowMs());
+    await using connected = await context.connect(flags);
+    const { readRunAudit } = await import('../runs/read-run-audit.ts');
+    const entries = await readRunAudit(connected.client, since);
+    output.document({ entries });
+    const lines = flags.lines === true ? entries.map((entry) => JSON.stringify(entry)) : formatEntries(entries);
+    for (const line of lines) output.line(line);
+  },
+});
+
+function formatEntries(entries: readonly RunAuditEntry[]): string[] {
+  if (entries.length === 0) return ['no entries'];
+  const rows = entries.map(({ at, action, via, workflowId, by = '', identity = '' }) =>
+    [at.slice(0, 19), via === 'signal' ? `${action} (signal)` : action, workflowId, by, identity].map(toOneLine),
+  );
+  return formatColumns([['AT', 'ACTION', 'RUN', 'BY', 'CLIENT'], ...rows]);
+}
+
+/** Senders choose these words: they must not be able to forge a line. */
+function toOneLine(text: string): string {
+  return text.replaceAll(/[\p{Cc}\s]+/gu, ' ');
+}

@@ -1,0 +1,108 @@
+import type { Client } from '@temporalio/client';
+import type { temporal } from '@temporalio/proto';
+import { inParallel } from '../../activities/in-parallel.ts';
+import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
+import type { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { lookAgain } from '../temporal/look-again.ts';
+import { readFirst, toIsoTime } from '../temporal/sdk-internals.ts';
+
+/** One thing that someone asked of a run. The fields are explained in docs/alerts.md. */
+export interface RunAuditEntry {
+  at: string;
+  action: string;
+  workflowType: string;
+  workflowId: string;
+  by?: string;
+  identity?: string;
+  via?: 'update' | 'signal';
+  body?: unknown;
+}
+
+type Asked = Pick<RunAuditEntry, 'action' | 'via'> & {
+  identity: string | null | undefined;
+  input?: temporal.api.common.v1.IPayloads | null | undefined;
+};
+
+/** They change tables or show their keys. What is done in a backup root is in the audit of that root. */
+const AUDITED: readonly (keyof typeof WORKFLOW_TYPES)[] = [
+  'migrateTables',
+  'replicateTables',
+  'compareTables',
+  'copyTables',
+  'copyRoot',
+  'openRootCopy',
+  'restoreTables',
+  'importTables',
+  'restoreSnapshot',
+  'removeSnapshots',
+  'stopArchive',
+  'liftFence',
+  'cleanRun',
+];
+const ASKED_AT_ONCE = 4;
+
+/** From the histories that Temporal still has, oldest first. Needs no worker. `since` is an ISO time. */
+export async function readRunAudit(client: Client, since?: string): Promise<RunAuditEntry[]> {
+  const runs = await lookAgain({ what: 'the list of runs' }, () => listRuns(client, since));
+  const found = await inParallel({ items: runs, limit: ASKED_AT_ONCE }, (run) => readEntries(client, run));
+  // A run that was reset has the beginning of its history a second time.
+  const entries = new Map(found.flat().map((entry) => [JSON.stringify(entry), entry]));
+  const wanted = [...entries.values()].filter(({ at }) => since === undefined || at >= since);
+  return wanted.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}
+
+interface ListedRun {
+  workflowType: string;
+  workflowId: string;
+  runId: string;
+}
+
+async function listRuns(client: Client, since: string | undefined): Promise<ListedRun[]> {
+  const ofTypes = `WorkflowType IN (${AUDITED.map((type) => `'${type}'`).join(', ')})`;
+  const query =
+    since === undefined ? ofTypes : `${ofTypes} AND (CloseTime >= '${since}' OR ExecutionStatus = 'Running')`;
+  const runs = [];
+  for await (const { type, workflowId, runId } of client.workflow.list({ query }))
+    runs.push({ workflowType: type, workflowId, runId });
+  return runs;
+}
+
+async function readEntries(client: Client, { runId, ...run }: ListedRun): Promise<RunAuditEntry[]> {
+  const handle = client.workflow.getHandle(run.workflowId, runId);
+  const { events } = await lookAgain({ what: `the history of ${run.workflowId}` }, () => handle.fetchHistory());
+  const entries: RunAuditEntry[] = [];
+  for (const event of events ?? []) {
+    const asked = findAsked(event);
+    if (asked === undefined) continue;
+    const { action, via, identity, input } = asked;
+    const body = await readFirst<Body>(client.options.loadedDataConverter, input ?? {});
+    const by = typeof body?.by === 'string' ? body.by : undefined;
+    const entry = { at: toIsoTime(event.eventTime) ?? '', action, ...run, by, identity: identity || undefined, via };
+    entries.push({ ...entry, body });
+    if (action === 'start' && (body?.showKeys ?? body?.verify?.showKeys) === true)
+      entries.push({ ...entry, action: 'showKeys' });
+  }
+  return entries;
+}
+
+/** What is looked at in an input, which may be anything. */
+interface Body {
+  by?: unknown;
+  showKeys?: unknown;
+  verify?: { showKeys?: unknown } | null;
+}
+
+function findAsked(event: temporal.api.history.v1.IHistoryEvent): Asked | undefined {
+  const started = event.workflowExecutionStartedEventAttributes;
+  if (started && !started.continuedExecutionRunId)
+    return { action: 'start', identity: started.identity, input: started.input };
+  const { meta, input } = event.workflowExecutionUpdateAcceptedEventAttributes?.acceptedRequest ?? {};
+  if (input?.name) return { action: input.name, via: 'update', identity: meta?.identity, input: input.args };
+  const signal = event.workflowExecutionSignaledEventAttributes;
+  if (signal?.signalName && !Object.hasOwn(CHILD_MESSAGES, signal.signalName))
+    return { action: signal.signalName, via: 'signal', identity: signal.identity, input: signal.input };
+  const cancelled = event.workflowExecutionCancelRequestedEventAttributes;
+  if (cancelled) return { action: 'cancel', identity: cancelled.identity };
+  const terminated = event.workflowExecutionTerminatedEventAttributes;
+  return terminated ? { action: 'terminate', identity: terminated.identity } : undefined;
+}
