@@ -6,8 +6,9 @@ export interface FileStore {
   /**
    * Create-if-absent, atomic: writes a temporary file and renames it without overwrite. False when it exists already.
    * `within`: refused when that folder is gone, so that what comes late does not bring it back (H27).
+   * `isPrivate`: a folder that is created for the file is closed to other users; the group and ACLs are left as they are.
    */
-  create(path: string, content: string, options?: { within?: string }): Promise<boolean>;
+  create(path: string, content: string, options?: { within?: string; isPrivate?: true }): Promise<boolean>;
   /** undefined only when the file is provably absent. */
   read(path: string): Promise<string | undefined>;
   /** Names and kinds below a folder; empty when the folder is absent. */

@@ -51,7 +51,8 @@ export function openRecord(store: ClaimStore, runId: RunId): RunRecord {
 
 async function createPlan(store: ClaimStore, plan: RunPlan): Promise<void> {
   const path = store.paths.plan(plan.runId);
-  await store.files.create(path, JSON.stringify(plan));
+  // The folder will hold the boundaries of compared ranges, which are row keys (H33).
+  await store.files.create(path, JSON.stringify(plan), { isPrivate: true });
   const stored = await readPlan(store, plan.runId);
   if (stored.digest === plan.digest) return;
   throw new Failure('run.claimed', `On cluster ${store.cluster}: ${path} is the record of another plan.`, {

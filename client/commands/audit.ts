@@ -20,8 +20,9 @@ export const auditCommand = defineCommand<{ since?: string; lines?: boolean }>({
 
 function formatEntries(entries: readonly RunAuditEntry[]): string[] {
   if (entries.length === 0) return ['no entries'];
-  const rows = entries.map(({ at, action, via, workflowId, by = '', identity = '' }) =>
-    [at.slice(0, 19), via === 'signal' ? `${action} (signal)` : action, workflowId, by, identity].map(toOneLine),
+  const rows = entries.map(
+    ({ at, action, via, workflowId, unread, by = unread === undefined ? '' : '(cannot be decoded)', identity = '' }) =>
+      [at.slice(0, 19), via === 'signal' ? `${action} (signal)` : action, workflowId, by, identity].map(toOneLine),
   );
   return formatColumns([['AT', 'ACTION', 'RUN', 'BY', 'CLIENT'], ...rows]);
 }

@@ -1,8 +1,8 @@
-import type { Client } from '@temporalio/client';
+import { type Client, isGrpcServiceError, ServiceError } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
-import type { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { lookAgain } from '../temporal/look-again.ts';
 import { readFirst, toIsoTime } from '../temporal/sdk-internals.ts';
 
@@ -16,30 +16,30 @@ export interface RunAuditEntry {
   identity?: string;
   via?: 'update' | 'signal';
   body?: unknown;
+  unread?: string;
 }
 
+type HistoryEvent = temporal.api.history.v1.IHistoryEvent;
 type Asked = Pick<RunAuditEntry, 'action' | 'via'> & {
   identity: string | null | undefined;
   input?: temporal.api.common.v1.IPayloads | null | undefined;
 };
 
-/** They change tables or show their keys. What is done in a backup root is in the audit of that root. */
-const AUDITED: readonly (keyof typeof WORKFLOW_TYPES)[] = [
-  'migrateTables',
-  'replicateTables',
-  'compareTables',
-  'copyTables',
-  'copyRoot',
-  'openRootCopy',
-  'restoreTables',
-  'importTables',
-  'restoreSnapshot',
-  'removeSnapshots',
-  'stopArchive',
-  'liftFence',
-  'cleanRun',
+const ONLY_READS = /^(?:list|plan|find|check|show|audit|watch)/;
+/** They are part of another run, or run on schedules. Every other type that writes is audited, also a new one. */
+const LEFT_OUT: readonly (keyof typeof WORKFLOW_TYPES)[] = [
+  'bootstrapTable',
+  'snapshotTables',
+  'backUpTables',
+  'copyBackups',
+  'testRestore',
+  'expireBackups',
+  'archiveWals',
+  'exportTables',
 ];
+const AUDITED = Object.values(WORKFLOW_TYPES).filter((type) => !ONLY_READS.test(type) && !LEFT_OUT.includes(type));
 const ASKED_AT_ONCE = 4;
+const NOT_FOUND = 5;
 
 /** From the histories that Temporal still has, oldest first. Needs no worker. `since` is an ISO time. */
 export async function readRunAudit(client: Client, since?: string): Promise<RunAuditEntry[]> {
@@ -68,21 +68,40 @@ async function listRuns(client: Client, since: string | undefined): Promise<List
 }
 
 async function readEntries(client: Client, { runId, ...run }: ListedRun): Promise<RunAuditEntry[]> {
-  const handle = client.workflow.getHandle(run.workflowId, runId);
-  const { events } = await lookAgain({ what: `the history of ${run.workflowId}` }, () => handle.fetchHistory());
   const entries: RunAuditEntry[] = [];
-  for (const event of events ?? []) {
+  for (const event of await readEvents(client, { ...run, runId })) {
     const asked = findAsked(event);
     if (asked === undefined) continue;
     const { action, via, identity, input } = asked;
-    const body = await readFirst<Body>(client.options.loadedDataConverter, input ?? {});
+    const { body, unread } = await readBody(client, input);
     const by = typeof body?.by === 'string' ? body.by : undefined;
     const entry = { at: toIsoTime(event.eventTime) ?? '', action, ...run, by, identity: identity || undefined, via };
-    entries.push({ ...entry, body });
+    entries.push({ ...entry, body, unread });
     if (action === 'start' && (body?.showKeys ?? body?.verify?.showKeys) === true)
       entries.push({ ...entry, action: 'showKeys' });
   }
   return entries;
+}
+
+/** None of a run that is still listed, but whose retention has ended. */
+async function readEvents(client: Client, { workflowId, runId }: ListedRun): Promise<HistoryEvent[]> {
+  const handle = client.workflow.getHandle(workflowId, runId);
+  try {
+    return (await lookAgain({ what: `the history of ${workflowId}` }, () => handle.fetchHistory())).events ?? [];
+  } catch (error) {
+    const cause = error instanceof ServiceError ? error.cause : error;
+    if (isGrpcServiceError(cause) && Number(cause.code) === NOT_FOUND) return [];
+    throw error;
+  }
+}
+
+/** Anyone can send bytes that cannot be decoded: they must not hide the other entries. */
+async function readBody(client: Client, input: Asked['input']): Promise<{ body?: Body | null; unread?: string }> {
+  try {
+    return { body: await readFirst<Body>(client.options.loadedDataConverter, input ?? {}) };
+  } catch (error) {
+    return { unread: error instanceof Error ? error.message : String(error) };
+  }
 }
 
 /** What is looked at in an input, which may be anything. */
@@ -92,7 +111,7 @@ interface Body {
   verify?: { showKeys?: unknown } | null;
 }
 
-function findAsked(event: temporal.api.history.v1.IHistoryEvent): Asked | undefined {
+function findAsked(event: HistoryEvent): Asked | undefined {
   const started = event.workflowExecutionStartedEventAttributes;
   if (started && !started.continuedExecutionRunId)
     return { action: 'start', identity: started.identity, input: started.input };

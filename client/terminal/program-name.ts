@@ -8,6 +8,7 @@ const WRITTEN = 'temporal-hbase';
 export const COMMAND_WORDS = [
   'advise',
   'approve',
+  'audit',
   'backup',
   'cancel',
   'check',

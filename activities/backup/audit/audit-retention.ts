@@ -30,12 +30,24 @@ function getAuditFromMs(deps: Deps, rootUri: string): number {
   return Math.min(deps.nowMs() - keptMs, getLockedAfterMs(deps, rootUri));
 }
 
-/** One that a record names as the backup before it stays: only its events show that no one has removed it. */
 function findOutdated(history: readonly BackupHistory[], fromMs: number): BackupHistory[] {
-  const named = new Set(history.map(({ record }) => record?.follows?.id));
+  const needed = listNeeded(history);
   return history.filter(({ id, record, events, damaged }) => {
     const last = events.at(-1)?.event;
     const isGone = record === undefined && damaged.length === 0 && last?.kind === 'expired';
-    return isGone && Date.parse(last.at) < fromMs && !named.has(id);
+    return isGone && Date.parse(last.at) < fromMs && !needed.has(id);
   });
+}
+
+/**
+ * Only its events show that a backup which a record names has not been removed. And only events show which roots have copies, so the
+ * last one that was copied to each stays.
+ */
+function listNeeded(history: readonly BackupHistory[]): Set<string | undefined> {
+  const lastCopied = new Map(
+    history.flatMap(({ id, events }) =>
+      events.flatMap(({ event }) => (event.kind === 'copied' ? [[event.root, id] as const] : [])),
+    ),
+  );
+  return new Set([...history.map(({ record }) => record?.follows?.id), ...lastCopied.values()]);
 }

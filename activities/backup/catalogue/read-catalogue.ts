@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type {
   BackupId,
   BackupRecord,
@@ -99,8 +100,14 @@ async function readFound(store: CatalogueStore, id: BackupId, hasEvents: boolean
     hasEvents ? readEvents(store, id) : { events: [], damaged: [] },
   ]);
   if (text !== undefined) return { id, record: parseRecordOf(id, text), events };
-  // An expiry may have deleted them between the listing and the reading.
-  return { id, record: undefined, events: events.damaged.length > 0 ? await readEvents(store, id) : events };
+  return { id, record: undefined, events: await readUntilSteady(store, id, events) };
+}
+
+/** An expiry may be deleting the events of a backup without a record: damage counts only if the next look finds the same. */
+async function readUntilSteady(store: CatalogueStore, id: BackupId, before: EventsOfBackup): Promise<EventsOfBackup> {
+  if (before.damaged.length === 0) return before;
+  const now = await readEvents(store, id);
+  return isDeepStrictEqual(now.damaged, before.damaged) ? now : readUntilSteady(store, id, now);
 }
 
 function parseRecordOf(id: BackupId, text: string): ParsedFile<BackupRecord> {

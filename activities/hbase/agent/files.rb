@@ -11,7 +11,10 @@ module TemporalHBase
     end
 
     def create_file(request)
-      request.change { create(request.fetch('path'), request.fetch('content'), request['within']) }
+      request.change do
+        create_private_parent(request.fetch('path')) if request['isPrivate']
+        create(request.fetch('path'), request.fetch('content'), request['within'])
+      end
     end
 
     def read_file(request)
@@ -203,6 +206,14 @@ module TemporalHBase
 
     def unique
       java.util.UUID.randomUUID.to_s
+    end
+
+    # The bits of the group are the mask of an ACL, by which the user of a second gateway may write there.
+    def create_private_parent(name)
+      path, files = resolve(name)
+      return if Storages.object_store?(files)
+      files.mkdirs(path.getParent.getParent)
+      files.mkdirs(path.getParent, Java::OrgApacheHadoopFsPermission::FsPermission.new('770'))
     end
 
     def create_new(files, path, text)

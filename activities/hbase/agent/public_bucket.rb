@@ -18,7 +18,7 @@ module TemporalHBase
       codes = requests.map { |path, query| ask(path, query) }
       return true if codes.include?(200)
       (codes - REFUSED).empty? ? false : nil
-    rescue Java::JavaIo::IOException, Java::JavaNet::URISyntaxException
+    rescue Java::JavaIo::IOException, Java::JavaNet::URISyntaxException, Java::JavaLang::RuntimeException
       nil
     end
 

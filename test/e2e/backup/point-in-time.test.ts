@@ -16,6 +16,7 @@ import {
   sharedSandbox,
   startTraffic,
 } from '../support.ts';
+import { untilLater } from './restore-an-instant.ts';
 
 let opened: OpenedClusters;
 beforeAll(() => {
@@ -25,12 +26,6 @@ afterAll(() => opened[Symbol.asyncDispose]());
 
 const execute = <T>(bench: Bench, type: string, request: object) =>
   runWorkflow<T>(bench, type, { root: BACKUP_ROOT, ...request });
-
-/** @returns a time after `ms`, which has come. */
-function untilLater(ms: number): Promise<number> {
-  const what = `a time after ${new Date(ms).toISOString()}`;
-  return waitUntil(() => (Date.now() > ms ? Date.now() : undefined), { what, timeoutMs: 60_000 });
-}
 
 test('a table at an instant: comes back as its writer had acknowledged it, before what was written later', async () => {
   const namespace = newNamespace();

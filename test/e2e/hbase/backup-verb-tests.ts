@@ -217,6 +217,15 @@ export function definePlainBackupVerbTests(open: () => HBaseCluster): void {
     });
   });
 
+  test('a private file: its folder is closed to other users, and those above it are not', async () => {
+    const cluster = open();
+    const folder = `${(await cluster.readFacts()).defaultFs}/tmp/${newNamespace()}`;
+    await cluster.files.create(`${folder}/run/plan`, '{}', { isPrivate: true });
+    expect(await cluster.readFolderRights(folder)).toMatchObject({ posix: { mode: '755' } });
+    expect(await cluster.readFolderRights(`${folder}/run`)).toMatchObject({ posix: { mode: '750' } });
+    await cluster.files.remove(folder, { recursive: true });
+  });
+
   test('many writers of one file: one creates it, and it is whole, on HDFS and on a local file system', async () => {
     const cluster = open();
     const { files } = cluster;

@@ -7,6 +7,7 @@ import { type SandboxDescription, startSandbox } from '../../../sandbox/index.ts
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
 import { runHdfs } from '../backup/own-roots.ts';
+import { restoreAnInstant } from '../backup/restore-an-instant.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
 import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
@@ -44,7 +45,7 @@ async function createZone(sandbox: SandboxDescription, { zone, key }: { zone: st
   await runProgramOrFail([...admin, '-createZone', '-keyName', key, '-path', zone], { timeoutMs: 60_000, env });
 }
 
-test('an encrypted table under a live writer: is migrated, compared, backed up into an encryption zone of a KMS and restored', async () => {
+test('an encrypted table under a live writer: is migrated, compared, archived, backed up into an encryption zone of a KMS and restored', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'thb-keys-'));
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rm(folder, { recursive: true }));
@@ -80,8 +81,15 @@ test('an encrypted table under a live writer: is migrated, compared, backed up i
   await createZone(description, { zone: '/foreign', key: 'foreign' });
   await expect(opened.cluster('new').files.probeWrite('/foreign')).rejects.toThrow(/DECRYPT_EEK.*foreign/);
   expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
+  // Only `old` encrypts its WALs.
+  await restoreAnInstant(bench);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
-  await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });
+  await runWorkflow<BackupReport>(bench, 'backUpTables', {
+    ...place,
+    tables: [TABLE],
+    digests: true,
+    allowOtherCluster: true,
+  });
   expect(await runWorkflow<DrillReport>(bench, 'testRestore', place)).toMatchObject({ result: 'equal' });
   const before = await digestWhole(opened.cluster('new'), TABLE);
   await runWorkflow(bench, 'restoreTables', {

@@ -7,20 +7,10 @@ import { WAYS, WAYS_TABLE } from '../../../client/demo/ways/ways.ts';
 import { OperationClient } from '../../../client/runs/operation-client.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
-import { checkLedger, loadTables, startSandbox, type StartedSandbox, WRITER_FAMILIES } from '../../../sandbox/index.ts';
-import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
-import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import { loadTables, startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { setInClustersFile } from '../backup/own-roots.ts';
-import { openClusters } from '../hbase/open-clusters.ts';
-import {
-  ACCEPTED,
-  listRunningSteps,
-  openBench,
-  type OwnBench,
-  runWorkflow,
-  startTraffic,
-  waitForStatus,
-} from '../support.ts';
+import { restoreAnInstant } from '../backup/restore-an-instant.ts';
+import { ACCEPTED, listRunningSteps, openBench, type OwnBench, startTraffic, waitForStatus } from '../support.ts';
 
 const PASSWORD = 'of-the-keystore';
 const LONG = { timeoutMs: 600_000, pollMs: 500 };
@@ -103,35 +93,7 @@ test('migrateTables: between two realms, on YARN, with every wire encrypted and 
 });
 
 test('a point in time: is archived into the other realm, compressed, and restored there, under a live writer', async () => {
-  const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
-  await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
-  const place = { cluster: 'old', root: 'backups', set: 'then' };
-  const set = { ...place, tables: [spec.name] };
-  const untilAfter = (ms: number) =>
-    waitUntil(() => (Date.now() > ms ? Date.now() : undefined), { what: 'later', ...LONG });
-  const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', set);
-  await untilAfter(coveredToMs + 5_000);
-  const { backupId } = await runWorkflow<BackupReport>(bench, 'backUpTables', set);
-  const { record } = await runWorkflow<BackupDetails>(bench, 'showBackup', {
-    cluster: 'old',
-    root: 'backups',
-    backup: backupId,
-  });
-  await untilAfter(record.endMs + record.skewMs);
-  await writer.waitForAcknowledged(50);
-  await writer.fence();
-  const instantMs = await untilAfter(Date.now());
-  await untilAfter(instantMs);
-  await writer.unfence();
-  await writer.waitForAcknowledged(150);
-  await runWorkflow(bench, 'archiveWals', set);
-  await writer.stop();
-  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new', to: new Date(instantMs).toISOString() });
-  const check = await checkLedger({ ledger: writer.ledgerFile, cluster: sandbox.clusters.new, asOfMs: instantMs });
-  expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
-  await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
-  await using opened = openClusters(sandbox.clustersFile);
-  expect(await opened.cluster('old').listPeers()).toEqual([]);
+  await restoreAnInstant(bench);
 });
 
 /** The others are the same ways on other storages. */

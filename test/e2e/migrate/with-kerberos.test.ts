@@ -14,6 +14,7 @@ import { type ConnectedDeps, createDeps } from '../../../worker/deps.ts';
 import { type Guard, LONG, startWarmGuard } from '../hbase/guards.ts';
 import { connectClusters, type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
+import { killAgents } from '../faults/session-programs.ts';
 import { startKdcProxy } from '../kdc-proxy.ts';
 import { ACCEPTED, openBench, type OwnBench, runWorkflow, startTraffic, waitForStatus } from '../support.ts';
 import { getAgentParts } from '../hbase/write-agent.ts';
@@ -87,6 +88,8 @@ test('migrateTables: between clusters that use Kerberos, longer than any ticket'
   });
   const atGate = { what: 'the gate', is: ({ canCutOver }: MigrationStatus) => canCutOver, timeoutMs: 400_000 };
   await waitForStatus(bench, workflowId, atGate);
+  // Their successors log in by themselves, and then outlive their first tickets.
+  expect(await killAgents(sandbox.stateDir)).toBeGreaterThan(1);
   const endMs = Date.now() + TICKET_MS;
   const haveEnded = () => Date.now() > endMs || undefined;
   await waitUntil(haveEnded, { what: 'the end of all tickets', timeoutMs: 2 * TICKET_MS, pollMs: 1000 });

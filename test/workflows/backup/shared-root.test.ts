@@ -6,6 +6,8 @@ import type { ExpiryReport } from '../../../workflows/contract/backup/expiry.ts'
 import { isTryingAgain } from '../../../client/render/pending.ts';
 import { readPending } from '../../../client/temporal/read-pending.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { COPY_ROOT } from '../../model/model-deps.ts';
+import { cliOn } from '../command-line.ts';
 import { backUp, holdAt, listLeft, PLACE, readWaits, write } from './backup-site.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
 import { type Handle, readFailure } from '../workflow-environment.ts';
@@ -214,3 +216,25 @@ describe.concurrent('a root that cannot be used', () => {
 async function listIds({ run }: Site): Promise<Set<string>> {
   return new Set((await run<CatalogueSummary>('listBackups', PLACE)).backups.map(({ id }) => id));
 }
+
+test('backup verify: names a record that someone has removed, and exits with 16', async () => {
+  await env.withWorld(async (site) => {
+    const { first, second } = await twoBackups(site);
+    const folder = `${site.roots.get(PLACE.root)?.uri}/.temporal-hbase/backups/${first}`;
+    await site.source.cluster.files.remove(folder, { recursive: true });
+    const verify = ['backup', 'verify', '--cluster', PLACE.cluster, '--root', PLACE.root, second];
+    const { stdout, exitCode } = await cliOn(env.plain, site.taskQueue)(verify);
+    expect(stdout).toContain(`TAMPERED the record of ${first}: it was removed`);
+    expect(exitCode).toBe(16);
+  });
+});
+
+test('backup status: counts the copies that a second root has', async () => {
+  await env.withWorld(async (site) => {
+    const { second } = await twoBackups(site);
+    await site.run('copyBackups', { ...PLACE, copies: [{ root: COPY_ROOT }] });
+    const status = ['backup', 'status', '--cluster', PLACE.cluster, '--root', PLACE.root];
+    const { stdout } = await cliOn(env.plain, site.taskQueue)(status);
+    expect(stdout).toMatch(new RegExp(`copies +3 on 2 storages.*newest in ${COPY_ROOT}: ${second}`));
+  });
+});

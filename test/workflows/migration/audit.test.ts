@@ -1,3 +1,4 @@
+import { RawValue } from '@temporalio/common';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RunAuditEntry } from '../../../client/runs/read-run-audit.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -22,12 +23,16 @@ test('audit: who started, paused, approved, terminated and asked for keys, witho
     await handle.result();
   });
   const other = await env.start('compareTables', { taskQueue: 'none', workflowId: 'other', args: ['no object'] });
+  await other.signal(
+    'pause',
+    RawValue.fromPayload({ metadata: { encoding: Buffer.from('of/no-one') }, data: Buffer.from('?') }),
+  );
   await other.cancel();
   await other.terminate();
 
   const cli = cliOn(env, 'none');
   const readLines = async (...flags: string[]) => (await cli(['audit', ...flags])).stdout.trimEnd().split('\n');
-  await waitUntil('both runs are listed', async () => (await readLines()).length === 9, 30_000);
+  await waitUntil('both runs are listed', async () => (await readLines()).length === 10, 30_000);
   const entries = (await readLines('--lines', '--since', '1d')).map((line) => JSON.parse(line) as RunAuditEntry);
   expect(entries).toMatchObject([
     { action: 'start', workflowType: 'migrateTables', identity: env.temporal.client.options.identity },
@@ -36,6 +41,7 @@ test('audit: who started, paused, approved, terminated and asked for keys, witho
     { action: 'resume', via: 'update', by: 'bob' },
     { action: 'approveCutover', via: 'update', by: 'ann', body: { digest: expect.any(String) } },
     { action: 'start', workflowId: 'other', body: 'no object' },
+    { action: 'pause', unread: expect.stringContaining('of/no-one') },
     { action: 'cancel' },
     { action: 'terminate' },
   ]);

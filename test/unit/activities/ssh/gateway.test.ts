@@ -29,6 +29,12 @@ test('wrapArgv: a Kerberos login is made only when it is asked for', () => {
   ]);
 });
 
+test('wrapArgv: with sudo, it is the other user who reads the keytab', () => {
+  const argv = wrapArgv(['id'], { cluster: clusterOn([], { kerberos, sudoUser: 'hbase' }), login: true });
+  expect(argv.slice(0, 5)).toEqual(['sudo', '-n', '-H', '-u', 'hbase']);
+  expect(argv.slice(-3)).toEqual([kerberos.keytab, kerberos.principal, 'id']);
+});
+
 test('wrapArgv: each principal has its own tickets, unless the clusters file names a place for them', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kinit-'));
   writeFileSync(join(folder, 'kinit'), '#!/bin/sh\ncase $2 in FILE:*) : >"${2#FILE:}" ;; esac\n', { mode: 0o755 });

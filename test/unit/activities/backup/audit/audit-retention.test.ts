@@ -11,13 +11,20 @@ const DAY_MS = 86_400_000;
 const EXPIRED_AT = '2026-12-02T10:00:00.000Z';
 
 /** Three backups, each of which names the one before it. The first two have expired. */
-async function createRoot() {
+async function createRoot(firstCopiedTo?: string) {
   const { catalogue, files } = createTestCatalogue();
   for (const id of [1, 2, 3].map(toId)) {
     const follows = toFollowed((await catalogue.readAll()).backups);
     await catalogue.writeFiles(filesOf(id));
     await catalogue.writeRecord(sealRecord({ ...recordOf(id), follows }));
   }
+  if (firstCopiedTo !== undefined)
+    await catalogue.appendEvent(toId(1), {
+      at: '2026-12-01T09:00:00.000Z',
+      by: 'ann',
+      kind: 'copied',
+      root: firstCopiedTo,
+    });
   for (const id of [1, 2].map(toId)) {
     await catalogue.appendEvent(id, { at: '2026-12-01T10:00:00.000Z', by: 'ann', kind: 'release' });
     await catalogue.appendEvent(id, { at: '2026-12-01T11:00:00.000Z', by: 'ann', kind: 'expire', reason: 'no rule' });
@@ -46,6 +53,13 @@ test.each<[string, Partial<StorageRoot>[], number[]]>([
 ])('events of expired backups %s', async (_what, roots, outdated) => {
   const found = await listOutdated(await createRoot(), toDeps(...roots));
   expect(found.map(({ id }) => id)).toEqual(outdated.map(toId));
+});
+
+test('events of the last backup that was copied to a root stay: nothing else says that the root has copies', async () => {
+  const root = await createRoot('cold');
+  expect(await listOutdated(root, toDeps(SHORT))).toEqual([]);
+  await root.catalogue.appendEvent(toId(3), { at: EXPIRED_AT, by: 'ann', kind: 'copied', root: 'cold' });
+  expect(await listOutdated(root, toDeps(SHORT))).toMatchObject([{ id: toId(1) }]);
 });
 
 test.each([0, 1, 2])('a crash after %i removed events: is no damage, and the next expiry finishes', async (removed) => {

@@ -1,0 +1,49 @@
+import { expect } from 'vitest';
+import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { checkLedger, WRITER_FAMILIES } from '../../../sandbox/index.ts';
+import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import { openClusters } from '../hbase/open-clusters.ts';
+import { type Bench, runWorkflow, startTraffic } from '../support.ts';
+
+/** @returns a time after `ms`, which has come. */
+export function untilLater(ms: number): Promise<number> {
+  const what = `a time after ${new Date(ms).toISOString()}`;
+  return waitUntil(() => (Date.now() > ms ? Date.now() : undefined), { what, timeoutMs: 60_000 });
+}
+
+/** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
+export async function restoreAnInstant(bench: Bench): Promise<void> {
+  const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
+  await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
+  const place = { cluster: 'old', root: 'backups', set: 'then' };
+  const set = { ...place, tables: [spec.name] };
+  const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', set);
+  await untilLater(coveredToMs + 5_000);
+  const { backupId } = await runWorkflow<BackupReport>(bench, 'backUpTables', set);
+  const { record } = await runWorkflow<BackupDetails>(bench, 'showBackup', {
+    cluster: 'old',
+    root: 'backups',
+    backup: backupId,
+  });
+  await untilLater(record.endMs + record.skewMs);
+  await writer.waitForAcknowledged(50);
+  // No edit is in flight at the instant, and none has its millisecond: writer, servers and test share one clock.
+  await writer.fence();
+  const instantMs = await untilLater(Date.now());
+  await untilLater(instantMs);
+  await writer.unfence();
+  await writer.waitForAcknowledged(150);
+  await runWorkflow(bench, 'archiveWals', set);
+  await writer.stop();
+  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new', to: new Date(instantMs).toISOString() });
+  const check = await checkLedger({
+    ledger: writer.ledgerFile,
+    cluster: bench.sandbox.clusters.new,
+    asOfMs: instantMs,
+  });
+  expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+  await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
+  await using opened = openClusters(bench.sandbox.clustersFile);
+  expect(await opened.cluster('old').listPeers()).toEqual([]);
+}
