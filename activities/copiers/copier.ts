@@ -23,8 +23,8 @@ export interface Copier {
   toArgs(call: CopierCall): string[];
   /** Does it fail if the checksums of a file and its copy are different? @default false */
   comparesChecksums?(call: CopierCall): boolean;
-  /** Why it cannot copy between these folders, as a sentence. */
-  refuse?(folders: Pick<CopierCall, 'from' | 'to'>): string | undefined;
+  /** Why it cannot copy between these folders, as a sentence. `isChanging`: a second pass will have to copy the difference. */
+  refuse?(folders: Pick<CopierCall, 'from' | 'to' | 'isChanging'>): string | undefined;
   /** What went wrong, by its exit code and the end of its log. An answer counts as a failure, also with exit code 0. */
   explain?(exitCode: number, logTail: string): string | undefined;
 }

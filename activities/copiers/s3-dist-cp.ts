@@ -9,7 +9,8 @@ export const S3_DIST_CP: Copier = {
     `--dest=${to}`,
     ...options,
   ],
-  refuse: ({ from, to }) => {
+  refuse: ({ from, to, isChanging }) => {
+    if (isChanging) return 'S3DistCp would copy all files again while HBase is stopped. Use the copier "distcp".';
     const other = [from, to].find((uri) => !/^(?:hdfs|s3[an]?):/.test(uri));
     return other && `S3DistCp cannot use ${other}: it knows only HDFS and S3. Use the copier "distcp".`;
   },

@@ -21,12 +21,12 @@ const COPIERS: Record<CopierKind, Copier> = {
   azcopy: AZCOPY,
 };
 
-interface Route extends Pick<CopierCall, 'from' | 'to'> {
+interface Route extends Pick<CopierCall, 'from' | 'to' | 'isChanging'> {
   /** The copier runs on its gateway. */
   cluster: ClusterName;
 }
 
-export interface CopierWork extends Route, Pick<CopierCall, 'mappers' | 'bandwidthMb' | 'isChanging'> {
+export interface CopierWork extends Route, Pick<CopierCall, 'mappers' | 'bandwidthMb'> {
   key: JobKey;
   /** Decides its time limit, so it is the same in every attempt. */
   totalBytes: number;

@@ -10,12 +10,12 @@ import { findCopierRefusal } from './copier-job.ts';
 /** Why a copier on the gateway of a cluster cannot bring a folder into the storage root `to`, in sentences. */
 export async function listDestinationProblems(
   { cluster: { name, files }, facts }: Pick<OperationPlace, 'cluster' | 'facts'>,
-  { from, to, sizeBytes }: { from: string; to: string; sizeBytes: number },
+  { from, to, sizeBytes, isChanging }: { from: string; to: string; sizeBytes: number; isChanging?: boolean },
   inventory: Inventory,
 ): Promise<string[]> {
   const outer = [from, facts.rootDir].find((folder) => isInside(to, folder));
   if (outer !== undefined) return [`${to} is inside ${outer}.`];
-  const problems = [findCopierRefusal({ cluster: name, from, to }, inventory)];
+  const problems = [findCopierRefusal({ cluster: name, from, to, isChanging }, inventory)];
   try {
     if ((await files.read(`${to}/${HBASE_ID_FILE}`)) !== undefined)
       return [`${to} is the root directory of a cluster.`];

@@ -5,7 +5,7 @@ import { COPROCESSOR_ATTRIBUTE } from '../hbase/schema-digest.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
 import { inParallel } from '../in-parallel.ts';
 
-type TableAttributes = Pick<TableDescription, 'attributes'>;
+export type TableAttributes = Pick<TableDescription, 'attributes'>;
 
 /** A Java class without which no region server opens the table. */
 interface TableClass {

@@ -13,6 +13,7 @@ import { listShippedFamilies } from '../hbase/peer-match.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
 import { isTooOld, sayTooOld } from '../hbase/versions.ts';
 import { hasForeignDigit, judgeCloneName, sayTooLong } from '../names/clone-limits.ts';
+import { judgePhoenixCells } from '../restoring/judge-phoenix-cells.ts';
 import { judgeNamespaces, judgeProtected } from '../restoring/judge-return.ts';
 import { findUncarried, judgeNewSchemas, toNewSchema } from '../restoring/recreate-table.ts';
 
@@ -49,6 +50,7 @@ export function judgeCopy(known: CopyFacts): (TableCopyFinding | RestoreFinding)
     ...judgeNewSchemas(listCreated(tables), known.doubts, place),
     ...tables.flatMap((table) => [
       ...judgeName(table, known),
+      ...judgePhoenixCells({ ...table, from: table.source }, cluster),
       ...(table.found ? judgeExisting(table, known) : judgeAbsent(table, known)),
     ]),
   ];

@@ -38,6 +38,16 @@ export const RESTORE_CODES = {
     "The restore replaces Phoenix's catalogue, and the old one may not know Phoenix tables that exist now",
     'Accept it if they existed then, or leave the catalogue out: `"!SYSTEM.*"`',
   ),
+  'phoenix.catalogue': row(
+    'error',
+    "A copy or an import would write into Phoenix's catalogue",
+    'Move Phoenix tables as one set, by `migrate` or by a backup',
+  ),
+  'phoenix.cells-only': row(
+    'warn',
+    'A copy or an import brings only the cells of a Phoenix table',
+    'Move Phoenix tables as one set; or create the table by SQL first, and build its indexes afterwards',
+  ),
   'table.coprocessor': row(
     'warn; error before HBase 2.2; info on the cluster that was backed up',
     'The servers cannot open the table without these classes. Before 2.2 they abort, one after another',

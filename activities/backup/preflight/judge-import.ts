@@ -1,6 +1,7 @@
 import type { ExportedTableFile, ImportRequest } from '../../../workflows/contract/backup/export.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { TableDescription } from '../../hbase/cluster.ts';
+import { judgePhoenixCells } from '../../restoring/judge-phoenix-cells.ts';
 import { judgeNamespaces } from '../../restoring/judge-return.ts';
 import { type ArrivalFacts, judgeArrival } from './judge-restore.ts';
 import { doesPeerMatch } from '../../hbase/peer-match.ts';
@@ -40,6 +41,7 @@ export function judgeTableImport(known: ImportJudgement): BackupFinding[] {
     ...tables.flatMap((table) => [
       ...(table.found ? judgeExisting(table, known) : judgeAbsent(table, known)),
       ...judgePeers(table, known),
+      ...judgePhoenixCells({ ...table, from: table.exported }, cluster),
     ]),
   ];
 }

@@ -5,6 +5,7 @@ import type { PeeredFacts, Surroundings, TableDescription } from '../../hbase/cl
 import { findingIf } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
+import { isPhoenixCatalogue } from '../../facts/phoenix.ts';
 import type { SchemaDoubts } from '../../facts/table-classes.ts';
 import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
@@ -56,6 +57,7 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeNamespaces(known),
     ...judgeLost(known),
     ...judgeExpansion(known),
+    ...judgePhoenixLine(known),
     ...judgeCatalogue(known.forgotten, place),
     ...tables.flatMap(({ backedUp, ...table }) => judgeReturn({ ...backedUp, ...table, from: backedUp.table }, place)),
   ];
@@ -71,6 +73,18 @@ function judgeExpansion({ cluster, expansion }: RestoreFacts): BackupFinding[] {
     code: 'root.full',
     message: `The compressed WALs are expanded into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
     fix: 'Free space, or choose a time that is nearer to a backup.',
+  }));
+}
+
+/** Only a warning: after a disaster it may be the only cluster that there is. */
+function judgePhoenixLine({ cluster, facts, record, tables }: RestoreFacts): BackupFinding[] {
+  const [then, now] = [toLine(record.cluster.version), toLine(facts.version)];
+  return findingIf(then !== now && tables.some(({ as }) => isPhoenixCatalogue(as)), () => ({
+    code: 'restore.phoenix-line',
+    level: 'warn',
+    cluster,
+    message: `Phoenix's catalogue comes from HBase ${then}, and ${cluster} runs ${now}: each line has a Phoenix of its own.`,
+    fix: `Restore to a cluster of HBase ${then}. Accept it only if the Phoenix of ${cluster} can upgrade that catalogue.`,
   }));
 }
 
@@ -97,7 +111,7 @@ function judgeDrill({ cluster, record, lastDrill }: RestoreFacts): BackupFinding
   }));
 }
 
-/** As the cluster names what it cannot read. */
+/** The name by which the cluster reports what it cannot read. */
 const DELETED_WITH_TABLES = ['quotas', 'region server groups', 'permissions'];
 
 /** HBase deletes them with a table (HB97); quotas and groups that can be read are set again. */

@@ -43,7 +43,8 @@ async function plan({ request: given, workflowId }: PlanOperationInput, { deps }
   });
   const folders = await Promise.all([...toFolders(entries), ...(stored ? [RECORD_FOLDER] : [])].map(measure));
   const sizeBytes = folders.reduce((sum, folder) => sum + folder.sizeBytes, 0);
-  const problems = await listDestinationProblems(place, { from, to: root.uri, sizeBytes }, inventory);
+  const route = { from, to: root.uri, sizeBytes, isChanging: !stored };
+  const problems = await listDestinationProblems(place, route, inventory);
   const findings = [
     ...(stored
       ? await readCopyFindings(cluster, stored)

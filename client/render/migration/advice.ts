@@ -14,6 +14,10 @@ const WAYS = {
     command: 'copy',
     loses: 'what is written after its end, and deletes, so stop the writers for the last run',
   },
+  export: {
+    command: 'backup export, then backup import on the target',
+    loses: 'what is written after the export, so stop the writers for the last one',
+  },
   sql: {
     command: 'no way here: create it on the target by SQL, and load it by SQL',
     loses: 'what is written after the load, so stop the writers first',
@@ -27,13 +31,12 @@ const INSTEAD: Partial<Record<string, Way>> & Partial<Record<PreflightFinding['c
   'table.disabled': 'backup',
   'table.read-only': 'backup',
   'table.skip-wal': 'backup',
-  'table.name-digits': 'copy',
-  'table.name-too-long': 'copy',
+  'table.name-digits': 'export',
+  'table.name-too-long': 'export',
   'family.mob': 'copy',
   'family.new-version-behavior': 'copy',
-  'family.prefix-tree': 'copy',
   'replication.off': 'copy',
-  'snapshot.disabled': 'copy',
+  'snapshot.disabled': 'export',
   'wal.not-found': 'copy',
   'phoenix.other-line': 'sql',
 };

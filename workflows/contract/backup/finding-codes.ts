@@ -96,6 +96,11 @@ export const BACKUP_CODES = {
     'The backup is of another cluster',
     'Take a backup of the same cluster, or accept it',
   ),
+  'restore.phoenix-line': row(
+    'warn',
+    "Phoenix's catalogue would be restored to another line of HBase, which has another Phoenix",
+    'Restore to a cluster of the same line',
+  ),
   'restore.older-line': row(
     'warn',
     'The backup is of a newer major version of HBase than the cluster',

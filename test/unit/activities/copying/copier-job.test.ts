@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { AZCOPY } from '../../../../activities/copiers/azcopy.ts';
 import { type CopierWork, findCopierRefusal, toCopierJob } from '../../../../activities/copying/copier-job.ts';
@@ -125,4 +126,16 @@ test.each([
   expect(
     findCopierRefusal({ cluster: 'old', from, to }, toDeps({ kind: 's3-dist-cp', options: [] }).inventory) ?? '',
   ).toMatch(says);
+});
+
+test('findCopierRefusal: a copier that cannot skip files is refused for a copy in two passes', () => {
+  const route = { cluster: 'old', from: 'hdfs://a/x', to: 's3://b/x', isChanging: true };
+  expect(findCopierRefusal(route, toDeps({ kind: 's3-dist-cp', options: [] }).inventory)).toContain('all files again');
+  expect(findCopierRefusal(route, toDeps({ kind: 'distcp', options: [] }).inventory)).toBeUndefined();
+});
+
+const KINDS = { distcp: 0, 'jindo-distcp': 0, 's3-dist-cp': 0, azcopy: 0 } satisfies Record<CopierKind, 0>;
+
+test.each(Object.keys(KINDS))('the copier %s: has its row in docs/ways.md', (kind) => {
+  expect(readFileSync('docs/ways.md', 'utf8')).toContain(`\n| \`${kind}\` |`);
 });

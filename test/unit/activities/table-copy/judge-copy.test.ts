@@ -105,3 +105,12 @@ describe('judgeCopy', () => {
     expect(finding).toMatchObject({ code: 'copy.attributes', message: expect.stringContaining('coprocessor$1') });
   });
 });
+
+test("judgeCopy: Phoenix's catalogue is refused, also with intoExisting, and its tables need a person's word", () => {
+  const catalogue = factsOf({ tables: [{ ...FOUND, as: 'SYSTEM.CATALOG' }] }, { intoExisting: true });
+  expect(findIn(catalogue)).toContain('error phoenix.catalogue');
+  const attributes = { coprocessor$1: '|org.apache.phoenix.coprocessor.ScanRegionObserver|805306366|' };
+  expect(findIn(withFound({ attributes }))).toEqual(['warn phoenix.cells-only']);
+  const ofPhoenix = factsOf({ tables: [{ ...ABSENT, source: { ...source, attributes } }] });
+  expect(findIn(ofPhoenix)).toContain('warn phoenix.cells-only');
+});

@@ -159,3 +159,9 @@ describe('judgeRestore', () => {
     expect(() => requireAcceptable([finding], { ...place, acceptWarnings: [] })).toThrow('"acceptWarnings": ["x"]');
   });
 });
+
+test("judgeRestore: Phoenix's catalogue needs a person's word to go to another line", () => {
+  expect(judge({ as: 'SYSTEM.CATALOG', version: '2.4.17' })).toContain('warn restore.phoenix-line');
+  expect(judge({ as: 'SYSTEM.CATALOG', version: '2.6.4' })).not.toContain('warn restore.phoenix-line');
+  expect(judge({ version: '2.4.17' })).not.toContain('warn restore.phoenix-line');
+});

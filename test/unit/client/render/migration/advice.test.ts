@@ -27,3 +27,12 @@ test('advise: a copy that takes long says how long', () => {
     ['shop:a', expect.stringContaining('nothing speaks against it')],
   ]);
 });
+
+test.each([
+  ['table.name-digits', 'export'],
+  ['table.name-too-long', 'export'],
+  ['snapshot.disabled', 'export'],
+  ['family.prefix-tree', 'fix'],
+])('advise: %s also stops `copy`, so the way is %s', (code, way) => {
+  expect(adviseTables(undefined, [{ field: `${code} t`, message: 'No.' }], CLUSTERS)).toMatchObject([{ way }]);
+});
