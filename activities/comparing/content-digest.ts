@@ -16,7 +16,7 @@ export interface DigestedRange {
 export type ReadPage = (page: { startRow: string; stopRow: string; limit: number }) => Promise<RangeDigest>;
 
 interface DigestedContent {
-  /** Of the whole table as it was at backup time: where regions are now does not matter. */
+  /** It covers the whole table as it was at backup time: where regions are now does not matter. */
   ranges: readonly DigestedRange[];
   /** Only these are read. @default 1 */
   everyNthRegion?: number | undefined;

@@ -40,7 +40,7 @@ export async function judgeOwnPorts(side: SideFacts, world: StepWorld): Promise<
   ];
 }
 
-/** Of several resource managers only the active one listens. */
+/** If there are several resource managers, only the active one listens. */
 async function findClosedYarn({ name, facts }: SideFacts, { deps }: StepWorld): Promise<ProbedPort[]> {
   const managers = parseAddresses(facts.settings['yarn.resourcemanager.address'] ?? '');
   const probed = await (await deps.cluster(name)).probePorts(managers);

@@ -71,7 +71,7 @@ export async function readPhoenixFacts(cluster: HBaseCluster): Promise<ClusterFa
 }
 
 interface KeptTables {
-  /** As they were asked for. */
+  /** Names and patterns, as the request has them. */
   patterns: string[];
   existing: readonly TableName[];
   /** Those that are kept. */

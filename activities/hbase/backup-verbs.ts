@@ -136,7 +136,7 @@ export const fileCopy = z.object({
 export type FileCopy = z.output<typeof fileCopy>;
 
 export const walCopy = fileCopy.extend({
-  /** Of the copy itself, if it was compressed. */
+  /** Size and digest of the copy itself, if it was compressed. */
   gzip: z.object({ bytes: count, sha256: text }).optional(),
   entries: count,
   /** Servers' clocks at the writes; absent when nothing is in it. */

@@ -15,7 +15,7 @@ export interface FileStore {
   list(path: string): Promise<FileEntry[]>;
   /** Total bytes and files below a path; zero when absent. Object stores take a request for each folder below it. */
   measure(path: string): Promise<z.output<typeof measure>>;
-  /** Of the file system that a path is on. null: no end is known, as with object stores. */
+  /** Free space of the file system that a path is on. null: no end is known, as with object stores. */
   readFreeBytes(path: string): Promise<number | null>;
   /**
    * Renames a file or a folder on one file system, creating the parent of the new name. Never overwrites. Refuses what

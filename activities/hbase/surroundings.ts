@@ -65,7 +65,7 @@ export const grant = z.object({
   subject: text,
   /** A group begins with `@`. */
   user: text,
-  /** Of a table: only this family, or only this column of it. */
+  /** A grant on a table may be for only this family, or only this column of it. */
   family: text.optional(),
   qualifier: text.optional(),
   /** A letter each, as the shell has them: `R`, `W`, `X`, `C`, `A`. */

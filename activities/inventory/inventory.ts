@@ -49,7 +49,7 @@ export interface StorageRoot {
   lockMs?: number;
   /** The events of a backup stay for so long after it has expired. @default for ever */
   auditMs?: number;
-  /** Of WALs that are archived from now on. @default none */
+  /** It applies to WALs that are archived from now on. @default none */
   walCompression?: 'gzip';
 }
 

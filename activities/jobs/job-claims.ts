@@ -1,22 +1,26 @@
+import { z } from 'zod';
 import { digestOf } from '../digest.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { FileStore } from '../hbase/cluster.ts';
+import { parseFile } from '../parse-file.ts';
 import { fromClaimName, parseJobKey, toClaimName } from './job-key.ts';
 import type { JobKey, JobSpec } from './jobs.ts';
 
 /** Who may start a job, written once. WARNING: on users' clusters; fields are only ever added. */
-export interface JobClaim {
-  formatVersion: 1;
-  key: JobKey;
+const jobClaim = z.looseObject({
+  formatVersion: z.number(),
+  key: z.string(),
   /** `host:port` of the gateway that alone may start it. */
-  host: string;
+  host: z.string(),
   /** Boot ID of the host when the job was claimed. If it has changed, the job is not started. */
-  bootId: string;
+  bootId: z.string(),
   /** sha256 of the input, to tell a retry from another job. */
-  inputDigest: string;
-  input: Omit<JobSpec, 'key'>;
-  claimedAt: string;
-}
+  inputDigest: z.string(),
+  /** It is never read again: only its digest is compared. */
+  input: z.unknown(),
+  claimedAt: z.string(),
+});
+export type JobClaim = z.output<typeof jobClaim>;
 
 const LAUNCHED = '.launched';
 
@@ -113,13 +117,8 @@ export class JobClaims {
 }
 
 function parseClaim(text: string, key: JobKey): JobClaim {
-  try {
-    const claim = JSON.parse(text) as Partial<JobClaim>;
-    if (claim.key === key && typeof claim.host === 'string' && typeof claim.bootId === 'string')
-      return claim as JobClaim;
-  } catch {
-    // Reported below, with the content being what matters.
-  }
+  const parsed = parseFile(text, jobClaim);
+  if ('value' in parsed && parsed.value.key === key) return parsed.value;
   throw new Failure(
     'job.unknown',
     `The claim of job ${key} is damaged: ${text.slice(0, 200)}. It is not started again.`,

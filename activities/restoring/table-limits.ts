@@ -20,7 +20,7 @@ export async function findLostLimits(
   const now = await cluster.readLimits([table]);
   const lost = quotas.filter(({ request }) => !now.quotas.some((quota) => quota.request === request));
   const isIn = now.groups.some(({ name, tables }) => name === group && tables.includes(table));
-  const lacking = grants.filter((grant) => !now.grants.some((one) => isSameEntry(one, grant)));
+  const lacking = grants.filter((grant) => !now.grants.some((one) => isSameGrant(one, grant)));
   return [
     ...lost.map(
       ({ request }) =>
@@ -33,7 +33,7 @@ export async function findLostLimits(
 }
 
 /** HBase has one entry for each user and place. */
-export function isSameEntry(a: CarriedGrant, b: CarriedGrant): boolean {
+export function isSameGrant(a: CarriedGrant, b: CarriedGrant): boolean {
   return a.subject === b.subject && a.user === b.user && a.family === b.family && a.qualifier === b.qualifier;
 }
 

@@ -30,7 +30,7 @@ interface Algorithm {
   /** How many fields of a certificate are its key. */
   keyFields: number;
   hash?: string;
-  /** Of each of the two numbers of a signature by ECDSA. */
+  /** The length of each of the two numbers of a signature by ECDSA. */
   numberBytes?: number;
 }
 
@@ -105,7 +105,7 @@ export function isSigned({ authority, signed, signature }: Certificate): boolean
 }
 
 /** What is wrong with its time, as the end of a sentence; undefined while it is valid. */
-export function judgeTime({ validFromMs, validToMs }: Certificate, nowMs: number): string | undefined {
+export function judgeValidity({ validFromMs, validToMs }: Certificate, nowMs: number): string | undefined {
   if (nowMs >= validToMs) return `has expired at ${formatTime(validToMs)}`;
   return nowMs < validFromMs ? `is not valid before ${formatTime(validFromMs)}` : undefined;
 }
@@ -144,7 +144,7 @@ function splitNumbers(value: Buffer): Buffer {
   return toWire(toMpint(value.subarray(0, half)), toMpint(value.subarray(half)));
 }
 
-/** As short as can be, and with a zero before a first bit that would mean a minus. */
+/** The number is as short as it can be, with a zero before a first bit that would mean a minus. */
 function toMpint(number: Buffer): Buffer {
   const short = number.subarray(number.findIndex((byte) => byte !== 0));
   return (short[0] ?? 0) < 0x80 ? short : Buffer.concat([Buffer.of(0), short]);

@@ -3,7 +3,7 @@ import ssh2, { type ConnectConfig, type ParsedKey } from 'ssh2';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SshTarget } from '../inventory/inventory.ts';
 import { isOpenToOthers } from '../inventory/private-file.ts';
-import { createSigner, judgeTime, parseCertificate } from './certificate.ts';
+import { createSigner, judgeValidity, parseCertificate } from './certificate.ts';
 import type { CertifiedKey } from './ssh2-internals.ts';
 
 /** What the client will show, and its names for messages. Lives only while connecting. */
@@ -79,7 +79,7 @@ async function readCertificate(
     return { words: `not ${file}, which is not a certificate of the key` };
   }
   // The host decides, by its own clock. If it refuses, this may be why.
-  const doubt = judgeTime(certificate, Date.now()) ?? `is for ${JSON.stringify(certificate.principals)}`;
+  const doubt = judgeValidity(certificate, Date.now()) ?? `is for ${JSON.stringify(certificate.principals)}`;
   return { certified: { blob: certificate.blob, signer }, words: `certificate ${file}, which ${doubt}` };
 }
 

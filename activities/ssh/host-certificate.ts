@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { SshTarget } from '../inventory/inventory.ts';
 import { formatFingerprint, type HostKey, matchesPattern } from '../inventory/known-hosts.ts';
-import { type Certificate, isSigned, judgeTime, parseCertificate } from './certificate.ts';
+import { type Certificate, isSigned, judgeValidity, parseCertificate } from './certificate.ts';
 import type { HostKeyPolicy } from './host-key.ts';
 import { readHostCertificate } from './read-host-certificate.ts';
 
@@ -49,5 +49,5 @@ export function judgeHostCertificate(
   if (!principals.some((name) => matchesPattern(name.toLowerCase(), host.toLowerCase()))) {
     return `is for ${JSON.stringify(principals)}, and not for ${host}`;
   }
-  return judgeTime(certificate, nowMs);
+  return judgeValidity(certificate, nowMs);
 }

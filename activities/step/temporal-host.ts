@@ -35,7 +35,7 @@ export function isClosed(statusName: string): boolean {
   return CLOSED.has(statusName);
 }
 
-/** Of one ID only one run is open, and a reset keeps the first run's ID. undefined if Temporal does not answer. */
+/** Only one run of an ID is open, and a reset keeps the first run's ID. undefined if Temporal does not answer. */
 async function hasEnded(
   context: Context,
   { workflowId, firstRunId }: { workflowId: string; firstRunId: string | undefined },

@@ -25,7 +25,7 @@ export interface ClientOptions {
   beside?: Beside;
 }
 
-/** What both products need: to look at clusters, and to find and clean what a run has left on them. */
+/** What all products need: to look at clusters, and to find and clean what a run has left on them. */
 export class ClusterClient {
   protected readonly client: Client;
   protected readonly taskQueue: string;

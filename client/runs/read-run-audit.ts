@@ -1,4 +1,4 @@
-import { type Client, isGrpcServiceError, ServiceError } from '@temporalio/client';
+import { type Client, ServiceError } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
@@ -20,7 +20,7 @@ export interface RunAuditEntry {
 }
 
 type HistoryEvent = temporal.api.history.v1.IHistoryEvent;
-type Asked = Pick<RunAuditEntry, 'action' | 'via'> & {
+type AuditedRequest = Pick<RunAuditEntry, 'action' | 'via'> & {
   identity: string | null | undefined;
   input?: temporal.api.common.v1.IPayloads | null | undefined;
 };
@@ -70,7 +70,7 @@ async function listRuns(client: Client, since: string | undefined): Promise<List
 async function readEntries(client: Client, { runId, ...run }: ListedRun): Promise<RunAuditEntry[]> {
   const entries: RunAuditEntry[] = [];
   for (const event of await readEvents(client, { ...run, runId })) {
-    const asked = findAsked(event);
+    const asked = findRequest(event);
     if (asked === undefined) continue;
     const { action, via, identity, input } = asked;
     const { body, unread } = await readBody(client, input);
@@ -90,13 +90,16 @@ async function readEvents(client: Client, { workflowId, runId }: ListedRun): Pro
     return (await lookAgain({ what: `the history of ${workflowId}` }, () => handle.fetchHistory())).events ?? [];
   } catch (error) {
     const cause = error instanceof ServiceError ? error.cause : error;
-    if (isGrpcServiceError(cause) && Number(cause.code) === NOT_FOUND) return [];
+    if ((cause as { code?: unknown } | undefined)?.code === NOT_FOUND) return [];
     throw error;
   }
 }
 
 /** Anyone can send bytes that cannot be decoded: they must not hide the other entries. */
-async function readBody(client: Client, input: Asked['input']): Promise<{ body?: Body | null; unread?: string }> {
+async function readBody(
+  client: Client,
+  input: AuditedRequest['input'],
+): Promise<{ body?: Body | null; unread?: string }> {
   try {
     return { body: await readFirst<Body>(client.options.loadedDataConverter, input ?? {}) };
   } catch (error) {
@@ -111,7 +114,7 @@ interface Body {
   verify?: { showKeys?: unknown } | null;
 }
 
-function findAsked(event: HistoryEvent): Asked | undefined {
+function findRequest(event: HistoryEvent): AuditedRequest | undefined {
   const started = event.workflowExecutionStartedEventAttributes;
   if (started && !started.continuedExecutionRunId)
     return { action: 'start', identity: started.identity, input: started.input };

@@ -6,16 +6,29 @@ import { OPERATION_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workfl
 export const STEERED = ['status', 'backup follow', 'snapshot follow', 'copy', 'root follow'] as const;
 export type ShowCommand = (typeof STEERED)[number] | 'compare';
 
+const OF_OPERATIONS: Record<keyof typeof OPERATION_TYPES, ShowCommand> = {
+  backup: 'backup follow',
+  'backup-copy': 'backup follow',
+  restore: 'backup follow',
+  drill: 'backup follow',
+  expiry: 'backup follow',
+  archive: 'backup follow',
+  export: 'backup follow',
+  import: 'backup follow',
+  snapshot: 'snapshot follow',
+  'snapshot-restore': 'snapshot follow',
+  copy: 'copy',
+  'root-copy': 'root follow',
+  'root-opening': 'root follow',
+};
+
 const SHOWN_BY: ReadonlyMap<string, ShowCommand> = new Map<string, ShowCommand>([
   [WORKFLOW_TYPES.migrateTables, 'status'],
   [WORKFLOW_TYPES.replicateTables, 'status'],
   [WORKFLOW_TYPES.compareTables, 'compare'],
-  ...Object.values(OPERATION_TYPES).flatMap((types) => types.map((type) => [type, 'backup follow'] as const)),
-  [WORKFLOW_TYPES.snapshotTables, 'snapshot follow'],
-  [WORKFLOW_TYPES.restoreSnapshot, 'snapshot follow'],
-  [WORKFLOW_TYPES.copyTables, 'copy'],
-  [WORKFLOW_TYPES.copyRoot, 'root follow'],
-  [WORKFLOW_TYPES.openRootCopy, 'root follow'],
+  ...Object.entries(OF_OPERATIONS).flatMap(([operation, command]) =>
+    OPERATION_TYPES[operation as keyof typeof OPERATION_TYPES].map((type) => [type, command] as const),
+  ),
 ]);
 
 /** The command that shows a run of this type. */

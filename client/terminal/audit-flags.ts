@@ -1,7 +1,7 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import { flag, text } from './flags.ts';
 
-/** Of `audit` and `backup audit`. */
+/** The options that `audit` and `backup audit` share. */
 export const AUDIT_FLAGS = {
   since: text('Only entries since this time, or younger than this (default: all)', '30d'),
   lines: flag('Print JSON Lines: one object per line'),

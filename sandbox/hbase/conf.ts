@@ -149,7 +149,7 @@ function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Prope
   };
 }
 
-/** As clients of a pair of NameNodes have it. One will do: what matters is that its address is nowhere but here. */
+/** The settings that clients of a pair of NameNodes have. One will do: what matters is that its address is nowhere but here. */
 function getNameservice(name: string, address: string): Properties {
   return {
     'dfs.nameservices': name,

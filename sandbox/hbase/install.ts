@@ -32,7 +32,7 @@ export interface HBaseInstallation {
   /** Goes before `jars` for the shell and for JRuby scripts. */
   jruby: string;
   java: JavaTools;
-  /** Of the gateway, where the line needs another one. */
+  /** The JDK of the gateway, if the line needs another one. */
   gatewayJava?: string;
   /** Folder for the class archives of this HBase and this JDK; it may not exist yet. */
   archivesDir: string;

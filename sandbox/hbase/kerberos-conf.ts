@@ -15,7 +15,7 @@ export function getAclSite(superusers: readonly string[]): Properties {
   };
 }
 
-/** Of the clients that read and write, for `assets/login.rb`. */
+/** The login of the clients that read and write, for `assets/login.rb`. */
 const WRITER_PREFIX = 'sandbox.writer.';
 const ACCESS_CONTROLLER = 'org.apache.hadoop.hbase.security.access.AccessController';
 const TOKEN_PROVIDER = 'org.apache.hadoop.hbase.security.token.TokenProvider';
@@ -86,13 +86,13 @@ function formatSection(name: string, { principal, keytab }: Keytab): string {
 `;
 }
 
-/** Of every JVM that talks to the cluster. */
+/** Options of every JVM that talks to the cluster. */
 export function getKerberosFlags({ krb5Config, hostsFile }: StartedRealm): string[] {
   const names = hostsFile === undefined ? [] : [`-Djdk.net.hosts.file=${hostsFile}`];
   return [`-Djava.security.krb5.conf=${krb5Config}`, '-Dzookeeper.sasl.client.canonicalize.hostname=false', ...names];
 }
 
-/** Of its servers. */
+/** Options of its servers. */
 export function getServerFlags(confDir: string, realm: StartedRealm): string[] {
   return [
     ...getKerberosFlags(realm),

@@ -46,7 +46,7 @@ const BESIDE_PHOENIX = [
 /** On the class path of every line. */
 const PRESENT = ['io.netty:*', 'org.slf4j:*', 'commons-logging:*', 'commons-codec:*', 'org.apache.httpcomponents:*'];
 
-/** Of what these need, a line has all that is not named beside them. */
+/** These come without their dependencies: a line has all that are not named beside them. */
 const IS_ALONE = /^(org\.apache\.hadoop|com\.microsoft\.azure):/;
 
 /** Artifacts for the class path of a line, without what it has already. */

@@ -4,7 +4,7 @@ import type {
   BackupCopyReport,
   ChosenCopy,
   ChosenTable,
-  CopiedTable,
+  BackupTableCopy,
   CopyPlace,
   RootCopies,
 } from '../contract/backup/copies.ts';
@@ -151,7 +151,7 @@ async function copyTable(
   { plan, live }: Operation<BackupCopyPlan>,
   { place: { run, root }, backup: { backupId, isRepair }, known }: Copying,
   chosen: ChosenTable,
-): Promise<CopiedTable> {
+): Promise<BackupTableCopy> {
   const { table, snapshot, sizeBytes: totalBytes } = chosen;
   const { mappers, bandwidthMb } = plan.request.copy;
   live.setTable(table, { phase: 'copying' });

@@ -101,6 +101,6 @@ export interface CopyResult {
 
 /** What the copy of a whole folder answers. */
 export interface MirroredFolder extends Pick<CopyResult, 'checksum'> {
-  /** Of a source that changes meanwhile: how much less the copy has than the source had at the start. @default 0 */
+  /** If the source changes meanwhile: how much less the copy has than the source had at the start. @default 0 */
   leftBytes?: number;
 }

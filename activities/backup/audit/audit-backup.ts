@@ -9,7 +9,7 @@ import type { OpenedRoot } from '../roots/with-root.ts';
 export interface AuditedBackup {
   /** Also compares what is in the files, as far as the backup has their digests. */
   isRead?: boolean;
-  /** Of a verify by jobs. */
+  /** The run whose jobs read the files. */
   run?: RunRef | undefined;
   record: BackupRecord;
   root: OpenedRoot;

@@ -23,7 +23,7 @@ export async function listOutdated({ rootUri, catalogue }: AuditedRoot, deps: De
   return fromMs === -Infinity ? [] : findOutdated(await catalogue.readHistory(), fromMs);
 }
 
-/** Of two names for one root, the longer time counts. */
+/** If one root has two names, the longer time counts. */
 function getAuditFromMs(deps: Deps, rootUri: string): number {
   const same = [...deps.inventory.storageRoots.values()].filter(({ uri }) => uri === rootUri);
   const keptMs = same.length === 0 ? Infinity : Math.max(...same.map(({ auditMs = Infinity }) => auditMs));

@@ -66,7 +66,7 @@ export function boundReads(files: FileStore): FileStore {
   };
 }
 
-export function requireSound<T>(path: string, parsed: ParsedFile<T>): T {
+export function requireUndamaged<T>(path: string, parsed: ParsedFile<T>): T {
   if ('value' in parsed) return parsed.value;
   throw new Failure('backup.damaged', `${path} is damaged: ${parsed.damage}.`);
 }

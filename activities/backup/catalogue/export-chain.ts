@@ -11,7 +11,7 @@ import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
-import { boundReads, type CatalogueStore, ensureFile, listNames, requireSound } from './catalogue-store.ts';
+import { boundReads, type CatalogueStore, ensureFile, listNames, requireUndamaged } from './catalogue-store.ts';
 import { createLeases, type Leases } from './leases.ts';
 import { parseExportedTable, parseExportRecord, parseImportEvent } from './parse-export.ts';
 import { encodePathName } from '../../run-record/record-paths.ts';
@@ -69,12 +69,12 @@ export function createExportChain({ files, rootUri, chain, nowMs }: ExportChainO
       const text = await store.files.read(paths.table(id, table));
       if (text === undefined) return undefined;
       const digest = digestOf(JSON.parse(text));
-      return { file: requireSound(paths.table(id, table), parseExportedTable(text, digest)), digest };
+      return { file: requireUndamaged(paths.table(id, table), parseExportedTable(text, digest)), digest };
     },
     readTable: async ({ id }, { table, digest }) => {
       const path = paths.table(id, table);
       const text = await store.files.read(path);
-      if (text !== undefined) return requireSound(path, parseExportedTable(text, digest));
+      if (text !== undefined) return requireUndamaged(path, parseExportedTable(text, digest));
       throw new Failure('backup.damaged', `${path} is missing.`, { table });
     },
     writeRecord: (record) =>

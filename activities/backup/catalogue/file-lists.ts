@@ -1,7 +1,7 @@
 import type { BackedUpFile, BackedUpTable, BackupFiles, BackupId } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { digestOf } from '../../digest.ts';
-import { type CatalogueStore, ensureFile, listNames, requireSound } from './catalogue-store.ts';
+import { type CatalogueStore, ensureFile, listNames, requireUndamaged } from './catalogue-store.ts';
 import { type FileListPart, parseFileList } from './parse-catalogue.ts';
 import { digestFileList, sortFiles } from './seal.ts';
 
@@ -47,7 +47,7 @@ export async function readFileList(store: CatalogueStore, ref: FileListRef): Pro
 
 async function readPart(store: CatalogueStore, place: DigestedTable, path: string): Promise<FileListPart> {
   const text = await store.files.read(path);
-  if (text !== undefined) return requireSound(path, parseFileList(text));
+  if (text !== undefined) return requireUndamaged(path, parseFileList(text));
   throw new Failure('backup.damaged', `${path}, a file list of backup ${place.id}, is missing.`, {
     table: place.table,
   });

@@ -18,7 +18,7 @@ export interface LeaseRequest {
   turn: number;
   /** A file or folder that goes when the run does, e.g. its note: what comes after that leaves no lease behind. */
   within?: string;
-  /** Of one that is refused: it says that it comes next. */
+  /** A run that is refused says by this that it comes next. */
   isNext?: boolean;
   /** Enters after those of the other mode that come next. A restore does not: somebody waits for it. */
   givesWay?: boolean;

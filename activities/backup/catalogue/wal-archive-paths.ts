@@ -20,7 +20,7 @@ export function createWalArchivePaths(rootUri: string, set: string) {
     horizons: `${archive}/horizons`,
     lineage: (digest: string) => `${archive}/lineage/${digest}.json`,
     wals: `${own}/wals/${name}`,
-    /** Of WALs that are not copied whole yet. No server's folder begins with a dot. */
+    /** The folder of WALs that are not copied whole yet. No server's folder begins with a dot. */
     drafts: `${own}/wals/${name}/.drafts`,
     wal: ({ server, name: wal, gzip }: { server: string; name: string; gzip?: object | boolean | undefined }) =>
       `${own}/wals/${name}/${encodePathName(server)}/${requireWalName(wal)}${gzip ? '.gz' : ''}`,

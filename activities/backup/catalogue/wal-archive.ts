@@ -4,7 +4,7 @@ import type { PeerId } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
-import { boundReads, type CatalogueStore, ensureFile, listNames, requireSound } from './catalogue-store.ts';
+import { boundReads, type CatalogueStore, ensureFile, listNames, requireUndamaged } from './catalogue-store.ts';
 import { createLeases, type Leases } from './leases.ts';
 import { type ArchiveFile, parseArchive, parseHolder, parseLineage, parseTick, parseWal } from './parse-archive.ts';
 import type { ParsedFile } from '../../parse-file.ts';
@@ -98,7 +98,7 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
     readWal: async (wal) => {
       const path = paths.entry(wal);
       const text = await store.files.read(path);
-      return text === undefined ? undefined : requireSound(path, parseWal(text));
+      return text === undefined ? undefined : requireUndamaged(path, parseWal(text));
     },
     writeWal: (wal) => ensureFile(store, { path: paths.entry(wal), content: JSON.stringify(wal) }),
     listWals: () => listWals(store, paths),
@@ -151,7 +151,7 @@ export async function listArchives(files: FileStore, rootUri: string): Promise<s
     names.map(async (name) => {
       const path = `${folder}/${name}/archive.json`;
       const text = await files.read(path);
-      return text === undefined ? undefined : requireSound(path, parseArchive(text)).set;
+      return text === undefined ? undefined : requireUndamaged(path, parseArchive(text)).set;
     }),
   );
   return sets.filter((set) => set !== undefined);
@@ -168,13 +168,13 @@ async function ensureArchive(store: CatalogueStore, paths: WalArchivePaths, file
 
 async function readArchive(store: CatalogueStore, paths: WalArchivePaths): Promise<ArchiveFile | undefined> {
   const text = await store.files.read(paths.archive);
-  return text === undefined ? undefined : requireSound(paths.archive, parseArchive(text));
+  return text === undefined ? undefined : requireUndamaged(paths.archive, parseArchive(text));
 }
 
 async function readLineage(store: CatalogueStore, path: string): Promise<TableLineage[]> {
   const text = await store.files.read(path);
   if (text === undefined) throw new Failure('backup.damaged', `${path} is missing.`);
-  return requireSound(path, parseLineage(text)).tables;
+  return requireUndamaged(path, parseLineage(text)).tables;
 }
 
 async function listHolders(store: CatalogueStore, { holders }: WalArchivePaths): Promise<ArchiveHolder[]> {
@@ -184,7 +184,7 @@ async function listHolders(store: CatalogueStore, { holders }: WalArchivePaths):
     const path = `${holders}/${name}`;
     const text = await store.files.read(path);
     if (number === undefined || text === undefined) continue;
-    const { id } = requireSound(path, parseHolder(text));
+    const { id } = requireUndamaged(path, parseHolder(text));
     const known = byNumber.get(Number(number)) ?? { id, stages: new Set() };
     byNumber.set(Number(number), { ...known, stages: known.stages.add(stage as HolderStage) });
   }
@@ -239,7 +239,7 @@ async function readTick(store: CatalogueStore, paths: WalArchivePaths, name: str
   const path = paths.tick(name);
   const text = await store.files.read(path);
   if (text === undefined) throw new Failure('backup.damaged', `${path} was listed, but does not exist any more.`);
-  return requireSound(path, parseTick(text));
+  return requireUndamaged(path, parseTick(text));
 }
 
 async function appendTick(store: CatalogueStore, paths: WalArchivePaths, tick: ArchiveTick): Promise<NamedTick> {

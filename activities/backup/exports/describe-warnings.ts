@@ -10,7 +10,7 @@ export interface WarningFacts extends Pick<ExportRecord, 'kind' | 'fromMs'>, Exp
   bulkLoaded: readonly TableName[];
   /** Tables with cells later than every clock of the cluster. */
   later: readonly TableName[];
-  /** Of Phoenix's catalogue. */
+  /** Tables of Phoenix's catalogue. */
   skipped: readonly TableName[];
 }
 

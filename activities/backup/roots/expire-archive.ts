@@ -17,7 +17,7 @@ const TICK_MARGIN_MS = 3_600_000;
 export interface ExpiringArchive {
   archive: WalArchive;
   rootUri: string;
-  /** Of the root that holds the archive. */
+  /** The root that holds the archive. */
   catalogue: RootCatalogue;
   clusterId: string;
   /** @default that of the newest tick */

@@ -8,7 +8,7 @@ import type {
 import type { SnapshotName } from '../../../workflows/contract/names.ts';
 import type { RootListing, RootManifest } from '../../hbase/backup-verbs.ts';
 
-export interface RootView {
+export interface ListedRoot {
   /** Listed before the catalogue and before any manifest is read, so that an export that heeds no lease is seen. */
   listing: RootListing;
   catalogue: Catalogue;
@@ -53,7 +53,7 @@ export function isExportedFile(path: string): boolean {
   return EXPORTED_FILE.test(path);
 }
 
-export function createRootNeeds({ listing, catalogue, expiring = new Set() }: RootView): RootNeeds {
+export function createRootNeeds({ listing, catalogue, expiring = new Set() }: ListedRoot): RootNeeds {
   const isGoing = (state: BackupState): boolean =>
     state.keptFor === undefined && (state.expiringSince !== undefined || expiring.has(state.record.id));
   const kept = catalogue.backups.filter((state) => !isGoing(state)).map(({ record }) => record);

@@ -1,7 +1,7 @@
 import type { CarriedGrant } from '../../../workflows/contract/migration/plan.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
-import { isSameEntry } from '../../restoring/table-limits.ts';
+import { isSameGrant } from '../../restoring/table-limits.ts';
 
 const NAMED = 5;
 const CELLS = 'ACLs of single cells are not copied.';
@@ -19,7 +19,7 @@ export function findCarriedGrants(facts: PreflightFacts): CarriedGrant[] {
 function findLackingGrants({ surroundings, target }: PreflightFacts): CarriedGrant[] {
   const superusers = new Set(['hbase', ...(target.facts.settings['hbase.superuser'] ?? '').split(/[\s,]+/)]);
   return surroundings.source.grants.filter(
-    (grant) => !superusers.has(grant.user) && !surroundings.target.grants.some((one) => isSameEntry(one, grant)),
+    (grant) => !superusers.has(grant.user) && !surroundings.target.grants.some((one) => isSameGrant(one, grant)),
   );
 }
 

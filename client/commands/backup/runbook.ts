@@ -2,7 +2,7 @@ import type { PlaceQuestion } from '../../backup/read-places.ts';
 import { formatRunbook, type RunbookSet } from '../../render/backup/runbook.ts';
 import { requireWorker } from '../../temporal/require-worker.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
-import { PLACE_FLAGS } from './status.ts';
+import { SET_FLAGS } from './status.ts';
 
 export const backupRunbookCommand = defineCommand<PlaceQuestion>({
   brief: "Write this site's restore procedure in Markdown: our commands, and the way with HBase's own tools alone",
@@ -10,7 +10,7 @@ export const backupRunbookCommand = defineCommand<PlaceQuestion>({
     'temporal-hbase backup runbook backups.yaml > runbook.txt',
     'temporal-hbase backup runbook --cluster old --root backups',
   ],
-  flags: PLACE_FLAGS,
+  flags: SET_FLAGS,
   arguments: [{ placeholder: 'backups-file', brief: 'Its sets', optional: true }],
   async run(call) {
     const { flags, context, output } = call;

@@ -6,14 +6,14 @@ import type { StatusFlags } from '../../backup/show-backup-status.ts';
 
 import { flag, text, ONE_SET } from '../../terminal/flags.ts';
 
-export const PLACE_FLAGS: FlagParametersForType<PlaceQuestion, AppContext> = {
+export const SET_FLAGS: FlagParametersForType<PlaceQuestion, AppContext> = {
   cluster: text('Cluster whose gateway reads the root (default: as the backups file says)', 'cluster'),
   root: text('Storage root of the clusters file (default: as the backups file says)', 'root'),
   set: ONE_SET,
 };
 
 const FLAGS: FlagParametersForType<StatusFlags, AppContext> = {
-  ...PLACE_FLAGS,
+  ...SET_FLAGS,
   rpo: text('Objective: highest age of the last complete backup (default: none)', '26h'),
   proven: text('Objective: highest age of the last equal drill (default: none)', '14d'),
   html: text('Also write a page with a calendar of backups and drills (default: no page)', 'file'),

@@ -13,7 +13,7 @@ export function untilLater(ms: number): Promise<number> {
 }
 
 /** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
-export async function restoreAnInstant(bench: Bench): Promise<void> {
+export async function expectInstantRestored(bench: Bench): Promise<void> {
   const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
   await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
   const place = { cluster: 'old', root: 'backups', set: 'then' };

@@ -7,7 +7,7 @@ import { type SandboxDescription, startSandbox } from '../../../sandbox/index.ts
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
 import { runHdfs } from '../backup/own-roots.ts';
-import { restoreAnInstant } from '../backup/restore-an-instant.ts';
+import { expectInstantRestored } from '../backup/restore-an-instant.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
 import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
@@ -82,7 +82,7 @@ test('an encrypted table under a live writer: is migrated, compared, archived, b
   await expect(opened.cluster('new').files.probeWrite('/foreign')).rejects.toThrow(/DECRYPT_EEK.*foreign/);
   expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
   // Only `old` encrypts its WALs.
-  await restoreAnInstant(bench);
+  await expectInstantRestored(bench);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
   await runWorkflow<BackupReport>(bench, 'backUpTables', {
     ...place,

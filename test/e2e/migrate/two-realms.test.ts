@@ -9,7 +9,7 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { loadTables, startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { setInClustersFile } from '../backup/own-roots.ts';
-import { restoreAnInstant } from '../backup/restore-an-instant.ts';
+import { expectInstantRestored } from '../backup/restore-an-instant.ts';
 import { ACCEPTED, listRunningSteps, openBench, type OwnBench, startTraffic, waitForStatus } from '../support.ts';
 
 const PASSWORD = 'of-the-keystore';
@@ -93,7 +93,7 @@ test('migrateTables: between two realms, on YARN, with every wire encrypted and 
 });
 
 test('a point in time: is archived into the other realm, compressed, and restored there, under a live writer', async () => {
-  await restoreAnInstant(bench);
+  await expectInstantRestored(bench);
 });
 
 /** The others are the same ways on other storages. */

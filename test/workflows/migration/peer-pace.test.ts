@@ -105,7 +105,7 @@ describe.concurrent('the bandwidth of the peer', () => {
   });
 });
 
-test('scopes are set table by table, since each change reopens all regions of its table', async () => {
+test('scopes: are set table by table, since each change reopens all regions of its table', async () => {
   await env.withMigration(createStubSteps(['shop:a', 'shop:b', 'shop:c']), async (handle) => {
     await approve(handle);
     await handle.result();

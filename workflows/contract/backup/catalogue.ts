@@ -20,14 +20,14 @@ export interface CatalogueSummary {
   holders?: RootHolder[];
   /** Other roots that backups of this one were copied to. */
   copies?: CopySummary[];
-  /** Of the cluster itself, and of this root. */
+  /** Where the cluster itself is, and where this root is. */
   places?: StoragePlace[];
 }
 
 export interface StoragePlace {
   /** The file system, e.g. `hdfs://nn:8020` or `s3a://bucket`. */
   storage: string;
-  /** As the clusters file says. */
+  /** The `site` of the clusters file. */
   site?: string;
 }
 

@@ -58,7 +58,7 @@ export interface ChosenTable {
   knownBy?: BackupId;
 }
 
-export interface CopiedTable {
+export interface BackupTableCopy {
   table: TableName;
   copied: CopyResult;
   read: NonNullable<BackedUpTable['read']>;
@@ -67,7 +67,7 @@ export interface CopiedTable {
 export interface SealCopyInput extends CopyPlace {
   backupId: BackupId;
   isRepair?: true | undefined;
-  tables: CopiedTable[];
+  tables: BackupTableCopy[];
 }
 
 export interface CopiedArchive {

@@ -14,7 +14,7 @@ export interface PlannedFamily {
   ttlSeconds: number;
 }
 
-/** As the agents know it: `actions` has a letter each. */
+/** A grant in the form of the agents: `actions` has one letter for each. */
 export interface CarriedGrant {
   subject: string;
   user: string;

@@ -63,7 +63,7 @@ export interface RootFolderInput extends RootCopyInput {
 
 export interface SwitchHBaseInput extends RootCopyInput {
   servers: string[];
-  /** Of the clusters file. If omitted, a person does it. */
+  /** The name of a command in the clusters file. If omitted, a person does it. */
   command?: string | undefined;
 }
 

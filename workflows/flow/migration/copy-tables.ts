@@ -28,7 +28,7 @@ import type { MigrationPlan } from '../../contract/migration/plan.ts';
  * others go on. Then the whole wave waits until each quarantined table was tried again or left out: once the peer has
  * shipped, a plain retry would lose writes (H1).
  */
-export async function copyTables(run: Run): Promise<void> {
+export async function copyWave(run: Run): Promise<void> {
   run.live.enter('copying');
   const left = waveTables(run.live.status)
     .filter(({ phase }) => phase !== 'restored' && phase !== 'quarantined')

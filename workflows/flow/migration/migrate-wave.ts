@@ -2,7 +2,7 @@ import type { CancellationScope } from '@temporalio/workflow';
 import type { MigrationReport } from '../../contract/migration/status.ts';
 import { openAndSwitch } from './after-mark.ts';
 import { complete } from './complete.ts';
-import { copyTables } from './copy-tables.ts';
+import { copyWave } from './copy-tables.ts';
 import { passGate } from './gate.ts';
 import { listenToCopies } from './held-copies.ts';
 import { keepInStep, releaseCopies, RELEASING } from './keep-in-step.ts';
@@ -80,7 +80,7 @@ type Part = readonly [what: string, part: (run: Run, watch: Watch) => Promise<vo
  */
 const TO_TARGET: readonly Part[] = [
   ['set the replication scopes', setScopes],
-  ['copy the tables', copyTables],
+  ['copy the tables', copyWave],
   ['ship what was written meanwhile', shipBacklog],
 ];
 const PROOF: Part = ['compare the tables', verifyTables];

@@ -29,7 +29,7 @@ interface Moving {
   backups: BackupState[];
   neededBases: ReadonlySet<BackupId>;
   nowMs: number;
-  /** Of the root of the originals. */
+  /** Until when the first root locks each original. */
   locks: ReadonlyMap<BackupId, string>;
   open(this: void, root: { uri: string }): Promise<RootCatalogue>;
 }

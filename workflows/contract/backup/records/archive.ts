@@ -26,10 +26,10 @@ export const archivedWal = z.looseObject({
   firstMs: ms.optional(),
   lastMs: ms.optional(),
   tables: z.array(archivedWalTable),
-  /** As HBase wrote it. */
+  /** The size of the WAL as HBase wrote it. */
   bytes: size,
   sha256: z.string(),
-  /** Of the file in the root, if that is compressed. Its name ends in `.gz` then. */
+  /** Size and digest of the file in the root, if that is compressed. Its name ends in `.gz` then. */
   gzip: z.looseObject({ bytes: size, sha256: z.string() }).optional(),
 });
 export type ArchivedWal = KnownFields<z.output<typeof archivedWal>>;

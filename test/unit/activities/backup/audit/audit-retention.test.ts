@@ -24,6 +24,7 @@ async function createRoot(firstCopiedTo?: string) {
       by: 'ann',
       kind: 'copied',
       root: firstCopiedTo,
+      uri: 's3a://cold',
     });
   for (const id of [1, 2].map(toId)) {
     await catalogue.appendEvent(id, { at: '2026-12-01T10:00:00.000Z', by: 'ann', kind: 'release' });
@@ -58,7 +59,13 @@ test.each<[string, Partial<StorageRoot>[], number[]]>([
 test('events of the last backup that was copied to a root stay: nothing else says that the root has copies', async () => {
   const root = await createRoot('cold');
   expect(await listOutdated(root, toDeps(SHORT))).toEqual([]);
-  await root.catalogue.appendEvent(toId(3), { at: EXPIRED_AT, by: 'ann', kind: 'copied', root: 'cold' });
+  await root.catalogue.appendEvent(toId(3), {
+    at: EXPIRED_AT,
+    by: 'ann',
+    kind: 'copied',
+    root: 'cold',
+    uri: 's3a://cold',
+  });
   expect(await listOutdated(root, toDeps(SHORT))).toMatchObject([{ id: toId(1) }]);
 });
 

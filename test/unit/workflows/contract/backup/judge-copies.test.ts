@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CatalogueSummary, CopySummary } from '../../../../../workflows/contract/backup/catalogue.ts';
 import { judgeCopies } from '../../../../../workflows/contract/backup/judge-copies.ts';
-import type { SetQuestion } from '../../../../../workflows/contract/backup/set-status.ts';
 
 const HOUR_MS = 3_600_000;
 const NEWEST = { id: '20261120T070000Z-a', finishedAt: '2026-11-20T07:00:00.000Z' };
@@ -16,7 +15,7 @@ function judge(copies: CopySummary[], copiedMs?: number) {
   const here = { storage: 'hdfs://old', site: 'berlin' };
   const catalogue = { backups: [], damaged: [], copies, places: [here, here] } as unknown as CatalogueSummary;
   const nowMs = Date.parse(NEWEST.finishedAt) + 5 * HOUR_MS;
-  return judgeCopies({ set: 'shop', cluster: 'old', catalogue, objective: { copiedMs }, nowMs } as SetQuestion);
+  return judgeCopies({ set: 'shop', cluster: 'old', catalogue, objective: { copiedMs }, nowMs });
 }
 
 test.each<[string, CopySummary[], object]>([

@@ -5,7 +5,7 @@ import { createStepsFixture, PEER, PEER_ID } from '../../steps-fixture.ts';
 /** The verbs that make the master send the load of every region. */
 const DEAR = ['readFacts', 'readPeerLags', 'readClocks'];
 
-test('a watch asks for the loads of regions only while another peer ships, and then twice a minute', async () => {
+test('a watch: asks for the loads of regions only while another peer ships, and then twice a minute', async () => {
   const fixture = await createStepsFixture();
   await fixture.replicate();
   const { clock, run, table, link, old } = fixture;
