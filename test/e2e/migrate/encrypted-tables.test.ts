@@ -10,7 +10,7 @@ import { runHdfs } from '../backup/own-roots.ts';
 import { expectInstantRestored } from '../backup/restore-an-instant.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
-import { ACCEPTED, approveWhenReady, openBench, runWorkflow, startTraffic } from '../support.ts';
+import { ACCEPTED, approveWhenReady, openBench, runWorkflow, sharedSandbox, startTraffic } from '../support.ts';
 import { type KeyServer, startKeyServer } from './key-server.ts';
 import { runShell } from './run-shell.ts';
 
@@ -49,7 +49,8 @@ test('an encrypted table under a live writer: is migrated, compared, archived, b
   const folder = await mkdtemp(path.join(tmpdir(), 'thb-keys-'));
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rm(folder, { recursive: true }));
-  await using kms = await startKeyServer(folder, { ours: 'hbase', foreign: 'someone-else' });
+  const readers = { ours: 'hbase', foreign: 'someone-else' };
+  await using kms = await startKeyServer(sharedSandbox(), { folder, readers });
   await using sandbox = await startSandbox({ hbaseSite: await createKeys(folder, kms), pinnedTemporal: true });
   const { clusters, description } = sandbox;
   await using bench = await openBench(description, 'sealed');

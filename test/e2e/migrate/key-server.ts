@@ -7,18 +7,20 @@ import { startRecorded, stopProcess } from '../../../sandbox/host/processes.ts';
 import { readLogTail } from '../../../sandbox/host/read-log-tail.ts';
 import { HBASE_LINES } from '../../../sandbox/host/versions.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
-import { sharedSandbox } from '../support.ts';
+import type { SandboxDescription } from '../../../sandbox/index.ts';
 
 export interface KeyServer extends AsyncDisposable {
   /** For `hadoop.security.key.provider.path`. */
   uri: string;
 }
 
-/** Hadoop's KMS on the jars of the shared target, with one key for each entry. Only the user of an entry may decrypt by that key. */
-export async function startKeyServer(folder: string, readers: Record<string, string>): Promise<KeyServer> {
-  const { stateDir, clusters } = sharedSandbox();
+/** Hadoop's KMS on the jars of the target of a sandbox, which also stops it at last, with one key for each entry. Only the user of an entry may decrypt by that key. */
+export async function startKeyServer(
+  { stateDir, clusters }: SandboxDescription,
+  { folder, readers }: { folder: string; readers: Record<string, string> },
+): Promise<KeyServer> {
   const { hadoop } = HBASE_LINES['2.6.1'];
-  const artifacts = [`org.apache.hadoop:hadoop-kms:${hadoop}`];
+  const artifacts = [`org.apache.hadoop:hadoop-kms:${hadoop}`, 'org.slf4j:jul-to-slf4j:1.7.36'];
   const jars = await installExtras({ name: `kms-${hadoop}`, what: 'KMS', artifacts });
   const [port = 0] = await findFreePorts(1);
   await writeConf(folder, { port, readers });
