@@ -13,17 +13,17 @@ export function untilLater(ms: number): Promise<number> {
 }
 
 /** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
-export async function expectInstantRestored(bench: Bench): Promise<void> {
+export async function expectInstantRestored(bench: Bench, root: string): Promise<void> {
   const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
   await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
-  const place = { cluster: 'old', root: 'backups', set: 'then' };
+  const place = { cluster: 'old', root, set: 'then' };
   const set = { ...place, tables: [spec.name] };
   const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', set);
   await untilLater(coveredToMs + 5_000);
   const { backupId } = await runWorkflow<BackupReport>(bench, 'backUpTables', set);
   const { record } = await runWorkflow<BackupDetails>(bench, 'showBackup', {
     cluster: 'old',
-    root: 'backups',
+    root,
     backup: backupId,
   });
   await untilLater(record.endMs + record.skewMs);

@@ -77,13 +77,14 @@ test('an encrypted table under a live writer: is migrated, compared, archived, b
   await writer.stop();
   expect(await writer.check(clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
 
+  // Only `old` encrypts its WALs. Not into the zone: its Hadoop 2 can use one only on JDK 8 (HADOOP-12760).
+  await expectInstantRestored(bench, 'copies');
+
   const zone = '/backups-of-sandbox';
   await createZone(description, { zone, key: 'ours' });
   await createZone(description, { zone: '/foreign', key: 'foreign' });
   await expect(opened.cluster('new').files.probeWrite('/foreign')).rejects.toThrow(/DECRYPT_EEK.*foreign/);
   expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
-  // Only `old` encrypts its WALs.
-  await expectInstantRestored(bench);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
   await runWorkflow<BackupReport>(bench, 'backUpTables', {
     ...place,

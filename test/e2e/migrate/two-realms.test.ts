@@ -93,7 +93,7 @@ test('migrateTables: between two realms, on YARN, with every wire encrypted and 
 });
 
 test('a point in time: is archived into the other realm, compressed, and restored there, under a live writer', async () => {
-  await expectInstantRestored(bench);
+  await expectInstantRestored(bench, 'backups');
 });
 
 /** The others are the same ways on other storages. */

@@ -38,6 +38,7 @@ const REQUESTS: Record<string, (table: string, name: string) => object> = {
   backUpTables: (table, set) => ({ ...KEPT, set, tables: [table], digests: true }),
   archiveWals: () => ({ ...KEPT, set: 'archived', tables: ['shop:kept'] }),
   expireBackups: () => ({ ...KEPT, keep: { last: 1 }, grace: '0s' }),
+  copyBackups: () => ({ ...KEPT, copies: [{ root: 'cold' }] }),
   restoreTables: (_, name) => ({ ...KEPT, as: { suffix: `_${name}` } }),
   testRestore: () => KEPT,
   exportTables: (table, chain) => ({ cluster: 'new', root: 'vault', chain, tables: [table] }),
@@ -81,11 +82,10 @@ beforeAll(async () => {
   );
   for (const side of ['old', 'new'])
     await setInClustersFile(description, ['clusters', side, 'environment', 'HADOOP_USER_NAME'], 'ops');
-  await setInClustersFile(
-    description,
-    ['storageRoots', 'vault', 'uri'],
-    new URL('/backups', clusters.new.rootDir).href,
-  );
+  for (const root of ['vault', 'cold']) {
+    const { href } = new URL(`/backups/${root}`, clusters.new.rootDir);
+    await setInClustersFile(description, ['storageRoots', root, 'uri'], href);
+  }
   await give(ALL);
   bench = await openBench(description, 'rights');
   for (const type of ['snapshotTables', 'backUpTables', 'backUpTables', 'exportTables', 'archiveWals']) {
