@@ -39,7 +39,7 @@ module TemporalHBase
     def exists?(files, path)
       files.exists(path)
     rescue Java::JavaIo::IOException => e
-      raise unless e.getMessage.to_s.index('(is not a directory)')
+      raise unless e.message.to_s.index('(is not a directory)')
       false
     end
 

@@ -86,12 +86,7 @@ test('an encrypted table under a live writer: is migrated, compared, archived, b
   await expect(opened.cluster('new').files.probeWrite('/foreign')).rejects.toThrow(/DECRYPT_EEK.*foreign/);
   expect(await opened.cluster('new').files.readEncryptionZone(zone)).toBe(zone);
   const place = { cluster: 'new', root: 'backups', set: 'sealed' };
-  await runWorkflow<BackupReport>(bench, 'backUpTables', {
-    ...place,
-    tables: [TABLE],
-    digests: true,
-    allowOtherCluster: true,
-  });
+  await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [TABLE], digests: true });
   expect(await runWorkflow<DrillReport>(bench, 'testRestore', place)).toMatchObject({ result: 'equal' });
   const before = await digestWhole(opened.cluster('new'), TABLE);
   await runWorkflow(bench, 'restoreTables', {
