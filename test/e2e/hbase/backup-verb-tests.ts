@@ -48,6 +48,15 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
     });
   });
 
+  test('a private file: its folder is closed to other users, and those above it are not', async () => {
+    const { cluster } = open();
+    const folder = `${(await cluster.readFacts()).defaultFs}/tmp/${newNamespace()}`;
+    await cluster.files.create(`${folder}/run/plan`, '{}', { isPrivate: true });
+    expect(await cluster.readFolderRights(folder)).toMatchObject({ posix: { mode: '755' } });
+    expect(await cluster.readFolderRights(`${folder}/run`)).toMatchObject({ posix: { mode: '750' } });
+    await cluster.files.remove(folder, { recursive: true });
+  });
+
   test('a missing file: is told, and a manifest that cannot be read is damaged, not empty', async () => {
     const { cluster, gateway } = open();
     await withBackupRoot(cluster, async ({ namespace, table, rootUri }) => {
@@ -215,15 +224,6 @@ export function definePlainBackupVerbTests(open: () => HBaseCluster): void {
       await cluster.deleteTable(table);
       expect(await cluster.digestFiles({ paths })).toEqual(found);
     });
-  });
-
-  test('a private file: its folder is closed to other users, and those above it are not', async () => {
-    const cluster = open();
-    const folder = `${(await cluster.readFacts()).defaultFs}/tmp/${newNamespace()}`;
-    await cluster.files.create(`${folder}/run/plan`, '{}', { isPrivate: true });
-    expect(await cluster.readFolderRights(folder)).toMatchObject({ posix: { mode: '755' } });
-    expect(await cluster.readFolderRights(`${folder}/run`)).toMatchObject({ posix: { mode: '750' } });
-    await cluster.files.remove(folder, { recursive: true });
   });
 
   test('many writers of one file: one creates it, and it is whole, on HDFS and on a local file system', async () => {
