@@ -235,6 +235,6 @@ test('backup status: counts the copies that a second root has', async () => {
     await site.run('copyBackups', { ...PLACE, copies: [{ root: COPY_ROOT }] });
     const status = ['backup', 'status', '--cluster', PLACE.cluster, '--root', PLACE.root];
     const { stdout } = await cliOn(env.plain, site.taskQueue)(status);
-    expect(stdout).toMatch(new RegExp(`copies +3 on 2 storages.*newest in ${COPY_ROOT}: ${second}`));
+    expect(stdout).toMatch(new RegExp(`copies: 3 on 2 storages.*newest in ${COPY_ROOT}: ${second}`));
   });
 });
