@@ -158,17 +158,17 @@ describe('an expiry beside others', () => {
     const expiry = await startUntilGrace(story);
     const { nodes } = story.old.state.fileSystem;
     const [moved, manifest] = findInTrash(story);
-    const needed = manifest.files[0]!.path;
+    // Not simply its first file: the backup that stays may share that one.
+    const needed = manifest.files.find(({ path }) => moved.includes(path))!;
     nodes.set(`${ROOT}/.hbase-snapshot/.tmp/theirs/data.manifest`, {
       content: '',
       bytes: 1,
       modifiedMs: 0,
-      payload: { ...manifest, name: 'theirs', files: [manifest.files[0]] },
+      payload: { ...manifest, name: 'theirs', files: [needed] },
     });
     const report = (await story.settle(expiry.result())) as ExpiryReport;
     expect(report).toMatchObject({ putBack: 1, expired: backups.slice(0, 2) });
-    expect(moved).toContain(needed);
-    expect(nodes.has(`${ROOT}${needed}`)).toBe(true);
+    expect(nodes.has(`${ROOT}${needed.path}`)).toBe(true);
     expect(listPaths(story, '.temporal-hbase/trash')).toEqual([]);
   });
 
