@@ -1,9 +1,9 @@
-import { type Client, ServiceError } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
 import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
-import { lookAgain } from '../temporal/look-again.ts';
+import { lookAgain, toStatus } from '../temporal/look-again.ts';
 import { readFirst, toIsoTime } from '../temporal/sdk-internals.ts';
 
 /** One thing that someone asked of a run. The fields are explained in docs/alerts.md. */
@@ -89,8 +89,7 @@ async function readEvents(client: Client, { workflowId, runId }: ListedRun): Pro
   try {
     return (await lookAgain({ what: `the history of ${workflowId}` }, () => handle.fetchHistory())).events ?? [];
   } catch (error) {
-    const cause = error instanceof ServiceError ? error.cause : error;
-    if ((cause as { code?: unknown } | undefined)?.code === NOT_FOUND) return [];
+    if (toStatus(error).code === NOT_FOUND) return [];
     throw error;
   }
 }

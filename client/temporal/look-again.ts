@@ -46,7 +46,7 @@ function findPassingReason(error: unknown): string | undefined {
 }
 
 /** The status as the server sent it: the client wraps it, but for the few calls that are made without its help. */
-function toStatus(error: unknown): { code?: unknown; message: string } {
+export function toStatus(error: unknown): { code?: unknown; message: string } {
   const status = error instanceof ServiceError ? error.cause : error;
   if (!(status instanceof Error)) return { message: '' };
   return { message: status.message, ...('code' in status ? { code: status.code } : {}) };

@@ -1,24 +1,19 @@
 import type { StepDeps } from '../../step/deps.ts';
-import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
 import type { BackupHistory } from '../catalogue/read-catalogue.ts';
 import { getLockedAfterMs } from '../roots/root-lock.ts';
+import type { OpenedRoot } from '../roots/with-root.ts';
 
 type Deps = Pick<StepDeps, 'inventory' | 'nowMs'>;
 
-interface AuditedRoot {
-  rootUri: string;
-  catalogue: RootCatalogue;
-}
-
 /** What the audit of a root holds. What is outdated is left out already: an expiry may be deleting its events now. */
-export async function readKeptHistory({ rootUri, catalogue }: AuditedRoot, deps: Deps): Promise<BackupHistory[]> {
+export async function readKeptHistory({ rootUri, catalogue }: OpenedRoot, deps: Deps): Promise<BackupHistory[]> {
   const history = await catalogue.readHistory();
   const outdated = new Set(findOutdated(history, getAuditFromMs(deps, rootUri)));
   return history.filter((backup) => !outdated.has(backup));
 }
 
 /** Expired backups whose events have been kept for as long as `auditFor` of the root says. */
-export async function listOutdated({ rootUri, catalogue }: AuditedRoot, deps: Deps): Promise<BackupHistory[]> {
+export async function listOutdated({ rootUri, catalogue }: OpenedRoot, deps: Deps): Promise<BackupHistory[]> {
   const fromMs = getAuditFromMs(deps, rootUri);
   return fromMs === -Infinity ? [] : findOutdated(await catalogue.readHistory(), fromMs);
 }
