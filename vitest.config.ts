@@ -9,7 +9,6 @@ const layer = (
     serial?: boolean;
     globalSetup?: string;
     maxConcurrency?: number;
-    retry?: number;
     env?: Record<string, string>;
   },
 ) => ({
@@ -21,7 +20,6 @@ const layer = (
     testTimeout: options.testTimeout,
     hookTimeout: options.testTimeout,
     fileParallelism: !options.serial,
-    retry: options.retry ?? 0,
     env: options.env ?? {},
     setupFiles: ['test/support/tell-on-failure.ts'],
     ...(options.globalSetup === undefined ? {} : { globalSetup: options.globalSetup }),
@@ -121,11 +119,12 @@ export default defineConfig({
         testTimeout: 120_000,
         globalSetup: 'test/ssh/global-setup.ts',
       }),
+      layer('agent', ['test/agent/**/*.test.ts'], { testTimeout: 600_000 }),
+      layer('package', ['test/package/**/*.test.ts'], { testTimeout: 600_000, serial: true }),
       layer('e2e', ['test/e2e/**/*.test.ts'], {
         testTimeout: 900_000,
         serial: true,
         globalSetup: 'test/e2e/global-setup.ts',
-        retry: 1,
       }),
       layer('matrix', MATRIX, { testTimeout: 900_000, serial: true, globalSetup: 'test/e2e/global-setup.ts' }),
       layer('storages', [...IN_BUCKET, 'test/e2e/faults/killed-backup.test.ts'], {

@@ -1,0 +1,39 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The commit of each released version. Both say 0.1.0 in their package.json. */
+export const RELEASES = {
+  '0.1.0': '884a1a63076975dcf7a13e75c3e970649df1967d',
+  '0.2.0': '5ad7265714e526b860349f95e0ed7f4e62fc0df7',
+} as const;
+
+export type Release = keyof typeof RELEASES;
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+
+/**
+ * Unpacks the sources of a release from Git's history, once, and returns their folder. The folder is inside this clone,
+ * so the released code finds the packages in today's `node_modules`.
+ */
+export function checkOutRelease(version: Release): string {
+  const folder = path.join(ROOT, '.releases', version);
+  if (existsSync(folder)) return folder;
+  mkdirSync(path.dirname(folder), { recursive: true });
+  const scratch = mkdtempSync(`${folder}-`);
+  try {
+    const archive = execFileSync('git', ['archive', RELEASES[version]], { cwd: ROOT, maxBuffer: 2 ** 30 });
+    execFileSync('tar', ['-x', '-C', scratch], { input: archive });
+    renameSync(scratch, folder);
+  } catch (error) {
+    rmSync(scratch, { recursive: true, force: true });
+    // Two test files may unpack the same release at once. The rename of the slower one fails, and the folder is complete.
+    if (!existsSync(folder)) {
+      throw new Error(`Release ${version} could not be unpacked. In a shallow clone, run: git fetch --unshallow`, {
+        cause: error,
+      });
+    }
+  }
+  return folder;
+}
