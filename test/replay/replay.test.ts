@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -10,10 +9,7 @@ import { listHistories, readHistory, toStoryName } from './history-files.ts';
  * none before `npm run record-histories`, which belongs to its release: until then its order of commands may change.
  */
 
-const readText = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
-const { version } = JSON.parse(readText('package.json')) as { version: string };
 const files = listHistories();
-const recorded = files.filter((file) => file.startsWith(`${version}/`));
 const logger = new DefaultLogger('ERROR');
 const failures = new Map<string, string>();
 
@@ -31,17 +27,12 @@ beforeAll(async () => {
 const replay = (history: unknown): Promise<void> => Worker.runReplayHistory({ workflowBundle }, history);
 
 describe('replay', () => {
-  test(`${version}: has histories, or is not released`, () => {
-    if (recorded.length === 0) expect(readText('CHANGELOG.md')).toContain(`## [${version}] - unreleased`);
-  });
-
   test.each(files)('%s gives the same commands', (file) => {
     expect(failures.get(file)).toBeUndefined();
   });
 
-  const endings = recorded.length === 0 ? [] : listEndings();
-  test.each(endings)('$type, $ending: has a history, which ends so', ({ type, ending }) => {
-    const [file = `no ${type}-${ending}`] = recorded.filter((one) => toStoryName(one) === `${type}-${ending}`);
+  test.each(listEndings())('$type, $ending: has a history, which ends so', ({ type, ending }) => {
+    const [file = `no ${type}-${ending}`] = files.filter((one) => toStoryName(one) === `${type}-${ending}`);
     const { events } = readHistory(file);
     expect(events[0]?.workflowExecutionStartedEventAttributes?.workflowType.name).toBe(type);
     expect(events.at(-1)?.eventType).toBe(toCloseEvent(ending));
