@@ -4,7 +4,7 @@ import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
 import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { lookAgain, toStatus } from '../temporal/look-again.ts';
-import { readFirst, toIsoTime } from '../temporal/sdk-internals.ts';
+import { readFirst, toIsoTime } from '../temporal/raw-values.ts';
 
 /** One thing that someone asked of a run. The fields are explained in docs/alerts.md. */
 export interface RunAuditEntry {

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { lookAgain } from './look-again.ts';
-import { toIsoTime } from './sdk-internals.ts';
+import { toIsoTime } from './raw-values.ts';
 
 /** A poll is held open for a minute and then repeated. */
 const SILENT_MS = 90_000;

@@ -4,7 +4,7 @@ import { inParallel } from '../../activities/in-parallel.ts';
 import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
 import type { StepProgress } from '../../workflows/contract/progress.ts';
 import { lookAgain } from './look-again.ts';
-import { readFirst, toIsoTime } from './sdk-internals.ts';
+import { readFirst, toIsoTime } from './raw-values.ts';
 
 type Raw = temporal.api.workflow.v1.IPendingActivityInfo;
 type RunDescription = temporal.api.workflowservice.v1.IDescribeWorkflowExecutionResponse;

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
-import { toIsoTime } from './sdk-internals.ts';
+import { toIsoTime } from './raw-values.ts';
 
 /** A workflow task that fails again and again: a worker lives, and cannot carry the run on. */
 export interface StuckTask {
