@@ -4,15 +4,101 @@ import type { WatchEvent } from '../contract/migration/run-watch.ts';
 import type { StepName, Steps } from '../contract/both/steps.ts';
 import type { VerificationVerdict } from '../contract/migration/status.ts';
 import { noteAct } from './dry-run.ts';
-import { changed, copied, notPlanned, type DryAnswer } from './planned.ts';
-import { PLANNED_BACKUP_RESULTS } from './planned-backup-results.ts';
 import { toIso } from '../contract/quantities.ts';
 
+/** What one step answers in a dry run. */
+type DryAnswer<N extends StepName> = (
+  input: Parameters<Steps[N]>[0],
+) => Awaited<ReturnType<Steps[N]>> | ReturnType<Steps[N]>;
+
+/** No recipe comes to it while all goes well. */
+export function notPlanned(): never {
+  throw new TypeError('a dry run came to a step that only trouble leads to');
+}
+
+const changed = () => ({ changed: true });
+const copied = () => ({
+  changed: true,
+  copiedBytes: 0,
+  skippedFiles: 0,
+  checksum: 'file-checksum' as const,
+  durationMs: 0,
+});
 const fenced = (): FenceResult => ({ changed: true, provenAtMs: Date.now(), regions: 0 });
 
 /** What each step answers in a dry run: as if it had succeeded, and had found nothing that needs another step. */
 export const PLANNED_RESULTS: { [N in StepName]: DryAnswer<N> } = {
-  ...PLANNED_BACKUP_RESULTS,
+  planBackup: notPlanned,
+  planAdoption: notPlanned,
+  leaseRoot: changed,
+  readSourceClocks: () => ({ oldestMs: 0, newestMs: 0 }),
+  exportToRoot: copied,
+  digestFiles: () => ({ files: 0, bytes: 0 }),
+  sealBackup: ({ plan }) => ({
+    backupId: plan.backupId,
+    bytes: 0,
+    newBytes: 0,
+    files: 0,
+    skippedFiles: 0,
+    digest: '',
+  }),
+  planBackupCopy: notPlanned,
+  chooseCopies: ({ plan, root }) => {
+    const planned = plan.copies.find((copies) => copies.root.name === root.name);
+    const backups = (planned?.backups ?? []).map(({ backupId, bytes }) => ({
+      backupId,
+      tables: [{ table: 'each table', snapshot: 'its snapshot', sizeBytes: bytes }],
+    }));
+    return { backups, left: planned?.left ?? 0, archives: planned?.archives ?? [] };
+  },
+  sealBackupCopy: ({ backupId }) => ({ backupId, bytes: 0, newBytes: 0, files: 0, skippedFiles: 0, digest: '' }),
+  copyArchive: () => ({ wals: 0, bytes: 0, expired: 0 }),
+  expireCopied: () => ({ moved: [] }),
+  planRestore: notPlanned,
+  planDrill: notPlanned,
+  checkBackup: ({ backupId }) => ({ id: backupId, files: 0, bytes: 0, damaged: [] }),
+  importFromRoot: copied,
+  compareFiles: () => ({ files: 0 }),
+  recordRestore: changed,
+  digestExport: () => ({ rows: 0, cells: 0, digest: '' }),
+  compareScratch: () => ({ rows: 0, cells: 0, differences: [] }),
+  recordProof: changed,
+  planExpiry: notPlanned,
+  previewExpiry: notPlanned,
+  decideExpiry: () => ({ decisions: [] }),
+  reviewTrash: () => ({ putBack: 0 }),
+  moveToTrash: () => ({ stops: [], inTrash: { manifests: 0, files: 1, bytes: 0 }, folders: [] }),
+  emptyTrash: () => ({ stops: [], putBack: 0, freed: { manifests: 0, files: 0, bytes: 0 }, expired: [] }),
+  planArchive: notPlanned,
+  planStopArchive: notPlanned,
+  openHolders: () => ({ heldFromMs: 0 }),
+  rollHeldWals: ({ holders }) => ({ ...holders, closedToMs: 0 }),
+  archiveHeldWals: () => ({ count: 0, archived: '', bytes: 0, newBytes: 0, missing: [], lost: [] }),
+  rotateHolder: changed,
+  recordTick: () => ({ tick: '', coveredFromMs: 0, coveredToMs: 0, breaks: [], blind: [], needsBase: false }),
+  expireWals: () => ({ wals: 0, bytes: 0, horizonMs: 0 }),
+  replayWals: () => ({ wals: 0, bytes: 0, entries: 0, edits: 0 }),
+  readInstants: notPlanned,
+  closeArchive: ({ plan }) => ({ set: plan.set, root: plan.root.name, removedHolders: [], droppedWals: 0 }),
+  planExport: notPlanned,
+  openExport: () => ({ number: 0, kind: 'base', fromMs: 0, toMs: 0, warnings: [] }),
+  exportTable: ({ table }) => ({ table, rows: 0, bytes: 0, files: 0, digest: '' }),
+  protectRoot: changed,
+  copyExports: changed,
+  sealExport: () => ({ digest: '' }),
+  planImport: notPlanned,
+  checkExports: () => ({ files: 0, bytes: 0 }),
+  createImportTable: changed,
+  importExport: () => ({ rows: 0 }),
+  recordImport: changed,
+  readCatalogue: notPlanned,
+  readExports: notPlanned,
+  showBackup: notPlanned,
+  planVerify: notPlanned,
+  verifyBackup: notPlanned,
+  readAudit: notPlanned,
+  judgeBackups: notPlanned,
+  keepBackup: notPlanned,
   openRun: changed,
   publishRestore: changed,
   publishScratch: changed,

@@ -1,8 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { StepName } from '../../../workflows/contract/both/steps.ts';
-import { notPlanned } from '../../../workflows/flow/planned.ts';
-import { PLANNED_RESULTS } from '../../../workflows/flow/planned-results.ts';
+import { notPlanned, PLANNED_RESULTS } from '../../../workflows/flow/planned-results.ts';
 import { ACTIVITIES } from '../../../worker/activities.ts';
 
 const DEFINITION = /define(?:Step|Activity)(?:<'\w+'>)?\(\{\s*name: '(\w+)'/g;
