@@ -18,8 +18,8 @@ const checks = [
     '.',
   ],
   ['dead code', 'knip', '--cache', '--cache-location', `${CACHE}/dead-code`],
-  ['sizes', 'node', 'scripts/check-sizes.mjs'],
-  ['measures', 'node', 'scripts/check-measures.mjs'],
+  ['code that only tests use', 'knip', '--production', '--include', 'exports,files'],
+  ['rules', 'node', 'scripts/check-rules.mjs'],
   ['generated pages', 'node', 'scripts/generate-docs.mjs', '--check'],
 ];
 

@@ -1,11 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { findArrowsUp } from '../../../scripts/checks/floors.mjs';
+import { findImportsUpward } from '../../../scripts/checks/layers.mjs';
 import { findCircles, readImports } from '../../../scripts/checks/imports.mjs';
-import { isBarrel } from '../../../scripts/checks/names.mjs';
 import { findCrossings } from '../../../scripts/checks/products.mjs';
 import { findLentSteps } from '../../../scripts/checks/steps.mjs';
-import { isPlain, listTitles } from '../../../scripts/checks/titles.mjs';
 import { findAvoided, findOnPage } from '../../../scripts/checks/words.mjs';
 
 describe('findCircles', () => {
@@ -27,21 +25,26 @@ describe('findCircles', () => {
   });
 });
 
-describe('findArrowsUp', () => {
-  test('an import of a higher room, or from one without a floor: is told once', () => {
+describe('findImportsUpward', () => {
+  test('reports an import of a higher layer, and one of a file outside of all layers', () => {
     const graph = new Map([
-      ['activities/hbase/cluster.ts', ['activities/jobs/jobs.ts', 'activities/ssh/exec.ts']],
-      ['activities/hbase/verbs.ts', ['activities/jobs/jobs.ts']],
+      ['activities/hbase/cluster.ts', ['activities/run-record/record.ts', 'activities/ssh/exec.ts']],
+      ['workflows/contract/names.ts', ['workflows/flow/settle.ts']],
       ['worker/new.ts', ['attic/old.ts']],
-      ['sandbox/host/processes.ts', ['sandbox/sandbox.ts']],
-      ['client/app.ts', ['client/attic/old.ts', 'client/commands/check.ts']],
     ]);
-    expect(findArrowsUp(graph)).toEqual([
-      'activities/hbase -> activities/jobs',
-      'worker -> attic',
-      'sandbox/host -> sandbox',
-      'client -> client/attic',
+    expect(findImportsUpward(graph)).toEqual([
+      'activities/hbase/cluster.ts -> activities/run-record/record.ts',
+      'workflows/contract/names.ts -> workflows/flow/settle.ts',
+      'worker/new.ts -> attic/old.ts',
     ]);
+  });
+
+  test('a new folder belongs to the layer of the folder above it', () => {
+    const graph = new Map([
+      ['activities/steps/new/step.ts', ['activities/new/helper.ts']],
+      ['activities/new/helper.ts', ['activities/digest.ts', 'worker/plugin.ts']],
+    ]);
+    expect(findImportsUpward(graph)).toEqual(['activities/new/helper.ts -> worker/plugin.ts']);
   });
 });
 
@@ -102,22 +105,4 @@ test('the inside of the Temporal SDK: one file of the tests knows it', () => {
     /@temporalio\/[\w-]+\/lib\//.test(readFileSync(file, 'utf8')),
   );
   expect(files).toEqual(['test/model/temporal/sdk-internals.ts']);
-});
-
-test.each([
-  ["/** Why. */\nexport { a } from './a.ts';\nexport type { B } from './b.ts';\n", true],
-  ["export * from './a.ts';\n", true],
-  ["export { a } from './a.ts';\nexport const b = 1;\n", false],
-  ['export const b = 1;\n', false],
-])('isBarrel: %j: %j', (text, expected) => {
-  expect(isBarrel(text)).toBe(expected);
-});
-
-test('listTitles: those of tables and of single tests; plain is one without a subject', () => {
-  const text =
-    "test('a: b', f);\ntest.each([1])('plain one', f);\ntest.for(rows)(`%s goes`, f);\ntest('it\\'s: so', f);";
-  const titles = listTitles(text);
-  expect(titles).toEqual(['a: b', 'plain one', '%s goes', "it\\'s: so"]);
-  expect(titles.filter(isPlain)).toEqual(['plain one']);
-  expect(listTitles("describe('a', () => {\n  test('a: b', f);\n});\ntest('c: d', f);")).toEqual(['c: d']);
 });

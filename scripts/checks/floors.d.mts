@@ -1,1 +1,0 @@
-export function findArrowsUp(graph: Map<string, string[]>): string[];

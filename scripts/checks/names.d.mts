@@ -1,1 +1,0 @@
-export function isBarrel(text: string): boolean;

@@ -1,1 +1,0 @@
-export function findCrossings(graph: Map<string, string[]>): string[];

@@ -1,2 +1,0 @@
-export function findHelpers(): string[];
-export function findLentSteps(graph: Map<string, string[]>): string[];

@@ -1,2 +1,0 @@
-export function listTitles(text: string): string[];
-export function isPlain(title: string): boolean;

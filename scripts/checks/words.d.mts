@@ -1,2 +1,0 @@
-export function findAvoided(text: string): string[];
-export function findOnPage(text: string): string[];
