@@ -21,7 +21,9 @@ function fail(message) {
 
 if (!isCurrent()) {
   console.error('bootstrap: installing the packages of package-lock.json (about a minute, once)');
-  const npm = spawnSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+  // The npm that started this script passes its settings on, such as those of `npm install --global` or `--omit=dev`.
+  const here = ['--global=false', '--location=project', '--prefix=.', '--include=dev', '--no-dry-run'];
+  const npm = spawnSync('npm', ['ci', ...here, '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: root,
     stdio: ['ignore', 2, 2],
     timeout: 15 * 60_000,
