@@ -72,18 +72,14 @@ async function endProcess(stateDir: string, record: ProcessRecord): Promise<void
   await removeRecord(stateDir, record);
 }
 
-/** The workflows beside us: sources in a checkout, compiled in the package. */
-const WORKFLOWS = fileURLToPath(
-  new URL(import.meta.url.endsWith('.ts') ? '../workflows/index.ts' : '../workflows/index.js', import.meta.url),
-);
-
 /**
  * Once for all workers that are started here, as `TEMPORAL_HBASE_WORKFLOW_BUNDLE`: each would spend seconds on the same
  * code. Returns the file in `folder`.
  */
 export async function bundleWorkflows(folder: string): Promise<string> {
-  const { bundleWorkflowCode, DefaultLogger } = await import('@temporalio/worker');
-  const { code } = await bundleWorkflowCode({ workflowsPath: WORKFLOWS, logger: new DefaultLogger('ERROR') });
+  const { DefaultLogger } = await import('@temporalio/worker');
+  const { bundleOurWorkflows } = await import('../worker/bundle-workflows.ts');
+  const { code } = await bundleOurWorkflows(new DefaultLogger('ERROR'));
   const file = path.join(folder, 'workflows.js');
   await mkdir(folder, { recursive: true });
   await writeFile(file, code);

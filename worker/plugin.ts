@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import { SimplePlugin } from '@temporalio/plugin';
 import {
   Runtime,
@@ -12,6 +11,7 @@ import type { StepDeps } from '../activities/step/deps.ts';
 import type { Inventory } from '../activities/inventory/inventory.ts';
 import { loadInventory } from '../activities/inventory/load-inventory.ts';
 import { ACTIVITY_PREFIX } from '../workflows/contract/workflow-types.ts';
+import { WORKFLOWS_PATH } from './bundle-workflows.ts';
 import { createDeps, type ConnectedDeps } from './deps.ts';
 import { greetClusters } from './greet-clusters.ts';
 
@@ -20,9 +20,6 @@ export interface HBasePluginOptions {
   /** Path of the clusters file (docs/inventory.md), or what `loadInventory` returned. Read and checked by the constructor. */
   clusters: string | Inventory;
 }
-
-/** Our workflows, for a worker that has none of its own. `.ts` here, `.js` in the published package. */
-const WORKFLOWS_PATH = fileURLToPath(import.meta.resolve('../workflows/index.ts').replace(/\.ts$/, fileExtension()));
 
 /**
  * Adds migration and backup of HBase tables to a Temporal worker.
@@ -92,10 +89,6 @@ export class HBasePlugin extends SimplePlugin {
       if (this.#runningWorkers === 0) await this.#deps.close();
     }
   }
-}
-
-function fileExtension(): string {
-  return import.meta.url.endsWith('.ts') ? '.ts' : '.js';
 }
 
 function toRegisteredActivities(deps: StepDeps): Record<string, unknown> {

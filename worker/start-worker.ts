@@ -8,6 +8,7 @@ import {
 } from '@temporalio/worker';
 import type { DataConverter } from '@temporalio/common';
 import { DEFAULT_TASK_QUEUE } from '../workflows/contract/workflow-types.ts';
+import { bundleOurWorkflows } from './bundle-workflows.ts';
 import { HBasePlugin } from './plugin.ts';
 
 /** Settings of `startWorker`. The command `temporal-hbase worker` takes the same ones. */
@@ -55,23 +56,34 @@ export async function startWorker(settings: WorkerSettings): Promise<StartedWork
   const plugin = new HBasePlugin({ clusters: settings.clusters });
   installRuntime(settings);
   const connection = await NativeConnection.connect(settings.connection);
-  const worker = await Worker.create({
-    connection,
-    namespace: settings.namespace,
-    ...(settings.dataConverter === undefined ? {} : { dataConverter: settings.dataConverter }),
-    taskQueue: settings.taskQueue ?? DEFAULT_TASK_QUEUE,
-    plugins: [plugin],
-    ...(settings.workflowBundle === undefined ? {} : { workflowBundle: { codePath: settings.workflowBundle } }),
-    maxConcurrentActivityTaskExecutions: settings.maxActivities ?? 200,
-    // Long enough to report what runs, short enough for a rolling restart; jobs on the clusters are left running.
-    shutdownGraceTime: '10s',
-    shutdownForceTime: '20s',
-  }).catch(async (error: unknown) => {
+  const worker = await createWorker(settings, { connection, plugin }).catch(async (error: unknown) => {
     await connection.close();
     throw error;
   });
   void plugin.connect(worker);
   return { stopped: runToEnd(worker, connection), stop: () => worker.shutdown() };
+}
+
+async function createWorker(
+  settings: WorkerSettings,
+  { connection, plugin }: { connection: NativeConnection; plugin: HBasePlugin },
+): Promise<Worker> {
+  const workflowBundle =
+    settings.workflowBundle === undefined
+      ? await bundleOurWorkflows(Runtime.instance().logger, settings.dataConverter)
+      : { codePath: settings.workflowBundle };
+  return Worker.create({
+    connection,
+    namespace: settings.namespace,
+    ...(settings.dataConverter === undefined ? {} : { dataConverter: settings.dataConverter }),
+    taskQueue: settings.taskQueue ?? DEFAULT_TASK_QUEUE,
+    plugins: [plugin],
+    workflowBundle,
+    maxConcurrentActivityTaskExecutions: settings.maxActivities ?? 200,
+    // Long enough to report what runs, short enough for a rolling restart; jobs on the clusters are left running.
+    shutdownGraceTime: '10s',
+    shutdownForceTime: '20s',
+  });
 }
 
 async function runToEnd(worker: Worker, connection: NativeConnection): Promise<void> {
