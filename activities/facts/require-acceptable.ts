@@ -20,8 +20,10 @@ export function requireAcceptable(findings: Finding[], { refusal, cluster, accep
   if (blocking.length === 0) return;
   // Each message names its table.
   const lines = blocking.map((one) => `- ${formatFinding({ ...one, table: undefined })}`);
-  const warnings = [...new Set(blocking.filter(({ level }) => level === 'warn').map(({ code }) => code))];
-  const accept = warnings.length > 0 ? [`To accept the warnings: "acceptWarnings": ${JSON.stringify(warnings)}`] : [];
+  const warnings = blocking.filter(({ level }) => level === 'warn').map(({ code }) => code);
+  // The advice replaces the user's list, so it repeats what was accepted already.
+  const codes = [...new Set([...acceptWarnings, ...warnings])];
+  const accept = warnings.length > 0 ? [`To accept the warnings: "acceptWarnings": ${JSON.stringify(codes)}`] : [];
   const problems = blocking.map(({ code, table, cluster: on, message, fix }) => ({
     // Where one cluster is meant, its name tells nothing.
     field: [code, table ?? (cluster === undefined ? on : undefined) ?? ''].join(' ').trim(),

@@ -1,5 +1,6 @@
 import type { AppContext } from './context.ts';
 import type { ConnectionFlags } from '../temporal/connect.ts';
+import { toOptionAdvice } from './option-advice.ts';
 import { toCalledForm, withConnection } from './program-name.ts';
 
 /**
@@ -23,7 +24,7 @@ export function createOutput(
   { process, program }: AppContext,
   { json: isJson = false, ...connection }: ConnectionFlags & { json?: boolean },
 ): Output {
-  const toTyped = (text: string) => toCalledForm(withConnection(text, connection), program);
+  const toTyped = (text: string) => toCalledForm(withConnection(toOptionAdvice(text), connection), program);
   const write = (stream: 'stdout' | 'stderr', text: string) => process[stream].write(`${toTyped(text)}\n`);
   const document = (value: unknown) => process.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
   return {

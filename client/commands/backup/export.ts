@@ -77,6 +77,7 @@ interface ImportFlags extends ChainFlags {
   intoNamespace?: string;
   suffix?: string;
   intoExisting?: boolean;
+  acceptWarnings?: string;
 }
 
 export const backupImportCommand = defineCommand<ImportFlags>({
@@ -91,11 +92,13 @@ export const backupImportCommand = defineCommand<ImportFlags>({
     intoNamespace: text('Import the tables into this namespace (default: their own)', 'namespace'),
     suffix: text('Add this to the end of each table name (default: nothing)', 'suffix'),
     intoExisting: flag('Also import into tables that hold data'),
+    acceptWarnings: text('Codes of warnings to accept, comma-separated (default: none)', 'codes'),
   },
   run: (call) => {
     const { chain, tables, upTo, intoNamespace, suffix, intoExisting } = call.flags;
     const as = { namespace: intoNamespace, suffix };
-    return startAndWarn('importTables', call, { chain, tables: splitList(tables), upTo, intoExisting, as });
+    const lists = { tables: splitList(tables), acceptWarnings: splitList(call.flags.acceptWarnings) };
+    return startAndWarn('importTables', call, { chain, upTo, intoExisting, as, ...lists });
   },
 });
 

@@ -67,6 +67,7 @@ interface RestoreFlags extends OperationFlags {
   to?: string;
   overwrite?: boolean;
   compare?: string;
+  acceptWarnings?: string;
   yes?: boolean;
 }
 
@@ -89,12 +90,14 @@ export const backupRestoreCommand = defineCommand<RestoreFlags>({
       'Compare with the backup before clients see the tables, after, or never (default: before)',
       'before|after|none',
     ),
+    acceptWarnings: text('Codes of warnings to accept, comma-separated (default: none)', 'codes'),
   },
   exits: { 1: 'nothing was started: the answer was no' },
   async run(call) {
     const { backup, tables, intoNamespace, suffix, to, overwrite, compare, plan } = call.flags;
     const as = { namespace: intoNamespace, suffix };
-    const more = { backup, tables: splitList(tables), as, to, overwrite, compare };
+    const acceptWarnings = splitList(call.flags.acceptWarnings);
+    const more = { backup, tables: splitList(tables), as, to, overwrite, compare, acceptWarnings };
     const request = await readOperation('restoreTables', call, more);
     if (request.overwrite === true && plan !== true && !(await isReplacingAgreed(call, request))) return 1;
     await startOperation('restoreTables', call, request);
