@@ -32,6 +32,7 @@ import { workerCommand } from './commands/worker.ts';
 import type { AppContext } from './terminal/context.ts';
 import { describeUnknownCommand, describeUsageError } from './terminal/usage-errors.ts';
 import { rootRoutes } from './commands/root-copy/root.ts';
+import { toPlainLine } from '../workflows/contract/plain-text.ts';
 
 const routes = buildRouteMap<string, AppContext>({
   routes: {
@@ -81,7 +82,7 @@ const routes = buildRouteMap<string, AppContext>({
 export function createApp(onMistake: (message: string) => void = () => {}): Application<AppContext> {
   const toLine = (message: string): string => {
     onMistake(message);
-    return `error request.invalid: ${message}`;
+    return `error request.invalid: ${toPlainLine(message)}`;
   };
   return buildApplication<AppContext>(routes, {
     name: 'temporal-hbase',

@@ -4,6 +4,7 @@ import { PROPOSE } from './terminal/completion-scripts.ts';
 import type { AppContext } from './terminal/context.ts';
 import { toCalledForm } from './terminal/program-name.ts';
 import { FAILURES } from '../workflows/contract/failures.ts';
+import { toJsonText } from '../workflows/contract/plain-text.ts';
 
 /** Exit codes of stricli for an unknown command and for wrong flags. We answer them like any other wrong input. */
 const USAGE_CODES = new Set([-4, -5]);
@@ -39,7 +40,7 @@ export async function runApp(inputs: readonly string[], context: AppContext): Pr
   const { exit: exitCode, hint } = FAILURES[code];
   process.exitCode = exitCode;
   const error = { code, message: mistakes.join('\n'), hint, exitCode };
-  if (inputs.includes('--json')) process.stdout.write(`${JSON.stringify({ error }, null, 2)}\n`);
+  if (inputs.includes('--json')) process.stdout.write(`${toJsonText({ error }, 2)}\n`);
 }
 
 /** Prints for the script of `completion`, on each line, a word that fits and what it means. */

@@ -30,8 +30,8 @@ export async function showBackupStatus(call: CommandCall<StatusFlags>): Promise<
   } catch (error) {
     if (flags.nagios !== true || output.isJson) throw error;
     const failure = toReportedFailure(error);
-    output.line(`BACKUP UNKNOWN - ${failure.message.replaceAll('\n', ' ').replaceAll('|', '/')}`);
-    output.note(formatFailure(failure));
+    output.line(`BACKUP UNKNOWN - ${failure.message.replaceAll('|', '/')}`);
+    for (const line of formatFailure(failure).split('\n')) output.note(line);
     return NAGIOS_UNKNOWN;
   }
 }

@@ -2,6 +2,7 @@ import { formatColumns } from '../render/columns.ts';
 import type { RunAuditEntry } from '../runs/read-run-audit.ts';
 import { AUDIT_FLAGS, toSince } from '../terminal/audit-flags.ts';
 import { defineCommand } from '../terminal/define-command.ts';
+import { toJsonText } from '../../workflows/contract/plain-text.ts';
 
 export const auditCommand = defineCommand<{ since?: string; lines?: boolean }>({
   brief: 'Show who started, approved or cancelled which run, and who asked for row keys; needs no worker',
@@ -13,21 +14,23 @@ export const auditCommand = defineCommand<{ since?: string; lines?: boolean }>({
     const { readRunAudit } = await import('../runs/read-run-audit.ts');
     const entries = await readRunAudit(connected.client, since);
     output.document({ entries });
-    const lines = flags.lines === true ? entries.map((entry) => JSON.stringify(entry)) : formatEntries(entries);
-    for (const line of lines) output.line(line);
+    if (flags.lines === true) for (const entry of entries) output.verbatim(toJsonText(entry));
+    else for (const line of formatEntries(entries)) output.line(line);
   },
 });
 
 function formatEntries(entries: readonly RunAuditEntry[]): string[] {
   if (entries.length === 0) return ['no entries'];
   const rows = entries.map(
-    ({ at, action, via, workflowId, unread, by = unread === undefined ? '' : '(cannot be decoded)', identity = '' }) =>
-      [at.slice(0, 19), via === 'signal' ? `${action} (signal)` : action, workflowId, by, identity].map(toOneLine),
+    ({
+      at,
+      action,
+      via,
+      workflowId,
+      unread,
+      by = unread === undefined ? '' : '(cannot be decoded)',
+      identity = '',
+    }) => [at.slice(0, 19), via === 'signal' ? `${action} (signal)` : action, workflowId, by, identity],
   );
   return formatColumns([['AT', 'ACTION', 'RUN', 'BY', 'CLIENT'], ...rows]);
-}
-
-/** Senders choose these words: they must not be able to forge a line. */
-function toOneLine(text: string): string {
-  return text.replaceAll(/[\p{Cc}\s]+/gu, ' ');
 }

@@ -8,6 +8,7 @@ import type { CompareReport } from '../../workflows/contract/comparing/compare-t
 import type { CompareTablesInput } from '../../workflows/contract/requests/compare-tables.ts';
 import { requireShownBy } from '../runs/shown-by.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 interface CompareFlags {
   input?: string;
@@ -79,7 +80,7 @@ async function compare(call: CommandCall<CompareFlags>): Promise<number> {
     {
       ask: () => client.readCompare(workflowId),
       format: (view) => ({ full: formatCompare(view), line: formatCompareLine(view) }),
-      comeBack: `temporal-hbase compare ${workflowId}`,
+      comeBack: `temporal-hbase compare ${toShellWord(workflowId)}`,
     },
   );
   return tell(call, await client.waitForCompare(workflowId));

@@ -24,7 +24,7 @@ export const completionCommand = defineCommand<object>({
     }
     const script = SHELLS[shell];
     output.document({ shell, script });
-    output.line(script.trimEnd());
+    output.verbatim(script.trimEnd());
     return Promise.resolve();
   },
 });

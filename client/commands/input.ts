@@ -24,8 +24,8 @@ export const inputCommand = defineCommand<object>({
     const { example } = input;
     const schema = input.toJsonSchema();
     output.document({ example, schema });
-    output.line(JSON.stringify(example, null, 2));
+    output.verbatim(JSON.stringify(example, null, 2));
     output.line();
-    output.line(JSON.stringify(schema, null, 2));
+    output.verbatim(JSON.stringify(schema, null, 2));
   },
 });

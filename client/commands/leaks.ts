@@ -8,6 +8,7 @@ import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
 import { formatColumns } from '../render/columns.ts';
 import { flag } from '../terminal/flags.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** Runs that clusters know of, whether Temporal still knows them or not. */
 export const leaksCommand = defineCommand<object>({
@@ -42,7 +43,7 @@ function formatRun(overview: RunOverview): string[] {
 }
 
 function toAdvice(overview: RunOverview): string {
-  const clean = `temporal-hbase clean ${overview.run.runId}`;
+  const clean = `temporal-hbase clean ${toShellWord(overview.run.runId)}`;
   if (overview.workflow === 'running') return `running: ${commandForLiving(overview)}`;
   if (overview.workflow === 'ended') return `clean it: ${clean} --dry-run`;
   return `Temporal does not know it; if you are sure that it has ended: ${clean} --dry-run, then ${clean} --force`;

@@ -4,6 +4,7 @@ import type { AppContext } from '../terminal/context.ts';
 import { defineCommand } from '../terminal/define-command.ts';
 import { count, flag, text } from '../terminal/flags.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** Loaded when something is done with it, since it is heavy. */
 const loadSandbox = () => import('../../sandbox/up-sandbox.ts');
@@ -71,7 +72,7 @@ const upCommand = defineCommand<UpFlags>({
     output.line(changed ? 'the sandbox is up' : 'the sandbox is already running');
     output.line(`  web:      ${description.uiUrl}`);
     output.line(`  clusters: ${description.clustersFile}`);
-    output.line(`  use it:   . ${description.envFile}`);
+    output.line(`  use it:   . ${toShellWord(description.envFile)}`);
     output.line('  next:     temporal-hbase worker   (in another shell), then temporal-hbase check');
   },
 });

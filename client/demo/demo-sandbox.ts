@@ -12,6 +12,7 @@ import {
 import type { AppContext } from '../terminal/context.ts';
 import type { Output } from '../terminal/output.ts';
 import type { ReportPage } from '../render/html-report.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 export interface DemoOptions {
   /** Agree to everything without asking. */
@@ -64,7 +65,7 @@ export async function withDemoSandbox<T>(
   } finally {
     if (keep)
       output.note(
-        `everything is still running; use it: . ${stateDir}/env; stop it: temporal-hbase sandbox down --state-dir ${stateDir}`,
+        `everything is still running; use it: . ${toShellWord(stateDir)}/env; stop it: temporal-hbase sandbox down --state-dir ${toShellWord(stateDir)}`,
       );
     else await downSandbox({ stateDir });
   }

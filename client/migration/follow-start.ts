@@ -1,6 +1,7 @@
 import type { CommandCall } from '../terminal/define-command.ts';
 import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
 import type { StartedMigration } from './migration-client.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 interface Start {
   connected: ConnectedClient;
@@ -16,7 +17,7 @@ export async function followStart(
 ): Promise<void> {
   const uiLink = toUiLink(connected.target, workflowId);
   output.note(`started ${workflowId}`);
-  output.note(`  follow:  temporal-hbase status ${workflowId} --watch`);
+  output.note(`  follow:  temporal-hbase status ${toShellWord(workflowId)} --watch`);
   output.note(`  web:     ${uiLink}`);
   const { tellPickup } = await import('../runs/tell-pickup.ts');
   await tellPickup({ connected, workflowId, output });

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { toPlainLine } from '../../workflows/contract/plain-text.ts';
 
 /** What the pages share: self-contained, without script, readable on paper, in the dark and without colours. */
 
@@ -64,5 +65,5 @@ function renderRow(cells: readonly string[], tag: 'td' | 'th'): string {
 }
 
 export function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+  return toPlainLine(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -21,7 +21,7 @@ function createLivePainter(stream: NodeJS.WriteStream, output: Output): Painter 
     paint({ full }) {
       if (height > 0) moveCursor(stream, 0, -height);
       clearScreenDown(stream);
-      const lines = full.flatMap((text) => output.toTyped(text).split('\n'));
+      const lines = full.map((text) => output.toTyped(text));
       stream.write(`${lines.join('\n')}\n`);
       // The terminal wraps a long line itself, so that a command in it can be copied whole. The next picture goes up as far.
       const width = stream.columns ?? 120;

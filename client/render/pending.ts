@@ -1,6 +1,7 @@
 import type { PendingStep } from '../temporal/read-pending.ts';
 import { isInterruption } from '../../workflows/contract/interruptions.ts';
 import { formatSince } from '../../workflows/contract/quantities.ts';
+import { shorten } from '../../workflows/contract/plain-text.ts';
 
 const MOST_CHARACTERS = 300;
 
@@ -26,7 +27,7 @@ function wasTakenOver({ state, lastFailure }: PendingStep): boolean {
 /** e.g. `restoreTable shop:a: attempt 57, last failure 12 s ago: hbase.failed: Class … cannot be loaded`. */
 export function formatTrying(pending: PendingStep, nowMs: number): string {
   const { step, table, attempt, state, lastFailure } = pending;
-  if (isWaiting(pending)) return `${step}: ${clip(lastFailure?.message ?? '')}`;
+  if (isWaiting(pending)) return `${step}: ${shorten(lastFailure?.message ?? '', MOST_CHARACTERS)}`;
   const paused = state === 'paused' ? ', paused in Temporal' : '';
   return `${step}${table === undefined ? '' : ` ${table}`}: attempt ${attempt}${paused}${formatFailure(lastFailure, nowMs)}`;
 }
@@ -39,11 +40,5 @@ function formatFailure(failure: PendingStep['lastFailure'], nowMs: number): stri
 
 export function formatLastFailure({ message, at }: { message: string; at?: string }, nowMs: number): string {
   const ago = at === undefined ? '' : ` ${formatSince(at, nowMs)} ago`;
-  return `, last failure${ago}: ${clip(message)}`;
-}
-
-/** One line of a table of many. */
-function clip(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= MOST_CHARACTERS ? line : `${line.slice(0, MOST_CHARACTERS - 1)}…`;
+  return `, last failure${ago}: ${shorten(message, MOST_CHARACTERS)}`;
 }

@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { OPERATION_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** The runs that these commands show take `pause` and `resume`. */
 export const STEERED = ['status', 'backup follow', 'snapshot follow', 'copy', 'root follow'] as const;
@@ -56,6 +57,6 @@ export async function requireShownBy(
 ): Promise<void> {
   const { type, shownBy } = await findShowCommand(client, workflowId);
   if (shownBy === undefined || [command].flat().includes(shownBy)) return;
-  const advice = `See it with: temporal-hbase ${shownBy} ${workflowId}`;
+  const advice = `See it with: temporal-hbase ${shownBy} ${toShellWord(workflowId)}`;
   throw new Failure('workflow.not-found', `${workflowId} is a workflow of the type ${type}. ${advice}`);
 }

@@ -11,6 +11,7 @@ import type { CommandCall } from '../terminal/define-command.ts';
 import { flag, text, WAIT } from '../terminal/flags.ts';
 import { toClientOptions } from './cluster-client.ts';
 import { findCommand } from './shown-by.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** Flags of every command that starts an operation. */
 export interface StartFlags {
@@ -54,7 +55,7 @@ export async function startOperation(
   const uiLink = toUiLink(connected.target, workflowId);
   const command = findCommand(type);
   output.note(isOlder ? `${workflowId} was started before; nothing was started now` : `started ${workflowId}`);
-  output.note(`  follow:  temporal-hbase ${command} ${workflowId}`);
+  output.note(`  follow:  temporal-hbase ${command} ${toShellWord(workflowId)}`);
   output.note(`  web:     ${uiLink}`);
   const { tellPickup } = await import('./tell-pickup.ts');
   await tellPickup({ connected, workflowId, output });

@@ -3,6 +3,7 @@ import { followRun } from './follow-run.ts';
 import { OperationClient } from './operation-client.ts';
 import type { ShowCommand } from './shown-by.ts';
 import type { WatchedRun } from './watch-run.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** Follows an operation to its end, also while no worker lives, and answers its report. */
 export async function watchOperation(watch: WatchedRun, command: ShowCommand = 'backup follow'): Promise<unknown> {
@@ -11,7 +12,7 @@ export async function watchOperation(watch: WatchedRun, command: ShowCommand = '
   await followRun(watch, {
     ask: () => client.readOperation(workflowId),
     format: (view) => ({ full: formatOperation(view), line: formatOperationLine(view) }),
-    comeBack: `temporal-hbase ${command} ${workflowId}`,
+    comeBack: `temporal-hbase ${command} ${toShellWord(workflowId)}`,
   });
   // Its history has the report, or the failure.
   return client.waitForOperation(workflowId);

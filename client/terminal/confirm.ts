@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import type { AppContext } from './context.ts';
+import { toPlainLine } from '../../workflows/contract/plain-text.ts';
 
 /** Asks a person at a terminal; anything but yes is no. A script is not asked: what it runs is its decision. */
 export async function confirm(
@@ -10,7 +11,7 @@ export async function confirm(
   if (!isAsked({ process, isTerminal }, { isAgreed }) || stdin === undefined) return true;
   const prompt = createInterface({ input: stdin, output: process.stderr as NodeJS.WriteStream });
   try {
-    const answer = await prompt.question(`${question} [y/N] `);
+    const answer = await prompt.question(`${toPlainLine(question)} [y/N] `);
     return /^y(?:es)?$/i.test(answer.trim());
   } finally {
     prompt.close();

@@ -1,5 +1,6 @@
-import type { Problem } from '../../workflows/contract/failures.ts';
+import type { FailureCode, Problem } from '../../workflows/contract/failures.ts';
 import type { ReportedFailure } from '../temporal/reported-failure.ts';
+import { toPlainLine } from '../../workflows/contract/plain-text.ts';
 
 /** What failed, where, why, what to do: always in this order. */
 export function formatFailure(failure: ReportedFailure): string {
@@ -9,23 +10,27 @@ export function formatFailure(failure: ReportedFailure): string {
     failure.table && `table ${failure.table}`,
     failure.step && `step ${failure.step}`,
   ].filter(Boolean);
+  const [headline, ...more] = toMessageLines(failure);
   return [
-    `error ${failure.code}: ${toHeadline(failure)}`,
+    `error ${failure.code}: ${headline}`,
+    ...more.map(toContinuation),
     ...(where.length > 0 ? [`  where:   ${where.join(', ')}`] : []),
     ...(failure.command === undefined ? [] : [`  command: ${failure.command}`]),
     ...(failure.problems ?? []).map(formatProblem),
-    ...(failure.logTail === undefined
-      ? []
-      : [
-          '  log:',
-          ...failure.logTail
-            .trimEnd()
-            .split('\n')
-            .map((line) => `    ${line}`),
-        ]),
+    ...(failure.logTail === undefined ? [] : ['  log:', ...failure.logTail.trimEnd().split('\n').map(toContinuation)]),
     `  do:      ${failure.hint}`,
-  ].join('\n');
+  ]
+    .map(toPlainLine)
+    .join('\n');
 }
+
+/** It is indented deeper than `where:` and `do:`, so that a foreign line cannot pass for one of them. */
+function toContinuation(line: string): string {
+  return `    ${toPlainLine(line)}`;
+}
+
+/** A refusal is one sentence. A line break in it comes from the name or the reason that it repeats. */
+const REFUSALS: ReadonlySet<string> = new Set<FailureCode>(['message.refused', 'cutover.past-no-return']);
 
 /** A fix of several lines is an example, which stands in the failure's message already. */
 function formatProblem({ field, message, fix }: Problem): string {
@@ -34,9 +39,10 @@ function formatProblem({ field, message, fix }: Problem): string {
 }
 
 /** The message lists the problems too, for the Web UI; here they have lines of their own. */
-function toHeadline({ message, problems = [] }: ReportedFailure): string {
+function toMessageLines({ code, message, problems = [] }: ReportedFailure): string[] {
+  if (REFUSALS.has(code)) return [message];
   const said = new Set(problems.flatMap((row) => row.message.split('\n')).filter((line) => line.trim() !== ''));
   const isProblem = (line: string): boolean => [...said].some((text) => line.includes(text));
   const lines = message.split('\n');
-  return lines.filter((line, index) => index === 0 || !isProblem(line)).join('\n');
+  return lines.filter((line, index) => index === 0 || !isProblem(line));
 }

@@ -2,6 +2,7 @@ import type { AppContext } from './context.ts';
 import type { ConnectionFlags } from '../temporal/connect.ts';
 import { toOptionAdvice } from './option-advice.ts';
 import { toCalledForm, withConnection } from './program-name.ts';
+import { toJsonText, toPlainLine } from '../../workflows/contract/plain-text.ts';
 
 /**
  * `stdout` is the answer, `stderr` is talk: with --json stdout holds exactly one document. Commands in a text for a person
@@ -9,14 +10,17 @@ import { toCalledForm, withConnection } from './program-name.ts';
  */
 export interface Output {
   readonly isJson: boolean;
-  /** A line of the answer; nothing with --json. */
+  /** One line of the answer, whatever the text contains; nothing with --json. */
   line(text?: string): void;
+  /** A part of the answer that a program reads, such as a script or JSON, unchanged; nothing with --json. */
+  verbatim(text: string): void;
   /** The answer as a document; nothing without --json. */
   document(value: unknown): void;
-  /** Progress and advice, on stderr in both forms. */
+  /** One line of progress or advice, on stderr in both forms. */
   note(text: string): void;
+  /** `text` is from `formatFailure`, and may have several lines. */
   fail(text: string, document: unknown): void;
-  /** A text for a person, as the others print it. */
+  /** One line for a person, as `line` and `note` print it. */
   toTyped(text: string): string;
 }
 
@@ -24,14 +28,18 @@ export function createOutput(
   { process, program }: AppContext,
   { json: isJson = false, ...connection }: ConnectionFlags & { json?: boolean },
 ): Output {
-  const toTyped = (text: string) => toCalledForm(withConnection(toOptionAdvice(text), connection), program);
+  const toTyped = (text: string) =>
+    toCalledForm(withConnection(toOptionAdvice(toIndentedLine(text)), connection), program);
   const write = (stream: 'stdout' | 'stderr', text: string) => process[stream].write(`${toTyped(text)}\n`);
-  const document = (value: unknown) => process.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
+  const document = (value: unknown) => process.stdout.write(`${toJsonText(value, 2)}\n`);
   return {
     isJson,
     toTyped,
     line: (text = '') => {
       if (!isJson) write('stdout', text);
+    },
+    verbatim: (text) => {
+      if (!isJson) process.stdout.write(`${text}\n`);
     },
     document: (value) => {
       if (isJson) document(value);
@@ -41,7 +49,13 @@ export function createOutput(
     },
     fail: (text, value) => {
       if (isJson) document(value);
-      write('stderr', text);
+      for (const line of text.split('\n')) write('stderr', line);
     },
   };
+}
+
+/** Every line passes through here, so no command has to remember which of its words are foreign. Tabs may indent it. */
+function toIndentedLine(text: string): string {
+  const rest = text.replace(/^\t+/, '');
+  return `${'\t'.repeat(text.length - rest.length)}${toPlainLine(rest)}`;
 }

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { ConnectionFlags } from '../temporal/connect.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
 /** The program's name in all our texts, also in those that come from a workflow. */
 const WRITTEN = 'temporal-hbase';
@@ -65,7 +66,7 @@ const CONNECTED = new RegExp(`(?<![\\w/-])${WRITTEN} (?:${ROUTES.join('|')})\\b`
 export function withConnection(text: string, { address, namespace, profile, taskQueue }: ConnectionFlags): string {
   const options = Object.entries({ address, namespace, profile, 'task-queue': taskQueue })
     // An option that is given twice is refused.
-    .filter(([name, value]) => value !== undefined && !text.includes(`--${name} `))
-    .map(([name, value]) => ` --${name} ${value}`);
+    .filter(([name]) => !text.includes(`--${name} `))
+    .flatMap(([name, value]) => (value === undefined ? [] : [` --${name} ${toShellWord(value)}`]));
   return text.replace(CONNECTED, (command) => `${command}${options.join('')}`);
 }

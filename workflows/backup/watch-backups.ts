@@ -70,7 +70,7 @@ async function deliver(outgoing: OutgoingAlert, kind: TimeoutKind): Promise<Deli
   const { target, message } = outgoing;
   const about = { target, id: message.id };
   try {
-    await step('sendAlert', outgoing, { summary: `alert ${target}: ${message.text}`, kind });
+    await step('sendAlert', outgoing, { summary: `alert ${target}, ${message.event}: ${message.message}`, kind });
     return { ...about, delivered: true };
   } catch (error) {
     if (isCancelled(error)) throw error;

@@ -1,6 +1,7 @@
 import { formatBytes } from '../contract/quantities.ts';
 import type { CompareStatus, ComparingTable } from '../contract/comparing/compare-tables.ts';
-import { andMore, clip, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { andMore, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 const MOST_TABLES = 15;
 
@@ -8,11 +9,13 @@ const MOST_TABLES = 15;
 export function toCompareDetails(status: CompareStatus): string {
   const { phase, since, source, target, failure, blockers, unread } = status;
   return toDetails([
-    `**${phase}** since ${shortTime(since)}\n\ncompare of ${source} with ${target}`,
-    failure === undefined ? '' : `**Failed** \`${failure.code}\`: ${clip(failure.message, 400)}`,
-    ...blockers.slice(0, 3).map(({ message, since: at }) => `**Waits** since ${shortTime(at)}: ${clip(message, 300)}`),
+    `**${phase}** since ${shortTime(since)}\n\ncompare of ${toMarkdownText(source)} with ${toMarkdownText(target)}`,
+    failure === undefined ? '' : `**Failed** \`${failure.code}\`: ${toMarkdownText(failure.message, 400)}`,
+    ...blockers
+      .slice(0, 3)
+      .map(({ message, since: at }) => `**Waits** since ${shortTime(at)}: ${toMarkdownText(message, 300)}`),
     formatTables(status),
-    unread.length === 0 ? '' : `**Not compared**: ${clip(unread.map(({ why }) => why).join('; '), 400)}`,
+    unread.length === 0 ? '' : `**Not compared**: ${toMarkdownText(unread.map(({ why }) => why).join('; '), 400)}`,
     lastNotice(status),
   ]);
 }
@@ -27,7 +30,7 @@ function formatTables({ tables }: CompareStatus): string {
 
 function toLine({ table, phase, sizeBytes, differentRows = 0 }: ComparingTable): string {
   const found = differentRows === 0 ? '' : `, ${plural(differentRows, 'row')}`;
-  return `- \`${table}\` ${phase}${found}, ${formatBytes(sizeBytes)}`;
+  return `- ${toMarkdownCode(table)} ${phase}${found}, ${formatBytes(sizeBytes)}`;
 }
 
 function urgency({ phase }: ComparingTable): number {

@@ -1,3 +1,5 @@
+import { toMarkdownText } from '../contract/markdown.ts';
+
 /** The details travel in the address of the page that renders them, so they stay short. */
 const MOST_BYTES = 2_000;
 
@@ -32,7 +34,7 @@ function byteLength(text: string): number {
 
 export function lastNotice({ notices }: { notices: readonly { at: string; message: string }[] }): string {
   const last = notices.at(-1);
-  return last === undefined ? '' : `Last notice, ${shortTime(last.at)}: ${clip(last.message, 200)}`;
+  return last === undefined ? '' : `Last notice, ${shortTime(last.at)}: ${toMarkdownText(last.message, 200)}`;
 }
 
 export function andMore(count: number): string[] {
@@ -41,11 +43,6 @@ export function andMore(count: number): string[] {
 
 export function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
-}
-
-export function clip(text: string, length: number): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= length ? line : `${line.slice(0, length - 1)}…`;
 }
 
 export function shortTime(iso: string): string {

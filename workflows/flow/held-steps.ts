@@ -4,6 +4,7 @@ import { FAILURES, isFailureCode } from '../contract/failures.ts';
 import { isInterruption } from '../contract/interruptions.ts';
 import type { Blocker } from '../contract/findings.ts';
 import { toIso } from '../contract/quantities.ts';
+import { toMarkdownSummary } from '../contract/markdown.ts';
 
 /** A step that used up its attempts, though what stopped it may heal by itself. */
 export interface HeldStep {
@@ -115,7 +116,7 @@ export function toPauseMs({ leastMs, mostMs }: RetryPause, startedMs: number): n
 async function pauseOn(shown: HeldStepBoard, { held, waitMs }: { held: HeldStep; waitMs: number }): Promise<void> {
   shown.show(held);
   try {
-    await condition(() => shown.isLifted(held), waitMs, { summary: `next try: ${held.summary}` });
+    await condition(() => shown.isLifted(held), waitMs, { summary: toMarkdownSummary(`next try: ${held.summary}`) });
   } catch (error) {
     shown.clear(held);
     throw error;

@@ -1,5 +1,6 @@
 import { inWorkflowContext, log } from '@temporalio/workflow';
 import { isDryRun } from './dry-run.ts';
+import { toPlainLine } from '../contract/plain-text.ts';
 
 interface LoggedRun {
   runId?: string;
@@ -16,5 +17,5 @@ export function logLine({ runId, source, target, cluster }: LoggedRun, text: str
   // The same code renders a status outside of a workflow; and what a dry run notes has not happened.
   if (!inWorkflowContext() || isDryRun()) return;
   const where = source === undefined ? (cluster ?? '?') : `${source} -> ${target ?? '?'}`;
-  log.info(`run ${runId ?? '?'} ${where}: ${text}`);
+  log.info(toPlainLine(`run ${runId ?? '?'} ${where}: ${text}`));
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from '../contract/quantities.ts';
 import { isCopied, type OperationStatus, type OperationTable } from '../contract/operation-status.ts';
-import { andMore, clip, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { andMore, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 const MOST_TABLES = 15;
 
@@ -10,14 +11,17 @@ export function toOperationDetails(status: OperationStatus): string {
 }
 
 function headline({ operation, phase, since, cluster, target, root, set, backupId }: OperationStatus): string {
-  const about = [set === undefined ? '' : `set ${set}`, backupId === undefined ? '' : `\`${backupId}\``];
+  const about = [
+    set === undefined ? '' : `set ${toMarkdownText(set)}`,
+    backupId === undefined ? '' : toMarkdownCode(backupId),
+  ];
   const more = about.filter((part) => part !== '').map((part) => ` · ${part}`);
-  const place = `${cluster}${target === undefined ? '' : ` to ${target}`}${root === undefined ? '' : `, root ${root}`}`;
+  const place = `${toMarkdownText(cluster)}${target === undefined ? '' : ` to ${toMarkdownText(target)}`}${root === undefined ? '' : `, root ${toMarkdownText(root)}`}`;
   return `**${phase.replaceAll('-', ' ')}** since ${shortTime(since)}\n\n${operation} of ${place}${more.join('')}`;
 }
 
 function failure({ failure: cause }: OperationStatus): string {
-  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${clip(cause.message, 400)}`;
+  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${toMarkdownText(cause.message, 400)}`;
 }
 
 function blockers({ blockers: all = [] }: OperationStatus): string {
@@ -25,7 +29,7 @@ function blockers({ blockers: all = [] }: OperationStatus): string {
     .slice(0, 3)
     .map(
       ({ message, since, fix }) =>
-        `**Waits** since ${shortTime(since)}: ${clip(message, 300)}${fix ? ` → ${fix}` : ''}`,
+        `**Waits** since ${shortTime(since)}: ${toMarkdownText(message, 300)}${fix ? ` → ${toMarkdownText(fix)}` : ''}`,
     )
     .join('\n\n');
 }
@@ -39,9 +43,9 @@ function tables(status: OperationStatus): string {
 }
 
 function toLine({ table, phase, sizeBytes, copiedBytes, failure: cause }: OperationTable, hasSizes: boolean): string {
-  const why = cause === undefined ? '' : `, ${cause.code}: ${clip(cause.message, 80)}`;
+  const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
   const copied = hasSizes ? `, ${formatBytes(copiedBytes)} copied` : '';
-  return `- \`${table}\` ${phase}, ${formatBytes(sizeBytes)}${copied}${why}`;
+  return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${copied}${why}`;
 }
 
 function urgency({ phase }: OperationTable): number {

@@ -5,6 +5,7 @@ import { showHeldSteps } from './held-steps.ts';
 import type { LiveOperation } from './live-operation.ts';
 import { setStepPause } from './step-proxies.ts';
 import { type MessageVerdict, takeMessage } from './take-message.ts';
+import { toShellWord } from '../contract/shell-words.ts';
 
 /** WARNING: codes of blockers, in users' scripts; never rename one. `approval` is lifted only by its code. */
 export const OPERATION_BLOCKERS = { paused: 'paused', held: 'held', approval: 'approval' } as const;
@@ -44,7 +45,7 @@ function judgePause(live: LiveOperation, { by }: { by: string }): MessageVerdict
   const why = PAUSABLE.has(phase) ? NEVER_PAUSED[operation] : `it is ${phase}`;
   if (why !== undefined) return { refused: `${workflowId} cannot be paused: ${why}` };
   const accept = () => {
-    live.block({ code: paused, message: `paused by ${by}`, fix: `temporal-hbase resume ${workflowId}` });
+    live.block({ code: paused, message: `paused by ${by}`, fix: `temporal-hbase resume ${toShellWord(workflowId)}` });
     return 'paused: running steps finish, and no new one starts';
   };
   return { accept };

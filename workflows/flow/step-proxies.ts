@@ -6,9 +6,10 @@ import { type Patience, untilRoundIsGood } from './held-steps.ts';
 import { stepMakes, whileOpen } from './open-work.ts';
 import { noteStep } from './planned-results.ts';
 import { KIND_OF_STEP, KINDS, PAUSES, type TimeoutKind } from './step-kinds.ts';
+import { toMarkdownSummary } from '../contract/markdown.ts';
 
 export interface StepOptions extends Patience {
-  /** One line for the Web UI; cut to the 200 bytes that servers accept. */
+  /** Plain text for the Web UI; it is escaped, and cut to the 200 bytes that servers accept. */
   summary: string;
   /** Another kind than the table says, e.g. the drain proof outside the fence. */
   kind?: TimeoutKind;
@@ -45,7 +46,7 @@ export function step<N extends StepName>(
   const paused = getStepPause();
   if (paused) return paused.then((): unknown => step(name, input, options)) as ReturnType<Steps[N]>;
   const kind = options.kind ?? KIND_OF_STEP[name];
-  const summary = cutToBytes(options.summary, 200);
+  const summary = toMarkdownSummary(options.summary);
   const proxied = proxyActivities<PrefixedSteps>({ ...limitsOf(kind, options), summary });
   const run = proxied[`${ACTIVITY_PREFIX}${name}`] as unknown as (body: typeof input) => ReturnType<Steps[N]>;
   const pause = PAUSES[kind];
@@ -61,18 +62,4 @@ export function step<N extends StepName>(
 function tableOf(input: unknown): string | undefined {
   const { table } = (input ?? {}) as { table?: string | { table?: string } };
   return typeof table === 'object' ? table.table : table;
-}
-
-/** Cuts at a character, never inside one. */
-export function cutToBytes(text: string, limit: number): string {
-  const encoder = new TextEncoder();
-  if (encoder.encode(text).length <= limit) return text;
-  let cut = '';
-  let size = encoder.encode('…').length;
-  for (const char of text) {
-    size += encoder.encode(char).length;
-    if (size > limit) break;
-    cut += char;
-  }
-  return `${cut}…`;
 }

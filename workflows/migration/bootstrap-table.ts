@@ -15,6 +15,7 @@ import { setHeldStepBoard } from '../flow/held-steps.ts';
 import { mayBeginForMs } from '../flow/open-work.ts';
 import { failWith, isCancelled, rethrowable, toCancellation, toCause } from '../flow/workflow-failure.ts';
 import { STATUS_QUERY } from '../contract/workflow-types.ts';
+import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 /**
  * One table's way to the target: snapshot → copy → restore. A child of `migrateTables`, with a history of its own.
@@ -67,8 +68,8 @@ function createChild({ table, generation }: BootstrapTableInput): Child {
   };
   const publish = (): void => {
     const { phase, since, held } = status;
-    const why = held === undefined ? '' : `\n\n**Waits**: ${held.slice(0, 500)}`;
-    setCurrentDetails(`**${phase}** of \`${status.table}\`, try ${generation}, since ${since}${why}`);
+    const why = held === undefined ? '' : `\n\n**Waits**: ${toMarkdownText(held, 500)}`;
+    setCurrentDetails(`**${phase}** of ${toMarkdownCode(status.table)}, try ${generation}, since ${since}${why}`);
   };
   return {
     get status() {

@@ -9,6 +9,7 @@ import { OPERATION_BLOCKERS } from '../flow/operation-messages.ts';
 import { requireFresh } from '../flow/require-fresh.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, isCancelled } from '../flow/workflow-failure.ts';
+import { toShellWord } from '../contract/shell-words.ts';
 
 type RootCopy = Operation<RootCopyPlan>;
 type SealedCopy = Omit<RootCopyReport, 'downtimeMs'>;
@@ -59,7 +60,7 @@ async function work(operation: RootCopy): Promise<RootCopyReport> {
 
 async function waitForApproval({ ref, live }: RootCopy, copied: string): Promise<void> {
   const code = OPERATION_BLOCKERS.approval;
-  const fix = `temporal-hbase resume ${ref.workflowId} --what ${code}`;
+  const fix = `temporal-hbase resume ${toShellWord(ref.workflowId)} --what ${code}`;
   const message = `${copied}; the downtime of ${ref.source} needs an approval (resume with {"code": "${code}"})`;
   live.block({ code, message, fix });
   const line = { cluster: ref.source, summary: 'a person approves the downtime', undo: 'cancel the run' };

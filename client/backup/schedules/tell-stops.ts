@@ -2,6 +2,7 @@ import { inParallel } from '../../../activities/in-parallel.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import type { Output } from '../../terminal/output.ts';
 import { tellPickup } from '../../runs/tell-pickup.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 
 interface Stops {
   connected: ConnectedClient;
@@ -14,7 +15,7 @@ interface Stops {
 export async function tellStops({ connected, output, started }: Stops): Promise<void> {
   for (const workflowId of started) {
     output.line(
-      `started ${workflowId}, which releases the held WALs; follow it with: temporal-hbase backup follow ${workflowId}`,
+      `started ${workflowId}, which releases the held WALs; follow it with: temporal-hbase backup follow ${toShellWord(workflowId)}`,
     );
   }
   await inParallel({ items: started, limit: 8 }, (workflowId) => tellPickup({ connected, workflowId, output }));

@@ -5,6 +5,7 @@ import { defineCommand } from '../../terminal/define-command.ts';
 import { neededText, text, ONE_SET } from '../../terminal/flags.ts';
 import type { AuditPage } from '../../../workflows/contract/backup/audit.ts';
 import { formatColumns } from '../../render/columns.ts';
+import { toJsonText } from '../../../workflows/contract/plain-text.ts';
 
 interface AuditFlags {
   cluster: string;
@@ -43,9 +44,10 @@ export const backupAuditCommand = defineCommand<AuditFlags>({
     });
     const audit = { ...found, entries: found.entries.filter((entry) => set === undefined || entry.set === set) };
     output.document(audit);
-    const lines = flags.lines === true ? audit.entries.map((entry) => JSON.stringify(entry)) : formatAudit(audit);
-    for (const line of lines) output.line(line);
-    if (flags.lines === true) for (const { root: of, why } of audit.unread) output.note(`cannot read ${of}: ${why}`);
+    if (flags.lines === true) {
+      for (const entry of audit.entries) output.verbatim(toJsonText(entry));
+      for (const { root: of, why } of audit.unread) output.note(`cannot read ${of}: ${why}`);
+    } else for (const line of formatAudit(audit)) output.line(line);
     return audit.unread.length === 0 ? 0 : UNSOUND;
   },
 });
@@ -58,16 +60,12 @@ export function formatAudit({ entries, unread }: AuditPage): string[] {
     set,
     backup,
     by,
-    `${bad === true ? 'BAD ' : ''}${toLine(detail)}`,
+    `${bad === true ? 'BAD ' : ''}${detail}`,
   ]);
   return [
     ...(rows.length === 0 ? ['no entries'] : formatColumns([HEADER, ...rows])),
-    ...unread.map(({ root, path = '', why }) => `CANNOT READ ${root} ${path}: ${toLine(why)}`),
+    ...unread.map(({ root, path = '', why }) => `CANNOT READ ${root} ${path}: ${why}`),
   ];
 }
 
 const HEADER = ['AT', 'ACTION', 'SET', 'BACKUP', 'BY', 'DETAIL'];
-
-function toLine(text: string): string {
-  return text.replace(/\s+/g, ' ');
-}

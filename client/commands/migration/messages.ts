@@ -14,6 +14,7 @@ import { formatEvidence } from '../../render/migration/migration-status.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
 import { findShowCommand, requireShownBy, STEERED } from '../../runs/shown-by.ts';
 import { count, flag, neededText, text, splitList } from '../../terminal/flags.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 
 interface MessageFlags {
   by?: string;
@@ -30,7 +31,8 @@ interface Message<Flags> extends Pick<
   isForEveryRun?: true;
   /** Backups, restores and copies take it too. */
   isForOperations?: true;
-  send(client: MigrationClient, message: Sending<Flags>): Promise<string>;
+  /** Returns the answer, or its lines if it has several. */
+  send(client: MigrationClient, message: Sending<Flags>): Promise<string | string[]>;
 }
 
 type Call = Pick<CommandCall<object>, 'context' | 'output'> & { connected: ConnectedClient };
@@ -68,8 +70,9 @@ function defineMessage<Flags extends object>({
       }).catch(async (error: unknown) => {
         throw await inCommands(error, workflowId);
       });
-      output.document({ workflowId, answer });
-      output.line(toCommands(answer, { workflowId }));
+      const lines = [answer].flat();
+      output.document({ workflowId, answer: lines.join('\n') });
+      for (const line of lines) output.line(toCommands(line, { workflowId }));
       return answer === NOT_APPROVED || answer === NOT_CANCELLED ? 1 : 0;
     },
   });
@@ -93,7 +96,7 @@ async function askForDigest({ context, output }: Call, status: MigrationStatus):
     throw new Failure('message.refused', `too early: ${workflowId} is ${phase}${why === '' ? '' : `, ${why}`}`);
   }
   if (!isAsked(context, { isAgreed: false })) {
-    const command = `temporal-hbase approve ${workflowId} --digest ${evidenceDigest}`;
+    const command = `temporal-hbase approve ${toShellWord(workflowId)} --digest ${evidenceDigest}`;
     throw new Failure('message.refused', `a script must name the digest of what it approves: ${command}`);
   }
   for (const line of formatEvidence(status)) output.note(line);
@@ -171,12 +174,12 @@ async function isDropAgreed(client: MigrationClient, { workflowId, flags, call }
   return confirm(context, { question: `Undo ${workflowId} and drop its target tables?`, isAgreed: false });
 }
 
-async function listUndo(client: MigrationClient, workflowId: string): Promise<string> {
+async function listUndo(client: MigrationClient, workflowId: string): Promise<string[]> {
   const { runId } = await client.readStatus(workflowId);
   const [run] = runId === undefined ? [] : await client.findLeaks(runId);
-  if (run === undefined) return 'there is nothing to undo: the clusters have no record of this run';
+  if (run === undefined) return ['there is nothing to undo: the clusters have no record of this run'];
   const notes = run.notes.toReversed().map(({ side, kind, subject }) => `  ${side} ${kind} ${subject}`);
-  return ['would undo, newest first:', ...notes].join('\n');
+  return ['would undo, newest first:', ...notes];
 }
 
 export const cancelCommand = defineMessage<CancelFlags>({
@@ -203,7 +206,7 @@ export const cancelCommand = defineMessage<CancelFlags>({
       if (flags.dropTargetTables === true || flags.giveUp === true)
         throw new Failure('request.invalid', '--drop-target-tables and --give-up are only for migrations');
       await call.connected.client.workflow.getHandle(workflowId).cancel();
-      return `cancelling: what it made is undone. Follow it with: temporal-hbase ${shownBy} ${workflowId}`;
+      return `cancelling: what it made is undone. Follow it with: temporal-hbase ${shownBy} ${toShellWord(workflowId)}`;
     }
     const dropTargetTables = flags.dropTargetTables === true;
     if (dropTargetTables && !(await isDropAgreed(client, sending))) return NOT_CANCELLED;

@@ -75,8 +75,7 @@ function renderSet({ status, root, calendar }: PageSet): string {
   return [
     `<h2>${escapeHtml(status.set)} <small>${describeLevel(status.level)}, ${escapeHtml(status.cluster)} → ${escapeHtml(root)}</small></h2>`,
     ...status.problems.map(
-      ({ level, message }) =>
-        `<p class="trouble ${level}">${describeLevel(level)}: ${escapeHtml(message.replace(/\s+/g, ' '))}</p>`,
+      ({ level, message }) => `<p class="trouble ${level}">${describeLevel(level)}: ${escapeHtml(message)}</p>`,
     ),
     `<div class="facts">${renderTable([], facts)}</div>`,
     ...renderIntervals(status),

@@ -3,6 +3,9 @@ import type { SetStatus } from '../../../workflows/contract/backup/set-status.ts
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { splitTableName } from '../../../workflows/contract/names.ts';
 import { listFacts } from './backup-status.ts';
+import { toMarkdownText } from '../../../workflows/contract/markdown.ts';
+import { toPlainLine } from '../../../workflows/contract/plain-text.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 
 export interface RunbookSet {
   status: SetStatus;
@@ -27,9 +30,9 @@ function formatSet({ status, place, backup }: RunbookSet): string[] {
   const { set, cluster } = status;
   return [
     '',
-    `## Set ${set} of ${cluster}`,
+    `## Set ${toMarkdownText(set)} of ${toMarkdownText(cluster)}`,
     '',
-    ...listFacts(status).map(([name, value]) => `- ${name}: ${value}`),
+    ...listFacts(status).map(([name, value]) => `- ${name}: ${toMarkdownText(value)}`),
     ...(backup === undefined
       ? ['', 'There is no complete backup, so nothing can be restored.']
       : [...formatCommands(status, place), ...formatByHand(backup)]),
@@ -37,7 +40,8 @@ function formatSet({ status, place, backup }: RunbookSet): string[] {
 }
 
 function formatCommands({ set, archive }: SetStatus, { cluster, root }: RunbookSet['place']): string[] {
-  const restore = `temporal-hbase backup restore --cluster ${cluster} --root ${root} --set ${set}`;
+  const options = ['--cluster', cluster, '--root', root, '--set', set].map(toShellWord);
+  const restore = `temporal-hbase backup restore ${options.join(' ')}`;
   return [
     '',
     '### With temporal-hbase',
@@ -65,26 +69,22 @@ function formatByHand({ record, rootUri = '' }: BackupDetails): string[] {
   namespaces.delete('default');
   const shell = [
     // One that exists is no failure.
-    ...[...namespaces].map((name) => `begin; create_namespace '${name}'; rescue => e; puts e; end`),
-    ...record.tables.map(({ table, snapshot }) => `clone_snapshot '${snapshot}', '${table}'`),
-    ...record.tables.map(({ snapshot }) => `delete_snapshot '${snapshot}'`),
+    ...[...namespaces].map((name) => `begin; create_namespace ${toRubyString(name)}; rescue => e; puts e; end`),
+    ...record.tables.map(({ table, snapshot }) => `clone_snapshot ${toRubyString(snapshot)}, ${toRubyString(table)}`),
+    ...record.tables.map(({ snapshot }) => `delete_snapshot ${toRubyString(snapshot)}`),
   ];
   return [
     '',
     '### By hand, with HBase alone',
     '',
-    `Backup ${record.id}: ${record.tables.length} tables, ${formatBytes(record.bytes)}. Run this on a host with the configuration`,
+    `Backup ${toMarkdownText(record.id)}: ${record.tables.length} tables, ${formatBytes(record.bytes)}. Run this on a host with the configuration`,
     'of the cluster that gets the tables, as the user of HBase. They must not exist there.',
     '',
     '```sh',
     'set -e',
-    // As it is, whatever it contains.
-    "root=$(cat <<'END'",
-    rootUri,
-    'END',
-    ')',
+    `root=${toShellWord(rootUri)}`,
     'target=$(hbase org.apache.hadoop.hbase.util.HBaseConfTool hbase.rootdir)',
-    `for snapshot in ${record.tables.map(({ snapshot }) => snapshot).join(' ')}; do`,
+    `for snapshot in ${record.tables.map(({ snapshot }) => toShellWord(snapshot)).join(' ')}; do`,
     // As our own restores do: a running master deletes what only a manifest in .tmp names (HB98), and checksums of unlike
     // file systems cannot be compared (HB45). A small buffer, since one for each mapper fills the heap (HB49).
     '  hbase org.apache.hadoop.hbase.snapshot.ExportSnapshot -Dsnapshot.export.skip.tmp=true \\',
@@ -96,4 +96,9 @@ function formatByHand({ record, rootUri = '' }: BackupDetails): string[] {
     'END',
     '```',
   ];
+}
+
+/** A name for the HBase shell. It comes from a record in the backup root, which anyone with access may have edited. */
+function toRubyString(name: string): string {
+  return `'${toPlainLine(name).replace(/['\\]/g, '\\$&')}'`;
 }

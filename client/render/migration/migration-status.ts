@@ -12,6 +12,7 @@ import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
 import type { Blocker } from '../../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 
 export interface StatusView {
   status: MigrationStatus;
@@ -119,7 +120,7 @@ function formatBlocker({ code, message, since, fix, table }: Blocker, workflowId
 
 function formatApproval({ workflowId, canCutOver, evidenceDigest }: MigrationStatus): string[] {
   if (!canCutOver || evidenceDigest === undefined) return [];
-  return [`  approve: temporal-hbase approve ${workflowId} --digest ${evidenceDigest}`];
+  return [`  approve: temporal-hbase approve ${toShellWord(workflowId)} --digest ${evidenceDigest}`];
 }
 
 /** What an approval is about: the wave with its proofs. */

@@ -1,26 +1,37 @@
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+
 interface About {
   workflowId: string;
   table?: string | undefined;
 }
 
 /** How a workflow names its messages, for the Web UI too, and what sends them from a shell. The longer phrase is first. */
-const PHRASES: readonly [RegExp, (about: About) => string][] = [
-  [/when you send resume/g, ({ workflowId }) => `by temporal-hbase resume ${workflowId}`],
-  [
-    /(?:send )?resume with \{"code": "([\w-]+)"\}/g,
-    ({ workflowId }) => `temporal-hbase resume ${workflowId} --what $1`,
-  ],
-  [/send resume/g, ({ workflowId }) => `temporal-hbase resume ${workflowId}`],
-  [/cancelMigration with \{"giveUp": true\}/g, ({ workflowId }) => `temporal-hbase cancel ${workflowId} --give-up`],
-  [/(?:send )?cancelMigration/g, ({ workflowId }) => `temporal-hbase cancel ${workflowId}`],
-  [/send approveCutover with the evidence digest/g, ({ workflowId }) => `temporal-hbase approve ${workflowId}`],
-  [/send clientsSwitched/g, ({ workflowId }) => `temporal-hbase switched ${workflowId}`],
-  [/with "repair" if/g, () => 'with --repair if'],
-  [/retryTable/g, ({ workflowId, table }) => `temporal-hbase retry ${workflowId} ${table ?? '<table>'}`],
-  [/cutOverWithout/g, ({ workflowId, table }) => `temporal-hbase without ${workflowId} --tables ${table ?? '<table>'}`],
+const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
+  [/when you send resume/g, 'by temporal-hbase resume {id}'],
+  [/(?:send )?resume with \{"code": "([\w-]+)"\}/g, 'temporal-hbase resume {id} --what $1'],
+  [/send resume/g, 'temporal-hbase resume {id}'],
+  [/cancelMigration with \{"giveUp": true\}/g, 'temporal-hbase cancel {id} --give-up'],
+  [/(?:send )?cancelMigration/g, 'temporal-hbase cancel {id}'],
+  [/send approveCutover with the evidence digest/g, 'temporal-hbase approve {id}'],
+  [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
+  [/with "repair" if/g, 'with --repair if'],
+  [/retryTable/g, 'temporal-hbase retry {id} {table}'],
+  [/cutOverWithout/g, 'temporal-hbase without {id} --tables {table}'],
 ];
 
+const ANY_PHRASE = new RegExp(PHRASES.map(([phrase]) => phrase.source).join('|'), 'g');
+
 /** A text of a migration with commands in place of the names of messages, which a shell cannot send. */
-export function toCommands(text: string, about: About): string {
-  return PHRASES.reduce((said, [phrase, toCommand]) => said.replace(phrase, toCommand(about)), text);
+export function toCommands(text: string, { workflowId, table }: About): string {
+  const toArgument = (placeholder: string): string => {
+    if (placeholder === '{id}') return toShellWord(workflowId);
+    return table === undefined ? '<table>' : toShellWord(table);
+  };
+  // The names go in last, so that no phrase is found in them.
+  return text.replace(ANY_PHRASE, (found) =>
+    PHRASES.reduce((said, [phrase, command]) => said.replace(phrase, command), found).replace(
+      /\{id\}|\{table\}/g,
+      toArgument,
+    ),
+  );
 }

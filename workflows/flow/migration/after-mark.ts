@@ -7,6 +7,7 @@ import { waveTables } from './readiness.ts';
 import { plannedWave, type Run } from './run.ts';
 import { step } from '../step-proxies.ts';
 import { isCancelled } from '../workflow-failure.ts';
+import { toShellWord } from '../../contract/shell-words.ts';
 
 /** Past the mark: the target opens, the clients switch, the guard goes. Each is tried until it is done. */
 export async function openAndSwitch(run: Run): Promise<void> {
@@ -60,7 +61,7 @@ function toPlannedSwitch({ ref }: Run): Omit<PlannedStep, 'step'> {
   return {
     cluster: ref.target,
     summary: 'wait until someone has switched the clients',
-    command: `temporal-hbase switched ${ref.workflowId}`,
+    command: `temporal-hbase switched ${toShellWord(ref.workflowId)}`,
     undo: 'none: the mark is set',
     doneWhen: 'a person says so',
   };

@@ -129,7 +129,7 @@ class AlarmTarget {
     this.#hasHeard = true;
     const [target, message] = [this.#name, toMessage(this.#live.status, { event, alarm })];
     try {
-      await step('sendAlert', { target, message }, { summary: `alert ${target}: ${message.text}` });
+      await step('sendAlert', { target, message }, { summary: `alert ${target}, ${event}: ${message.message}` });
     } catch (error) {
       if (isCancelled(error)) {
         // The next run tells it, if there is one.

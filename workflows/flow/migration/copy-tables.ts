@@ -22,6 +22,7 @@ import { plannedTable, untilNotPaused, type Run } from './run.ts';
 import { orQuarantine } from './quarantine.ts';
 import { failWith, isCancelled, isStopped, toCause } from '../workflow-failure.ts';
 import type { MigrationPlan } from '../../contract/migration/plan.ts';
+import { toMarkdownSummary } from '../../contract/markdown.ts';
 
 /**
  * Snapshot → copy → restore of every table, `copy.parallelTables` at a time. A table that fails is quarantined and the
@@ -113,7 +114,7 @@ async function runChild(
     workflowId,
     // A terminated parent must not leave a copy running: a cancelled child stops its remote job.
     parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
-    staticSummary: `copy ${table}, try ${what.generation}`,
+    staticSummary: toMarkdownSummary(`copy ${table}, try ${what.generation}`),
   }).catch((error: unknown) => {
     throw error instanceof WorkflowExecutionAlreadyStartedError ? toStillCopied(table, workflowId) : error;
   });

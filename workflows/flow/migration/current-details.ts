@@ -1,7 +1,8 @@
 import type { MigrationStatus, TableStatus } from '../../contract/migration/status.ts';
 import type { Blocker } from '../../contract/findings.ts';
-import { andMore, clip, lastNotice, plural, seconds, shortTime, toDetails } from '../details.ts';
+import { andMore, lastNotice, plural, seconds, shortTime, toDetails } from '../details.ts';
 import { formatBytes, toIso } from '../../contract/quantities.ts';
+import { toMarkdownCode, toMarkdownText } from '../../contract/markdown.ts';
 
 const MOST_TABLES = 12;
 const MOST_BLOCKERS = 6;
@@ -16,11 +17,11 @@ function headline({ phase, since, asOf, source, target, runId, paused }: Migrati
   const words = phase.replaceAll('-', ' ');
   const run = runId === undefined ? '' : ` · run \`${runId}\``;
   const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
-  return `${state}\n\n${source} → ${target}${run} · as of ${shortTime(asOf)}`;
+  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${run} · as of ${shortTime(asOf)}`;
 }
 
 function failure({ failure: cause }: MigrationStatus): string {
-  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${clip(cause.message, 300)}`;
+  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${toMarkdownText(cause.message, 300)}`;
 }
 
 function blockers({ blockers: all }: MigrationStatus): string {
@@ -30,9 +31,9 @@ function blockers({ blockers: all }: MigrationStatus): string {
 }
 
 function blockerLine({ code, table, message, since, fix }: Blocker): string {
-  const about = table === undefined ? '' : ` of \`${table}\``;
-  const cure = fix === undefined ? '' : ` → ${clip(fix, 120)}`;
-  return `- **${code}**${about} since ${shortTime(since)}: ${clip(message, 160)}${cure}`;
+  const about = table === undefined ? '' : ` of ${toMarkdownCode(table)}`;
+  const cure = fix === undefined ? '' : ` → ${toMarkdownText(fix, 120)}`;
+  return `- **${code}**${about} since ${shortTime(since)}: ${toMarkdownText(message, 160)}${cure}`;
 }
 
 /**
@@ -54,7 +55,7 @@ function cutover({ cutovers }: MigrationStatus): string {
     return `${name}${time}${outcome === 'failed' ? ' **failed**' : ''}`;
   });
   const pause = last.writePauseMs === undefined ? '' : ` · writes paused ${seconds(last.writePauseMs)}`;
-  const why = last.failure === undefined ? '' : `\n\n${clip(last.failure.message, 200)}`;
+  const why = last.failure === undefined ? '' : `\n\n${toMarkdownText(last.failure.message, 200)}`;
   return `**Cutover ${last.epoch}** ${last.outcome ?? 'running'}${pause}\n\n${steps.join(' · ')}${why}`;
 }
 
@@ -85,9 +86,9 @@ function tableLine({ table, phase, sizeBytes, verification, failure: cause, left
     verification === undefined
       ? ''
       : `, ${verification.cells} cells ${verification.result} for writes up to ${shortTime(toIso(verification.provenUntilMs))}`;
-  const why = cause === undefined ? '' : `, ${cause.code}: ${clip(cause.message, 80)}`;
-  const left = leftOutBy === undefined ? '' : `, left out by ${leftOutBy}`;
-  return `- \`${table}\` ${phase}, ${formatBytes(sizeBytes)}${proof}${why}${left}`;
+  const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
+  const left = leftOutBy === undefined ? '' : `, left out by ${toMarkdownText(leftOutBy)}`;
+  return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${proof}${why}${left}`;
 }
 
 function urgency({ phase, leftOutBy }: TableStatus): number {
@@ -100,6 +101,9 @@ function residues({ residues: all }: MigrationStatus): string {
   if (all.length === 0) return '';
   const lines = all
     .slice(0, 3)
-    .map(({ cluster, what, command }) => `- ${cluster}: ${clip(what, 80)}, remove by \`${clip(command, 100)}\``);
+    .map(
+      ({ cluster, what, command }) =>
+        `- ${toMarkdownText(cluster)}: ${toMarkdownText(what, 80)}, remove by ${toMarkdownCode(command, 100)}`,
+    );
   return ['**Left on purpose**', '', ...lines, ...andMore(all.length - 3)].join('\n');
 }

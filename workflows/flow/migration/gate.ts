@@ -17,6 +17,7 @@ import { step } from '../step-proxies.ts';
 import { ignoreCancellation } from '../workflow-failure.ts';
 import { endWarming, keepGuardWarm } from './warm-guard.ts';
 import type { Watch } from './watch.ts';
+import { toShellWord } from '../../contract/shell-words.ts';
 
 /**
  * Evidence → approval → renewed proof → cutover, again and again until a cutover reaches the mark. Every failed attempt
@@ -181,7 +182,7 @@ function toPlannedApproval({ plan, ref }: Run): Omit<PlannedStep, 'step'> {
   return {
     cluster: ref.source,
     summary: `wait until someone approves the cutover, at most ${formatDuration(plan.request.cutover.approvalExpiresMs)}`,
-    command: `temporal-hbase approve ${ref.workflowId} with the digest of the evidence`,
+    command: `temporal-hbase approve ${toShellWord(ref.workflowId)} with the digest of the evidence`,
     undo: 'temporal-hbase reject, or cancel',
     doneWhen: 'the approval names the evidence of now',
   };

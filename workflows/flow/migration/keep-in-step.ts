@@ -15,6 +15,7 @@ import { step } from '../step-proxies.ts';
 import { untilHealed } from './until-resumed.ts';
 import type { Watch } from './watch.ts';
 import { failWith, isCancelled } from '../workflow-failure.ts';
+import { toShellWord } from '../../contract/shell-words.ts';
 
 /** Probe rows tell the lag this often: a day of them is a thousand events. */
 const PROBE_MS = 600_000;
@@ -31,7 +32,7 @@ export async function keepInStep(run: Run, watch: Watch): Promise<void> {
   noteWait({
     cluster: ref.target,
     summary: `keep ${ref.target} in step: probe rows every ${formatDuration(PROBE_MS)}, a compare every ${formatDuration(compareEveryMsOf(run))}`,
-    command: `temporal-hbase cancel ${plan.workflowId}`,
+    command: `temporal-hbase cancel ${toShellWord(plan.workflowId)}`,
     undo: 'the target keeps its tables',
     doneWhen: 'a person cancels it',
   });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatColumns } from '../../../../client/render/columns.ts';
+import { ACTIVE_CHARACTER, hostileText } from '../../../support/hostile-text.ts';
 
 test('formatColumns: cells of a column begin at one place, and no line ends in blanks', () => {
   expect(formatColumns([['a', 'bb', 'c'], ['long', '', 'd'], ['x']])).toEqual(['a     bb  c', 'long      d', 'x']);
@@ -18,6 +19,16 @@ test('formatColumns: every cell can be found at the start of its column', () => 
       );
       for (const [index, row] of rows.entries())
         for (const [at, text] of row.entries()) expect(lines[index]?.startsWith(text, starts[at])).toBe(true);
+    }),
+  );
+});
+
+test('formatColumns: no text forges a row or a cell', () => {
+  fc.assert(
+    fc.property(hostileText, (text) => {
+      const [line = ''] = formatColumns([['  keep', `${text}.`, 'detail']]);
+      expect(line).not.toMatch(ACTIVE_CHARACTER);
+      expect(line.split('  ')).toEqual(['', 'keep', expect.any(String), 'detail']);
     }),
   );
 });

@@ -33,7 +33,7 @@ test('--json: the changes go to stderr', () => {
 test('a terminal: a long line is whole, and the next picture begins where this one began', () => {
   const { written, painter } = open({ isTerminal: true, columns: 40 });
   const approve = `approve: temporal-hbase approve w --digest ${'2d71'.repeat(16)}`;
-  painter.paint({ full: ['one\ntwo', '', approve, 'x'.repeat(40)], line: '' });
+  painter.paint({ full: ['one', 'two\nin one line', '', approve, 'x'.repeat(40)], line: '' });
   expect(written.stdout).toContain(`${approve}\n`);
   painter.paint({ full: ['end'], line: '' });
   expect(written.stdout).toContain('\u001B[7A');

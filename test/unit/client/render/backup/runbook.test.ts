@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatRunbook, type RunbookSet } from '../../../../../client/render/backup/runbook.ts';
 import { judgeSet } from '../../../../../workflows/contract/backup/judge-set.ts';
+import { readMarkdown } from '../../../../support/read-markdown.ts';
 
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const status = judgeSet({
@@ -30,8 +31,23 @@ test('a set with one: each snapshot is copied from its root, and becomes its tab
   const text = formatRunbook({ sets: [{ status, place, backup }], generatedAt: 'now' }).join('\n');
   expect(text).toContain('for snapshot in thb_1 thb_2; do');
   expect(text).toContain('-Dsnapshot.export.skip.tmp=true');
-  expect(text).toContain("root=$(cat <<'END'\nhdfs://nn/o'k\nEND\n)\n");
+  expect(text).toContain("\nroot='hdfs://nn/o'\\''k'\n");
   expect(text).toContain("clone_snapshot 'thb_1', 'shop:orders'\nclone_snapshot 'thb_2', 'users'\n");
   expect(text.match(/create_namespace/g)).toHaveLength(1);
   expect(text).toContain('backup restore --cluster old --root backups --set nightly --into-namespace restored --wait');
+});
+
+test('foreign text in a record: adds no markup, no line and no command', async () => {
+  const write = (name: string) => {
+    const record = { id: name, tables: [{ table: name, snapshot: name }], bytes: 1 };
+    const sets = [{ status: { ...status, set: name }, place, backup: { record, rootUri: name } as typeof backup }];
+    return formatRunbook({ sets, generatedAt: 'now' }).join('\n');
+  };
+  const readStructure = async (text: string) =>
+    (await readMarkdown(text)).kinds.filter((kind) => kind !== 'text' && kind !== 'inlineCode');
+  const text = write("x'\nEND\n```\n# [a](b) $(echo)");
+  expect(await readStructure(text)).toEqual(await readStructure(write('x')));
+  expect(text.split('\n')).toHaveLength(write('x').split('\n').length);
+  expect(text).toContain("delete_snapshot 'x\\' END ``` # [a](b) $(echo)'\n");
+  expect(text).toContain(String.raw`for snapshot in $'x\x27\x0AEND`);
 });

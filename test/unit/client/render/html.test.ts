@@ -1,0 +1,16 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { escapeHtml } from '../../../../client/render/html.ts';
+import { toPlainLine } from '../../../../workflows/contract/plain-text.ts';
+import { ACTIVE_CHARACTER, hostileText } from '../../../support/hostile-text.ts';
+
+test('escapeHtml: a page shows the plain line, in an element and in an attribute', () => {
+  fc.assert(
+    fc.property(hostileText, (text) => {
+      const html = escapeHtml(text);
+      expect(html).not.toMatch(/[<>"']|&(?!#\d+;)/);
+      expect(html).not.toMatch(ACTIVE_CHARACTER);
+      expect(html.replace(/&#(\d+);/g, (_, code) => String.fromCharCode(Number(code)))).toBe(toPlainLine(text));
+    }),
+  );
+});

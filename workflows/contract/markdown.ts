@@ -1,0 +1,44 @@
+import { shorten } from './plain-text.ts';
+
+/** A flat JSON object, such as the body of a message in an advice, or else one word. */
+const PART = /\{"[^{}]*\}(?=[,:;.]?(?: |$))|[^ ]+/g;
+
+/**
+ * Backslashes do not protect these parts, so they become code: some renderers link an address even if it is escaped, and
+ * the Web UI curls the quotes of JSON.
+ */
+const NEEDS_CODE = /^\{"|:\/\/|www\.|mailto:|@/i;
+
+/** An underscore inside a word is no markup. Two hyphens are: the Web UI makes a dash of them. */
+const INLINE_MARKUP = /[\\`*[\]<>&|~${}]|(?<![a-z\d])_|_(?![a-z\d])|-(?=-)/gi;
+
+/** What begins a heading, a list or a definition at the start of a line. */
+const BLOCK_MARKUP = /(?<=^\d+)[.)](?=\s|$)|^[-+:#]/;
+
+/** Returns one line of markdown that shows the text as it is: without links, images, HTML or emphasis. */
+export function toMarkdownText(text: string, mostCharacters?: number): string {
+  return shorten(text, mostCharacters)
+    .replace(PART, (part) => (NEEDS_CODE.test(part) ? toMarkdownCode(part) : part.replace(INLINE_MARKUP, '\\$&')))
+    .replace(BLOCK_MARKUP, '\\$&');
+}
+
+/** Returns a code span that the text cannot end. */
+export function toMarkdownCode(text: string, mostCharacters?: number): string {
+  const line = shorten(text, mostCharacters);
+  const longestRun = (line.match(/`+/g) ?? []).reduce((most, run) => Math.max(most, run.length), 0);
+  const fence = '`'.repeat(longestRun + 1);
+  const padding = longestRun > 0 || line === '' ? ' ' : '';
+  return `${fence}${padding}${line}${padding}${fence}`;
+}
+
+/** Temporal documents this limit for the summary of a run, a step or a timer. */
+const MOST_SUMMARY_BYTES = 200;
+
+/** Returns the text as a summary for the Web UI. It is cut before it is escaped, because a later cut could open a code span. */
+export function toMarkdownSummary(text: string): string {
+  const line = shorten(text, MOST_SUMMARY_BYTES);
+  for (let mostCharacters = line.length; ; mostCharacters -= 1) {
+    const summary = toMarkdownText(line, mostCharacters);
+    if (new TextEncoder().encode(summary).length <= MOST_SUMMARY_BYTES) return summary;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Text from people, clusters and commands is stored as it came, and made harmless where it is shown. `toPlainLine` does
+ * that for every medium; HTML, markdown and shells add only their own escaping.
+ */
+
+const SPACING = /[ \t\n\v\f\r\x85\u2028\u2029]+/g;
+
+/**
+ * Characters that a terminal obeys, that reorder a line, or that hide in a name. The joiners U+200C and U+200D are not
+ * among them, because Persian and emoji need them.
+ */
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u200B\u2060\uFEFF]/gu;
+
+/**
+ * Returns the text as one line that only displays. A line break or tab becomes one space, together with the spaces around
+ * it. Any other control character is spelled out, as in `\x1B`, so that a reader sees that it was there.
+ */
+export function toPlainLine(text: string): string {
+  return text.replace(SPACING, (spacing) => (/[^ ]/.test(spacing) ? ' ' : spacing)).replace(UNPRINTABLE, spellOut);
+}
+
+function spellOut(character: string): string {
+  return character <= '\xFF' ? `\\x${toHex(character, 2)}` : `\\u${toHex(character, 4)}`;
+}
+
+function toHex(character: string, digits: number): string {
+  return character.charCodeAt(0).toString(16).toUpperCase().padStart(digits, '0');
+}
+
+/** Returns a plain line with single spaces, cut to `mostCharacters`. */
+export function shorten(text: string, mostCharacters = Number.POSITIVE_INFINITY): string {
+  const line = toPlainLine(text).replace(/ {2,}/g, ' ').trim();
+  if (line.length <= mostCharacters) return line;
+  return `${line.slice(0, mostCharacters - 1).replace(/\p{Cs}$/u, '')}…`;
+}
+
+/**
+ * Returns JSON that parses to exactly the value and is safe to print. `JSON.stringify` alone leaves C1 controls, changes
+ * of direction and U+2028 as they are.
+ */
+export function toJsonText(value: unknown, indent?: number): string {
+  // Its type hides that it returns undefined for undefined.
+  const json = (JSON.stringify(value, null, indent) as string | undefined) ?? 'null';
+  return json.replace(/[^\n -~]/gu, (character) =>
+    toPlainLine(character) === character ? character : `\\u${toHex(character, 4)}`,
+  );
+}
+
+/** The starts of a tag or Slack link, of the target of a markdown link, and of a call to a whole channel. */
+const CHAT_MARKUP = /<(?=[a-z!@#/])|\](?=\()|@(?=(?:all|channel|everyone|here)\b)/gi;
+
+/** Chat programs share no way of escaping, and some receivers show plain text. A space breaks the markup in all of them. */
+export function toChatText(text: string): string {
+  return shorten(text).replace(CHAT_MARKUP, '$& ');
+}
