@@ -1,36 +1,41 @@
-// Types, lint, format, dead code, measures and generated pages. All of them run, so that one pass shows everything. What has not changed since the
-// last pass is not looked at again.
-import { spawnSync } from 'node:child_process';
+// The static checks. A failure does not stop the others, so that one pass shows everything.
+//   node scripts/check.mjs             the whole repository
+//   node scripts/check.mjs <files…>    only what a change of these files needs
+import { availableParallelism } from 'node:os';
+import { delimiter, join, relative, resolve } from 'node:path';
+import pLimit from 'p-limit';
+import { runProgram } from '../sandbox/host/run-program.ts';
+import { root } from './checks/files.mjs';
+import { listAllChecks, selectChecks } from './checks/select-checks.ts';
+import { listAddedFiles } from './checks/shell-and-ruby.ts';
 
-const CACHE = 'node_modules/.cache';
+const TIMEOUT_MS = 10 * 60_000;
 
-const checks = [
-  ['types', 'tsc', '-p', '.', '--incremental', '--tsBuildInfoFile', `${CACHE}/types.json`],
-  ['lint', 'oxlint', '--type-aware', '--deny-warnings'],
-  [
-    'format',
-    'prettier',
-    '--check',
-    '--log-level=warn',
-    '--cache',
-    '--cache-strategy=content',
-    `--cache-location=${CACHE}/format`,
-    '.',
-  ],
-  ['dead code', 'knip', '--cache', '--cache-location', `${CACHE}/dead-code`],
-  ['code that only tests use', 'knip', '--production', '--include', 'exports,files'],
-  ['rules', 'node', 'scripts/check-rules.mjs'],
-  ['generated pages', 'node', 'scripts/generate-docs.mjs', '--check'],
-];
+const changedFiles = process.argv.slice(2).map((file) => relative(root, resolve(file)));
+process.chdir(root);
+process.env.PATH = [join(root, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
 
-let failed = 0;
-for (const [title, command, ...args] of checks) {
-  const startedAt = Date.now();
-  const run = spawnSync(command, args, { stdio: 'inherit', timeout: 10 * 60_000 });
-  const ok = run.status === 0;
-  if (!ok) failed += 1;
-  const late = run.error?.code === 'ETIMEDOUT' ? ', timed out' : '';
-  console.log(`${ok ? 'ok    ' : 'FAILED'} ${title}${late} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
+async function runCommand(command) {
+  return runProgram(Array.isArray(command) ? command : await command(), { timeoutMs: TIMEOUT_MS });
 }
+
+/** Prints the output of a check only if it fails. */
+async function runCheck({ title, command }) {
+  const startedAtMs = Date.now();
+  const { exitCode, stdout, stderr } = await runCommand(command).catch((error) => ({
+    exitCode: 1,
+    stdout: '',
+    stderr: error.message,
+  }));
+  const passed = exitCode === 0;
+  if (!passed) console.log(`${stdout}${stderr}`.trimEnd());
+  console.log(`${passed ? 'ok    ' : 'FAILED'} ${title} (${((Date.now() - startedAtMs) / 1000).toFixed(1)} s)`);
+  return passed;
+}
+
+const addedFiles = await listAddedFiles(root);
+const checks = changedFiles.length === 0 ? listAllChecks(addedFiles) : selectChecks(changedFiles, addedFiles);
+const results = await pLimit(availableParallelism()).map(checks, runCheck);
+const failed = results.filter((passed) => !passed).length;
 console.log(`check: ${checks.length - failed} passed, ${failed} failed`);
-process.exit(failed === 0 ? 0 : 1);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -9,7 +9,7 @@ import type { MigrationPlan, MigrationRequest, PlannedTable } from '../../workfl
 import type { VerificationVerdict } from '../../workflows/contract/migration/status.ts';
 import type { WatchEvent } from '../../workflows/contract/migration/run-watch.ts';
 import type { Steps } from '../../workflows/contract/both/steps.ts';
-import { notStubbed, OTHER_STUBS } from './other-stubs.ts';
+import { PLANNED_RESULTS } from '../../workflows/flow/planned-results.ts';
 
 /** Steps that succeed at once and remember that they were called. A test replaces the ones it is about. */
 export interface StubSteps {
@@ -94,9 +94,13 @@ export function differentVerdict(table: string): VerificationVerdict {
   return { ...equalVerdict(table), result: 'different', differentRows: 2 };
 }
 
-function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']>): Required<StepStubs> {
+async function failUnstubbed(step: string): Promise<never> {
+  throw failAs('internal', `The step ${step} has no stub.`);
+}
+
+function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']>): StepStubs {
   return {
-    ...OTHER_STUBS,
+    ...Object.fromEntries(Object.keys(PLANNED_RESULTS).map((name) => [name, () => failUnstubbed(name)])),
     planMigration: async ({ workflowId }) => stubPlan(workflowId, tables, cutover),
     describePlan: async () => [],
     checkInput: bindActivity(checkInput, { deps: {} as StepDeps, host: temporalHost }),
@@ -108,9 +112,6 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     settleNotes: async () => ({ settled: [], kept: [] }),
     auditLeaks: async () => ({ leaks: [], foreign: [], residues: [] }),
     closeRun: changed,
-    planCompare: notStubbed,
-    openCompare: notStubbed,
-    comparePair: notStubbed,
     createMarkerTable: changed,
     addPeer: changed,
     waitForPeerQueues: changed,

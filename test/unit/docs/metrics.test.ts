@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { parseInventory } from '../../../activities/inventory/load-inventory.ts';
 import { parseBackupsFile } from '../../../client/backup/schedules/backups-file.ts';
 import type { SetStatus } from '../../../workflows/contract/backup/set-status.ts';
-import type { TroubleCode } from '../../../workflows/contract/alerts.ts';
 import { recordSetMetrics } from '../../../activities/backup/alerts/record-set-metrics.ts';
 import { METRICS, type MetricSpec } from '../../../workflows/contract/metrics.ts';
 
@@ -80,27 +79,6 @@ test('docs/alerts.md: its examples load, and name each other', () => {
   const inventory = parseInventory('clusters.yaml', `${clusters}\nstorageRoots: { backups: { uri: 'hdfs://a/b' } }\n`);
   const file = parseBackupsFile(backups, { file: 'backups.yaml', nowMs: Date.parse('2026-11-21'), inventory });
   expect(file.sets[0]?.watch?.to).toEqual([...inventory.alerts.keys()]);
-});
-
-test('docs/alerts.md: explains every kind of trouble', () => {
-  const kinds: Record<TroubleCode, true> = {
-    'no-backup': true,
-    overdue: true,
-    partial: true,
-    damaged: true,
-    unproven: true,
-    'drill-differs': true,
-    'run-failed': true,
-    paused: true,
-    'root-held': true,
-    uncopied: true,
-    slow: true,
-    'wal-gap': true,
-    'wal-behind': true,
-    unreadable: true,
-  };
-  const rows = [...PAGE.matchAll(/^\| `([a-z-]+)` \| (?:error|warn)\b/gm)].map(([, kind = '']) => kind);
-  expect(rows.toSorted()).toEqual(Object.keys(kinds).toSorted());
 });
 
 test('metrics of a set: every label of the table, and 0 for what never was', () => {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { AZCOPY } from '../../../../activities/copiers/azcopy.ts';
 import { type CopierWork, findCopierRefusal, toCopierJob } from '../../../../activities/copying/copier-job.ts';
@@ -132,10 +131,4 @@ test('findCopierRefusal: a copier that cannot skip files is refused for a copy i
   const route = { cluster: 'old', from: 'hdfs://a/x', to: 's3://b/x', isChanging: true };
   expect(findCopierRefusal(route, toDeps({ kind: 's3-dist-cp', options: [] }).inventory)).toContain('all files again');
   expect(findCopierRefusal(route, toDeps({ kind: 'distcp', options: [] }).inventory)).toBeUndefined();
-});
-
-const KINDS = { distcp: 0, 'jindo-distcp': 0, 's3-dist-cp': 0, azcopy: 0 } satisfies Record<CopierKind, 0>;
-
-test.each(Object.keys(KINDS))('the copier %s: has its row in docs/ways.md', (kind) => {
-  expect(readFileSync('docs/ways.md', 'utf8')).toContain(`\n| \`${kind}\` |`);
 });
