@@ -2,8 +2,8 @@
 import { listFiles, readText } from './files.mjs';
 
 const START = /^( *)test(?:\.\w+(?:\([^)]*\))?)*\(/;
-/** What fails by itself: our own helpers that expect, and those that give up. */
-const ASSERTS = /\bexpect|\bfc\.assert\(|\bwaitUntil\(|\b(?:proveWalRows|moveByStaging|tell|shows)\(/;
+/** What can fail: assertions, our helpers that contain some or time out, and the stories of the Temporal simulator. */
+const ASSERTS = /\bexpect|\bfc\.assert\(|\bwaitUntil\(|\b(?:proveWalRows|moveByStaging|shows)\(|\.each\(STORIES\)/;
 
 /** @returns {string[]} tests that expect nothing */
 export const findToothless = () =>

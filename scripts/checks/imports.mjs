@@ -5,8 +5,8 @@ import { listFiles, readText, SOURCE_FOLDERS } from './files.mjs';
 const IMPORT = /(?:^|\n)(?:import|export)\b[^;'"]*?(?:from\s+)?['"](\.[^'"]+)['"]|import\(\s*['"](\.[^'"]+)['"]\)/g;
 
 /** @returns {Map<string, string[]>} each source with the sources that it imports */
-export function readImports() {
-  const names = listFiles(SOURCE_FOLDERS, /\.ts$/);
+export function readImports(folders = SOURCE_FOLDERS) {
+  const names = listFiles(folders, /\.ts$/);
   const known = new Set(names);
   const importsOf = (name) =>
     [...readText(name).matchAll(IMPORT)]

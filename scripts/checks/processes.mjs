@@ -17,7 +17,7 @@ export const findLooseProcesses = () =>
     .map((file) => ({ file, text: readText(file).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, '') }))
     .flatMap(({ file, text }) => [
       ...(text.includes("'node:child_process'") ? findIn(file, text) : []),
-      ...(QUOTING.test(text) && file !== 'activities/ssh/quote.ts' ? [`${file}: quotes by itself`] : []),
+      ...(QUOTING.test(text) && file !== 'workflows/contract/shell-words.ts' ? [`${file}: quotes by itself`] : []),
     ]);
 
 const findIn = (file, text) => [

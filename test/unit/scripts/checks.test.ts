@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { findImportsUpward } from '../../../scripts/checks/layers.mjs';
+import { listToothless } from '../../../scripts/checks/asserts.mjs';
 import { findCircles, readImports } from '../../../scripts/checks/imports.mjs';
 import { findCrossings } from '../../../scripts/checks/products.mjs';
 import { findLentSteps } from '../../../scripts/checks/steps.mjs';
@@ -105,4 +106,13 @@ test('the inside of the Temporal SDK: one file of the tests knows it', () => {
     /@temporalio\/[\w-]+\/lib\//.test(readFileSync(file, 'utf8')),
   );
   expect(files).toEqual(['test/model/temporal/sdk-internals.ts']);
+});
+
+test.each([
+  ['tell(() => log);', true],
+  ['await run();', true],
+  ['expect(1).toBe(1);', false],
+  ["await waitUntil('it has ended', hasEnded);", false],
+])('listToothless: a test of %j is reported: %j', (body, isReported) => {
+  expect(listToothless(`test('a', async () => {\n  ${body}\n});\n`)).toHaveLength(isReported ? 1 : 0);
 });
