@@ -1,23 +1,44 @@
-// Records a history of every workflow type and every ending of it (test/replay/endings.ts) into
-// test/replay/histories/<version>/: the version of package.json, or the name that is given.
+// Plays the stories of test/replay/stories on a real server, and adds their histories to test/replay/histories/<version>/.
 //
-//   npm run record-histories [-- <version> [<only what begins so>,…]]
+//   npm run record-histories [-- <version> [<beginning of a story's name>,…]]
 //
-// Run it on the commit that is released, and commit what it writes. Never record again what was released: a replay that
-// breaks is a break of the version.
+// The version is that of package.json if omitted. A released version is recorded with the code of its commit, any other
+// with the code of this folder. A history that exists is never replaced.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { checkOutRelease, RELEASES } from '../test/support/releases.ts';
 
-const [version = JSON.parse(readFileSync('package.json', 'utf8')).version, only = ''] = process.argv.slice(2);
-const folder = `test/replay/histories/${version}`;
-if (existsSync(folder) && only === '') {
-  console.error(
-    `${folder} exists. Was ${version} released? Then its histories are law. If not, remove the folder first.`,
-  );
+const current = JSON.parse(readFileSync('package.json', 'utf8')).version;
+const [version = current, only = ''] = process.argv.slice(2);
+const isReleased = Object.hasOwn(RELEASES, version);
+if (!isReleased && version !== current) {
+  console.error(`"${version}" is neither a released version nor that of package.json (${current}).`);
   process.exit(2);
 }
-const env = { ...process.env, HISTORIES_OF: version, HISTORIES_ONLY: only };
-const { status } = spawnSync('vitest', ['run', '--project', 'record-histories'], { stdio: 'inherit', env });
-if (status !== 0)
-  console.error(`Not whole. Each that is missing by itself: npm run record-histories -- ${version} <type>-<ending>`);
-process.exit(status ?? 1);
+process.exitCode = isReleased ? recordRelease() : record('.');
+
+/** Today's stories run in a copy of the release, so they import its workflows, its steps and its model of HBase. */
+function recordRelease() {
+  const release = checkOutRelease(version);
+  const copy = mkdtempSync(`${release}-recording-`);
+  try {
+    cpSync(release, copy, { recursive: true });
+    cpSync('test/replay', path.join(copy, 'test/replay'), { recursive: true });
+    return record(copy);
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+function record(cwd) {
+  const folder = path.resolve('test/replay/histories', version);
+  const env = { ...process.env, HISTORIES_FOLDER: folder, HISTORIES_ONLY: only };
+  const { status, error } = spawnSync('vitest', ['run', '--project', 'record-histories'], {
+    stdio: 'inherit',
+    cwd,
+    env,
+  });
+  if (error !== undefined) throw error;
+  return status ?? 1;
+}

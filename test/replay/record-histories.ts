@@ -1,46 +1,40 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { historyToJSON } from '../model/temporal/sdk-internals.ts';
 import { type ModelEnvironment, startModelEnvironment } from '../workflows/model-environment.ts';
-import { listEndings, toCloseEvent } from './endings.ts';
-import { type HistoryJson, writeHistory } from './history-files.ts';
-import { BACKUP_STORIES } from './stories/backup-stories.ts';
-import { MIGRATION_STORIES } from './stories/migration-stories.ts';
-import { SMALL_STORIES } from './stories/small-stories.ts';
-import { SNAPSHOT_STORIES } from './stories/snapshot-stories.ts';
-import type { Story } from './stories/story.ts';
-import { TABLE_COPY_STORIES } from './stories/table-copy-stories.ts';
-import { ROOT_COPY_STORIES } from './stories/root-copy-stories.ts';
+import {
+  addHistory,
+  type HistoryJson,
+  listFolder,
+  toOutcome,
+  toPromisedOutcome,
+  toStoryName,
+} from './history-files.ts';
+import { STORIES } from './stories/all-stories.ts';
 
-/** Not a layer of tests: `npm run record-histories` runs it, and what it writes is committed once for each version. */
+/** Not a layer of tests: `npm run record-histories` runs it, to play the stories that a folder has no history of. */
 
-const version = process.env['HISTORIES_OF'] ?? '';
-const wanted = (process.env['HISTORIES_ONLY'] ?? '').split(',');
-const stories: Record<string, Record<string, Story>> = {
-  ...MIGRATION_STORIES,
-  ...BACKUP_STORIES,
-  ...SNAPSHOT_STORIES,
-  ...SMALL_STORIES,
-  ...TABLE_COPY_STORIES,
-  ...ROOT_COPY_STORIES,
-};
+const folder = process.env['HISTORIES_FOLDER'];
+if (folder === undefined) throw new Error('Start it with: npm run record-histories');
+const prefixes = (process.env['HISTORIES_ONLY'] ?? '').split(',');
+const STORY_MS = 900_000;
+
+const unknown = prefixes.filter((prefix) => !STORIES.some(({ name }) => name.startsWith(prefix)));
+if (unknown.length > 0) throw new Error(`No story of test/replay/stories begins with: ${unknown.join(', ')}`);
+const recorded = new Set(listFolder(folder).map(toStoryName));
+const chosen = STORIES.filter(({ name }) => !recorded.has(name) && prefixes.some((prefix) => name.startsWith(prefix)));
+if (chosen.length === 0) throw new Error(`${folder} has these histories already, and none is ever replaced.`);
 
 let env: ModelEnvironment;
 beforeAll(async () => {
-  expect(version).not.toBe('');
   env = await startModelEnvironment();
 });
 afterAll(() => env.stop());
 
-const chosen = listEndings().filter(({ type, ending }) => wanted.some((one) => `${type}-${ending}`.startsWith(one)));
-
-test.concurrent.each(chosen)('$type-$ending', async ({ type, ending }) => {
+test.concurrent.each(chosen)('$name', { timeout: STORY_MS }, async ({ name, play }) => {
   await env.withWorld(async (site) => {
-    const story = stories[type]?.[ending];
-    if (story === undefined) throw new Error(`no story of ${type}-${ending}`);
-    const handle = await story({ ...site, env });
+    const handle = await play({ ...site, env });
     const history = JSON.parse(historyToJSON(await handle.fetchHistory())) as HistoryJson;
-    const { workflowExecutionStartedEventAttributes: started } = history.events[0] ?? {};
-    expect([started?.workflowType.name, history.events.at(-1)?.eventType]).toEqual([type, toCloseEvent(ending)]);
-    writeHistory(`${version}/${type}-${ending}`, history);
+    expect(toOutcome(history)).toBe(toPromisedOutcome(name));
+    addHistory(folder, name, history);
   });
 });

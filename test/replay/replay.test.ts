@@ -1,62 +1,107 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { listEndings, toCloseEvent } from './endings.ts';
-import { listHistories, readHistory, toStoryName } from './history-files.ts';
+import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
+import { KIND_OF_STEP } from '../../workflows/flow/step-kinds.ts';
+import { IN_PROCESS } from '../workflows/in-process.ts';
+import { listHistories, readHistory, toOutcome, toPromisedOutcome, toStoryName } from './history-files.ts';
 
-/**
- * Runs in flight survive an upgrade: every recorded history gives the same commands with the code of today. A version has
- * none before `npm run record-histories`, which belongs to its release: until then its order of commands may change.
- */
+/** Runs in flight survive an upgrade: every recorded history gives the same commands with today's code. */
 
-const files = listHistories();
-const logger = new DefaultLogger('ERROR');
-const failures = new Map<string, string>();
+const WORKFLOWS = fileURLToPath(new URL('../../workflows/', import.meta.url));
+const OBSERVED_SDK = fileURLToPath(new URL('observed-sdk.ts', import.meta.url));
+const RECORD_IT = 'Add a story to test/replay/stories, then: npm run record-histories -- <version> <story>';
 
-let workflowBundle: { code: string };
+const histories = new Map(listHistories().map((file) => [file, readHistory(file)]));
+const events = [...histories.values()].flatMap((history) => history.events);
+
+/** Changes of a history that a replay has to notice, or it would prove nothing. */
+const DAMAGES = {
+  'a changed order of steps': ([first, second]) => {
+    [first.activityType, second.activityType] = [second.activityType, first.activityType];
+  },
+  'a renamed last step': (steps) => {
+    steps.at(-1).activityType.name = 'hbase.another';
+  },
+};
+
+function toDamaged(damage) {
+  const history = readHistory('0.2.0/migrateTables-completed.json.gz');
+  damage(history.events.flatMap((event) => event.activityTaskScheduledEventAttributes ?? []));
+  return history;
+}
+
+const results = new Map<string, string>();
+const patchSides = new Set<string>();
+const handledMessages = new Set<string>();
+
+function withObservedSdk(config) {
+  const rule = { include: WORKFLOWS, resolve: { alias: { '@temporalio/workflow$': OBSERVED_SDK } } };
+  return { ...config, module: { ...config.module, rules: [...config.module.rules, rule] } };
+}
+
 beforeAll(async () => {
-  Runtime.install({ logger });
-  const workflowsPath = fileURLToPath(new URL('../../workflows/index.ts', import.meta.url));
-  workflowBundle = await bundleWorkflowCode({ workflowsPath, logger });
+  const logger = new DefaultLogger('ERROR');
+  Runtime.install({ logger, telemetryOptions: { logging: { filter: { core: 'ERROR' } } } });
+  const workflowsPath = join(WORKFLOWS, 'index.ts');
+  const workflowBundle = await bundleWorkflowCode({ workflowsPath, logger, webpackConfigHook: withObservedSdk });
+  const observer = {
+    patch: { fn: (_run, id, isPatched) => void patchSides.add(`${id}: ${isPatched}`), callDuringReplay: true },
+    message: { fn: (_run, message) => void handledMessages.add(message), callDuringReplay: true },
+  };
+  const damaged = Object.entries(DAMAGES).map(([name, damage]) => [name, toDamaged(damage)]);
+  // The SDK changes the histories that it is given.
+  const all = [...histories, ...damaged].map(([workflowId, one]) => ({ workflowId, history: structuredClone(one) }));
+  const options = { workflowBundle, sinks: { observer }, ...IN_PROCESS };
   // By one worker: a worker for each costs more than the replay.
-  const histories = files.map((file) => ({ workflowId: file, history: readHistory(file) }));
-  for await (const { workflowId, error } of Worker.runReplayHistories({ workflowBundle }, histories))
-    if (error !== undefined) failures.set(workflowId, String(error));
+  for await (const { workflowId, error } of Worker.runReplayHistories(options, all))
+    results.set(workflowId, error === undefined ? 'replayed' : String(error));
 });
 
-const replay = (history: unknown): Promise<void> => Worker.runReplayHistory({ workflowBundle }, history);
-
 describe('replay', () => {
-  test.each(files)('%s gives the same commands', (file) => {
-    expect(failures.get(file)).toBeUndefined();
+  test.each([...histories.keys()])('%s gives the same commands', (file) => {
+    expect(results.get(file)).toBe('replayed');
   });
 
-  test.each(listEndings())('$type, $ending: has a history, which ends so', ({ type, ending }) => {
-    const [file = `no ${type}-${ending}`] = files.filter((one) => toStoryName(one) === `${type}-${ending}`);
-    const { events } = readHistory(file);
-    expect(events[0]?.workflowExecutionStartedEventAttributes?.workflowType.name).toBe(type);
-    expect(events.at(-1)?.eventType).toBe(toCloseEvent(ending));
+  test.each(Object.keys(DAMAGES))('%s is caught', (damage) => {
+    expect(results.get(damage)).toMatch(/TMPRL1100/);
+  });
+});
+
+describe('the recorded histories', () => {
+  test('each is of the type and has the ending that its name says', () => {
+    const outcomes = [...histories].map(([file, history]) => [file, toOutcome(history)]);
+    expect(outcomes).toEqual([...histories.keys()].map((file) => [file, toPromisedOutcome(toStoryName(file))]));
   });
 
-  const migrations = files.filter((file) => toStoryName(file) === 'migrateTables-completed');
-
-  test.each(migrations)('%s: a changed order of commands is caught', async (file) => {
-    const history = readHistory(file);
-    const scheduled = history.events.filter((event) => event.activityTaskScheduledEventAttributes !== undefined);
-    const [first, second] = scheduled;
-    [first!.activityTaskScheduledEventAttributes, second!.activityTaskScheduledEventAttributes] = [
-      second!.activityTaskScheduledEventAttributes!,
-      first!.activityTaskScheduledEventAttributes!,
-    ];
-    await expect(replay(history)).rejects.toThrow(/TMPRL1100|[Nn]ondeterminism/);
+  test('have every step', () => {
+    const scheduled = new Set(events.map((event) => event.activityTaskScheduledEventAttributes?.activityType.name));
+    const missing = Object.keys(KIND_OF_STEP).filter((step) => !scheduled.has(ACTIVITY_PREFIX + step));
+    expect(missing, RECORD_IT).toEqual([]);
   });
 
-  test.each(migrations)('%s: a renamed step is caught', async (file) => {
-    const history = readHistory(file);
-    const addPeer = history.events.find(
-      ({ activityTaskScheduledEventAttributes: scheduled }) => scheduled?.activityType.name === 'hbase.addPeer',
+  test('have every signal and every update that a workflow takes', () => {
+    const received = new Set(
+      events.flatMap((event) => [
+        `signal ${event.workflowExecutionSignaledEventAttributes?.signalName}`,
+        `update ${event.workflowExecutionUpdateAcceptedEventAttributes?.acceptedRequest.input.name}`,
+      ]),
     );
-    addPeer!.activityTaskScheduledEventAttributes!.activityType.name = 'hbase.openPeer';
-    await expect(replay(history)).rejects.toThrow(/TMPRL1100|[Nn]ondeterminism/);
+    expect([...handledMessages]).toEqual(expect.arrayContaining(['signal tryNow', 'update approveCutover']));
+    const missing = [...handledMessages].filter((message) => !received.has(message));
+    expect(missing, RECORD_IT).toEqual([]);
+  });
+
+  test('have both sides of every patch', () => {
+    const sources = globSync('**/*.ts', { cwd: WORKFLOWS }).map((file) => readFileSync(join(WORKFLOWS, file), 'utf8'));
+    const calls = sources.flatMap((source) => [...source.matchAll(/\bpatched\(([^)]+)\)/g)].map(([, id]) => id.trim()));
+    expect(calls).toContain("'expiry-frees-root'");
+    const computed = calls.filter((id) => !/^'[^']+'$/.test(id));
+    expect(computed, 'Write the ID of a patch as a literal, so that this test finds it').toEqual([]);
+    const sides = calls.flatMap((id) => [true, false].map((isPatched) => `${id.slice(1, -1)}: ${isPatched}`));
+    const missing = sides.filter((side) => !patchSides.has(side));
+    expect(missing, `${RECORD_IT}. The side "false" needs a released version`).toEqual([]);
   });
 });

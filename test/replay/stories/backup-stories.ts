@@ -3,13 +3,14 @@ import {
   backUp,
   exportByHand,
   exportedFiles,
+  holdAt,
   PLACE,
   untilReportedAfter,
   write,
 } from '../../workflows/backup/backup-site.ts';
-import { COPY_ROOT } from '../../model/model-deps.ts';
+import { BACKUP_ROOT, COPY_ROOT } from '../../model/model-deps.ts';
 import { chain, EXPORT, IMPORT, later } from '../../workflows/backup/export-site.ts';
-import { cut, ended, launched, type Stage, type Stories } from './story.ts';
+import { cut, ended, launched, type Stage, type Stories, untilIdle } from './story.ts';
 
 const TABLES = ['shop:a', 'shop:b'];
 const AS = { as: { suffix: '_then' } };
@@ -68,20 +69,30 @@ async function withoutHolder(stage: Stage): Promise<void> {
   for (const id of stage.source.state.peers.keys()) await stage.source.cluster.removePeer(id);
 }
 
-export const BACKUP_STORIES: Stories<
-  | 'backUpTables'
-  | 'adoptSnapshots'
-  | 'copyBackups'
-  | 'restoreTables'
-  | 'testRestore'
-  | 'expireBackups'
-  | 'archiveWals'
-  | 'stopArchive'
-  | 'exportTables'
-  | 'importTables'
-> = {
+async function withProtectedRoot(stage: Stage): Promise<void> {
+  await withTables(stage);
+  Object.assign(stage.roots.get(BACKUP_ROOT)!, { protect: 'hdfsSnapshots' });
+}
+
+async function afterPauses(stage: Stage) {
+  await withTables(stage);
+  const held = holdAt(stage, { cluster: 'old', verb: 'takeSnapshot' });
+  const handle = await stage.launch('backUpTables', ARCHIVE);
+  await held.seen();
+  await handle.signal('pause', { by: 'ann' });
+  await handle.executeUpdate('resume', { args: [{ by: 'ann' }] });
+  await handle.executeUpdate('pause', { args: [{ by: 'ann' }] });
+  held.release();
+  await untilIdle(handle);
+  await handle.signal('resume', { by: 'ann' });
+  return ended(handle);
+}
+
+export const BACKUP_STORIES: Stories = {
   backUpTables: {
     completed: launched('backUpTables', ARCHIVE, backedUp),
+    'completed-after-pauses': afterPauses,
+    'completed-in-protected-root': launched('backUpTables', ARCHIVE, withProtectedRoot),
     failed: launched('backUpTables', { ...ARCHIVE, tables: ['shop:none'] }, withTables),
     ...cut({
       type: 'backUpTables',
@@ -126,6 +137,8 @@ export const BACKUP_STORIES: Stories<
   },
   expireBackups: {
     completed: launched('expireBackups', EXPIRY, twiceBackedUp),
+    // The same story. The history of `completed` in 0.2.0 is older than the patch `expiry-frees-root`, and this one has it.
+    'completed-with-root-freed': launched('expireBackups', EXPIRY, twiceBackedUp),
     'completed-dry-run': launched('expireBackups', { ...EXPIRY, dryRun: true }, twiceBackedUp),
     failed: launched('expireBackups', { ...EXPIRY, keep: {} }),
     ...cut({
@@ -147,6 +160,7 @@ export const BACKUP_STORIES: Stories<
   },
   exportTables: {
     completed: launched('exportTables', EXPORT, exported),
+    'completed-with-copy': launched('exportTables', { ...EXPORT, copyTo: COPY_ROOT }, exported),
     failed: launched('exportTables', { ...EXPORT, tables: ['none:*'] }, exported),
     ...cut({ type: 'exportTables', input: EXPORT, at: { cluster: 'old', verb: 'jobs.ensure' }, prepare: exported }),
   },

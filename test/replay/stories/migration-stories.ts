@@ -5,7 +5,7 @@ import { holdAt } from '../../workflows/backup/backup-site.ts';
 import { ACCEPTED, requestFor } from '../../workflows/model-environment.ts';
 import { resetToBeforeApproval } from '../../workflows/migration/reset-run.ts';
 import { approve, type Handle, until } from '../../workflows/workflow-environment.ts';
-import { cancelAt, ended, launched, type Stage, type Stories, terminateAt } from './story.ts';
+import { cancelAt, ended, launched, type Stage, type Stories } from './story.ts';
 
 const TABLES = ['shop:a', 'shop:b'];
 
@@ -74,7 +74,7 @@ async function afterReset(stage: Stage): Promise<WorkflowHandle> {
 }
 
 /** Somebody else's table stands in the way of the second. */
-async function inTheWay(stage: Stage): Promise<Handle> {
+async function inTheWay(stage: Stage, cutover: Parameters<typeof requestFor>[1] = {}): Promise<Handle> {
   const { faults, target } = stage;
   faults.decide = ({ verb, args }) => {
     if (verb === 'takeSnapshot' && args[1] === 'shop:b' && !target.state.tables.has('shop:b')) {
@@ -84,7 +84,7 @@ async function inTheWay(stage: Stage): Promise<Handle> {
     }
     return { kind: 'none' };
   };
-  const handle = await migrating(stage);
+  const handle = await migrating(stage, cutover);
   await until(handle, ({ tables }) => tables.some(({ phase }) => phase === 'quarantined'));
   return handle;
 }
@@ -155,9 +155,9 @@ const PLAN = { source: 'old', target: 'new', tables: ['shop:*'] };
 const REPLICATION = { source: 'old', target: 'new', tables: ['shop:*'], acceptWarnings: ACCEPTED };
 
 /** Its first run was long; this is the second one. */
-async function inStep(stage: Stage): Promise<Handle> {
+async function inStep(stage: Stage, more: object = {}): Promise<Handle> {
   await stage.addTables(TABLES);
-  const handle = await stage.launch('replicateTables', REPLICATION);
+  const handle = await stage.launch('replicateTables', { ...REPLICATION, ...more });
   const first = await firstRunOf(stage, handle);
   await waitUntil('it continues', async () => (await first.describe()).status.name === 'CONTINUED_AS_NEW', 60_000);
   await until(handle, ({ backlog }) => backlog?.probeLagMs !== undefined);
@@ -169,10 +169,7 @@ async function firstRunOf({ env }: Stage, handle: Handle): Promise<WorkflowHandl
   return env.temporal.client.workflow.getHandle(handle.workflowId, raw.workflowExecutionInfo?.firstRunId ?? '');
 }
 
-type MigrationTypes =
-  'migrateTables' | 'bootstrapTable' | 'planMigration' | 'liftFence' | 'replicateTables' | 'planReplication';
-
-export const MIGRATION_STORIES: Stories<MigrationTypes> = {
+export const MIGRATION_STORIES: Stories = {
   migrateTables: {
     completed: migrated,
     'completed-after-failed-attempt': afterFailedAttempt,
@@ -261,4 +258,4 @@ export const MIGRATION_STORIES: Stories<MigrationTypes> = {
   },
 };
 
-export { TABLES, atTheGate, terminateAt };
+export { atTheGate, copyOf, inStep, inTheWay, isBlockedBy, TABLES };

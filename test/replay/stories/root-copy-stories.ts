@@ -4,7 +4,7 @@ import { cut, ended, launched, type Stage, type Stories } from './story.ts';
 const OPEN = { cluster: 'old' };
 const onCopy = (stage: Stage) => withRoot(stage).then(() => startOnCopy(stage));
 
-export const ROOT_COPY_STORIES: Stories<'copyRoot' | 'openRootCopy'> = {
+export const ROOT_COPY_STORIES: Stories = {
   copyRoot: {
     completed: launched('copyRoot', { ...UNATTENDED, maxDowntime: '1h' }, withRoot),
     'completed-move': async (stage) => {

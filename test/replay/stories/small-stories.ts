@@ -91,24 +91,7 @@ async function onBoth(stage: Stage): Promise<void> {
   await addTables(stage.target, TABLES);
 }
 
-export const SMALL_STORIES: Stories<
-  | 'checkClusters'
-  | 'compareTables'
-  | 'findLeaks'
-  | 'cleanRun'
-  | 'planOperation'
-  | 'listExports'
-  | 'listInstants'
-  | 'listBackups'
-  | 'showBackup'
-  | 'verifyBackup'
-  | 'keepBackup'
-  | 'auditBackups'
-  | 'watchBackups'
-  | 'testAlert'
-  | 'listSnapshots'
-  | 'removeSnapshots'
-> = {
+export const SMALL_STORIES: Stories = {
   checkClusters: {
     completed: launched('checkClusters', {}),
     failed: launched('checkClusters', { clusters: ['nowhere'] }),

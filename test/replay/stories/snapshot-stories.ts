@@ -23,7 +23,7 @@ async function replicated(stage: Stage) {
   return ended(await stage.launch('restoreSnapshot', request));
 }
 
-export const SNAPSHOT_STORIES: Stories<'snapshotTables' | 'restoreSnapshot'> = {
+export const SNAPSHOT_STORIES: Stories = {
   snapshotTables: {
     completed: launched('snapshotTables', TAKE, taken),
     failed: launched('snapshotTables', { ...TAKE, tables: ['shop:none'] }, withTables),

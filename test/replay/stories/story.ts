@@ -3,7 +3,6 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { holdAt } from '../../workflows/backup/backup-site.ts';
 import type { ModelEnvironment, Site } from '../../workflows/model-environment.ts';
 import type { Handle } from '../../workflows/workflow-environment.ts';
-import type { EndingOf, RecordedType } from '../endings.ts';
 
 /** Where a story is told: real steps over a modelled pair of clusters, and a real server. */
 export interface Stage extends Site {
@@ -12,12 +11,22 @@ export interface Stage extends Site {
 
 /** Leads one workflow to its end; its history is what is recorded. */
 export type Story = (stage: Stage) => Promise<WorkflowHandle>;
-export type Stories<T extends RecordedType> = { [Type in T]: Record<EndingOf<Type>, Story> };
+/** By workflow type, then by ending: `<how Temporal shows it>` or `<how Temporal shows it>-<what came before>`. */
+export type Stories = Record<string, Record<string, Story>>;
 
 /** Waits for its end, whatever that is. */
 export async function ended(handle: WorkflowHandle): Promise<WorkflowHandle> {
   await handle.result().catch(() => undefined);
   return handle;
+}
+
+/** Waits until no step of it is running. */
+export function untilIdle(handle: WorkflowHandle): Promise<void> {
+  const isIdle = async () => {
+    const { pendingActivities, pendingWorkflowTask } = (await handle.describe()).raw;
+    return (pendingActivities ?? []).length === 0 && pendingWorkflowTask == null;
+  };
+  return waitUntil('no step is running', isIdle, 60_000);
 }
 
 export const launched =

@@ -7,7 +7,7 @@ const AT = { cluster: 'old', verb: 'jobs.ensure' };
 
 const withTables = ({ addTables }: Stage): Promise<void> => addTables(TABLES);
 
-export const TABLE_COPY_STORIES: Stories<'copyTables'> = {
+export const TABLE_COPY_STORIES: Stories = {
   copyTables: {
     completed: launched('copyTables', COPY, withTables),
     failed: launched('copyTables', { ...COPY, families: ['none'] }, withTables),
