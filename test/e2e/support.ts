@@ -20,11 +20,14 @@ import type { MigrationStatus } from '../../workflows/contract/migration/status.
 import { toldRun } from '../support/describe-run.ts';
 import { tell } from '../support/tell.ts';
 
-/** Where tests of the shared sandbox keep their backups. The project `storages` runs some of them in a bucket. */
+/** Where tests of the shared sandbox keep their backups. The projects `e2e-s3` and `e2e-azure` use a bucket. */
 export const BACKUP_ROOT = process.env['SANDBOX_BACKUP_ROOT'] ?? 'backups';
 
 export function sharedSandbox(): SandboxDescription {
-  return inject('sandbox');
+  const sandbox = inject('sandbox') as SandboxDescription | undefined;
+  if (sandbox === undefined)
+    throw new Error('This file uses the shared pair: take it out of OWN_SANDBOX in suites.ts.');
+  return sandbox;
 }
 
 export interface Bench extends AsyncDisposable {

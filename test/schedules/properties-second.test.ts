@@ -1,4 +1,4 @@
-import { describeSeeds } from './harness/describe-seeds.ts';
+import { describeHalfOfSeeds } from './harness/describe-seeds.ts';
 
 /** The other half of `properties-first`, beside it. */
-describeSeeds('second');
+describeHalfOfSeeds('second');

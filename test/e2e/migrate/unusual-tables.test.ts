@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { startSandbox } from '../../../sandbox/index.ts';
 import { openBench, sharedSandbox } from '../support.ts';
 import { moveUnusualTables } from './move-unusual-tables.ts';
 
@@ -7,11 +6,5 @@ const timeout = 2_400_000;
 
 test('unusual tables: one migration from 2.4.17 to 2.6.1 moves what plan does not refuse', { timeout }, async () => {
   await using bench = await openBench(sharedSandbox(), 'odd');
-  expect(await moveUnusualTables(bench)).toBeGreaterThan(60);
-});
-
-test('unusual tables: one migration from 2.6.1 to 2.6.1 moves what plan does not refuse', { timeout }, async () => {
-  await using sandbox = await startSandbox({ pair: '2.6.1:2.6.1', pinnedTemporal: true });
-  await using bench = await openBench(sandbox.description, 'odd');
   expect(await moveUnusualTables(bench)).toBeGreaterThan(60);
 });

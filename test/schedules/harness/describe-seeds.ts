@@ -3,18 +3,25 @@ import { runSchedule, type ScheduleResult } from './run-schedule.ts';
 import { MUST_HAPPEN } from './tags.ts';
 
 const BATCH = 50;
-const FROM = Number(process.env['FROM'] ?? 1);
-const SEEDS = Number(process.env['SEEDS'] ?? 600);
 
-/** Each half runs in a process of its own. */
-export function describeSeeds(half: 'first' | 'second'): void {
-  const middle = FROM + Math.ceil(SEEDS / 2);
-  const [from, to] = half === 'first' ? [FROM, middle] : [middle, FROM + SEEDS];
-  const batches = Array.from({ length: Math.ceil((to - from) / BATCH) }, (_, at) => from + at * BATCH);
+/** `FROM=1001 SEEDS=5000` replaces the range that the two halves share. */
+export function describeHalfOfSeeds(half: 'first' | 'second'): void {
+  const from = Number(process.env['FROM'] ?? 1);
+  const seeds = Number(process.env['SEEDS'] ?? 600);
+  const middle = from + Math.ceil(seeds / 2);
+  describeSeeds(half === 'first' ? { from, to: middle } : { from: middle, to: from + seeds });
+}
+
+/** Runs the seeds from `from` up to, but without, `to`. */
+export function describeSeeds({ from, to }: { from: number; to: number }): void {
+  const batches = Array.from(
+    { length: Math.ceil((to - from) / BATCH) },
+    (_, at) => [from + at * BATCH, Math.min(from + (at + 1) * BATCH, to) - 1] as const,
+  );
   const told = new Set<string>();
   describe('every schedule of faults keeps the promises', () => {
-    test.each(batches)(`seeds %i and the ${BATCH - 1} after test`, async (first) => {
-      const results = await runAll(first, Math.min(first + BATCH, to));
+    test.each(batches)('seeds %i to %i', async (first, last) => {
+      const results = await runAll(first, last + 1);
       for (const tag of results.flatMap((result) => result.told)) told.add(tag);
       const broken = results.filter((result) => result.broken.length > 0);
       expect(broken.map(describeBroken).join('\n\n')).toBe('');

@@ -1,0 +1,71 @@
+/** A reporter of vitest that passes the outcome of each file to `runVitest` as soon as the file ends. */
+import { writeSync } from 'node:fs';
+import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { SerializedError } from 'vitest';
+import type { Reporter, TestModule } from 'vitest/node';
+import type { Project, TestFile } from './suites.ts';
+
+/** The file descriptor on which `runVitest` reads one outcome per line. */
+export const OUTCOMES_FD = 3;
+
+export interface FileOutcome extends TestFile {
+  passed: number;
+  skipped: number;
+  /** One line for each failed test, failed hook or unhandled error. */
+  failures: string[];
+  seconds: number;
+}
+
+// oxlint-disable-next-line import/no-default-export -- Vitest loads a reporter by its default export.
+export default class FileReporter implements Reporter {
+  readonly #queuedAtMs = new Map<string, number>();
+  readonly #outcomes = new Map<string, FileOutcome>();
+
+  onTestModuleQueued(module: TestModule): void {
+    this.#queuedAtMs.set(module.id, performance.now());
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    const count = (state: 'passed' | 'skipped' | 'pending'): number => [...module.children.allTests(state)].length;
+    const elapsedMs = performance.now() - (this.#queuedAtMs.get(module.id) ?? performance.now());
+    this.#send(module.moduleId, {
+      project: module.project.name as Project,
+      path: relative(module.project.config.root, module.moduleId),
+      passed: count('passed'),
+      skipped: count('skipped') + count('pending'),
+      failures: listFailures(module),
+      seconds: Math.round(elapsedMs / 100) / 10,
+    });
+  }
+
+  /** Vitest reports unhandled errors only at the end, so the outcome of the file that caused one is sent again. */
+  onTestRunEnd(_modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
+    for (const error of unhandledErrors) {
+      const moduleId = String(error['VITEST_TEST_PATH']);
+      const outcome = this.#outcomes.get(moduleId);
+      if (outcome === undefined) continue;
+      this.#send(moduleId, { ...outcome, failures: [...outcome.failures, toLine('unhandled error', error)] });
+    }
+  }
+
+  #send(moduleId: string, outcome: FileOutcome): void {
+    this.#outcomes.set(moduleId, outcome);
+    writeSync(OUTCOMES_FD, `${JSON.stringify(outcome)}\n`);
+  }
+}
+
+function listFailures(module: TestModule): string[] {
+  return [
+    ...module.errors().map((error) => toLine('the file', error)),
+    ...[...module.children.allSuites()].flatMap((suite) =>
+      suite.errors().map((error) => toLine(suite.fullName, error)),
+    ),
+    ...[...module.children.allTests('failed')].map((test) => toLine(test.fullName, test.result().errors?.[0])),
+  ];
+}
+
+function toLine(where: string, error: SerializedError | undefined): string {
+  const message = stripVTControlCharacters(error?.message ?? '');
+  return `${where}: ${message.replaceAll(/\s+/g, ' ').slice(0, 500)}`;
+}

@@ -1,0 +1,98 @@
+/** The record of test results: one line of JSON for each test file, sorted, so that Git can merge two records. */
+import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { FileOutcome } from './file-reporter.ts';
+import { readCheckout, type Checkout } from './git.ts';
+import { ROOT, toKey, type TestFile } from './suites.ts';
+
+/** The record that is committed. Only `npm run verify` writes it. */
+export const RECORD = 'test/results.jsonl';
+
+/** Every run appends its results here, outside of Git, so that `npm test` leaves a clone clean. */
+const JOURNAL = 'report/results.jsonl';
+
+export interface Result extends TestFile {
+  outcome: 'passed' | 'failed';
+  commit: string;
+  tree: string;
+  /** ISO 8601. */
+  at: string;
+  tests: number;
+  seconds: number;
+  /** Of a failed file: the commit on which it last passed. */
+  lastPassedOn?: string;
+}
+
+/** The newest result of each file, by `toKey`. */
+export type Results = ReadonlyMap<string, Result>;
+
+export function parseResults(text: string): Results {
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const results = new Map<string, Result>();
+  for (const result of lines.map(parseResult).toSorted((a, b) => a.at.localeCompare(b.at))) {
+    const before = results.get(toKey(result));
+    const lastPassedOn = result.lastPassedOn ?? (before?.outcome === 'passed' ? before.commit : before?.lastPassedOn);
+    const isRegression = result.outcome === 'failed' && lastPassedOn !== undefined;
+    results.set(toKey(result), isRegression ? { ...result, lastPassedOn } : result);
+  }
+  return results;
+}
+
+function parseResult(line: string): Result {
+  try {
+    return JSON.parse(line) as Result;
+  } catch (cause) {
+    throw new Error(`A line of ${RECORD} or ${JOURNAL} is not JSON; remove it: ${line.slice(0, 200)}`, { cause });
+  }
+}
+
+/** The committed record alone, from which the docs are generated. */
+export function readRecord(root = ROOT): Results {
+  return parseResults(readText(join(root, RECORD)));
+}
+
+/** The record together with what has run in this clone since. */
+export function readResults(root = ROOT): Results {
+  return parseResults([RECORD, JOURNAL].map((name) => readText(join(root, name))).join('\n'));
+}
+
+/** Takes the journal into the record, and drops the lines of files that no longer exist. */
+export function updateRecord(files: readonly TestFile[], root = ROOT): void {
+  const results = readResults(root);
+  const kept = files
+    .map(toKey)
+    .toSorted()
+    .flatMap((key) => results.get(key) ?? []);
+  // A process that is killed while it writes must not leave half a record.
+  const draft = join(root, `${JOURNAL}.draft`);
+  mkdirSync(dirname(draft), { recursive: true });
+  writeFileSync(draft, kept.map((result) => `${JSON.stringify(result)}\n`).join(''));
+  renameSync(draft, join(root, RECORD));
+}
+
+/**
+ * Appends the outcome to the journal, and returns whether it did. A result says something about a commit, so nothing
+ * is recorded if the tested files differed from it at the start of the run, or differ now.
+ */
+export function recordOutcome(outcome: FileOutcome, atStart: Checkout | undefined, root = ROOT): boolean {
+  if (atStart === undefined || atStart.uncommitted.length > 0) return false;
+  const now = readCheckout(root);
+  if (now?.tree !== atStart.tree || now.uncommitted.length > 0) return false;
+  const { project, path, passed, skipped, failures, seconds } = outcome;
+  const result: Result = {
+    project,
+    path,
+    outcome: failures.length === 0 && skipped === 0 ? 'passed' : 'failed',
+    commit: atStart.commit,
+    tree: atStart.tree,
+    at: new Date().toISOString(),
+    tests: passed + skipped + failures.length,
+    seconds,
+  };
+  const journal = join(root, JOURNAL);
+  mkdirSync(dirname(journal), { recursive: true });
+  appendFileSync(journal, `${JSON.stringify(result)}\n`);
+  return true;
+}
+
+const readText = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');

@@ -1,0 +1,71 @@
+/** Divides the test files into shards, and chooses what fits into a given time. */
+import type { Results } from './results.ts';
+import { toKey, type Project, type SuiteFile } from './suites.ts';
+
+/** A shard takes at most 15 minutes. Packing it for 12 leaves room for a slow day. */
+const PACKED_SECONDS = 12 * 60;
+
+export interface Shard {
+  name: string;
+  files: SuiteFile[];
+}
+
+/** What a project needs before its first file, and how many files it runs at once (vitest.config.ts). */
+const COSTS: Record<Project, { setUpSeconds: number; atOnce: number }> = {
+  unit: { setUpSeconds: 3, atOnce: 2 },
+  replay: { setUpSeconds: 3, atOnce: 2 },
+  ssh: { setUpSeconds: 3, atOnce: 2 },
+  agent: { setUpSeconds: 3, atOnce: 2 },
+  workflows: { setUpSeconds: 10, atOnce: 2 },
+  schedules: { setUpSeconds: 3, atOnce: 2 },
+  package: { setUpSeconds: 3, atOnce: 1 },
+  e2e: { setUpSeconds: 40, atOnce: 1 },
+  'e2e-own': { setUpSeconds: 10, atOnce: 1 },
+  'e2e-s3': { setUpSeconds: 40, atOnce: 1 },
+  'e2e-azure': { setUpSeconds: 40, atOnce: 1 },
+};
+
+/** How long these files of one project take together, by their last durations. */
+export function estimateSeconds(files: readonly SuiteFile[], results: Results): number {
+  const [first] = files;
+  if (first === undefined) return 0;
+  const { setUpSeconds, atOnce } = COSTS[first.project];
+  const durations = files.map((file) => results.get(toKey(file))?.seconds ?? file.suite.guessSeconds);
+  const sum = durations.reduce((total, seconds) => total + seconds, 0);
+  return setUpSeconds + Math.max(sum / atOnce, ...durations);
+}
+
+/** A suite that is too long for one shard becomes several, such as `backup.1` and `backup.2`. */
+export function planShards(files: readonly SuiteFile[], results: Results): Shard[] {
+  return [...Map.groupBy(files, ({ suite }) => suite.name)].flatMap(([name, ofSuite]) => {
+    const parts: SuiteFile[][] = [];
+    for (const file of ofSuite) {
+      const withRoom = parts.find((part) => estimateSeconds([...part, file], results) <= PACKED_SECONDS);
+      if (withRoom === undefined) parts.push([file]);
+      else withRoom.push(file);
+    }
+    return parts.map((part, index) => ({ name: parts.length === 1 ? name : `${name}.${index + 1}`, files: part }));
+  });
+}
+
+/**
+ * Goes through the files from the most urgent one, takes each that still fits into the time, and returns those of them
+ * that share a shard with the first. The caller runs them and asks again with the time that is really left.
+ */
+export function takeNextShard(
+  urgentFirst: readonly SuiteFile[],
+  { shards, results, seconds }: { shards: readonly Shard[]; results: Results; seconds: number },
+): Shard | undefined {
+  const names = new Map(shards.flatMap(({ name, files }) => files.map((file) => [toKey(file), name] as const)));
+  const taken = new Map<string, SuiteFile[]>();
+  let leftSeconds = seconds;
+  for (const file of urgentFirst) {
+    const name = names.get(toKey(file)) ?? file.suite.name;
+    const others = taken.get(name) ?? [];
+    const addedSeconds = estimateSeconds([...others, file], results) - estimateSeconds(others, results);
+    if (addedSeconds > leftSeconds) continue;
+    leftSeconds -= addedSeconds;
+    taken.set(name, [...others, file]);
+  }
+  return [...taken].map(([name, files]) => ({ name, files }))[0];
+}

@@ -1,0 +1,102 @@
+import { execFileSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { listChanges, listRecentChanges, readCheckout } from '../../../../scripts/testing/git.ts';
+import {
+  parseResults,
+  readRecord,
+  readResults,
+  recordOutcome,
+  updateRecord,
+} from '../../../../scripts/testing/results.ts';
+import { createFolder, toResults } from './fixtures.ts';
+
+const FILE = { project: 'unit', path: 'test/unit/a.test.ts' } as const;
+const KEY = 'unit test/unit/a.test.ts';
+const PASSED = { ...FILE, passed: 3, skipped: 0, failures: [], seconds: 1.5 };
+
+function createClone() {
+  const folder = createFolder({ '.gitignore': '/report/\n', 'source.ts': '1', 'test/results.jsonl': '' });
+  const git = (args: string[], env = {}) =>
+    execFileSync('git', args, { cwd: folder.path, env: { ...process.env, ...env } });
+  const commit = (date = '2026-01-10T00:00:00Z') => {
+    git(['add', '-A']);
+    const settings = ['user.name=test', 'user.email=test@example.org', 'commit.gpgSign=false'].flatMap((one) => [
+      '-c',
+      one,
+    ]);
+    git([...settings, 'commit', '-qm', 'change'], { GIT_COMMITTER_DATE: date });
+  };
+  git(['init', '-q']);
+  commit('2026-01-01T00:00:00Z');
+  return { ...folder, commit };
+}
+
+describe('the record of results', () => {
+  test('gets a result with its commit, and committing it keeps the tree', () => {
+    using clone = createClone();
+    const checkout = readCheckout(clone.path);
+    expect(recordOutcome(PASSED, checkout, clone.path)).toBe(true);
+    expect(listChanges('HEAD', clone.path)).toEqual([]);
+    expect(readRecord(clone.path).size).toBe(0);
+
+    updateRecord([FILE], clone.path);
+    expect(readRecord(clone.path).get(KEY)).toMatchObject({ outcome: 'passed', commit: checkout?.commit, tests: 3 });
+    expect(readCheckout(clone.path)?.uncommitted).toEqual([]);
+    clone.commit();
+    expect(readCheckout(clone.path)?.commit).not.toBe(checkout?.commit);
+    expect(readCheckout(clone.path)?.tree).toBe(checkout?.tree);
+  });
+
+  test.each(['source.ts', 'new file ü.ts'])('gets nothing if %s was not committed at the start', (path) => {
+    using clone = createClone();
+    clone.write(path, '2');
+    const checkout = readCheckout(clone.path);
+    expect(checkout?.uncommitted).toEqual([path]);
+    expect(recordOutcome(PASSED, checkout, clone.path)).toBe(false);
+    expect(readResults(clone.path).size).toBe(0);
+  });
+
+  test('gets nothing if a source was edited or committed during the run', () => {
+    using clone = createClone();
+    const checkout = readCheckout(clone.path);
+    clone.write('source.ts', '2');
+    expect(recordOutcome(PASSED, checkout, clone.path)).toBe(false);
+    clone.commit();
+    expect(recordOutcome(PASSED, checkout, clone.path)).toBe(false);
+  });
+
+  test.each([{ failures: ['a test: wrong'] }, { skipped: 1 }])('calls a file with %j failed', (change) => {
+    using clone = createClone();
+    recordOutcome({ ...PASSED, ...change }, readCheckout(clone.path), clone.path);
+    expect(readResults(clone.path).get(KEY)?.outcome).toBe('failed');
+  });
+
+  test('drops a file that no longer exists', () => {
+    using clone = createClone();
+    recordOutcome(PASSED, readCheckout(clone.path), clone.path);
+    updateRecord([], clone.path);
+    expect(readRecord(clone.path).size).toBe(0);
+  });
+
+  test('keeps the newest result in any order of lines, and the commit on which a failed file last passed', () => {
+    const results = toResults(
+      { ...FILE, outcome: 'failed', commit: 'third', at: '2026-01-03' },
+      { ...FILE, outcome: 'passed', commit: 'first', at: '2026-01-01' },
+      { ...FILE, outcome: 'failed', commit: 'second', at: '2026-01-02' },
+    );
+    expect(results.get(KEY)).toMatchObject({ outcome: 'failed', commit: 'third', lastPassedOn: 'first' });
+  });
+
+  test('names a line that a merge has left', () => {
+    expect(() => parseResults('<<<<<<< HEAD\n')).toThrow('is not JSON; remove it: <<<<<<< HEAD');
+  });
+});
+
+test('recent changes are those of the day before the newest commit', () => {
+  using clone = createClone();
+  clone.write('a.ts', '');
+  clone.commit('2026-01-10T00:00:00Z');
+  clone.write('b.ts', '');
+  clone.commit('2026-01-10T20:00:00Z');
+  expect(listRecentChanges(clone.path).toSorted()).toEqual(['a.ts', 'b.ts']);
+});

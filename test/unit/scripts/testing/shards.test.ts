@@ -1,0 +1,89 @@
+import { globSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { estimateSeconds, planShards, takeNextShard } from '../../../../scripts/testing/shards.ts';
+import * as suites from '../../../../scripts/testing/suites.ts';
+import { sortByUrgency } from '../../../../scripts/testing/urgency.ts';
+import { toResults } from './fixtures.ts';
+
+const { listTestFiles, selectFiles, toKey } = suites;
+const ALL = listTestFiles();
+const ofSuite = (name: string) => ALL.filter(({ suite }) => suite.name === name);
+
+describe('the suites', () => {
+  test('leave no test file out', () => {
+    const listed = new Set(ALL.map(({ path }) => path));
+    expect(globSync('test/**/*.test.ts', { cwd: suites.ROOT }).filter((path) => !listed.has(path))).toEqual([]);
+  });
+
+  test('have no pattern that matches nothing, and neither has a selection of npm test', () => {
+    const { CHEAP_SELECTION, PAIR_SELECTION, SEED_SELECTION, SUITES } = suites;
+    const ofSuites = SUITES.map(({ project, patterns }) => ({ [project]: patterns }));
+    for (const selection of [CHEAP_SELECTION, PAIR_SELECTION, SEED_SELECTION, ...ofSuites]) {
+      expect(selectFiles(selection)).not.toEqual([]);
+    }
+    expect(() => selectFiles({ unit: ['test/unit/renamed.test.ts'] })).toThrow('No test of the project unit matches');
+  });
+
+  test('do not start the shared pair for a file that has its own clusters', () => {
+    const projects = ALL.filter(({ path }) => path === 'test/e2e/migrate/phoenix.test.ts').map(
+      ({ project }) => project,
+    );
+    expect(projects).toEqual(['e2e-own']);
+  });
+});
+
+describe('shards', () => {
+  const durations = fc.array(fc.integer({ min: 1, max: 800 }), { minLength: 40, maxLength: 40 });
+  const files = ALL.filter(({ project }) => project.startsWith('e2e'));
+  const withDurations = (seconds: number[]) =>
+    toResults(
+      ...files.map(({ project, path }, index) => ({ project, path, seconds: seconds[index % seconds.length]! })),
+    );
+
+  test('have each file once, one project each, and at most 15 minutes', () => {
+    fc.assert(
+      fc.property(durations, (seconds) => {
+        const results = withDurations(seconds);
+        const shards = planShards(files, results);
+        expect(shards.flatMap((shard) => shard.files.map(toKey)).toSorted()).toEqual(files.map(toKey).toSorted());
+        expect(new Set(shards.map(({ name }) => name)).size).toBe(shards.length);
+        for (const shard of shards) {
+          expect(new Set(shard.files.map(({ project }) => project)).size).toBe(1);
+          expect(estimateSeconds(shard.files, results)).toBeLessThanOrEqual(900);
+        }
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  test('a time limit takes the most urgent files that fit, and a less urgent one never displaces them', () => {
+    const [long, first, last] = ofSuite('backup');
+    const [second] = ofSuite('phoenix');
+    const order = [long!, first!, second!, last!];
+    const results = toResults(
+      ...order.map(({ project, path }) => ({ project, path, seconds: path === long!.path ? 500 : 100 })),
+    );
+    const shards = planShards(order, results);
+    const take = (seconds: number) => takeNextShard(order, { shards, results, seconds })?.files;
+    expect(take(260)).toEqual([first]);
+    expect(take(120)).toEqual([second]);
+    expect(take(100)).toBeUndefined();
+    expect(take(Infinity)).toEqual([long, first]);
+  });
+});
+
+test('urgency: first what failed, then what changes touch, then what has waited longest', () => {
+  const names = ['newest', 'far', 'never', 'near', 'edited', 'failed'];
+  const files = names.map((path) => ({ project: 'e2e' as const, path }));
+  const results = toResults(
+    { project: 'e2e', path: 'newest', at: '2026-01-09' },
+    { project: 'e2e', path: 'far', at: '2026-01-02' },
+    { project: 'e2e', path: 'near', at: '2026-01-08' },
+    { project: 'e2e', path: 'edited', at: '2026-01-09' },
+    { project: 'e2e', path: 'failed', at: '2026-01-09', outcome: 'failed' },
+  );
+  const distances: Record<string, number> = { edited: 0, near: 1, newest: 5 };
+  const sorted = sortByUrgency(files, { results, distanceOf: ({ path }) => distances[path] ?? Infinity });
+  expect(sorted.map(({ path }) => path)).toEqual(['failed', 'edited', 'near', 'never', 'far', 'newest']);
+});
