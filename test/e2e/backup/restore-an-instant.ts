@@ -3,7 +3,7 @@ import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { checkLedger, WRITER_FAMILIES } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
-import { openClusters } from '../hbase/open-clusters.ts';
+import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
 import { type Bench, runWorkflow, startTraffic } from '../support.ts';
 
 /** @returns a time after `ms`, which has come. */
@@ -14,9 +14,10 @@ export function untilLater(ms: number): Promise<number> {
 
 /** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
 export async function expectInstantRestored(bench: Bench, root: string): Promise<void> {
-  const spec = { name: 'then:t', rows: 100, families: [...WRITER_FAMILIES] };
-  await using writer = await startTraffic(bench, [spec], { name: 'then', rate: 20 });
-  const place = { cluster: 'old', root, set: 'then' };
+  const name = newNamespace();
+  const spec = { name: `${name}:t`, rows: 100, families: [...WRITER_FAMILIES] };
+  await using writer = await startTraffic(bench, [spec], { name, rate: 20 });
+  const place = { cluster: 'old', root, set: name };
   const set = { ...place, tables: [spec.name] };
   const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', set);
   await untilLater(coveredToMs + 5_000);
@@ -43,6 +44,7 @@ export async function expectInstantRestored(bench: Bench, root: string): Promise
     asOfMs: instantMs,
   });
   expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+  expect(check.acknowledged).toBeGreaterThan(50);
   await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
   await using opened = openClusters(bench.sandbox.clustersFile);
   expect(await opened.cluster('old').listPeers()).toEqual([]);
