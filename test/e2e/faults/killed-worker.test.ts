@@ -1,71 +1,73 @@
-import { expect, test } from 'vitest';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { expect, inject, test } from 'vitest';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
-import type { MigrationPhase } from '../../../workflows/contract/migration/status.ts';
 import { loadTables } from '../../../sandbox/index.ts';
+import { tell } from '../../support/tell.ts';
 import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
-import { ACCEPTED, listRunningSteps, openBench, sharedSandbox, startTraffic, type Bench } from '../support.ts';
+import { ACCEPTED, openBench, sharedSandbox, startTraffic, type Bench } from '../support.ts';
+import { watchJobs } from './session-programs.ts';
 
-/** A moment: while one of these steps runs, or as soon as the run is past it. */
-interface Moment {
-  phase: MigrationPhase;
-  steps: string[];
-}
-
-const MOMENTS: Moment[] = [
-  { phase: 'preparing', steps: ['createMarkerTable', 'addPeer', 'waitForPeerQueues'] },
-  { phase: 'preparing', steps: ['setReplicationScope'] },
-  { phase: 'copying', steps: ['takeSnapshot'] },
-  { phase: 'copying', steps: ['exportSnapshot'] },
-  { phase: 'copying', steps: ['restoreTable'] },
-  { phase: 'catching-up', steps: ['enablePeer', 'waitForCatchUp'] },
-  { phase: 'verifying', steps: ['compareTable'] },
-  { phase: 'cutting-over', steps: ['startFenceGuard'] },
-  {
-    phase: 'cutting-over',
-    steps: ['fenceTables', 'proveDrained', 'compareInsideFence', 'openTarget', 'switchClients'],
-  },
-  { phase: 'completing', steps: ['settleNotes', 'auditLeaks'] },
+/** The steps in which a worker is killed, in the order of a migration. */
+const MOMENTS = [
+  'addPeer',
+  'setReplicationScope',
+  'takeSnapshot',
+  'exportSnapshot',
+  'restoreTable',
+  'enablePeer',
+  'compareTable',
+  'startFenceGuard',
+  'fenceTables',
+  'settleNotes',
 ];
 
-const ORDER: MigrationPhase[] = [
-  'planning',
-  'claiming',
-  'preparing',
-  'copying',
-  'catching-up',
-  'verifying',
-  'awaiting-approval',
-  'cutting-over',
-  'completing',
-  'done',
-];
+const DYING_WORKER = fileURLToPath(new URL('dying-worker.ts', import.meta.url));
 
-/** Approves whenever the gate opens: a kill inside the fence may send the run back to it. */
-async function waitForMoment(bench: Bench, workflowId: string, moment: Moment): Promise<void> {
-  const approved = new Set<number>();
+/** Runs a worker until it has killed itself in this step, and returns what it said and how it ended. */
+async function runWorkerUntil(bench: Bench, { step, workflowId }: { step: string; workflowId: string }) {
+  const env = { ...process.env, ...bench.sandbox.environment };
+  const args = [DYING_WORKER, bench.taskQueue, inject('workflowBundle'), step];
+  using worker = spawn(process.execPath, args, { env });
+  let [said, log] = ['', ''];
+  worker.stdout.on('data', (data: Buffer) => (said += data.toString()));
+  worker.stderr.on('data', (data: Buffer) => (log = (log + data.toString()).slice(-4_000)));
+  tell(() => `the worker that should die in ${step}:\n${log}`);
+  let signal: string | null | undefined;
+  const ended = once(worker, 'close').then(([, by]) => (signal = by as string | null));
+  // The gate is open before the guard starts, and again if a kill inside the fence has cost the attempt.
+  const mayBeAtGate = MOMENTS.indexOf(step) >= MOMENTS.indexOf('startFenceGuard');
   await waitUntil(
     async () => {
-      const status = await bench.hbase.readStatus(workflowId);
-      if (status.canCutOver && status.evidenceDigest !== undefined && !approved.has(status.cutovers.length)) {
-        approved.add(status.cutovers.length);
-        await bench.hbase.approveCutover(workflowId, { by: 'test', digest: status.evidenceDigest });
-      }
-      if (ORDER.indexOf(status.phase) > ORDER.indexOf(moment.phase)) return true;
-      const running = await listRunningSteps(bench, workflowId);
-      return running.some((step) => moment.steps.includes(step)) ? true : undefined;
+      if (mayBeAtGate && signal === undefined) await Promise.race([ended, approveIfOpen(bench, workflowId)]);
+      return signal === undefined ? undefined : true;
     },
-    { what: `${moment.steps.join(' or ')} of ${workflowId}`, timeoutMs: 240_000, pollMs: 100 },
+    { what: `the worker's death in ${step}`, timeoutMs: 240_000, pollMs: 200 },
   );
+  return { said: said.trim(), signal };
+}
+
+/** The attempts at a cutover that have been approved. */
+const approved = new Set<number>();
+
+async function approveIfOpen({ hbase }: Bench, workflowId: string): Promise<void> {
+  const { canCutOver, evidenceDigest = '', cutovers } = await hbase.readStatus(workflowId);
+  if (!canCutOver || approved.has(cutovers.length)) return;
+  approved.add(cutovers.length);
+  await hbase.approveCutover(workflowId, { by: 'test', digest: evidenceDigest });
 }
 
 test('a worker killed at ten moments: every run resumes by itself, nothing is lost and nothing starts twice', async () => {
   const namespace = newNamespace();
   await using bench = await openBench(sharedSandbox(), namespace);
+  await using jobs = watchJobs(bench.sandbox.stateDir);
   const table = { name: `${namespace}:t`, regions: 4, rows: 1_000 };
   await using writer = await startTraffic(bench, [table], { name: namespace, rate: 40 });
   // Has the families a and b.
   const part = `${namespace}:part`;
   await loadTables(bench.sandbox.clusters.old, [{ name: part, rows: 200 }]);
+  await bench.killWorker();
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',
     target: 'new',
@@ -75,10 +77,10 @@ test('a worker killed at ten moments: every run resumes by itself, nothing is lo
     cutover: { switchClients: 'switch-writers', maxWritePause: '3m' },
     acceptWarnings: [...ACCEPTED, 'family.left-out'],
   });
-  for (const moment of MOMENTS) {
-    await waitForMoment(bench, workflowId, moment);
-    await bench.replaceWorker();
+  for (const step of MOMENTS) {
+    expect(await runWorkerUntil(bench, { step, workflowId })).toEqual({ said: `hbase.${step}`, signal: 'SIGKILL' });
   }
+  await bench.startWorker();
   const report = await bench.hbase.waitForMigration(workflowId);
   await writer.stop();
   const check = await writer.check(bench.sandbox.clusters.new);
@@ -87,6 +89,12 @@ test('a worker killed at ten moments: every run resumes by itself, nothing is lo
   expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
   expect(check.acknowledged).toBeGreaterThan(100);
   expect(await bench.hbase.findLeaks(report.runId)).toEqual([]);
+  const exports = [...jobs.starts].filter(([key]) => key.includes(`${report.runId}/export`));
+  expect(
+    exports.map(([, processes]) => processes.size),
+    'the processes of each export',
+  ).toEqual([1, 1]);
+  expect([...jobs.starts].filter(([, processes]) => processes.size > 1)).toEqual([]);
   await using opened = openClusters(bench.sandbox.clustersFile);
   const target = opened.cluster('new');
   expect((await target.readTable(part))?.families.map(({ name }) => name)).toEqual(['a']);
