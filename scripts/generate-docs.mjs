@@ -1,9 +1,10 @@
 // Writes what is generated below docs/ and in README.md, so that pages and code cannot drift apart: the whole pages of
-// failures and of names, and in other pages the blocks between `<!-- generated: NAME -->` and `<!-- end of NAME -->`.
+// failures, names and compatibility, and in other pages the blocks between `<!-- generated: NAME -->` and `<!-- end of NAME -->`.
 //   node scripts/generate-docs.mjs            writes it
 //   node scripts/generate-docs.mjs --check    exits 1 when something is out of date
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { formatDemo, formatEvidence } from './docs/evidence.mjs';
+import { formatCompatibility, formatEvidence } from './docs/compatibility.ts';
+import { formatDemo, formatDemoFigures } from './docs/evidence.mjs';
 import { formatNames } from './docs/names.mjs';
 import { formatMermaid, formatSvg } from './docs/picture.mjs';
 import {
@@ -14,6 +15,7 @@ import {
   formatSnapshotFindings,
 } from './docs/preflight.mjs';
 import { formatTroubleshooting } from './docs/troubleshooting.mjs';
+import { readRecord } from './testing/results.ts';
 
 const root = new URL('..', import.meta.url);
 const read = (page) => (existsSync(new URL(page, root)) ? readFileSync(new URL(page, root), 'utf8') : '');
@@ -30,6 +32,7 @@ function withBlock(page, name, block) {
 const wanted = [
   { page: 'docs/troubleshooting.md', format: formatTroubleshooting },
   { page: 'docs/names.md', format: formatNames },
+  { page: 'docs/compatibility.md', format: () => formatCompatibility(readRecord()) },
   { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'preflight', formatPreflight()) },
   {
     page: 'docs/preflight.md',
@@ -43,7 +46,8 @@ const wanted = [
   { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'root findings', formatRootFindings()) },
   { page: 'docs/pictures/overview.svg', format: formatSvg },
   { page: 'README.md', format: () => withBlock('README.md', 'picture', formatMermaid()) },
-  { page: 'README.md', format: () => withBlock('README.md', 'proven', formatEvidence()) },
+  { page: 'README.md', format: () => withBlock('README.md', 'proven', formatEvidence(readRecord())) },
+  { page: 'README.md', format: () => withBlock('README.md', 'demo figures', formatDemoFigures()) },
   { page: 'README.md', format: () => withBlock('README.md', 'demo', formatDemo()) },
 ];
 

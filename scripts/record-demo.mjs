@@ -1,7 +1,7 @@
 // Runs the demo as a person would, shows what it prints, and keeps it with the seconds since its start in
 // report/demo-terminal.json, beside the report that the demo writes itself.
 //   node scripts/record-demo.mjs
-//   node scripts/update-evidence.mjs     then puts both, and the last test results, into docs/
+//   node scripts/update-evidence.mjs     then puts both into docs/
 import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';

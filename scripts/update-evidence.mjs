@@ -1,6 +1,4 @@
-// Takes the newest results of this clone into docs/evidence.json, from which README.md has its table and its recording:
-// report/tests.json of `npm test` and `npm run matrix`, and what `node scripts/record-demo.mjs` left. What did not run
-// here keeps its older result, with its date.
+// Takes what `node scripts/record-demo.mjs` left in report/ into docs/evidence.json, from which README.md shows the demo.
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { spawnSync } from 'node:child_process';
@@ -31,8 +29,7 @@ function condense(lines) {
   });
 }
 
-const old = readJson(evidenceFile) ?? { tests: {} };
-const evidence = { ...old, tests: { ...old.tests, ...readJson(inReport('tests.json')) }, ...readDemo() };
+const evidence = { ...readJson(evidenceFile), ...readDemo() };
 writeFileSync(evidenceFile, `${JSON.stringify(evidence, null, 2)}\n`);
 process.exitCode = spawnSync(process.execPath, ['scripts/generate-docs.mjs'], {
   cwd: new URL('..', import.meta.url),

@@ -1,0 +1,69 @@
+/** The set-ups that docs/compatibility.md lists, each with the tests on which the claim rests. */
+import type { Project, TestFile } from '../testing/suites.ts';
+
+export interface SetUp {
+  title: string;
+  files: TestFile[];
+}
+
+const inProject =
+  (project: Project) =>
+  (...names: string[]): TestFile[] =>
+    names.map((name) => ({ project, path: `test/e2e/${name}.test.ts` }));
+
+const [shared, own, s3, azure] = [inProject('e2e'), inProject('e2e-own'), inProject('e2e-s3'), inProject('e2e-azure')];
+
+const BACKUPS = ['backup/backup-restore', 'backup/point-in-time', 'backup/export-import'];
+
+/** By the heading under which they stand. A set-up that names no version has HBase 2.4.17 and 2.6.1. */
+export const SET_UPS: Record<string, SetUp[]> = {
+  'Migrations between versions of HBase': [
+    { title: '1.4.14 to 2.6.1', files: own('migrate/from-1.4', 'hbase/line-1.4') },
+    { title: '1.7.1 to 2.6.1, also with a gateway on JDK 8', files: own('migrate/from-1.7', 'hbase/line-1.7') },
+    { title: '2.4.17 to 2.6.1', files: shared('core/migrate-by-staging', 'hbase/pair') },
+    { title: '2.5.13 to 2.6.4', files: own('migrate/from-2.5') },
+    { title: '2.6.1 to 2.6.1', files: own('migrate/from-2.6') },
+  ],
+  'Clusters and tables': [
+    { title: 'Jobs on YARN', files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn') },
+    { title: 'Other replication peers', files: own('migrate/beside-other-peers', 'migrate/beside-other-peers-1.7') },
+    { title: 'The same HDFS nameservice on both clusters', files: own('migrate/one-nameservice') },
+    { title: 'Region server groups and quotas', files: own('migrate/region-server-groups') },
+    { title: 'Phoenix 5.2.1 on 2.6.1; a standing replication of 5.1.3 on 2.4.17', files: own('migrate/phoenix') },
+    {
+      title: 'Tables with unusual settings, names, keys and timestamps',
+      files: [...shared('migrate/unusual-tables'), ...own('migrate/unusual-tables-2.6')],
+    },
+  ],
+  Security: [
+    { title: 'Kerberos in one realm', files: own('migrate/with-kerberos') },
+    {
+      title: 'Kerberos in two realms, with YARN and encrypted connections, on 2.6.1',
+      files: own('migrate/two-realms'),
+    },
+    { title: 'Kerberos on 1.7.1: only its peers and queues', files: own('migrate/kerberos-from-1.7') },
+    {
+      title: 'Permissions of HBase and HDFS, and the least rights',
+      files: own('migrate/with-permissions', 'rights/least-rights'),
+    },
+    { title: 'Encrypted families, and an encryption zone with a KMS', files: shared('migrate/encrypted-tables') },
+  ],
+  Storages: [
+    { title: 'Backups on HDFS', files: shared('core/restore-to-instant', ...BACKUPS) },
+    { title: 'Backups on a shared file system', files: shared('backup/shared-file-system') },
+    { title: 'Backups on S3 (MinIO)', files: [...shared('backup/in-bucket'), ...s3(...BACKUPS)] },
+    { title: 'Backups on Azure (Azurite), on 2.6.1', files: azure('backup/in-bucket', ...BACKUPS) },
+    { title: 'Staging on S3 (MinIO)', files: shared('migrate/by-bucket') },
+    { title: 'Staging on Azure (Azurite), on 2.6.1', files: azure('migrate/by-bucket') },
+  ],
+  Faults: [
+    { title: 'The worker is killed', files: shared('faults/killed-worker', 'faults/killed-backup') },
+    {
+      title: 'The worker and Temporal are killed inside the fence',
+      files: [...shared('core/guard-alone'), ...own('faults/dead-orchestrator')],
+    },
+    { title: 'A region server dies in a backup', files: own('faults/dead-server-in-backup') },
+    { title: 'A gateway is lost inside the fence', files: own('faults/lost-gateway') },
+    { title: 'The storage dies or refuses', files: shared('faults/dead-storage', 'faults/refusing-storage') },
+  ],
+};
