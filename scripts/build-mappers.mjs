@@ -1,5 +1,5 @@
 // Compiles activities/hbase/agent/mappers into the jar beside them, or into the file that is given. The jar is in the
-// repository, since only who changes these sources needs a JDK; test/e2e/hbase/range-digests.test.ts compares them.
+// repository, since only who changes these sources needs a JDK; test/agent/mappers-jar.test.ts compares them.
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 require 'java'
 require 'thread'
 
-# Written for the JRuby that each HBase brings, 1.6.8 to 9.4 (HB70); only the matrix has 1.6.8. So: the Ruby 1.8 subset (no
+# Written for the JRuby that each HBase brings, 1.6.8 to 9.4 (HB70); test/agent runs it under both. So: the Ruby 1.8 subset (no
 # `{a: 1}`, `->`, `&.`), no gems, Java classes named inside methods only (a name that a line lacks must not break loading), and
 # `respond_to?` instead of version numbers.
 module TemporalHBase

@@ -3,7 +3,7 @@ import { AgentClient } from '../../../activities/hbase/agent-client.ts';
 import { VERBS } from '../../../activities/hbase/verbs.ts';
 import { sharedSandbox } from '../support.ts';
 import { type OpenedClusters, openClusters } from './open-clusters.ts';
-import { getAgentParts } from './write-agent.ts';
+import { getAgentParts } from '../../support/write-agent.ts';
 
 let opened: OpenedClusters;
 

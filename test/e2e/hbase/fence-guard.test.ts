@@ -8,7 +8,7 @@ import { told } from '../../support/tell.ts';
 import { sharedSandbox } from '../support.ts';
 import { type GuardTask, LONG, startArmedGuard, startWarmGuard } from './guards.ts';
 import { newNamespace, type OpenedClusters, openClusters, withNamespace } from './open-clusters.ts';
-import { getAgentParts } from './write-agent.ts';
+import { getAgentParts } from '../../support/write-agent.ts';
 
 let opened: OpenedClusters;
 let cluster: HBaseCluster;

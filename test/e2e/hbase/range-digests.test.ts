@@ -1,6 +1,3 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { parseChunks, type RangesToRead, toRangeWork } from '../../../activities/comparing/range-digests.ts';
@@ -8,7 +5,6 @@ import { WHOLE_FAMILY } from '../../../activities/hbase/row-verbs.ts';
 import { createPlainContext } from '../../support/plain-context.ts';
 import { runJob } from '../../../activities/step/run-job.ts';
 import { loadTables, WRITER_FAMILIES } from '../../../sandbox/index.ts';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { createDeps, type ConnectedDeps } from '../../../worker/deps.ts';
 import { sharedSandbox } from '../support.ts';
 
@@ -30,15 +26,6 @@ afterAll(async () => {
     await cluster.deleteNamespace('digests');
   }
   await deps.close();
-});
-
-test('the mappers in the repository: are what their sources compile to', async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'mappers-test-'));
-  const built = path.join(folder, 'built.jar');
-  await runProgramOrFail([process.execPath, 'scripts/build-mappers.mjs', built], { timeoutMs: 300_000 });
-  const kept = new URL('../../../activities/hbase/agent/mappers.jar', import.meta.url);
-  expect(await readFile(built)).toEqual(await readFile(kept));
-  await rm(folder, { recursive: true });
 });
 
 test.each(['old', 'new'])('range digests of %s: the mapper and the agent read the same bytes', async (name) => {

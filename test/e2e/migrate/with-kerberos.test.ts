@@ -17,7 +17,7 @@ import { digestWhole } from '../hbase/read-digests.ts';
 import { killAgents } from '../faults/session-programs.ts';
 import { startKdcProxy } from '../kdc-proxy.ts';
 import { ACCEPTED, openBench, type OwnBench, runWorkflow, startTraffic, waitForStatus } from '../support.ts';
-import { getAgentParts } from '../hbase/write-agent.ts';
+import { getAgentParts } from '../../support/write-agent.ts';
 
 /** Of the sandbox's tickets, none of which can be renewed. */
 const TICKET_MS = 180_000;

@@ -1,15 +1,12 @@
-import { spawn } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AgentClient, type AgentClientOptions } from '../../../../activities/hbase/agent-client.ts';
 import { withRequestScope } from '../../../../activities/hbase/request-scope.ts';
 import type { Failure } from '../../../../workflows/contract/failure.ts';
-import type { ClusterConfig } from '../../../../activities/inventory/inventory.ts';
-import type { RemoteChannel } from '../../../../activities/ssh/exec.ts';
-import type { Gateway } from '../../../../activities/ssh/gateway.ts';
+import { createLocalGateway } from '../../../support/local-gateway.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
 const FAKE_AGENT = fileURLToPath(new URL('./fake-agent.sh', import.meta.url));
@@ -153,7 +150,13 @@ interface Setup {
 }
 
 function connect({ hbase = FAKE_AGENT, environment = {}, options = {} }: Setup = {}): AgentClient {
-  client = new AgentClient(createLocalGateway(hbase, environment), { script: SCRIPT, ...options });
+  const gateway = createLocalGateway({
+    hbase,
+    workDir: join(folder, 'work'),
+    environment: { FAKE_LOG: join(folder, 'log'), ...environment },
+    onUpload: (path) => uploads.push(path),
+  });
+  client = new AgentClient(gateway, { script: SCRIPT, ...options });
   return client;
 }
 
@@ -169,44 +172,4 @@ async function readRequests(): Promise<Record<string, unknown>[]> {
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
-}
-
-/** Runs on this host what the real gateway runs over ssh. */
-function createLocalGateway(hbase: string, environment: Record<string, string>): Gateway {
-  const cluster = { name: 'old', workDir: join(folder, 'work'), programs: { hbase } } as unknown as ClusterConfig;
-  return {
-    cluster,
-    hostInUse: 'local:22',
-    hosts: ['local:22'],
-    exec: () => Promise.reject(new Error('not needed')),
-    open: async (argv) => openLocalChannel(argv, { ...process.env, FAKE_LOG: join(folder, 'log'), ...environment }),
-    upload: async ({ path, content }) => {
-      uploads.push(path);
-      await mkdir(dirname(path), { recursive: true });
-      await writeFile(path, content);
-    },
-  };
-}
-
-function openLocalChannel([command = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): RemoteChannel {
-  const child = spawn(command, args, { env, stdio: 'pipe' });
-  child.stdin.on('error', () => undefined);
-  return {
-    host: 'local',
-    stdin: child.stdin,
-    stdout: child.stdout,
-    stderr: child.stderr,
-    exit: new Promise((resolve) => {
-      child.on('close', (code, signal) =>
-        resolve({
-          ...(code === null ? {} : { exitCode: code }),
-          ...(signal === null ? {} : { signal: signal.slice(3) }),
-        }),
-      );
-    }),
-    close: () => {
-      child.stdin.end();
-      child.kill();
-    },
-  };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadAgentScript } from '../../../../activities/hbase/agent-script.ts';
 
-// Only `npm run matrix` has the JRuby of HBase 1.x. It wraps what Java throws, and the wrapper has no method of Java.
+// The JRuby of HBase 1.x wraps what Java throws, and the wrapper has no method of Java.
 test.each(['agent', 'guard', 'disk_guard', 'mapper_job'] as const)(
   'the script %s: calls no method of Java on a rescued error',
   (entry) => {

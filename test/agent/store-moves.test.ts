@@ -2,10 +2,11 @@ import { access, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
-import { installHBase } from '../../../sandbox/hbase/install.ts';
-import { JVM_OPENS } from '../../../sandbox/hbase/jvm.ts';
-import { writeAgent } from './write-agent.ts';
+import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
+import { installHBase } from '../../sandbox/hbase/install.ts';
+import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
+import { writeAgent } from '../support/write-agent.ts';
 
 const SCRIPT = new URL('./store-moves.rb', import.meta.url).pathname;
 
@@ -15,8 +16,8 @@ test('an object store: a move needs no FileContext, and deletes nothing once it 
   try {
     await mkdir(path.join(folder, 'root'));
     for (const name of ['a', 'b']) await writeFile(path.join(folder, 'root', name), name);
-    const script = ['org.jruby.Main', SCRIPT, await writeAgent(folder), folder];
-    const argv = [java.java, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
+    const script = [...JRUBY, SCRIPT, await writeAgent(folder), folder];
+    const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
     const seen = await runProgramOrFail(argv, { timeoutMs: 120_000 });
     expect(seen).toContain('moved: true\nmoved again: false\n');
     expect(seen).toMatch(/^over another: .*already exists$/m);

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { loadAgentScript } from '../../../activities/hbase/agent-script.ts';
+import { loadAgentScript } from '../../activities/hbase/agent-script.ts';
 
 /** All Ruby of an agent, without what would serve requests: whatever one part needs of another is there. */
 export function getAgentParts(): string {

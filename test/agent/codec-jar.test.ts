@@ -2,10 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { loadAgentScript } from '../../../activities/hbase/agent-script.ts';
-import { installHBase } from '../../../sandbox/hbase/install.ts';
-import { JVM_OPENS } from '../../../sandbox/hbase/jvm.ts';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { loadAgentScript } from '../../activities/hbase/agent-script.ts';
+import { installHBase } from '../../sandbox/hbase/install.ts';
+import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
 
 const SCRIPT = new URL('./codec-jar.rb', import.meta.url).pathname;
 
@@ -19,8 +20,8 @@ test.each(['1.7.1', '2.6.1'] as const)(
       const job = path.join(folder, 'job.rb');
       const { content } = loadAgentScript('mapper_job');
       await writeFile(job, content.slice(0, content.lastIndexOf('TemporalHBase.run_detached(')));
-      const script = ['org.jruby.Main', SCRIPT, job, folder, 'org.jruby.Main'];
-      const argv = [java.java, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
+      const script = [...JRUBY, SCRIPT, job, folder, 'org.jruby.Main'];
+      const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
       const printed = await runProgramOrFail(argv, { timeoutMs: 240_000 });
       expect(
         /^jars: (.*)$/m

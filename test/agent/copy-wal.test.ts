@@ -2,10 +2,11 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
-import { installHBase } from '../../../sandbox/hbase/install.ts';
-import { JVM_OPENS } from '../../../sandbox/hbase/jvm.ts';
-import { writeAgent } from './write-agent.ts';
+import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
+import { installHBase } from '../../sandbox/hbase/install.ts';
+import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
+import { writeAgent } from '../support/write-agent.ts';
 
 const SCRIPT = new URL('./copy-wal.rb', import.meta.url).pathname;
 
@@ -16,8 +17,8 @@ test('a copy of a WAL: has its name only when it is whole, and no later attempt 
   try {
     for (const root of ['root', 'store']) await mkdir(path.join(folder, root));
     await writeFile(path.join(folder, 'wal'), 'edits');
-    const script = ['org.jruby.Main', SCRIPT, await writeAgent(folder), folder];
-    const argv = [java.java, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
+    const script = [...JRUBY, SCRIPT, await writeAgent(folder), folder];
+    const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
     const seen = await runProgramOrFail(argv, { timeoutMs: 120_000 });
     expect(seen.match(/^\.?wal(?:\.draft)?$/gm)).toEqual(['.wal.draft']);
     expect(seen).toContain('late copy: cancelled');

@@ -3,11 +3,12 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { walCopy, type WalCopy } from '../../../activities/hbase/backup-verbs.ts';
-import { installHBase } from '../../../sandbox/hbase/install.ts';
-import { JVM_OPENS } from '../../../sandbox/hbase/jvm.ts';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
-import { writeAgent } from './write-agent.ts';
+import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { walCopy, type WalCopy } from '../../activities/hbase/backup-verbs.ts';
+import { installHBase } from '../../sandbox/hbase/install.ts';
+import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
+import { writeAgent } from '../support/write-agent.ts';
 
 const SCRIPT = new URL('./copy-wals.rb', import.meta.url).pathname;
 
@@ -27,8 +28,8 @@ test.each(['1.7.1', '2.4.17', '2.6.1'] as const)(
     const folder = await mkdtemp(path.join(tmpdir(), 'thb-copy-wals-'));
     try {
       const classPath = [jruby, ...jars].join(':');
-      const script = ['org.jruby.Main', SCRIPT, await writeAgent(folder), folder];
-      const argv = [java.java, ...JVM_OPENS, '-cp', classPath, ...script] as const;
+      const script = [...JRUBY, SCRIPT, await writeAgent(folder), folder];
+      const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', classPath, ...script] as const;
       const printed = await runProgramOrFail(argv, { timeoutMs: 240_000 });
       const told = [...printed.matchAll(/^\{"name".*$/gm)].map(([text]): Told => JSON.parse(text));
       expect(told.map(({ name }) => name)).toEqual(['every.1', 'none.1', 'long.1', 'torn.1', 'header.1', 'empty.1']);
