@@ -6,6 +6,13 @@ import type { RemoteExit } from '../ssh/start-exec.ts';
 export const SCRIPT_MISSING = 96;
 
 const MAX_TAIL = 1000;
+const MAX_CAUSE_LINES = 5;
+const MAX_CAUSE_LINE_CHARS = 400;
+
+/** A frame of a stack: `at a.B.c(B.java:1)` and `... 7 more` of Java, `name at file:1` and `from file:1` of JRuby. */
+const STACK_FRAME = /^(?:at [^\s(]+\(|\.\.\. \d+ |(?:block in )?\S+ at \S+:-?\d+$|from \S+:\d+)/;
+/** The first line of a stack, or an error of the Java launcher. */
+const FIRST_LINE = /^(?:Unhandled Java exception|[\w.:$]*(?:Error|Exception)\b)/;
 
 export interface AgentEnd {
   cluster: string;
@@ -29,10 +36,20 @@ export function toAgentEndFailure({ cluster, host, exit, stderr, wasReady }: Age
   if (wasReady) return new Failure('agent.unavailable', `The agent of ${cluster} on ${host} ended ${how}.`, place);
   if (exit.exitCode === LOGIN_FAILED) return toLoginFailure({ cluster, host, stderr });
   const outside = exit.signal !== undefined || exit.exitCode === undefined;
-  const message = `The agent of ${cluster} did not start on ${host}: it ended ${how}. ${getLastLines(logTail)}`;
+  const message = `The agent of ${cluster} did not start on ${host}: it ended ${how}. ${findCause(stderr)}`;
   return new Failure(outside ? 'agent.unavailable' : 'agent.misconfigured', message.trim(), place);
 }
 
-function getLastLines(text: string): string {
-  return text.split('\n').slice(-5).join('\n');
+/** The first line of the last stack with its causes, without frames. If there is no stack, the last lines. */
+function findCause(stderr: string): string {
+  const lines = stderr
+    // JRuby prints a cause on the line after these words.
+    .replaceAll(/^Caused by:\s+/gm, 'Caused by: ')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !STACK_FRAME.test(line))
+    .map((line) => line.slice(0, MAX_CAUSE_LINE_CHARS));
+  const start = lines.findLastIndex((line) => FIRST_LINE.test(line));
+  const rest = [...new Set(lines.slice(start + 1))].slice(-MAX_CAUSE_LINES);
+  return (start === -1 ? rest : [lines[start], ...rest]).join('\n');
 }

@@ -24,6 +24,8 @@ interface PendingCall {
 }
 
 const KEPT_STDERR_CHARS = 8192;
+/** Enough for a whole stack, whose first line says why the agent did not start. */
+const KEPT_START_STDERR_CHARS = 262_144;
 
 /** One running agent at the end of one channel. When either ends, every pending call is rejected: unknown, look again. */
 export class AgentProcess {
@@ -49,7 +51,8 @@ export class AgentProcess {
     });
     this.#hello.catch(() => undefined);
     channel.stderr.on('data', (data: Buffer) => {
-      this.#stderr = (this.#stderr + data.toString('utf8')).slice(-KEPT_STDERR_CHARS);
+      const keptChars = this.#ready ? KEPT_STDERR_CHARS : KEPT_START_STDERR_CHARS;
+      this.#stderr = (this.#stderr + data.toString('utf8')).slice(-keptChars);
     });
     createInterface({ input: channel.stdout, crlfDelay: Infinity }).on('line', (line) => this.#receive(line));
     void this.#watchEnd();

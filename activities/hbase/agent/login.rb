@@ -25,6 +25,8 @@ module TemporalHBase
     def self.start(conf)
       @current = new(conf).start
     rescue StandardError, java.lang.Throwable => e
+      # A missing jar is not a failed login. Its stack ends the program and names the class.
+      raise if first_cause(e).is_a?(java.lang.ClassNotFoundException)
       give_up(reason(e))
     end
 
@@ -45,12 +47,17 @@ module TemporalHBase
       java.lang.Runtime.getRuntime.halt(EXIT_FAILED)
     end
 
-    # Of the first cause, which JRuby 1.6 wraps.
     def self.reason(error)
+      cause = first_cause(error)
+      cause.message.to_s.empty? ? cause.class.name : cause.message
+    end
+
+    # JRuby 1.6 wraps what Java throws.
+    def self.first_cause(error)
       while (cause = error.respond_to?(:getCause) ? error.getCause : error.respond_to?(:cause) && error.cause)
         error = cause
       end
-      error.message.to_s.empty? ? error.class.name : error.message
+      error
     end
 
     def initialize(conf)

@@ -1,0 +1,33 @@
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { AgentClient } from '../../activities/hbase/agent-client.ts';
+import { type HBaseInstallation, installHBase } from '../../sandbox/hbase/install.ts';
+import { createLocalGateway } from '../support/local-gateway.ts';
+import { createGatewayHost } from './gateway-host.ts';
+
+async function createAgent(installation: HBaseInstallation) {
+  const { folder, hbase, remove } = await createGatewayHost(installation);
+  const agent = new AgentClient(createLocalGateway({ hbase, workDir: path.join(folder, 'work') }));
+  onTestFinished(() => agent.close().then(remove));
+  return { folder, agent };
+}
+
+test('a missing jar that the login needs is named, and not reported as a failure of Kerberos', async () => {
+  const installation = await installHBase('2.6.1');
+  const jars = installation.jars.filter((jar) => !path.basename(jar).startsWith('hadoop-auth-'));
+  const { agent } = await createAgent({ ...installation, jars });
+  await expect(agent.call('ping')).rejects.toMatchObject({
+    code: 'agent.misconfigured',
+    message: expect.stringMatching(/exit code 1\. .*NoClassDefFoundError: org\/apache\/hadoop\/util\/PlatformName/),
+  });
+});
+
+test('a configuration that is not XML is named, however long the stack is', async () => {
+  const { agent, folder } = await createAgent(await installHBase('2.4.17'));
+  await writeFile(path.join(folder, 'conf', 'hbase-site.xml'), '<configuration><property></configuration>');
+  await expect(agent.call('ping')).rejects.toMatchObject({
+    code: 'agent.misconfigured',
+    message: expect.stringMatching(/exit code 1\. .*Unexpected close tag.*\n.*hbase-site\.xml.*\nCaused by: /),
+  });
+});
