@@ -180,7 +180,7 @@ test('findLeaks: cancelled, it ends as Temporal shows a cancelled workflow', asy
   await env.withWorkflow(stubs, { type: 'findLeaks', args: [] }, async (handle) => {
     await waitUntil('it reads the records', () => stubs.names().includes('listRuns'));
     await handle.cancel();
-    await expect(handle.result()).rejects.toThrow();
+    await expect(handle.result()).rejects.toMatchObject({ cause: { name: 'CancelledFailure' } });
     expect((await handle.describe()).status.name).toBe('CANCELLED');
   });
 });

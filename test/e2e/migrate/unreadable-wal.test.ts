@@ -41,7 +41,7 @@ test('watch: a bulk load behind a WAL that nobody can read is not cut over, and 
     is: ({ blockers }) => blockers.map(({ code, table }) => `${code} ${table}`).join() === `bulk-load ${TABLE}`,
   });
   await bench.hbase.cancelMigration(workflowId, { by: 'test' });
-  await expect(bench.hbase.waitForMigration(workflowId)).rejects.toThrow();
+  await expect(bench.hbase.waitForMigration(workflowId)).rejects.toMatchObject({ cause: { type: 'cancelled' } });
   expect(await bench.findNewLeaks()).toEqual([]);
 });
 

@@ -12,7 +12,9 @@ test('Web UI: started without an input, a migration ends at once and shows one t
   await withScreenshot(ui, async () => {
     const workflowId = `ui-empty-${newNamespace()}`;
     await ui.startWorkflow({ workflowType: 'migrateTables', taskQueue: bench.taskQueue, workflowId });
-    await expect(bench.hbase.waitForMigration(workflowId)).rejects.toThrow();
+    await expect(bench.hbase.waitForMigration(workflowId)).rejects.toMatchObject({
+      cause: { type: 'request.invalid' },
+    });
     await ui.openWorkflow(workflowId);
     await ui.waitForState('Failed');
     // As JSON, in which the example's own quotes are escaped.

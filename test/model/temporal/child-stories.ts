@@ -44,7 +44,7 @@ export const CHILD_STORIES: Story[] = [
       await engine.until(() => engine.attempts.length > 0);
       await run.terminate();
       const child = engine.run(`${workflowId}/child`);
-      await expect(engine.end(child.result())).rejects.toThrow();
+      await expect(engine.end(child.result())).rejects.toThrow(/terminated|parent close policy/);
       expect(await child.isOpen()).toBe(false);
     },
   },

@@ -79,7 +79,9 @@ export const STORIES: Story[] = [
     tell: async (engine) => {
       await engine.startWorker(behave);
       const first = await begin(engine, 'gated');
-      await expect(engine.end(first.update('tell', ''))).rejects.toThrow();
+      await expect(engine.end(first.update('tell', ''))).rejects.toSatisfy(
+        (error) => (error.cause ?? error).message === 'nobody',
+      );
       expect(await engine.end(first.query('status'))).toBe('waiting');
       expect(await engine.end(first.update('tell', 'ann'))).toBe('ann');
       expect(await engine.end(first.result())).toBe('update ann');

@@ -64,7 +64,9 @@ describe.concurrent('backUpTables', () => {
       const name = `nightly-${site.taskQueue}`.slice(0, 100);
       const start = () => client.startOperation('backUpTables', REQUEST, { name });
       const failed = await start();
-      await expect(client.waitForOperation(failed)).rejects.toThrow();
+      await expect(client.waitForOperation(failed)).rejects.toMatchObject({
+        cause: { message: expect.stringContaining('matches no table') },
+      });
       await site.addTables(['shop:a']);
       const [first, second] = [await start(), await start()];
       expect([failed, first, second].map(({ isOlder }) => isOlder)).toEqual([false, false, true]);

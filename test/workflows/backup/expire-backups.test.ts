@@ -105,7 +105,7 @@ test('expiry: cancelled it lets the root go, and the next one finishes it', asyn
     await held.seen();
     await handle.cancel();
     held.release();
-    await expect(handle.result()).rejects.toThrow();
+    await expect(handle.result()).rejects.toMatchObject({ cause: { name: 'CancelledFailure' } });
     expect(listLeft(site.source)).toEqual([]);
     expect(await site.run('expireBackups', EXPIRY)).toMatchObject({ expired: [first] });
   });

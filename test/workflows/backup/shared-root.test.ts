@@ -144,7 +144,7 @@ describe.concurrent('two in one root', () => {
       await waitUntil('its slot is free', async () => (await readLease()).lastFailure?.code === 'root.busy');
       expect(await readLease()).not.toSatisfy(isTryingAgain);
       await unwanted!.cancel();
-      await expect(unwanted!.result()).rejects.toThrow();
+      await expect(unwanted!.result()).rejects.toMatchObject({ cause: { name: 'CancelledFailure' } });
       expect(await site.run('cleanRun', { runId })).toMatchObject({ leaks: [] });
       await Promise.all(waiting.map((one) => one.result()));
       await allSound(site);

@@ -51,7 +51,9 @@ test('ending: past the mark a cancel is refused and the run completes', async ()
     const handle = await start(requestFor(['shop:a'], { switchClients: undefined }));
     await approve(handle);
     await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'clients'));
-    await expect(handle.executeUpdate('cancelMigration', { args: [{}] })).rejects.toThrow();
+    await expect(handle.executeUpdate('cancelMigration', { args: [{}] })).rejects.toMatchObject({
+      cause: { message: expect.stringContaining('the mark is set') },
+    });
     await handle.cancel();
     await handle.executeUpdate('clientsSwitched', { args: [{ by: 'ann' }] });
     expect(await handle.result()).toMatchObject({ phase: 'done' });

@@ -111,12 +111,16 @@ test('gate: a rejection holds approvals back until resume, the same approval aga
     const rejected = await readStatus(handle);
     expect(rejected.blockers.map(({ code }) => code)).toContain('rejected');
     await expect(sendApproval(handle, evidenceDigest)).rejects.toThrow(WorkflowUpdateFailedError);
-    await expect(handle.executeUpdate('resume', { args: [{ by: 'ann' }] })).rejects.toThrow();
+    await expect(handle.executeUpdate('resume', { args: [{ by: 'ann' }] })).rejects.toMatchObject({
+      cause: { message: expect.stringContaining('only resume with {"code": "rejected"}') },
+    });
     await handle.signal('resume', { code: 'rejected' });
     await until(handle, ({ blockers }) => !blockers.some(({ code }) => code === 'rejected'));
     await sendApproval(handle, evidenceDigest);
     expect(await sendApproval(handle, evidenceDigest)).toContain('approved by ann already');
-    await expect(sendApproval(handle, evidenceDigest, 'cec')).rejects.toThrow();
+    await expect(sendApproval(handle, evidenceDigest, 'cec')).rejects.toMatchObject({
+      cause: { message: expect.stringContaining('approved already, by ann') },
+    });
     expect(await handle.result()).toMatchObject({ phase: 'done', cutovers: [{ epoch: 1, approvedBy: 'ann' }] });
     expect(isWritable(target, 'shop:a')).toBe(true);
   });

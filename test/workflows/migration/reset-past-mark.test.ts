@@ -179,7 +179,7 @@ test('reset to its start, with the cancel that it had got: what it had made befo
     await until(first, ({ canCutOver }) => canCutOver);
     await first.signal('cancelMigration', { dropTargetTables: true });
     const handle = await resetToStart(env.temporal.client, first);
-    await expect(handle.result()).rejects.toThrow();
+    await expect(handle.result()).rejects.toMatchObject({ cause: { type: 'cancelled' } });
     expect(isWritable(source, 'shop:a')).toBe(true);
     expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
   });

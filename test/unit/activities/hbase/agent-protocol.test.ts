@@ -39,7 +39,7 @@ describe('parseReply', () => {
   });
 
   test('a damaged line behind the sentinel throws', () => {
-    expect(() => parseReply('@ab {"id":', '@ab')).toThrow();
+    expect(() => parseReply('@ab {"id":', '@ab')).toThrow(SyntaxError);
     expect(() => parseReply('@ab {"ok":1}', '@ab')).toThrow('without id');
   });
 });

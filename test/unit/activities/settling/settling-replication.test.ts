@@ -129,7 +129,7 @@ describe('settleNotes: fence and guard', () => {
     await fixture.call(fenceTables, fenceInput(fixture));
     await fixture.call(setMark, { run, epoch: 1, decision: 'cut-over', by: 'workflow' });
     await expect(settle(fixture, 'fence')).rejects.toMatchObject({ code: 'cutover.past-no-return' });
-    expect(() => fixture.write('00', '61')).toThrow();
+    expect(() => fixture.write('00', '61')).toThrow('is read only');
   });
 
   test('completed: the fence stays, with the command that lifts it', async () => {
@@ -138,7 +138,7 @@ describe('settleNotes: fence and guard', () => {
     expect((await settle(fixture, 'fence', { outcome: 'completed' })).kept).toEqual([
       expect.objectContaining({ subject: TABLE, command: `temporal-hbase unfence old ${TABLE}` }),
     ]);
-    expect(() => fixture.write('00', '61')).toThrow();
+    expect(() => fixture.write('00', '61')).toThrow('is read only');
   });
 
   test('a command fence: lifted once for the whole wave', async () => {

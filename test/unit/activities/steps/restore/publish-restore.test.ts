@@ -27,7 +27,9 @@ test('publishRestore: a table that someone enables before it is restored is not 
   await settle(old.cluster.takeSnapshot(SNAPSHOT, TABLE));
   fixture.write('10', 'bb');
   link.decide = ({ verb }) => ({ kind: verb === 'restoreSnapshot' ? 'refused' : 'none' });
-  await expect(fixture.call(publishRestore, { run, ...RESTORE })).rejects.toThrow();
+  await expect(fixture.call(publishRestore, { run, ...RESTORE })).rejects.toThrow(
+    'restoreSnapshot: the connection broke',
+  );
   await settle(old.cluster.enableTable(TABLE));
   link.decide = () => ({ kind: 'none' });
   await fixture.call(publishRestore, { run, ...RESTORE });
@@ -52,7 +54,9 @@ describe('publishRestore: a snapshot that does not exist any more', () => {
     fixture.write('10', 'aa');
     await settle(old.cluster.takeSnapshot(SNAPSHOT, TABLE));
     link.decide = ({ verb }) => ({ kind: verb === 'restoreSnapshot' ? 'refused' : 'none' });
-    await expect(fixture.call(publishRestore, { run, ...RESTORE })).rejects.toThrow();
+    await expect(fixture.call(publishRestore, { run, ...RESTORE })).rejects.toThrow(
+      'restoreSnapshot: the connection broke',
+    );
     expect(await isEnabled(fixture)).toBe(false);
     link.decide = () => ({ kind: 'none' });
     await settle(old.cluster.deleteSnapshot(SNAPSHOT));

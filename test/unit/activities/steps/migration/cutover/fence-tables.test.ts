@@ -24,7 +24,7 @@ describe('fenceTables', () => {
     const fixture = await createStepsFixture();
     const result = await fixture.call(fenceTables, fenceInput(fixture));
     expect(result).toMatchObject({ changed: true, regions: 2 });
-    expect(() => fixture.write('00', '61')).toThrow();
+    expect(() => fixture.write('00', '61')).toThrow('is read only');
     expect(await fixture.withRecord('old', (record) => record.readNotes())).toMatchObject([
       { kind: 'fence', subject: TABLE, value: { readOnlyBefore: false, epoch: 1, fence: 'readonly' } },
     ]);
@@ -160,7 +160,9 @@ describe('unfenceTables', () => {
     fixture.write('00', '61');
     expect(await fixture.withRecord('old', (record) => record.readNotes())).toEqual([]);
     expect(await fixture.withRecord('old', (record) => record.readMark(1))).toMatchObject({ decision: 'unfence' });
-    await expect(fixture.call(fenceTables, fenceInput(fixture))).rejects.toThrow();
+    await expect(fixture.call(fenceTables, fenceInput(fixture))).rejects.toMatchObject({
+      code: 'cutover.unfenced-by-guard',
+    });
   });
 
   test('undo: a table that was READONLY before stays so', async () => {

@@ -76,7 +76,7 @@ describe('two guards', () => {
     await fixture.call(startFenceGuard, input);
     await fixture.call(fenceTables, input);
     fixture.old.jobs.loseHost('gateway');
-    expect(() => fixture.write('00', '61')).toThrow();
+    expect(() => fixture.write('00', '61')).toThrow('is read only');
     await fixture.clock.runFor(15_000);
     fixture.write('00', '61');
     expect(await readLog(fixture, OTHER_KEY)).toContain('GUARD DONE');
@@ -174,7 +174,7 @@ describe('startFenceGuard', () => {
     const input = guardInput(fixture, 10_000);
     await fixture.call(startFenceGuard, input);
     await fixture.call(fenceTables, input);
-    expect(() => fixture.write('00', '61')).toThrow();
+    expect(() => fixture.write('00', '61')).toThrow('is read only');
     await fixture.clock.runFor(15_000);
     fixture.write('00', '61');
     expect(await fixture.withRecord('old', (record) => record.readMark(1))).toMatchObject({ decision: 'unfence' });
