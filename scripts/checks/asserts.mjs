@@ -31,6 +31,8 @@ const BY_THE_CLOCK = {
   'test/e2e/hbase/wal-rows-tests.ts': 'looks again and again; on the model by its clock',
   'test/support/keep-looking.ts': 'looks again and again until it is stopped',
   'test/e2e/migrate/beside-other-peers.test.ts': 'is the pace of a writer',
+  'test/e2e/faults/dying-worker.ts': 'kills itself in the middle of a long step',
+  'test/replay/stories/wait-stories.ts': 'polls for waits that take minutes',
   'test/e2e/package/foreign-project.ts': 'is the limit of a program',
 };
 
