@@ -1,5 +1,5 @@
 import { digestOf } from '../digest.ts';
-import type { ClusterConfig, Inventory, NamedCommand, StorageRoot } from './inventory.ts';
+import type { ClusterConfig, Inventory, NamedCommand, SshTarget, StorageRoot } from './inventory.ts';
 
 /** What one run uses of the clusters file, by name. */
 export interface InventoryUse {
@@ -36,6 +36,15 @@ export function digestCluster(
 ): string {
   const users = [...new Set(gateways.map(({ user }) => user))].toSorted();
   return digestValue({ ...seen, workDir, sudoUser, users });
+}
+
+/** The whole file, as far as all workers of a task queue must agree on it. Each may log in in a way of its own. */
+export function digestInventory({ clusters, commands, storageRoots }: Omit<Inventory, 'file' | 'alerts'>): string {
+  const toShared = ({ host, port, user, hostKeys, jump }: SshTarget): object => {
+    return { host, port, user, hostKeys, jump: jump && toShared(jump) };
+  };
+  const shared = [...clusters].map(([name, one]) => [name, { ...one, gateways: one.gateways.map(toShared) }] as const);
+  return digestOf([Object.fromEntries(shared), Object.fromEntries(commands), Object.fromEntries(storageRoots)]);
 }
 
 /** Commands and roots that are others here than `wanted` says, in words. */

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { checkInventory } from './check-inventory.ts';
 import { type FileKind, parseConfigFile, readConfigFile, refuseConfigFile } from './config-file.ts';
+import { digestInventory } from './digest.ts';
 import type { Inventory } from './inventory.ts';
 import { toAlertTarget, toClusterConfig, toNamedCommand } from './normalise.ts';
 import { inventorySchema } from './schema.ts';
@@ -26,12 +27,12 @@ const CLUSTERS_FILE: FileKind<typeof inventorySchema> = {
  *
  * @throws Failure `inventory.invalid` with every problem at once, each with file, line, column, value and rule.
  */
-export function loadInventory(file: string): Inventory {
+export function loadInventory(file: string): Inventory & { digest: string } {
   const path = resolve(file);
   return parseInventory(path, readConfigFile(CLUSTERS_FILE, path));
 }
 
-export function parseInventory(file: string, text: string): Inventory {
+export function parseInventory(file: string, text: string): Inventory & { digest: string } {
   const { data, source } = parseConfigFile(CLUSTERS_FILE, { file, text });
   const clusters = mapValues(data.clusters, (name, input) => toClusterConfig(name, { input, file }));
   const problems = checkInventory({ input: data, clusters, source });
@@ -44,7 +45,14 @@ export function parseInventory(file: string, text: string): Inventory {
     auditMs: auditFor,
   }));
   const alerts = mapValues(data.alerts, (name, input) => toAlertTarget(name, { input, file }));
-  return { file, clusters, commands, storageRoots, alerts };
+  return {
+    file,
+    clusters,
+    commands,
+    storageRoots,
+    alerts,
+    digest: digestInventory({ clusters, commands, storageRoots }),
+  };
 }
 
 function mapValues<I, O>(inputs: Record<string, I>, convert: (name: string, input: I) => O): Map<string, O> {

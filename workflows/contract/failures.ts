@@ -211,6 +211,10 @@ export const FAILURES = {
   ),
   'message.refused': row([false, 'user', 11], 'Read the status, then send what it asks for.'),
   'gate.rejected': row([false, 'user', 11], 'The cutover was rejected; approve later or cancel.'),
+  'gate.expired': row(
+    [false, 'user', 11],
+    'A run of version 0.1.0 was undone, because no approval came in time. Start it again.',
+  ),
   'cutover.too-slow': row(
     [false, 'user', 12],
     'Writes are back on the source. Raise maxWritePause, or cut over fewer tables at once.',
@@ -239,8 +243,9 @@ export const FAILURES = {
   ),
   'workflow.stuck': row(
     [false, 'operator', 17],
-    'Start workers of the version that the run began with, whose bundle exports `temporal-hbase/workflows`. The run ' +
-      'continues by itself.',
+    'Start workers of the version that the run began with, whose bundle exports `temporal-hbase/workflows`: the run then ' +
+      'continues by itself. Or end it with `temporal workflow terminate --workflow-id <workflow-id>`, and then remove what it ' +
+      'made with `temporal-hbase clean <run-id>`. `temporal-hbase leaks` shows both IDs.',
   ),
   'workflow.not-found': row([false, 'user', 13], 'List the runs with `temporal-hbase list`.'),
   'schedule.unknown': row([false, 'user', 13], 'List the schedules with `temporal-hbase backup schedule list`.'),
