@@ -2,7 +2,7 @@ import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import type { CommandCall } from '../../terminal/define-command.ts';
 import { findSilentQueues } from '../../temporal/read-last-poll.ts';
-import { countChanges, formatDifference } from './format-schedules.ts';
+import { countChanges, findNextRuns, formatDifference } from './format-schedules.ts';
 import { describeStandstill } from '../../temporal/silence.ts';
 import { adviseOnBackups } from './advise.ts';
 import { applySchedules, planSchedules, toForeignFailure } from './apply-schedules.ts';
@@ -37,11 +37,11 @@ export async function applyFile({
     prune: flags.prune === true,
   });
   if (difference.foreign.length > 0) throw toForeignFailure(difference.foreign);
-  for (const line of formatDifference(difference)) output.line(line);
+  for (const line of formatDifference(difference, context.nowMs())) output.line(line);
   for (const warning of warnings) output.note(`warning: ${warning}`);
   const todo = countChanges(difference);
   const report = (isApplied: boolean, started: string[] = []) =>
-    output.document({ ...toDocument(difference, { warnings, isApplied }), started });
+    output.document({ ...toDocument(difference, { warnings, isApplied, nowMs: context.nowMs() }), started });
   if (todo === undefined || flags.dryRun === true) {
     output.line(todo === undefined ? 'nothing to change' : `${todo}; nothing was applied`);
     report(false);
@@ -64,12 +64,12 @@ export async function applyFile({
 
 function toDocument(
   { changes }: ScheduleDifference,
-  { warnings, isApplied }: { warnings: string[]; isApplied: boolean },
+  { warnings, isApplied, nowMs }: { warnings: string[]; isApplied: boolean; nowMs: number },
 ): object {
   const shown = changes.map((change) => {
     if (change.action !== 'create' && change.action !== 'update') return change;
     const { desired, ...rest } = change;
-    return { ...rest, schedule: desired.shape };
+    return { ...rest, schedule: desired.shape, nextRuns: findNextRuns(change, nowMs) };
   });
   return { applied: isApplied, changes: shown, warnings };
 }

@@ -29,7 +29,8 @@ const LAYOUTS: Record<number, CalendarField[]> = { 5: FIVE, 6: [...FIVE, 'year']
  * day of the week, since Temporal wants both at once where cron takes either, and a backup would silently not be made.
  */
 export function parseCron(text: string): Calendar | { problem: string } {
-  const line = (SHORTHANDS[text.trim().toLowerCase()] ?? text).trim();
+  const written = text.trim();
+  const line = written.startsWith('@') ? (SHORTHANDS[written.toLowerCase()] ?? written) : written;
   if (/^@every\b/i.test(line)) return { problem: 'is an interval: write "every: 6h" instead of "cron"' };
   if (/^(?:CRON_)?TZ=/i.test(line)) return { problem: 'must not contain a time zone; write it into "timezone"' };
   if (line.startsWith('@')) return { problem: `must be one of ${Object.keys(SHORTHANDS).join(', ')}` };
@@ -43,7 +44,11 @@ function toCalendar(layout: CalendarField[], words: string[]): Calendar | { prob
   const calendar: Calendar = { ...FIELD_DEFAULTS };
   for (const [index, field] of layout.entries()) {
     const values = parseField(words[index] ?? '', field);
-    if (values === undefined) return { problem: `has a wrong ${WORDS[field]}: "${words[index]}"` };
+    if (values === undefined) {
+      // Spring and Quartz put the seconds first.
+      const six = words.length === 6 ? '; six fields are minute to day of week and then the year, without seconds' : '';
+      return { problem: `has a wrong ${WORDS[field]}: "${words[index]}"${six}` };
+    }
     calendar[field] = values;
   }
   if (isRestricted(calendar, 'dayOfMonth') && isRestricted(calendar, 'dayOfWeek')) {

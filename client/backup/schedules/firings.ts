@@ -5,6 +5,7 @@ const DAY_MS = 86_400_000;
 /** Leap days are up to eight years apart (1896, 1904; 2096, 2104). */
 const HORIZON_DAYS = 8 * 366;
 const ENOUGH = 10_000;
+const NEXT_RUNS = 3;
 
 /** Gaps between two runs, by the wall clock: a change of daylight saving time is not counted. */
 export interface Gaps {
@@ -22,12 +23,32 @@ export function measureGaps({ calendars, intervals }: Timing, nowMs: number): Ga
   return { leastMs: gaps.reduce((a, b) => Math.min(a, b)), mostMs: gaps.reduce((a, b) => Math.max(a, b)) };
 }
 
-/** Lists times from the day of `fromMs` on, in ms of a clock without daylight saving time; ten thousand at most. */
-function listFirings(calendars: Calendar[], { fromMs, days }: { fromMs: number; days: number }): number[] {
+/** The next runs of a cron line or a calendar by the clock of its time zone, as `2027-01-03 00:00`; none for an interval. */
+export function listNextRuns({ calendars, timezone }: Timing, nowMs: number): string[] {
+  const offsetAt = createOffsetReader(timezone);
+  const wallNowMs = nowMs + offsetAt(nowMs);
+  const today = listFirings(calendars, { fromMs: wallNowMs, days: 1 }).filter((wallMs) => wallMs > wallNowMs);
+  const later = listFirings(calendars, { fromMs: wallNowMs + DAY_MS, days: HORIZON_DAYS, enough: 2 * NEXT_RUNS });
+  const runs: string[] = [];
+  for (const wallMs of [...today, ...later]) {
+    if (runs.length < NEXT_RUNS && isOnClock(wallMs, offsetAt)) runs.push(formatWallClock(wallMs));
+  }
+  return runs;
+}
+
+interface Span {
+  fromMs: number;
+  days: number;
+  /** No further day is begun after so many. */
+  enough?: number;
+}
+
+/** Lists times from the day of `fromMs` on, in ms of a clock without daylight saving time. */
+function listFirings(calendars: Calendar[], { fromMs, days, enough = ENOUGH }: Span): number[] {
   const firstDay = Math.floor(fromMs / DAY_MS);
   const times = calendars.map(listTimesOfDay);
   const firings: number[] = [];
-  for (let day = firstDay; day < firstDay + days && firings.length < ENOUGH; day += 1) {
+  for (let day = firstDay; day < firstDay + days && firings.length < enough; day += 1) {
     const ofDay = times.flatMap((list, index) => (matchesDay(calendars[index], day) ? list : []));
     firings.push(...[...new Set(ofDay)].sort((a, b) => a - b).map((ms) => day * DAY_MS + ms));
   }
@@ -61,7 +82,11 @@ export function listSkippedRuns({ calendars, timezone }: Timing, nowMs: number):
     .filter((ms) => offsetAt(ms - DAY_MS) < offsetAt(ms + 2 * DAY_MS))
     .flatMap((ms) => listFirings(calendars, { fromMs: ms, days: 1 }))
     .filter((wallMs) => !isOnClock(wallMs, offsetAt))
-    .map((wallMs) => new Date(wallMs).toISOString().slice(0, 16).replace('T', ' '));
+    .map(formatWallClock);
+}
+
+function formatWallClock(wallMs: number): string {
+  return new Date(wallMs).toISOString().slice(0, 16).replace('T', ' ');
 }
 
 function isOnClock(wallMs: number, offsetAt: (utcMs: number) => number): boolean {

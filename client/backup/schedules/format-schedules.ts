@@ -1,16 +1,29 @@
 import { describeEnd } from './end-archive.ts';
 import type { ScheduleChange, ScheduleDifference } from './diff-schedules.ts';
+import { listNextRuns } from './firings.ts';
 import type { LiveSchedule } from './live-schedules.ts';
 import { formatColumns } from '../../render/columns.ts';
 
 /** What `apply` does or would do, one line a schedule, and a line for each field that changes. */
-export function formatDifference({ changes }: ScheduleDifference): string[] {
+export function formatDifference({ changes }: ScheduleDifference, nowMs: number): string[] {
   const heads = formatColumns(changes.map((change) => [change.action, change.id, toRemark(change)]));
   return changes.flatMap((change, index) => [
     heads[index] ?? '',
     ...(change.action === 'update' ? change.fields.map((field) => `    ${field}`) : []),
+    ...formatNextRuns(change, nowMs),
     ...('endsArchive' in change ? [`    ${toArchiveRemark(change)}`] : []),
   ]);
+}
+
+/** Of a cron line or calendar that is new or has changed. They show a line that means something else here than where it came from. */
+export function findNextRuns(change: ScheduleChange, nowMs: number): string[] {
+  const isRetimed = change.action === 'update' && change.fields.some((field) => /^(?:times|timezone):/.test(field));
+  return change.action === 'create' || isRetimed ? listNextRuns(change.desired.timing, nowMs) : [];
+}
+
+function formatNextRuns(change: ScheduleChange, nowMs: number): string[] {
+  const runs = findNextRuns(change, nowMs);
+  return runs.length === 0 ? [] : [`    next runs: ${runs.join(', ')}`];
 }
 
 /** A holder that no tick rotates keeps WALs for ever. So no one may agree to the one change and miss the other. */

@@ -45,6 +45,7 @@ test('apply: shows what it makes, makes it, and exits 0', async () => {
   expect(stdout).toBe(
     [
       'create  hbase-backup/nightly  0 3 * * * Europe/Berlin',
+      '    next runs: 2026-11-21 03:00, 2026-11-22 03:00, 2026-11-23 03:00',
       'create  hbase-expiry/nightly  every 1d from 12h27m',
       'create  hbase-drill/nightly   every 7d',
       'applied: 3 to create',
@@ -57,6 +58,13 @@ test('apply: shows what it makes, makes it, and exits 0', async () => {
     'create hbase-drill/nightly',
   ]);
   expect(exitCode).toBe(0);
+});
+
+test('apply: the next runs show that a cron line of six fields does not begin with seconds', async () => {
+  const server = await applied();
+  const edited = write('six.yaml', TEXT.replace('0 3 * * *', '0 0 3 * * *'));
+  const { stdout } = await schedule(['apply', edited, '--dry-run'], server);
+  expect(stdout).toContain('    next runs: 2026-12-03 00:00, 2027-01-03 00:00, 2027-02-03 00:00\n');
 });
 
 test('apply twice: writes nothing the second time', async () => {
