@@ -6,9 +6,13 @@ import {
   isPhoenixTable,
   matchesTable,
   type TableName,
+  toCanonicalName,
   withoutMark,
 } from '../../workflows/contract/names.ts';
 import { findNearest } from '../../workflows/contract/requests/nearest.ts';
+
+/** Each suggestion compares a name with every table of the cluster. */
+const MOST_SUGGESTIONS = 20;
 
 export interface ExistingTables {
   /** Every table of the source. */
@@ -30,25 +34,38 @@ export interface ResolvedTables {
  */
 export function resolveTables(patterns: string[], { existing, cluster }: ExistingTables): ResolvedTables {
   const candidates = existing.filter((table) => !isHBaseTable(table) && !isOwnTable(table));
-  const leftOut = patterns.filter(isExclusion).map(withoutMark);
-  const isWanted = (table: TableName): boolean => !leftOut.some((pattern) => matchesTable(pattern, table));
+  const findNamed = createMatcher(candidates);
+  const leftOut = new Set(patterns.filter(isExclusion).flatMap((pattern) => findNamed(withoutMark(pattern))));
   const named = patterns.map((pattern) =>
-    isExclusion(pattern) ? [] : candidates.filter((table) => isMeant(pattern, table)),
+    isExclusion(pattern) ? [] : findNamed(pattern).filter((table) => isMeant(pattern, table)),
   );
-  const matches = named.map((tables) => tables.filter(isWanted));
-  const missing = patterns
-    .filter((pattern, index) => !isExclusion(pattern) && !named[index]?.length)
-    .map((table) => ({ table, message: whyMissing(table, { existing: candidates, cluster }) }));
-  const problems = missing.map(({ table, message }) => ({ field: `tables.${patterns.indexOf(table)}`, message }));
+  const matches = named.map((tables) => tables.filter((table) => !leftOut.has(table)));
+  const unmatched = [...patterns.entries()].filter(
+    ([index, pattern]) => !isExclusion(pattern) && !named[index]?.length,
+  );
+  const problems = unmatched.map(([index, pattern], count) => ({
+    field: `tables.${index}`,
+    message: whyMissing(pattern, { existing: candidates, cluster, maySuggest: count < MOST_SUGGESTIONS }),
+  }));
+  const missing = unmatched.map(([, table], count) => ({ table, message: problems[count]?.message ?? '' }));
   const tables = [...new Set(matches.flat())].toSorted();
   const isEmpty = tables.length === 0 && missing.length === 0;
   const empty = isEmpty ? [{ field: 'tables', message: `after all exclusions no table of ${cluster} is left` }] : [];
   return { tables, missing, problems: [...problems, ...empty, ...findTwice(patterns, matches)] };
 }
 
+/** A name without `*` is looked up, so that a long list of names does not take the square of its length. */
+function createMatcher(tables: readonly TableName[]): (pattern: string) => TableName[] {
+  const byName = Map.groupBy(tables, toCanonicalName);
+  return (pattern) =>
+    pattern.includes('*')
+      ? tables.filter((table) => matchesTable(pattern, table))
+      : (byName.get(toCanonicalName(pattern)) ?? []);
+}
+
 /** Phoenix's catalogue is only meant by a pattern that is of it. */
 function isMeant(pattern: string, table: TableName): boolean {
-  return matchesTable(pattern, table) && (!isPhoenixTable(table) || isPhoenixTable(pattern));
+  return !isPhoenixTable(table) || isPhoenixTable(pattern);
 }
 
 /** Tables of Phoenix's catalogue that a pattern such as `*` seems to name, and that nothing takes or leaves out by name. */
@@ -64,20 +81,23 @@ function matchesAny(patterns: string[], table: TableName): boolean {
 
 /** A name that a pattern covers as well is most likely a slip: the one who edits the list later removes the wrong one. */
 function findTwice(patterns: string[], matches: TableName[][]): Problem[] {
+  const firstPatterns = new Map<TableName, string>();
   return patterns.flatMap((pattern, index) => {
-    const earlier = patterns.findIndex(
-      (_, other) => other < index && matches[other]?.some((table) => matches[index]?.includes(table)),
-    );
-    if (earlier < 0) return [];
-    const table = matches[index]?.find((name) => matches[earlier]?.includes(name)) ?? pattern;
-    return [{ field: `tables.${index}`, message: `"${pattern}" and "${patterns[earlier]}" both name ${table}` }];
+    const tables = matches[index] ?? [];
+    const twice = tables.find((table) => firstPatterns.has(table));
+    for (const table of tables) firstPatterns.set(table, firstPatterns.get(table) ?? pattern);
+    if (twice === undefined) return [];
+    return [{ field: `tables.${index}`, message: `"${pattern}" and "${firstPatterns.get(twice)}" both name ${twice}` }];
   });
 }
 
-function whyMissing(pattern: string, { existing, cluster }: ExistingTables): string {
+function whyMissing(
+  pattern: string,
+  { existing, cluster, maySuggest }: ExistingTables & { maySuggest: boolean },
+): string {
   // HBase hides tables from a user without a grant (HB123).
   const doubt = existing.length === 0 ? ', or the user of its gateway has no grant for it' : '';
   if (pattern.includes('*')) return `"${pattern}" matches no table on ${cluster}${doubt}`;
-  const nearest = findNearest(pattern, existing);
+  const nearest = maySuggest ? findNearest(pattern, existing) : undefined;
   return `"${pattern}" does not exist on ${cluster}${nearest === undefined ? doubt : `; did you mean "${nearest}"?`}`;
 }
