@@ -2,6 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { AlertTarget, AlertWebhook } from '../inventory/inventory.ts';
 import { isOpenToOthers } from '../inventory/private-file.ts';
+import { decodeText } from '../inventory/text-file.ts';
 import { type AlertDelivery, toUndelivered } from './alert-delivery.ts';
 import { runAlertCommand } from './run-alert-command.ts';
 
@@ -45,7 +46,7 @@ async function readUrlFile(file: string, target: AlertTarget): Promise<string> {
   try {
     if (isOpenToOthers(await stat(file)))
       throw toUndelivered(target, `${file} can be read by others: run \`chmod 600 ${file}\``);
-    return (await readFile(file, 'utf8')).trim();
+    return decodeText(await readFile(file)).trim();
   } catch (error) {
     throw error instanceof Failure ? error : toUndelivered(target, `${file} cannot be read: ${toCause(error)}`);
   }

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import type { Problem } from '../../workflows/contract/failures.ts';
+import { describeFileError } from './file-error.ts';
 import type { ClusterConfig, SshTarget } from './inventory.ts';
 import { isOpenToOthers } from './private-file.ts';
 import { toFileProblem } from './problems.ts';
@@ -86,7 +87,9 @@ function hasLogin({ keyFile, useAgent, passwordEnv }: JumpInput): boolean {
 }
 
 function checkKeyFile(file: string): string[] {
-  const stat = statSync(file, { throwIfNoEntry: false });
-  if (stat === undefined) return [`must be a private key; the file ${file} does not exist`];
-  return isOpenToOthers(stat) ? [`must not be readable by others: run \`chmod 600 ${file}\``] : [];
+  try {
+    return isOpenToOthers(statSync(file)) ? [`must not be readable by others: run \`chmod 600 ${file}\``] : [];
+  } catch (error) {
+    return [`must be a private key; the file ${file} cannot be read: ${describeFileError(error)}`];
+  }
 }

@@ -1,10 +1,13 @@
-import { readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import type { FailureCode, Problem } from '../../workflows/contract/failures.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { INPUT_LIMITS } from '../../workflows/contract/requests/limits.ts';
+import { limitProblems } from '../../workflows/contract/requests/problems.ts';
+import { withoutNulls } from '../../workflows/contract/requests/schema-fields.ts';
 import { describeFileError } from './file-error.ts';
 import { toFileProblems } from './problems.ts';
 import { parseYaml, type YamlSource } from './source.ts';
+import { readTextFile, withPlainSpaces } from './text-file.ts';
 
 /** A kind of YAML file that people write by hand. */
 export interface FileKind<Schema extends z.ZodType> {
@@ -21,9 +24,11 @@ export interface FileKind<Schema extends z.ZodType> {
 
 export function readConfigFile<Schema extends z.ZodType>(kind: FileKind<Schema>, path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path);
   } catch (error) {
-    const message = `Cannot read the ${kind.what} ${path}: ${describeFileError(error)}. Create one, for example:\n\n${kind.example}`;
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const advice = isMissing ? ` Create one, for example:\n\n${kind.example}` : '';
+    const message = `Cannot read the ${kind.what} ${path}: ${describeFileError(error)}.${advice}`;
     throw new Failure(kind.code, message, {}, { cause: error });
   }
 }
@@ -33,24 +38,32 @@ export function parseConfigFile<Schema extends z.ZodType>(
   kind: FileKind<Schema>,
   { file, text }: { file: string; text: string },
 ): { data: z.output<Schema>; source: YamlSource } {
+  const asWritten = checkText(kind, { file, text });
+  // No-break spaces may be a part of a value, so they count as plain ones only in a file that cannot be read otherwise.
+  const plain = 'data' in asWritten ? text : withPlainSpaces(text);
+  const checked = plain === text ? asWritten : checkText(kind, { file, text: plain });
+  if ('data' in checked) return checked;
+  throw refuseConfigFile(kind, { file, problems: checked.problems });
+}
+
+function checkText<Schema extends z.ZodType>(
+  { schema, secretFix }: FileKind<Schema>,
+  { file, text }: { file: string; text: string },
+): { data: z.output<Schema>; source: YamlSource } | { problems: Problem[] } {
   const source = parseYaml(file, text);
-  if (source.errors.length > 0) {
-    const problems = source.errors.map(({ at, message }) => ({ field: at, message: `is not YAML: ${message}` }));
-    throw refuseConfigFile(kind, { file, problems });
-  }
-  const parsed = kind.schema.safeParse(source.value ?? {});
+  if (source.errors.length > 0) return { problems: source.errors.map(({ at, message }) => ({ field: at, message })) };
+  const parsed = schema.safeParse(withoutNulls(source.value ?? {}, schema));
   if (parsed.success) return { data: parsed.data, source };
-  throw refuseConfigFile(kind, {
-    file,
-    problems: toFileProblems(parsed.error.issues, { source, schema: kind.schema, secretFix: kind.secretFix }),
-  });
+  return { problems: toFileProblems(parsed.error.issues, { source, schema, secretFix }) };
 }
 
 export function refuseConfigFile<Schema extends z.ZodType>(
   { what, code }: FileKind<Schema>,
-  { file, problems }: { file: string; problems: Problem[] },
+  { file, problems: all }: { file: string; problems: Problem[] },
 ): Failure {
+  const problems = limitProblems(all, file);
   const lines = problems.map(({ field, message }) => `  ${field} ${message}`);
-  const count = problems.length === 1 ? 'a problem' : `${problems.length} problems`;
+  const number = problems.length > INPUT_LIMITS.problems ? `more than ${INPUT_LIMITS.problems}` : problems.length;
+  const count = number === 1 ? 'a problem' : `${number} problems`;
   return new Failure(code, `The ${what} ${file} has ${count}:\n${lines.join('\n')}`, {}, { problems });
 }

@@ -1,6 +1,8 @@
 const REASONS: Record<string, string> = {
   ENOENT: 'it does not exist',
   EACCES: 'this user may not read it',
+  ENOTDIR: 'it does not exist',
+  ENAMETOOLONG: 'its name is too long',
   EISDIR: 'it is a folder',
 };
 

@@ -4,7 +4,8 @@ import { type FileKind, parseConfigFile, readConfigFile, refuseConfigFile } from
 import { digestInventory } from './digest.ts';
 import type { Inventory } from './inventory.ts';
 import { toAlertTarget, toClusterConfig, toNamedCommand } from './normalise.ts';
-import { inventorySchema } from './schema.ts';
+import { type ClusterInput, inventorySchema } from './schema.ts';
+import type { YamlSource } from './source.ts';
 
 const CLUSTERS_FILE: FileKind<typeof inventorySchema> = {
   what: 'clusters file',
@@ -34,7 +35,9 @@ export function loadInventory(file: string): Inventory & { digest: string } {
 
 export function parseInventory(file: string, text: string): Inventory & { digest: string } {
   const { data, source } = parseConfigFile(CLUSTERS_FILE, { file, text });
-  const clusters = mapValues(data.clusters, (name, input) => toClusterConfig(name, { input, file }));
+  const clusters = mapValues(data.clusters, (name, input) =>
+    toClusterConfig(name, { input: { ...input, environment: toEnvironment(name, { input, source }) }, file }),
+  );
   const problems = checkInventory({ input: data, clusters, source });
   if (problems.length > 0) throw refuseConfigFile(CLUSTERS_FILE, { file, problems });
   const commands = mapValues(data.commands, toNamedCommand);
@@ -53,6 +56,14 @@ export function parseInventory(file: string, text: string): Inventory & { digest
     alerts,
     digest: digestInventory({ clusters, commands, storageRoots }),
   };
+}
+
+/** A variable is text, so `1.10` and `0022` stay as they are written, although YAML reads them as 1.1 and 22. */
+function toEnvironment(cluster: string, { input, source }: { input: ClusterInput; source: YamlSource }) {
+  const variables = Object.entries(input.environment).map(
+    ([name, value]) => [name, source.getNumberText(['clusters', cluster, 'environment', name]) ?? value] as const,
+  );
+  return Object.fromEntries(variables);
 }
 
 function mapValues<I, O>(inputs: Record<string, I>, convert: (name: string, input: I) => O): Map<string, O> {

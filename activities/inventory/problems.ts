@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Problem } from '../../workflows/contract/failures.ts';
-import { toProblem, toProblems, type Written } from '../../workflows/contract/requests/problems.ts';
+import { toPath, toProblem, toProblems, type Written } from '../../workflows/contract/requests/problems.ts';
 import type { YamlSource } from './source.ts';
 
 /** Every issue with its place in the file, from the first line to the last. */
@@ -24,7 +24,7 @@ function inFile(source: YamlSource): Pick<Written, 'input' | 'toField'> {
     input: source.value,
     toField: (path, part) => {
       const place = part === 'key' ? source.locateKey(path) : source.locate(path);
-      return path.length === 0 ? place : `${place}: ${path.map(String).join('.')}`;
+      return path.length === 0 ? place : `${place}: ${toPath(path)}`;
     },
   };
 }

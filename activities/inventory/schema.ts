@@ -7,6 +7,8 @@ import { CREDENTIAL_PLACES, listUriProblems } from './storage-uri.ts';
 
 /** A name or address, an optional port; IPv6 in brackets. */
 export const HOST = /^(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9](?:[A-Za-z0-9_.-]*[A-Za-z0-9])?)(?::\d{1,5})?$/;
+/** Also as a domain spells it: `CORP\ops`, `CORP+ops`, `ops@corp.example.org`, `CORP\jörg m`. */
+const USER = /^[\p{L}\p{N}_](?:[\p{L}\p{N}_.@+\\-]| (?=[\p{L}\p{N}]))*\$?$/u;
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const SECRET_VARIABLE = /(?:PASSWORD|PASSPHRASE|SECRET|TOKEN|CREDENTIALS?)$/i;
 const PROGRAM = /^(?:[A-Za-z0-9_][A-Za-z0-9_.+-]*|\/[A-Za-z0-9_.+/-]+)$/;
@@ -54,7 +56,7 @@ const port = () => {
 const sshShape = {
   host: text('must be "host" or "host:port"', HOST).optional(),
   port: port().optional(),
-  user: text('must be a login name', /^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$/),
+  user: text('must be a login name', USER),
   keyFile: localFile('a private key').optional(),
   certificateFile: localFile('a certificate of the key').optional(),
   passphraseEnv: variable("the key's passphrase").optional(),
@@ -119,9 +121,6 @@ const copierSchema = object({
     withoutSecret(text('must be text in one line'), CREDENTIAL_PLACES),
     'must be a list of options',
   ).default([]),
-}).refine(({ kind, options }) => kind !== 'jindo-distcp' || options[0]?.endsWith('.jar') === true, {
-  path: ['options'],
-  error: 'must begin with the path of the jar of JindoDistCp, such as "/opt/jindo-distcp-tool.jar"',
 });
 export type CopierChoice = z.output<typeof copierSchema>;
 
@@ -140,7 +139,7 @@ export type AmbariPlace = z.output<typeof ambariSchema>;
 const clusterSchema = object({
   ssh: sshSchema,
   /** `sudo -n -u <user>` before each command. */
-  sudoUser: text('must be a user of the host', /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/).optional(),
+  sudoUser: text('must be a user of the host', USER).optional(),
   /** Paths of the programs on the gateway. */
   programs: object({
     hbase: program('hbase'),
@@ -209,7 +208,7 @@ const storageRootSchema = object({
       for (const message of listUriProblems(uri)) context.addIssue({ code: 'custom', message });
     })
     .refine(noParent, { error: 'must not contain ".."' })
-    .transform((uri) => uri.replace(/\/+$/, '')),
+    .transform((uri) => uri.replace(/(?<!\/)\/+$/, '')),
   site: text('must be the name of a site').optional(),
   copier: copierSchema.optional(),
   protect: z.literal('hdfsSnapshots', { error: 'must be "hdfsSnapshots"' }).optional(),

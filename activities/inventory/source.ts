@@ -1,47 +1,143 @@
-import { isMap, isNode, isScalar, LineCounter, parseDocument, type Document } from 'yaml';
+import { Composer, CST, type Document, isMap, isNode, isScalar, isSeq, Lexer, type Pair, Parser } from 'yaml';
+import type { YAMLError, YAMLMap } from 'yaml';
+import { INPUT_LIMITS, LIMIT_RULES } from '../../workflows/contract/requests/limits.ts';
+import { createLocator, findUndecoded, NOT_UTF8, type TextError } from './text-file.ts';
+import { expandAliases, isMerge, QUOTE_PATTERNS } from './yaml-aliases.ts';
 
 type Path = readonly PropertyKey[];
 
 /** A YAML text that still knows where each of its values stands. */
 export interface YamlSource {
   value: unknown;
-  /** Errors of YAML itself. */
+  /** What keeps the text from having a value. Each message is the end of a sentence that begins with the place. */
   errors: { at: string; message: string }[];
   /** `file:line:column` of a value; of the nearest holder when it is missing. */
   locate(path: Path): string;
   /** `file:line:column` of a key. */
   locateKey(path: Path): string;
+  /** A number as it is written, such as `1.10` or `0022`; undefined for any other value. */
+  getNumberText(path: Path): string | undefined;
 }
 
 export function parseYaml(file: string, text: string): YamlSource {
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false });
-  const at = (offset: number): string => {
-    const { line, col } = lines.linePos(offset);
-    return `${file}:${line}:${col}`;
-  };
-  const errors = document.errors.map((error) => ({ at: at(error.pos[0]), message: error.message }));
+  const locator = createLocator(text);
+  const at = (offset: number): string => `${file}:${locator(offset)}`;
+  const { document, errors } = readDocument(text);
+  // What follows the first mistake of a line is mostly its consequence.
+  const firstOfLines = Map.groupBy(errors, ({ offset }) => Number.parseInt(locator(offset), 10));
+  const find = createFinder(errors.length > 0 ? undefined : document);
   return {
-    value: errors.length > 0 ? undefined : document.toJS(),
-    errors,
-    locate: (path) => at(offsetOf(document, path)),
-    locateKey: (path) => at(keyOffsetOf(document, path) ?? offsetOf(document, path)),
+    value: errors.length > 0 ? undefined : document?.toJS(),
+    errors: [...firstOfLines.values()]
+      .flatMap((ofLine) => ofLine.slice(0, 1))
+      .toSorted((a, b) => a.offset - b.offset)
+      .map(({ offset, message }) => ({ at: at(offset), message })),
+    locate: (path) => at(find(path).offset),
+    locateKey: (path) => at(find(path).keyOffset ?? find(path).offset),
+    getNumberText: (path) => {
+      const { node } = find(path);
+      return isScalar(node) && typeof node.value === 'number' ? node.source : undefined;
+    },
   };
 }
 
-function offsetOf(document: Document.Parsed, path: Path): number {
-  for (let length = path.length; length > 0; length--) {
-    const node = document.getIn(path.slice(0, length), true);
-    if (isNode(node) && node.range) return node.range[0];
-    const key = keyOffsetOf(document, path.slice(0, length));
-    if (key !== undefined) return key;
-  }
-  return document.contents?.range[0] ?? 0;
+function readDocument(text: string): { document?: Document.Parsed; errors: TextError[] } {
+  const tokens = readTokens(text);
+  if (!Array.isArray(tokens)) return { errors: [tokens] };
+  // The library compares each key with all keys before it, so `expandAliases` looks for repeated keys instead.
+  const composer = new Composer({ merge: true, uniqueKeys: false, logLevel: 'error' });
+  const [document, ...others] = composer.compose(tokens, true, text.length);
+  if (document === undefined) return { errors: [] };
+  const further = others.filter(({ contents }) => !(isScalar(contents) && contents.source === '')).slice(0, 1);
+  const errors = [
+    ...expandAliases(document),
+    ...[document, ...others].flatMap((one) => one.errors).map((error) => toTextError(error, text)),
+    ...further.map(({ range }) => ({ offset: range[0], message: 'begins a second YAML document; remove the "---"' })),
+  ];
+  return { document, errors };
 }
 
-function keyOffsetOf(document: Document.Parsed, path: Path): number | undefined {
-  const holder = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
-  if (!isMap(holder)) return undefined;
-  const pair = holder.items.find((item) => isScalar(item.key) && String(item.key.value) === String(path.at(-1)));
-  return isScalar(pair?.key) ? pair.key.range?.[0] : undefined;
+/** Stops at the first excess, so that an oversize text is refused before all of it is parsed. */
+function readTokens(text: string): CST.Token[] | TextError {
+  const lexemes: string[] = [];
+  for (const lexeme of new Lexer().lex(text)) {
+    if (lexemes.push(lexeme) > INPUT_LIMITS.yamlTokens) return { offset: 0, message: LIMIT_RULES.yamlTokens };
+  }
+  const hasUndecoded = findUndecoded(text) >= 0;
+  const parser = new Parser();
+  const tokens: CST.Token[] = [];
+  let errors = 0;
+  for (const lexeme of lexemes) {
+    const { offset, stack } = parser;
+    const isComment = lexeme.startsWith('#') && stack.at(-1)?.type !== 'block-scalar';
+    const undecoded = hasUndecoded && !isComment ? findUndecoded(lexeme) : -1;
+    if (undecoded >= 0) return { offset: offset + undecoded, message: NOT_UTF8 };
+    for (const token of parser.next(lexeme)) {
+      tokens.push(token);
+      if (token.type === 'error' && ++errors > INPUT_LIMITS.problems) return tokens;
+    }
+    const excess = findExcess(parser);
+    if (excess !== undefined) return excess;
+  }
+  return [...tokens, ...parser.end()];
+}
+
+/** The exact limits are checked later. The stack also holds the document and a scalar, and a last comma opens one more entry. */
+function findExcess({ stack, offset }: Parser): TextError | undefined {
+  if (stack.length > INPUT_LIMITS.depth + 2) return { offset, message: LIMIT_RULES.depth };
+  const top = stack.at(-1);
+  const isTooLong = CST.isCollection(top) && top.items.length > INPUT_LIMITS.entries + 1;
+  return isTooLong ? { offset: top.offset, message: LIMIT_RULES.entries } : undefined;
+}
+
+function toTextError({ code, message, pos: [offset] }: YAMLError, text: string): TextError {
+  const advice: Partial<Record<YAMLError['code'], string>> = {
+    BAD_SCALAR_START: 'put the value in quotes',
+    BAD_DQ_ESCAPE: String.raw`put text with a backslash in single quotes, as in 'CORP\ops'`,
+    TAB_AS_INDENT: 'indent with spaces',
+  };
+  const fix = /[*!]/.test(text[offset] ?? '') ? QUOTE_PATTERNS : advice[code];
+  return { offset, message: `is not YAML: ${message}${fix === undefined ? '' : `; ${fix}`}` };
+}
+
+interface Found {
+  node: unknown;
+  offset: number;
+  keyOffset: number | undefined;
+}
+
+/** Finds where a path leads, or how far. The keys of a group are indexed once, since every entry may have a problem. */
+function createFinder(document: Document.Parsed | undefined): (path: Path) => Found {
+  const indexes = new Map<YAMLMap, Map<string, Pair>>();
+  const findPair = (map: YAMLMap, key: PropertyKey): Pair | undefined => {
+    const index = indexes.get(map) ?? new Map(listPairs(map).map((pair) => [toKeyText(pair), pair]));
+    indexes.set(map, index);
+    return index.get(String(key));
+  };
+  return (path) => {
+    let node: unknown = document?.contents;
+    let offset = toOffset(node) ?? 0;
+    let keyOffset: number | undefined;
+    for (const key of path) {
+      const pair = isMap(node) ? findPair(node, key) : undefined;
+      node = isSeq(node) ? node.items[Number(key)] : pair?.value;
+      keyOffset = toOffset(pair?.key);
+      offset = toOffset(node) ?? keyOffset ?? offset;
+    }
+    return { node, offset, keyOffset };
+  };
+}
+
+/** With those that `<<` brings. Of two pairs with one key, the later one counts. */
+function listPairs({ items }: YAMLMap): Pair[] {
+  const merged = items.filter(isMerge).flatMap(({ value }) => (isSeq(value) ? value.items : [value]));
+  return [...merged.filter(isMap).toReversed().flatMap(listPairs), ...items];
+}
+
+function toKeyText({ key }: Pair): string {
+  return isScalar(key) ? String(key.value) : '';
+}
+
+function toOffset(node: unknown): number | undefined {
+  return isNode(node) ? node.range?.[0] : undefined;
 }

@@ -60,30 +60,45 @@ export const CREDENTIAL_PLACES =
 
 /** undefined for a scheme without rules of its own. */
 export function getStorageKind(uri: string): StorageKind | undefined {
-  return SCHEMES[toScheme(uri)]?.[0];
+  return findScheme(uri)?.[0];
 }
 
-/** What is wrong with the URI of a storage root, each as the end of a sentence that begins with it. */
+/** What makes the URI of a storage root unsafe to use, each as the end of a sentence that begins with it. */
 export function listUriProblems(uri: string): string[] {
-  const [match, , authority = '', path = ''] = URI.exec(uri) ?? [];
+  const [match, , authority = ''] = URI.exec(uri) ?? [];
   if (match === undefined) return ['must be a URI such as "hdfs://nameservice/backups" or "s3a://bucket/backups"'];
-  const [, rule] = SCHEMES[toScheme(uri)] ?? [];
-  if ((rule ?? SERVER).login.test(authority)) {
+  const [kind, rule] = findScheme(uri) ?? [];
+  if (uri.includes('@') && (rule ?? SERVER).login.test(authority)) {
     return [`must not hold credentials; set them in ${CREDENTIAL_PLACES}`];
   }
-  const example = `as in "${(rule ?? BUCKET).example}"`;
-  const isKnown = rule === undefined || rule.pattern.test(authority);
-  return [
-    ...(toScheme(uri) === 'adl' ? ['must not be of Azure Data Lake Gen1, which has ended; use abfss://'] : []),
-    ...(isKnown ? [] : [`must have ${rule.wanted} after "//", ${example}`]),
-    // Whatever else is in there would be taken for a part of the root.
-    ...(/^\/*$/.test(path) ? [`must name a folder, not a whole file system or bucket, ${example}`] : []),
-  ];
+  // A bucket may be there for backups alone. The top of a file system has HBase's root and the homes of users.
+  const isShared = isWholeStorage(uri) && (kind === 'files' || authority === '');
+  return isShared ? [`must name a folder, not a whole file system, as in "${(rule ?? BUCKET).example}"`] : [];
+}
+
+/**
+ * Why Hadoop may be unable to open a URI, as a sentence. It is said when the root does not answer, and does not keep a worker
+ * from starting: the other roots and the clusters of its file still work.
+ */
+export function explainUnusableUri(uri: string): string | undefined {
+  if (toScheme(uri) === 'adl') return 'Azure Data Lake Gen1 has ended; use abfss://.';
+  const [, rule] = findScheme(uri) ?? [];
+  if (rule === undefined || rule.pattern.test(URI.exec(uri)?.[2] ?? '')) return undefined;
+  return `The URI should have ${rule.wanted} after "//", as in "${rule.example}".`;
+}
+
+/** True for `s3a://bucket`, which names no folder. */
+export function isWholeStorage(uri: string): boolean {
+  return /^[^/]*\/\/[^/]*\/*$/.test(uri);
 }
 
 /** Also true for the folder itself. */
 export function isInside(uri: string, folder: string): boolean {
   return `${uri}/`.startsWith(`${folder.replace(/\/+$/, '')}/`);
+}
+
+function findScheme(uri: string): (typeof SCHEMES)[string] | undefined {
+  return Object.hasOwn(SCHEMES, toScheme(uri)) ? SCHEMES[toScheme(uri)] : undefined;
 }
 
 function toScheme(uri: string): string {

@@ -3,6 +3,7 @@ import ssh2, { type ConnectConfig, type ParsedKey } from 'ssh2';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SshTarget } from '../inventory/inventory.ts';
 import { isOpenToOthers } from '../inventory/private-file.ts';
+import { decodeText } from '../inventory/text-file.ts';
 import { createSigner, judgeValidity, parseCertificate } from './certificate.ts';
 import type { CertifiedKey } from './ssh2-internals.ts';
 
@@ -68,7 +69,7 @@ async function readCertificate(
   key: ParsedKey,
 ): Promise<{ certified?: CertifiedKey; words?: string }> {
   const file = target.certificateFile ?? `${target.keyFile ?? ''}-cert.pub`;
-  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => error);
+  const text = await readFile(file).then(decodeText, (error: NodeJS.ErrnoException) => error);
   if (typeof text !== 'string') {
     const isUnwanted = text.code === 'ENOENT' && target.certificateFile === undefined;
     return isUnwanted ? {} : { words: `not ${file}, which cannot be read (${text.code})` };

@@ -12,6 +12,7 @@ import {
   toHostKey,
   type HostKey,
 } from '../inventory/known-hosts.ts';
+import { decodeText } from '../inventory/text-file.ts';
 import { parseCertificate } from './certificate.ts';
 
 /** What is known of one host's keys before it is contacted. */
@@ -44,7 +45,7 @@ export async function readHostKeyPolicy(target: SshTarget): Promise<HostKeyPolic
 /** Only an absent file is an empty one; an unreadable file must not look like an unknown host. */
 async function readKnownHosts(file: string, target: SshTarget): Promise<string> {
   try {
-    return await readFile(file, 'utf8');
+    return decodeText(await readFile(file));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     throw new Failure(

@@ -1,6 +1,6 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { BackupObjective } from '../../workflows/contract/backup/requests/watch-backups.ts';
-import { parseDuration } from '../../workflows/contract/requests/duration.ts';
+import { DURATION_UNITS, parseDuration } from '../../workflows/contract/parse-time.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import type { StatusPlace } from './read-set-statuses.ts';
 import { loadBackupsFile } from './schedules/backups-file.ts';
@@ -53,10 +53,9 @@ function readPlace({ cluster, root, rpo, proven }: PlaceQuestion & ObjectiveFlag
 }
 
 function toMs(flag: string, given: string): number {
-  const ms = parseDuration(given);
-  if (ms !== undefined) return ms;
-  throw new Failure(
-    'request.invalid',
-    `${flag} ${JSON.stringify(given)} is not a valid duration. Example: 26h or 14d.`,
-  );
+  const parsed = parseDuration(given);
+  if ('ms' in parsed) return parsed.ms;
+  const cause = parsed.cause ?? 'is not a valid duration';
+  const message = `${flag} ${JSON.stringify(given)} ${cause}. Example: 26h or 14d (units: ${DURATION_UNITS}).`;
+  throw new Failure('request.invalid', message);
 }

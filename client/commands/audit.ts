@@ -9,7 +9,7 @@ export const auditCommand = defineCommand<{ since?: string; lines?: boolean }>({
   examples: ['temporal-hbase audit --since 30d', 'temporal-hbase audit --lines > runs.jsonl'],
   flags: AUDIT_FLAGS,
   async run({ flags, context, output }) {
-    const since = await toSince(flags.since, context.nowMs());
+    const since = toSince(flags.since, context.nowMs());
     await using connected = await context.connect(flags);
     const { readRunAudit } = await import('../runs/read-run-audit.ts');
     const entries = await readRunAudit(connected.client, since);

@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { describeFileError } from '../../activities/inventory/file-error.ts';
+import { parseJson } from '../../activities/inventory/json-text.ts';
+import { createLocator, readTextFile } from '../../activities/inventory/text-file.ts';
 import type { RequestType } from '../../workflows/contract/both/requests.ts';
 
 type Fields = Record<string, unknown>;
@@ -24,7 +25,8 @@ export async function readRequest(
     throw new Failure('request.invalid', `give ${options}, or a file by --input; --help shows examples`);
   }
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
-  return request;
+  // A valid request has `null` only for a field that is left out, and commands read some fields themselves.
+  return JSON.parse(JSON.stringify(request), (_, value: unknown) => value ?? undefined) as Fields;
 }
 
 /** A group that no option touches stays as the file has it, also when it is of a wrong type: the parser says so. */
@@ -44,16 +46,23 @@ function isRecord(value: unknown): value is Fields {
 }
 
 function readJson(file: string): Fields {
-  const value = parseFile(file);
-  if (isRecord(value)) return value;
-  throw new Failure('request.invalid', `the request in ${file} is not one JSON object`);
+  const name = file === '-' ? 'standard input' : file;
+  const text = readText(file, name);
+  const parsed = parseJson(text);
+  if ('error' in parsed) {
+    const problem = { field: `${name}:${createLocator(text)(parsed.error.offset)}`, message: parsed.error.message };
+    const message = `the request in ${name} could not be read:\n  ${problem.field} ${problem.message}`;
+    throw new Failure('request.invalid', message, {}, { problems: [problem] });
+  }
+  if (isRecord(parsed.value)) return parsed.value;
+  throw new Failure('request.invalid', `the request in ${name} is not one JSON object`);
 }
 
-function parseFile(file: string): unknown {
+function readText(file: string, name: string): string {
   try {
-    return JSON.parse(readFileSync(file === '-' ? 0 : file, 'utf8'));
+    return readTextFile(file);
   } catch (cause) {
-    const message = `the request in ${file} could not be read: ${describeFileError(cause)}`;
+    const message = `the request in ${name} could not be read: ${describeFileError(cause)}`;
     throw new Failure('request.invalid', message, {}, { cause });
   }
 }

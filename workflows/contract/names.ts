@@ -24,9 +24,6 @@ export const MIGRATION_NAME = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,99}$/;
 /** Everything this product creates on a cluster starts with this, so that a leak audit can find it. */
 export const OWN_PREFIX = 'thb_';
 
-/** Namespaces that belong to HBase, never to a migration or a backup. */
-const RESERVED_NAMESPACES = new Set(['hbase', 'backup']);
-
 /** Splits `ns:t` into its parts; a bare name is in `default`. */
 export function splitTableName(table: TableName): { namespace: string; qualifier: string } {
   const colon = table.indexOf(':');
@@ -40,9 +37,9 @@ export function isSystemTable(table: TableName): boolean {
   return isHBaseTable(table) || isPhoenixTable(table);
 }
 
-/** HBase's own, which belong to one cluster. */
+/** HBase's own, which belong to one cluster. The namespace `backup` is anyone's, but for the tables of `hbase backup`. */
 export function isHBaseTable(table: TableName): boolean {
-  return RESERVED_NAMESPACES.has(splitTableName(table).namespace);
+  return table.startsWith('hbase:') || table.startsWith('backup:system');
 }
 
 /** Phoenix's catalogue, with or without namespace mapping: taken only by a pattern that names it (`SYSTEM.*`). */
@@ -60,7 +57,7 @@ export function isOwnTable(table: TableName): boolean {
 export function matchesTable(pattern: string, table: TableName): boolean {
   const wanted = splitTableName(pattern);
   const { namespace, qualifier } = splitTableName(table);
-  return toExpression(wanted.namespace).test(namespace) && toExpression(wanted.qualifier).test(qualifier);
+  return matchesName(wanted.namespace, namespace) && matchesName(wanted.qualifier, qualifier);
 }
 
 /** `!audit_*` leaves out what `audit_*` names. */
@@ -91,6 +88,17 @@ export function toTablesName(tables: readonly string[], prefix = ''): string {
   return `${prefix}${first || 'tables'}`.slice(0, 84) + more;
 }
 
-function toExpression(pattern: string): RegExp {
-  return new RegExp(`^${pattern.replaceAll('.', String.raw`\.`).replaceAll('*', '.*')}$`);
+/** Without a regular expression, whose time grows exponentially with the number of `*`. */
+function matchesName(pattern: string, name: string): boolean {
+  const [first = '', ...middle] = pattern.split('*');
+  const last = middle.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let offset = first.length;
+  for (const part of middle) {
+    const found = name.indexOf(part, offset);
+    if (found < 0) return false;
+    offset = found + part.length;
+  }
+  return name.slice(offset).endsWith(last);
 }

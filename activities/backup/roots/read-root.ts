@@ -4,6 +4,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import { HBASE_ID_FILE } from '../../facts/seen-root.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { FolderRights } from '../../hbase/file-store.ts';
+import { explainUnusableUri } from '../../inventory/storage-uri.ts';
 
 /** What a plan must know of a root, as one cluster's gateway sees it. */
 export interface RootState {
@@ -19,7 +20,7 @@ export interface RootState {
 
 /** A root that cannot be used is a finding like others, since all reasons are told at once. */
 export const readRootState = (cluster: HBaseCluster, root: RootRef): Promise<RootState> =>
-  orUnwritable(async () => {
+  orUnwritable(root, async () => {
     const clusterIds = await enter(cluster, root);
     const [freeBytes, rights, id] = await Promise.all([
       cluster.files.readFreeBytes(root.uri),
@@ -31,7 +32,7 @@ export const readRootState = (cluster: HBaseCluster, root: RootRef): Promise<Roo
 
 /** Only whether it can be written and read: enough for work on the backups that it holds already. */
 export const probeRoot = (cluster: HBaseCluster, root: RootRef): Promise<Pick<RootState, 'unwritable'>> =>
-  orUnwritable(async () => ({ clusterIds: await enter(cluster, root) }));
+  orUnwritable(root, async () => ({ clusterIds: await enter(cluster, root) }));
 
 async function enter({ files }: HBaseCluster, root: RootRef): Promise<string[]> {
   await files.probeWrite(root.uri);
@@ -39,12 +40,12 @@ async function enter({ files }: HBaseCluster, root: RootRef): Promise<string[]> 
   return facts?.clusterIds ?? [];
 }
 
-async function orUnwritable(read: () => Promise<RootState>): Promise<RootState> {
+async function orUnwritable(root: RootRef, read: () => Promise<RootState>): Promise<RootState> {
   try {
     return await read();
   } catch (error) {
     // A broken connection heals by itself and is tried again; what the file system said is told.
     if (!(error instanceof Failure) || error.code.startsWith('ssh.') || error.code.startsWith('agent.')) throw error;
-    return { clusterIds: [], unwritable: error.message };
+    return { clusterIds: [], unwritable: [error.message, explainUnusableUri(root.uri)].filter(Boolean).join(' ') };
   }
 }

@@ -1,5 +1,6 @@
 import type { Problem } from '../../../workflows/contract/failures.ts';
 import { isExclusion, toCanonicalName } from '../../../workflows/contract/names.ts';
+import { findRepeats } from '../../../workflows/contract/requests/fields.ts';
 import { findNearest } from '../../../workflows/contract/requests/nearest.ts';
 import type { Inventory } from '../../../activities/inventory/inventory.ts';
 import { toFileProblem } from '../../../activities/inventory/problems.ts';
@@ -38,7 +39,7 @@ function checkSet(set: SetInput, nowMs: number): PathProblem[] {
   const { schedule, expire, copying, drill, keep, copies, tables } = set;
   const names = tables.map(toCanonicalName);
   const timings = Object.entries({ schedule, expire, copying, drill });
-  const repeated = names.findIndex((table, index) => names.indexOf(table) !== index);
+  const repeated = findRepeats(names)[0]?.index ?? -1;
   return [
     ...timings.flatMap(([field, timing]) =>
       timing === undefined
@@ -59,10 +60,10 @@ function checkSet(set: SetInput, nowMs: number): PathProblem[] {
 }
 
 function checkCopies({ root: from, copies = [] }: SetInput): PathProblem[] {
-  const names = copies.map(({ root }) => root);
+  const repeats = new Set(findRepeats(copies.map(({ root }) => root)).map(({ index }) => index));
   return copies.flatMap(({ root, keep }, index) => [
     ...when(root === from, ['copies', index, 'root'], 'already holds the backups; name another root'),
-    ...when(names.indexOf(root) !== index, ['copies', index, 'root'], 'is named twice'),
+    ...when(repeats.has(index), ['copies', index, 'root'], 'is named twice'),
     ...when(
       keep !== undefined && !keepsAny(keep),
       ['copies', index, 'keep'],

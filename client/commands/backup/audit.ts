@@ -33,7 +33,7 @@ export const backupAuditCommand = defineCommand<AuditFlags>({
   exits: { [UNSOUND]: 'a root could not be read, so entries are missing' },
   async run({ flags, context, output }) {
     const { cluster, root, set } = flags;
-    const since = await toSince(flags.since, context.nowMs());
+    const since = toSince(flags.since, context.nowMs());
     await using connected = await context.connect(flags);
     await requireWorker(connected);
     const client = await openBackups(connected, output);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseInventory } from '../../../activities/inventory/load-inventory.ts';
 import { inventorySchema } from '../../../activities/inventory/schema.ts';
-import { findFields } from '../../../workflows/contract/requests/problems.ts';
+import { findFields } from '../../../workflows/contract/requests/schema-fields.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/inventory.md', import.meta.url), 'utf8');
 const examples = [...PAGE.matchAll(/```yaml\n(.*?)```/gs)].map(([, yaml = '']) => yaml);

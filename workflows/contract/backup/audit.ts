@@ -29,8 +29,8 @@ export interface AuditQuestion {
   cluster: ClusterName;
   /** Name of a storage root. @default every storage root of the clusters file */
   root?: string;
-  /** ISO 8601: no older entries are listed. */
-  since?: string;
+  /** A time, or an age such as `30d`: no older entries are listed. */
+  since?: string | number;
   /** The `next` of the page before. */
   after?: string;
 }

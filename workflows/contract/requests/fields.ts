@@ -105,10 +105,20 @@ export function problem(when: boolean, found: Problem): Problem[] {
   return when ? [found] : [];
 }
 
+/** Each name that the list has had before, with its index. */
+export function findRepeats(names: readonly string[]): { name: string; index: number }[] {
+  const seen = new Set<string>();
+  return names.flatMap((name, index) => {
+    const isRepeat = seen.has(name);
+    seen.add(name);
+    return isRepeat ? [{ name, index }] : [];
+  });
+}
+
 /** One table by two spellings counts as twice. */
 export function findTableContradictions(tables: readonly string[]): Problem[] {
   const names = tables.map(toCanonicalName);
-  const [repeated] = names.filter((table, index) => names.indexOf(table) !== index);
+  const repeated = findRepeats(names)[0]?.name;
   const onlyLeftOut = tables.length > 0 && tables.every(isExclusion);
   return [
     ...problem(repeated !== undefined, { field: 'tables', message: `${JSON.stringify(repeated)} is named twice` }),

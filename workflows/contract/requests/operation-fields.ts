@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isOwnTable, isSystemTable } from '../names.ts';
+import { parseInstant, TIME_RULE } from '../parse-time.ts';
 
 /** Fields that the requests for runs on one cluster share, such as a backup or a restore. */
 
@@ -32,16 +33,13 @@ export const oneLine = (what: string) =>
 
 export const by = oneLine('a name').optional().describe('Who asks, for the audit: a claim, not authentication.');
 
-export const instant = z
-  .string({ error: 'must be a time with its zone, such as "2026-11-21T07:15:00Z"' })
-  .superRefine((text, context) => {
-    const parsed = parseInstant(text);
-    if ('rule' in parsed) context.addIssue({ code: 'custom', message: parsed.rule });
-  })
-  .transform((text) => {
-    const parsed = parseInstant(text);
-    return 'ms' in parsed ? parsed.ms : Number.NaN;
-  });
+/** A point in time: text or a number in, milliseconds since 1970 out. */
+export const instant = z.union([z.string(), z.number()], { error: TIME_RULE }).transform((written, context) => {
+  const parsed = parseInstant(written);
+  if ('ms' in parsed) return parsed.ms;
+  context.addIssue({ code: 'custom', message: parsed.rule });
+  return z.NEVER;
+});
 
 /** The names that tables get where they come back. */
 export const asSchema = z.strictObject(
@@ -61,28 +59,3 @@ export const asSchema = z.strictObject(
   },
   { error: 'must be a group, such as {"suffix": "_restored"}' },
 );
-
-const INSTANT = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2})(:\d{2})?(\.\d{1,3})?(Z|[+-]\d{2}:\d{2})?$/;
-
-const EXAMPLES = '"2026-11-21T07:15:00Z" or "2026-11-21T08:15:00+01:00"';
-
-/**
- * A point in time as a person writes it, in ms since the epoch, or the rule it breaks. Without a zone it could be
- * hours off, so that is refused rather than guessed; so is a day that no calendar has.
- */
-export function parseInstant(text: string): { ms: number } | { rule: string } {
-  // Milliseconds since 1970, as HBase's own tools take them.
-  if (/^\d{12,14}$/.test(text)) return { ms: Number(text) };
-  const match = INSTANT.exec(text);
-  if (match === null) return { rule: `must be a time with its zone, such as ${EXAMPLES}` };
-  const [, toMinute = '', seconds = ':00', fraction = '.', zone] = match;
-  if (zone === undefined) return { rule: `has no time zone; add "Z" for UTC or an offset, such as ${EXAMPLES}` };
-  const local = `${toMinute}${seconds}${fraction.padEnd(4, '0')}Z`;
-  const localMs = Date.parse(local);
-  const ms = Date.parse(local.replace('Z', zone));
-  // Date.parse takes February 30th as March 2nd, and 24:00 as the next day.
-  if (Number.isNaN(ms) || Number.isNaN(localMs) || new Date(localMs).toISOString() !== local) {
-    return { rule: `is not a time that exists; it must be a time such as ${EXAMPLES}` };
-  }
-  return { ms };
-}

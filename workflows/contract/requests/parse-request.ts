@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Problem } from '../failures.ts';
-import { toInvalidMessage, toProblems } from './problems.ts';
+import { findExcess } from './limits.ts';
+import { limitProblems, toInvalidMessage, toPath, toProblems } from './problems.ts';
+import { withoutNulls } from './schema-fields.ts';
 
 /** What a user may ask for. */
 export interface RequestKind<Request> {
@@ -57,9 +59,12 @@ export function defineShortRequest<Schema extends z.ZodObject>(
 
 function parseInput<Schema extends z.ZodType, Request>(
   spec: Spec<Schema, Request>,
-  input: unknown,
+  written: unknown,
 ): ParsedRequest<Request> {
   const { schema, noun } = spec;
+  const excess = findExcess(written);
+  if (excess !== undefined) return refuse([{ field: toPath(excess.path), message: excess.rule }], noun);
+  const input = withoutNulls(written, schema);
   const parsed = schema.safeParse(input);
   if (!parsed.success && isEmpty(input)) return toEmptyInput(spec);
   const problems = [
@@ -68,8 +73,13 @@ function parseInput<Schema extends z.ZodType, Request>(
       : toProblems(parsed.error.issues.map(inOurWords), { input, schema })),
     ...(spec.findRawContradictions?.(Object(input) as Record<string, unknown>) ?? []),
   ];
-  if (problems.length > 0 || !parsed.success) return { problems, message: toInvalidMessage(problems, noun) };
+  if (problems.length > 0 || !parsed.success) return refuse(problems, noun);
   return { request: spec.toRequest(parsed.data) };
+}
+
+function refuse(all: Problem[], noun: string): { problems: Problem[]; message: string } {
+  const problems = limitProblems(all, toPath([]));
+  return { problems, message: toInvalidMessage(problems, noun) };
 }
 
 /** The input itself has no field whose schema could say it. */

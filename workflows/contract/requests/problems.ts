@@ -1,6 +1,8 @@
-import { z } from 'zod';
+import type { z } from 'zod';
 import type { Problem } from '../failures.ts';
+import { INPUT_LIMITS } from './limits.ts';
 import { findNearest } from './nearest.ts';
+import { findFields } from './schema-fields.ts';
 
 type Path = readonly PropertyKey[];
 
@@ -22,18 +24,19 @@ const SECRET_OPTION =
 /** These say where a secret is. */
 const PLACE_OPTION = /(?:path|file|provider|provider\.type|env|-id|-stdin)$|^--no-|trustStorePassword$|\.period/i;
 /** A port is no password, and what follows it may have an `@`. */
-const URI_LOGIN = /:\/\/[^\s/@,;]*:(?!\d{1,5}[/,;?])[^\s@]*@/;
+const LOGIN_START = /:\/\/[^/,;]*:(?!\d{1,5}[/,;?])/;
 
 /** True for `-Dfs.s3a.secret.key=…`, `--ossSecret` and `s3a://key:secret@bucket`, alone or in a line of options. */
 export function holdsSecret(options: string): boolean {
-  return URI_LOGIN.test(options) || hasSecretOption(options);
+  const beforeAt = options.split(/\s+/).flatMap((option) => option.split('@').slice(0, -1));
+  return beforeAt.some((part) => LOGIN_START.test(part)) || hasSecretOption(options);
 }
 
 function hasSecretOption(options: string): boolean {
   return options.split(/\s+/).some((option) => {
     const [name = '', value] = option.split('=');
-    // What a shell reads from elsewhere.
-    if (value?.startsWith('$')) return false;
+    // What a shell reads from elsewhere, or a switch.
+    if (value !== undefined && /^(?:\$|true$|false$)/.test(value)) return false;
     const isOption = value !== undefined || name.startsWith('-');
     return isOption && SECRET_OPTION.test(name) && !PLACE_OPTION.test(name);
   });
@@ -44,14 +47,50 @@ export function toInvalidMessage(problems: readonly Problem[], noun: string): st
   return [`The ${noun} is not valid:`, ...problems.map((p) => `- ${p.field}: ${p.message}`)].join('\n');
 }
 
-/** Every issue with its field, the value found and the rule it breaks. An unknown field names the nearest known one. */
+/** The first problems, and a last one that says so if there are more. */
+export function limitProblems(problems: Problem[], field: string): Problem[] {
+  if (problems.length <= INPUT_LIMITS.problems) return problems;
+  const more = { field, message: `has more problems; only the first ${INPUT_LIMITS.problems} are listed` };
+  return [...problems.slice(0, INPUT_LIMITS.problems), more];
+}
+
+/**
+ * Every issue with its field, the value found and the rule it breaks. An unknown field names the nearest known one. It ends
+ * one problem after the limit of `limitProblems`.
+ */
 export function toProblems(issues: readonly z.core.$ZodIssue[], written: Written): Problem[] {
-  return issues.flatMap((issue) => {
-    if (issue.code === 'unrecognized_keys')
-      return issue.keys.map((key) => toUnknownField([...issue.path, key], written));
-    if (issue.code === 'invalid_key') return [toKeyProblem(issue, written)];
-    return [toProblem(issue.path, { ...written, message: issue.message })];
-  });
+  const problems: Problem[] = [];
+  for (const issue of issues) {
+    const room = INPUT_LIMITS.problems + 1 - problems.length;
+    if (room === 0) break;
+    if (issue.code === 'unrecognized_keys') {
+      problems.push(...issue.keys.slice(0, room).map((key) => toUnknownField([...issue.path, key], written)));
+    } else if (issue.code === 'invalid_key') problems.push(toKeyProblem(issue, written));
+    else {
+      const message = `${issue.message}${adviseOnQuotes(issue, findValue(written.input, issue.path))}`;
+      problems.push(toProblem(issue.path, { ...written, message }));
+    }
+  }
+  return problems;
+}
+
+/** `"7"` is not a number and `2024` is not text, which no one sees without being told. */
+function adviseOnQuotes(issue: z.core.$ZodIssue, value: unknown): string {
+  if (issue.code !== 'invalid_type') return '';
+  if (issue.expected === 'string') {
+    // Quotes do not help a duration without a unit, and its message names that cause.
+    const isAdvised = /quote|no unit/.test(issue.message);
+    return ['number', 'boolean'].includes(typeof value) && !isAdvised ? '; put it in quotes' : '';
+  }
+  const form = { number: /^-?\d+$/, boolean: /^(?:true|false)$/ }[issue.expected as string];
+  return typeof value === 'string' && form?.test(value) ? ', without quotes' : '';
+}
+
+function findValue(input: unknown, path: Path): unknown {
+  return path.reduce<unknown>(
+    (holder, key) => (holder as Record<PropertyKey, unknown> | null | undefined)?.[key],
+    input,
+  );
 }
 
 /** A problem of one value, found by us rather than by the schema. */
@@ -59,10 +98,7 @@ export function toProblem(
   path: Path,
   { message, input, toField = toPath }: Pick<Written, 'input' | 'toField'> & { message: string },
 ): Problem {
-  const value = path.reduce<unknown>(
-    (holder, key) => (holder as Record<PropertyKey, unknown> | null | undefined)?.[key],
-    input,
-  );
+  const value = findValue(input, path);
   const isSecret = SECRET_FIELD.test(String(path.at(-1))) || (typeof value === 'string' && hasSecretOption(value));
   const found = value === undefined || value === null ? 'is missing; it' : isSecret ? 'its value' : show(value);
   return { field: toField(path, 'value'), message: `${found} ${message}` };
@@ -73,53 +109,40 @@ function toKeyProblem(
   { toField = toPath }: Written,
 ): Problem {
   const rule = issue.issues[0]?.message ?? issue.message;
-  return { field: toField(issue.path, 'key'), message: `"${String(issue.path.at(-1))}" ${rule}` };
+  return { field: toField(issue.path, 'key'), message: `${show(String(issue.path.at(-1)))} ${rule}` };
 }
 
 function toUnknownField(path: Path, { schema, secretFix, toField = toPath }: Written): Problem {
   const key = String(path.at(-1));
   const field = toField(path, 'key');
   if (secretFix !== undefined && SECRET_FIELD.test(key)) {
-    const message = `"${key}" is not allowed: this file must not hold secrets, since many people can read it. ${secretFix}`;
+    const message = `${show(key)} is not allowed: this file must not hold secrets, since many people can read it. ${secretFix}`;
     return { field, message, fix: secretFix };
   }
   const known = findFields(schema, path.slice(0, -1));
   const nearest = findNearest(key, known);
   const fix = nearest === undefined ? `Known fields: ${known.join(', ')}.` : `Did you mean "${nearest}"?`;
-  return { field, message: `"${key}" is an unknown field. ${fix}`, fix };
+  return { field, message: `${show(key)} is an unknown field. ${fix}`, fix };
 }
 
-function toPath(path: Path): string {
-  return path.map(String).join('.') || '(input)';
+/** `cutover.fence`. The names are the user's, so they are cut, and invisible characters are spelled out. */
+export function toPath(path: Path): string {
+  return path.map((name) => String(name).slice(0, 100).replace(INVISIBLE, toEscape)).join('.') || '(input)';
 }
 
-/** A value as a person typed it, cut to what fits a line, without a URI's login, whose secret may have a slash, and query. */
+/**
+ * A value as a person typed it, cut to what fits a line, with invisible characters spelled out. A URI is shown without its login,
+ * whose secret may have a slash, and without its query.
+ */
 function show(value: unknown): string {
-  const text = (JSON.stringify(value) ?? String(value))
-    .replace(/\/\/[^\s"@]*@/g, '//…@')
-    .replace(/(:\/\/[^\s"?]*\?)[^\s"]*/g, '$1…');
-  return text.length > 80 ? `${text.slice(0, 77)}…` : text;
+  const text = (typeof value === 'object' || typeof value === 'string' ? JSON.stringify(value) : String(value))
+    .replace(/\/\/[^\s"@]*@?/g, (start) => (start.endsWith('@') ? '//…@' : start))
+    .replace(/(:\/\/[^\s"?]*)(\?[^\s"]*)?/g, (uri, start: string, query?: string) => (query ? `${start}?…` : uri));
+  return (text.length > 80 ? `${text.slice(0, 77)}…` : text).replace(INVISIBLE, toEscape);
 }
 
-/** What an object in a schema can have at a path, e.g. `['copy']`; empty where there is no object. */
-export function findFields(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
-  const [key, ...rest] = path;
-  const at = unwrap(schema);
-  if (key === undefined) return at instanceof z.ZodObject ? Object.keys(at.shape) : [];
-  if (at instanceof z.ZodArray || at instanceof z.ZodRecord) return findFields(toItem(at), rest);
-  const field: unknown = at instanceof z.ZodObject ? at.shape[String(key)] : undefined;
-  return field instanceof z.ZodType ? findFields(field, rest) : [];
-}
+const INVISIBLE = /(?! )[\p{C}\p{Z}]/gu;
 
-function toItem(holder: z.ZodArray | z.ZodRecord): z.ZodType {
-  return (holder instanceof z.ZodArray ? holder.element : holder.valueType) as z.ZodType;
-}
-
-/** The schema without what makes it optional or transforms it. */
-function unwrap(schema: z.ZodType): z.ZodType {
-  const { written } = schema.meta() ?? {};
-  if (written instanceof z.ZodType) return unwrap(written);
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault)
-    return unwrap(schema.unwrap() as z.ZodType);
-  return schema instanceof z.ZodPipe ? unwrap(schema.in as z.ZodType) : schema;
+function toEscape(character: string): string {
+  return `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
 }

@@ -2,6 +2,7 @@ import type { AuditEntry, AuditPage, AuditQuestion } from '../../../../workflows
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { StepDeps } from '../../../step/deps.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { parseSince } from '../../../../workflows/contract/parse-time.ts';
 import { withRoot } from '../../../backup/roots/with-root.ts';
 import { findTampering } from '../../../backup/catalogue/find-tampering.ts';
 import { openChain, listChains } from '../../../backup/exports/open-chain.ts';
@@ -16,7 +17,7 @@ const PAGE = 2_000;
 export const readAudit = defineActivity({
   name: 'readAudit',
   run: async (question, world) => {
-    const sinceMs = toSinceMs(question.since);
+    const sinceMs = toSinceMs(question.since, world.deps.nowMs());
     const roots = question.root === undefined ? [...world.deps.inventory.storageRoots.keys()] : [question.root];
     const found: Omit<AuditPage, 'next'> = { entries: [], unread: [] };
     for (const root of roots) {
@@ -85,11 +86,9 @@ function toKey({ at, root, backup, action, detail }: AuditEntry): string {
   return [new Date(at).toISOString(), root, backup, action, detail].join('~');
 }
 
-function toSinceMs(since: string | undefined): number {
-  const ms = since === undefined ? 0 : Date.parse(since);
-  if (!Number.isNaN(ms)) return ms;
-  throw new Failure(
-    'request.invalid',
-    `since ${JSON.stringify(since)} is not a valid time. Example: 2026-11-21T07:15:00Z.`,
-  );
+function toSinceMs(since: AuditQuestion['since'], nowMs: number): number {
+  if (since === undefined) return 0;
+  const parsed = parseSince(since, nowMs);
+  if ('ms' in parsed) return parsed.ms;
+  throw new Failure('request.invalid', `since ${JSON.stringify(since)} ${parsed.rule}.`);
 }

@@ -129,7 +129,7 @@ commands:
     'clusters.yaml:6:13: clusters.old.ssh.port 70000 must be a whole number from 1 to 65535',
     'clusters.yaml:8:3: clusters.New "New" is not a valid name: it must match ^[a-z0-9][a-z0-9_.-]{0,62}$',
     'clusters.yaml:10:30: commands.fence.argv [] must be a list: the program and its arguments',
-    'clusters.yaml:10:43: commands.fence.timeout "soon" must be a duration from "1s" to "1h", such as "30s", "5m" or "24h"',
+    'clusters.yaml:10:43: commands.fence.timeout "soon" must be a duration from "1s" to "1h", such as "30s" or "5m" (units: ms, s, m, h, d, w)',
   ]);
 });
 
@@ -161,10 +161,9 @@ test.each([
   ],
   ['ssh: { host: a, user: u, keyFile: key }\n    environment: { "A=B": x }', 'is not a valid name'],
   ['ssh: { host: a, user: u, keyFile: key }\n    programs: { hbase: "hbase; rm" }', 'name on the PATH'],
-  [
-    'ssh: { host: a, user: u, keyFile: key }\n    copier: { kind: jindo-distcp, options: [--update] }',
-    'jar of JindoDistCp',
-  ],
+  [`ssh: { hosts: [a], user: u, keyFile: ${'k'.repeat(300)} }`, 'its name is too long'],
+  ["ssh: { host: a, user: '-oProxyCommand=x', keyFile: key }", 'must be a login name'],
+  ['ssh: { host: a, user: "CORP\\tom", keyFile: key }', 'must be a login name'],
   ['ssh: { host: a, user: u, keyFile: key }\n    workDir: ../elsewhere', 'must be a folder on the host'],
   ['ssh: { host: a, user: u, keyFile: key }\n    stateDir: /a/../b', 'without ".."'],
   ['ssh: { host: a, user: u, keyFile: key }\n    mapReduce: { options: ["-files x"] }', '-Dname=value'],
@@ -274,4 +273,23 @@ test.each([
   ['{ command: { argv: [page], passEnv: ["a b"] } }', 'environment variable'],
 ])('alerts: %s is refused: %s', (body, why) => {
   expect(problemsOf(ALERTS(body))[0]).toContain(why);
+});
+
+test.each([String.raw`CORP\ops`, 'CORP+ops', 'ops@corp.example.org', String.raw`CORP\jörg m`, 'gw1$'])(
+  'inventory: %s is a login name and a sudo user',
+  (user) => {
+    const text = `clusters: { old: { ssh: { host: a, user: '${user}', keyFile: key }, sudoUser: '${user}' } }`;
+    expect(parse(text).clusters.get('old')).toMatchObject({ gateways: [{ user }], sudoUser: user });
+  },
+);
+
+test('inventory: a number in the environment stays as it is written, also behind a merge key', () => {
+  const { clusters } = parse(`clusters:
+  old: &old
+    ssh: { host: a, user: u, keyFile: key }
+    environment: { VERSION: 3.10, UMASK: 0022, HEAP: 4096, DEBUG: true }
+  new: { <<: *old }
+`);
+  const environment = { VERSION: '3.10', UMASK: '0022', HEAP: '4096', DEBUG: 'true' };
+  expect([...clusters.values()]).toMatchObject([{ environment }, { environment }]);
 });

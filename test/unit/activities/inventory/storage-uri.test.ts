@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { getStorageKind, listUriProblems } from '../../../../activities/inventory/storage-uri.ts';
+import { explainUnusableUri, getStorageKind, listUriProblems } from '../../../../activities/inventory/storage-uri.ts';
 
 describe('listUriProblems', () => {
   test.each([
@@ -13,19 +13,20 @@ describe('listUriProblems', () => {
     'wasb://c@devstoreaccount1/backups',
     'abfss://backups@acct.dfs.core.windows.net/hbase',
     'other://whatever/backups',
+    'constructor://whatever/backups',
+    's3a://bucket',
+    'wasbs://c@acct.blob.core.windows.net/',
+    's3a://My_Bucket/x',
+    'hdfs:///backups',
+    'adl://store.azuredatalakestore.net/x',
   ])('%s: has none', (uri) => {
     expect(listUriProblems(uri)).toEqual([]);
   });
 
   test.each([
-    ['s3a://bucket', 'must name a folder, not a whole file system or bucket, as in "s3a://bucket/backups"'],
-    ['s3a://bucket/', 'must name a folder'],
-    ['wasbs://c@acct.blob.core.windows.net/', 'must name a folder'],
-    ['s3a://My_Bucket/x', 'must have a bucket whose name has only lower-case letters'],
-    ['hdfs:///backups', 'must have a nameservice'],
-    ['abfss://acct.dfs.core.windows.net/x', 'must have container@account after "//"'],
-    ['file://host/x', 'must have no host'],
-    ['adl://store.azuredatalakestore.net/x', 'use abfss://'],
+    ['hdfs://ns1', 'must name a folder, not a whole file system, as in "hdfs://nameservice/backups"'],
+    ['file:///', 'must name a folder'],
+    ['s3a://', 'must name a folder'],
     ['/backups', 'must be a URI'],
     ['s3a://bucket/x?versionId=1', 'must be a URI'],
   ])('%s: %s', (uri, rule) => {
@@ -42,10 +43,20 @@ describe('listUriProblems', () => {
   ])('%s: holds credentials, and hears both places for them', (uri) => {
     expect(listUriProblems(uri)).toEqual([expect.stringMatching(/credentials.*core-site\.xml.*credential\.provider/)]);
   });
+});
 
-  test('all that is wrong: comes at once', () => {
-    expect(listUriProblems('s3a://My_Bucket')).toHaveLength(2);
-  });
+test.each([
+  ['s3a://My_Bucket/x', 'a bucket whose name has only lower-case letters'],
+  ['hdfs:///backups', 'a nameservice'],
+  ['abfss://acct.dfs.core.windows.net/x', 'container@account after "//"'],
+  ['file://host/x', 'no host'],
+  ['adl://store.azuredatalakestore.net/x', 'use abfss://'],
+])('explainUnusableUri: %s needs %s', (uri, advice) => {
+  expect(explainUnusableUri(uri)).toContain(advice);
+});
+
+test('explainUnusableUri: has nothing to say about a usual URI', () => {
+  expect(['s3a://bucket/x', 'other://x/y'].map(explainUnusableUri)).toEqual([undefined, undefined]);
 });
 
 test('getStorageKind: knows where a rename copies', () => {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Problem } from '../../failures.ts';
 import { durationSchema } from '../../requests/duration.ts';
-import { cluster, copyLimits, flag, group, problem } from '../../requests/fields.ts';
+import { cluster, copyLimits, flag, findRepeats, group, problem } from '../../requests/fields.ts';
 import { by } from '../../requests/operation-fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { backupId, keepSchema, root, setName, toRetention } from './fields.ts';
@@ -57,7 +57,7 @@ export type CopyBackupsRequest = RequestOf<typeof COPY_BACKUPS>;
 export type CopyRules = CopyBackupsRequest['copies'][number];
 
 function findRootProblems([from, ...into]: string[]): Problem[] {
-  const repeated = into.find((name, index) => into.indexOf(name) !== index);
+  const repeated = findRepeats(into)[0]?.name;
   return [
     ...problem(from !== undefined && into.includes(from), {
       field: 'copies',

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { TIME_RULE } from '../../parse-time.ts';
 import { cluster, named, oneOf } from '../../requests/fields.ts';
 import { defineShortRequest } from '../../requests/parse-request.ts';
 import { OPERATION_TYPES } from '../../workflow-types.ts';
@@ -37,7 +38,10 @@ export const AUDIT = defineShortRequest(
   z.strictObject({
     cluster: place.cluster,
     root: root.optional(),
-    since: z.string({ error: 'must be a time' }).optional().describe('Only entries since this time, in ISO 8601.'),
+    since: z
+      .union([z.string(), z.number()], { error: TIME_RULE })
+      .optional()
+      .describe('Only entries since this time, or younger than this age, e.g. "30d".'),
     after: z.string({ error: 'must be text' }).optional().describe('The `next` of the previous page.'),
   }),
   { ...PLACE, since: '2026-11-01T00:00:00Z' },

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Problem } from '../../failures.ts';
 import { durationSchema } from '../../requests/duration.ts';
-import { cluster, named, problem } from '../../requests/fields.ts';
+import { cluster, findRepeats, named, problem } from '../../requests/fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { root, setName } from './fields.ts';
 
@@ -71,7 +71,7 @@ function toWatchedSet({ objective, remind: remindMs, ...rest }: z.output<typeof 
 
 /** Two of a name would take each other's alerts back. */
 function findRepeatedSet(sets: readonly string[]): Problem[] {
-  const [repeated] = sets.filter((set, index) => sets.indexOf(set) !== index);
+  const repeated = findRepeats(sets)[0]?.name;
   return problem(repeated !== undefined, { field: 'sets', message: `${JSON.stringify(repeated)} is named twice` });
 }
 

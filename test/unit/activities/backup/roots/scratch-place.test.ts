@@ -35,3 +35,10 @@ test('findScratchPlace: refused everywhere, says both refusals and what to creat
     message: expect.stringContaining(message),
   });
 });
+
+test('findScratchPlace: never in another bucket, which is what lies beside a whole one', async () => {
+  await expect(find([], { ...ROOT, uri: 's3a://bucket' })).rejects.toMatchObject({
+    code: 'root.unusable',
+    message: expect.stringContaining('Use a root such as s3a://bucket/backups'),
+  });
+});

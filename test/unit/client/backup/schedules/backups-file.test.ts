@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Failure } from '../../../../../workflows/contract/failure.ts';
 import { parseInventory } from '../../../../../activities/inventory/load-inventory.ts';
 import { backupsSchema } from '../../../../../client/backup/schedules/backups-schema.ts';
-import { findFields } from '../../../../../workflows/contract/requests/problems.ts';
+import { findFields } from '../../../../../workflows/contract/requests/schema-fields.ts';
 import { adviseOnBackups } from '../../../../../client/backup/schedules/advise.ts';
 import {
   loadBackupsFile,
@@ -105,7 +105,7 @@ sets:
     expect.stringMatching(/^b.yaml:9:50: .*"token" is not allowed: this file must not hold secrets/),
     expect.stringMatching(/^b.yaml:13:13: sets.b.tables \[\] must name at least one/),
     expect.stringMatching(/^b.yaml:14:23: sets.b.schedule.cron "0 2 \* \*" must have five fields/),
-    expect.stringMatching(/^b.yaml:14:41: sets.b.schedule.every 5 must be a duration/),
+    expect.stringMatching(/^b.yaml:14:41: sets.b.schedule.every 5 has no unit; it must be a duration/),
   ]);
 });
 
@@ -148,7 +148,7 @@ test.each([
   ['pointInTime: {}', 'pointInTime.window is missing'],
   ['tags: { team: 7 }', 'tags.team'],
   ['tags: { "a b": x }', 'names are letters'],
-  ['objective: { rpo: 1 day }', 'duration'],
+  ['objective: { rpo: 1 month }', 'months or years'],
 ])('%s: is refused, %s', (fields, why) => {
   expect(problemsOf(withFields(fields))).toEqual([expect.stringContaining(why)]);
 });

@@ -9,7 +9,7 @@ import { COPY_BACKUPS } from '../../../../../workflows/contract/backup/requests/
 import { EXPIRY } from '../../../../../workflows/contract/backup/requests/expire-backups.ts';
 import { DRILL } from '../../../../../workflows/contract/backup/requests/test-restore.ts';
 import { WATCH } from '../../../../../workflows/contract/backup/requests/watch-backups.ts';
-import { parseDuration } from '../../../../../workflows/contract/requests/duration.ts';
+import { parseDuration } from '../../../../../workflows/contract/parse-time.ts';
 
 const NOW = Date.parse('2026-11-21T07:00:00Z');
 const FULL = `
@@ -104,7 +104,7 @@ test('desired: one schedule for each part, with one JSON input that holds durati
       ],
     },
   ]);
-  expect(parseDuration('1d12h')).toBe(36 * 3_600_000);
+  expect(parseDuration('1d12h')).toEqual({ ms: 36 * 3_600_000 });
   expect(desired[0]?.shape).toMatchObject({
     times: ['0 2 * * *'],
     timezone: 'Europe/Berlin',

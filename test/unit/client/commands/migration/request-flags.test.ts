@@ -57,7 +57,7 @@ describe('backup', () => {
   test.each([
     ['now', ['--tables', 'a b'], 'tables.0'],
     ['restore', ['--set', 'nightly', '--to', 'yesterday'], 'to'],
-    ['expire', ['--keep-within', '3 weeks', '--dry-run'], 'keep.within'],
+    ['expire', ['--keep-within', '30', '--dry-run'], 'keep.within'],
     ['export', ['--tables', 'orders'], 'chain'],
   ])('%s with a wrong request: exit 2 with the field, nothing is connected', async (command, options, field) => {
     const { exitCode, stderr, connects } = await runCli(['backup', command, '--cluster', 'old', ...options]);

@@ -4,7 +4,6 @@ import { BACKUP } from '../../../../../workflows/contract/backup/requests/back-u
 import { EXPIRY } from '../../../../../workflows/contract/backup/requests/expire-backups.ts';
 import { EXPORT } from '../../../../../workflows/contract/backup/requests/export-tables.ts';
 import { IMPORT } from '../../../../../workflows/contract/backup/requests/import-tables.ts';
-import { parseInstant } from '../../../../../workflows/contract/requests/operation-fields.ts';
 import { RESTORE } from '../../../../../workflows/contract/backup/requests/restore-tables.ts';
 import { DRILL } from '../../../../../workflows/contract/backup/requests/test-restore.ts';
 import type { ParsedRequest } from '../../../../../workflows/contract/requests/parse-request.ts';
@@ -120,10 +119,10 @@ describe('RESTORE.parse', () => {
   test.each([
     ['2026-11-21T07:15:00', 'has no time zone; add "Z"'],
     ['2026-11-21T07:15', 'has no time zone; add "Z"'],
-    ['2026-11-21', 'must be a time with its zone'],
+    ['2026-11-21', 'has no time of day and no time zone'],
     ['yesterday', 'must be a time with its zone'],
-    ['2026-11-21 07:15:00Z', 'must be a time with its zone'],
-    [1_795_245_300_000, 'must be a time with its zone'],
+    ['20261121071500', 'may be a date without separators'],
+    [1_795_245_300, 'may be seconds since 1970'],
     ['2026-02-30T07:15:00Z', 'is not a time that exists'],
     ['2026-11-21T24:00:00Z', 'is not a time that exists'],
     ['2026-11-21T07:60:00Z', 'is not a time that exists'],
@@ -156,12 +155,9 @@ describe('RESTORE.parse', () => {
     expect(fieldsOf(BACKUP.parse({ ...BACKUP.example, tables: ['*:*', 'thb_drill_x:*'] }))).toEqual(['tables.1']);
   });
 
-  test.each(['hbase', 'SYSTEM', 'backup', 'thb_lab', 'a:b', ''])(
-    'the namespace %j to restore into: is refused',
-    (namespace) => {
-      expect(fieldsOf(RESTORE.parse({ ...smallest, as: { namespace } }))).toEqual(['as.namespace']);
-    },
-  );
+  test.each(['hbase', 'SYSTEM', 'thb_lab', 'a:b', ''])('the namespace %j to restore into: is refused', (namespace) => {
+    expect(fieldsOf(RESTORE.parse({ ...smallest, as: { namespace } }))).toEqual(['as.namespace']);
+  });
 });
 
 describe('DRILL.parse', () => {
@@ -219,22 +215,6 @@ describe('EXPIRY.parse', () => {
 
   test.each(['+02:00', '', 'Berlin', 2])('the time zone %j: is refused', (timezone) => {
     expect(fieldsOf(withKeep({ last: 1, timezone }))).toEqual(['keep.timezone']);
-  });
-});
-
-describe('parseInstant', () => {
-  test('any instant in any zone: is what it says', () => {
-    const from = Date.parse('1970-01-02T00:00:00Z');
-    const to = Date.parse('2999-12-30T00:00:00Z');
-    const anyInstant = fc.integer({ min: from, max: to });
-    fc.assert(
-      fc.property(anyInstant, fc.integer({ min: -14 * 60, max: 14 * 60 }), (ms, offsetMinutes) => {
-        const local = new Date(ms + offsetMinutes * 60_000).toISOString().replace('Z', '');
-        const two = (part: number): string => String(Math.trunc(Math.abs(part))).padStart(2, '0');
-        const zone = `${offsetMinutes < 0 ? '-' : '+'}${two(offsetMinutes / 60)}:${two(offsetMinutes % 60)}`;
-        expect(parseInstant(`${local}${zone}`)).toEqual({ ms });
-      }),
-    );
   });
 });
 

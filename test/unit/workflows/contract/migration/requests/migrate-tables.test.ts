@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { Problem } from '../../../../../../workflows/contract/failures.ts';
 import type { MigrationRequest } from '../../../../../../workflows/contract/migration/plan.ts';
 import { MIGRATION } from '../../../../../../workflows/contract/migration/requests/migrate-tables.ts';
-import { parseDuration } from '../../../../../../workflows/contract/requests/duration.ts';
 
 const smallest = { source: 'old', target: 'new', tables: ['shop:orders'] };
 
@@ -73,11 +72,11 @@ describe('MIGRATION.parse', () => {
     expect(cutover).toMatchObject({ maxWritePauseMs: 90_000, approvalExpiresMs: 172_800_000 });
   });
 
-  test.each(['30', '30 s', '', '-5s', '100ms', '2h', 30])('the write pause %j: is refused', (maxWritePause) => {
+  test.each(['30', '30 x', '', '-5s', '100ms', '2h', 30])('the write pause %j: is refused', (maxWritePause) => {
     expect(fieldsOf({ ...smallest, cutover: { maxWritePause } })).toEqual(['cutover.maxWritePause']);
   });
 
-  test.each(['hbase:meta', 'backup:system'])('the system table %s: is refused', (t) => {
+  test.each(['hbase:meta', 'backup:system', 'backup:system_bulk'])('the system table %s: is refused', (t) => {
     expect(fieldsOf({ ...smallest, tables: [t] })).toEqual(['tables.0']);
   });
 
@@ -115,18 +114,5 @@ describe('MIGRATION.toJsonSchema', () => {
       required: ['source', 'target', 'tables'],
       properties: { cutover: { properties: { maxWritePause: { type: 'string' } } } },
     });
-  });
-});
-
-describe('parseDuration', () => {
-  test('a sum of parts: is what its parts are', () => {
-    const unit = fc.constantFrom(['ms', 1] as const, ['s', 1_000] as const, ['m', 60_000] as const);
-    const part = fc.tuple(fc.nat(10_000), unit);
-    fc.assert(
-      fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), (parts) => {
-        const text = parts.map(([count, [name]]) => `${count}${name}`).join('');
-        expect(parseDuration(text)).toBe(parts.reduce((sum, [count, [, ms]]) => sum + count * ms, 0));
-      }),
-    );
   });
 });

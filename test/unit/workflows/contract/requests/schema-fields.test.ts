@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { findFields } from '../../../../../workflows/contract/requests/problems.ts';
+import { findFields } from '../../../../../workflows/contract/requests/schema-fields.ts';
 
 const jump = z.strictObject({
   host: z.string(),

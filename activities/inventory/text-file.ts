@@ -1,0 +1,109 @@
+import { isUtf8 } from 'node:buffer';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { INPUT_LIMITS } from '../../workflows/contract/requests/limits.ts';
+
+/** Something that keeps a text from being read. The message is the end of a sentence that begins with the place. */
+export interface TextError {
+  /** Index into the text. */
+  offset: number;
+  message: string;
+}
+
+/** For a text in which `findUndecoded` finds something. */
+export const NOT_UTF8 =
+  'has a character that is not valid UTF-8; the file is probably in Windows-1252 or another legacy encoding. Save it as UTF-8';
+
+/** Stands for bytes that could not be decoded. It is half of a surrogate pair, which no valid file can hold. */
+const UNDECODED = '\udcff';
+const STANDARD_INPUT = 0;
+const CHUNK_BYTES = 65_536;
+
+/**
+ * Reads a file that a person wrote; `-` is standard input. It stops at the limit, so a device or an endless pipe is refused too.
+ *
+ * @throws Error of the file system, or one that says that the file is too large.
+ */
+export function readTextFile(path: string): string {
+  if (path === '-') return decodeText(readUpToLimit(STANDARD_INPUT));
+  const descriptor = openSync(path, 'r');
+  try {
+    return decodeText(readUpToLimit(descriptor));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function readUpToLimit(descriptor: number): Buffer {
+  const chunks: Buffer[] = [];
+  const buffer = Buffer.alloc(CHUNK_BYTES);
+  for (let bytes = 0; bytes <= INPUT_LIMITS.fileBytes;) {
+    const count = readWhenReady(descriptor, buffer);
+    if (count === 0) return Buffer.concat(chunks);
+    chunks.push(Buffer.from(buffer.subarray(0, count)));
+    bytes += count;
+  }
+  throw new Error(`it is larger than the limit of ${INPUT_LIMITS.fileBytes / 2 ** 20} MiB`);
+}
+
+/** Standard input may be a terminal or a pipe that does not block, and that has nothing to read yet. */
+function readWhenReady(descriptor: number, buffer: Buffer): number {
+  for (;;) {
+    try {
+      return readSync(descriptor, buffer);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    }
+  }
+}
+
+/**
+ * UTF-8 or UTF-16, with or without a byte order mark, as text whose lines end in `\n`. Bytes of another encoding do no harm in a
+ * comment, so they are only marked: see `findUndecoded`.
+ */
+export function decodeText(bytes: Buffer): string {
+  return decode(bytes)
+    .replace(/^\uFEFF/, '')
+    .replace(/\r\n?/g, '\n');
+}
+
+function decode(bytes: Buffer): string {
+  // Without a mark, UTF-16 shows by the zero byte of its first character, which is ASCII in all of our formats.
+  const [first, second] = bytes;
+  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
+  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
+  if (isLittleEndian) return bytes.toString('utf16le');
+  if (isBigEndian && bytes.length % 2 === 0) return Buffer.from(bytes).swap16().toString('utf16le');
+  return isUtf8(bytes) ? bytes.toString() : bytes.toString().replaceAll('\uFFFD', UNDECODED);
+}
+
+/** The index of the first character that `decodeText` could not decode, or -1. Zero bytes come from UTF-32 and binary files. */
+export function findUndecoded(text: string): number {
+  return text.search(/[\0\p{Surrogate}]/u);
+}
+
+/** Answers `line:column` for an index into the text. */
+export function createLocator(text: string): (offset: number) => string {
+  const starts = [0];
+  for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) starts.push(end + 1);
+  return (offset) => {
+    let [low, high] = [0, starts.length - 1];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if ((starts[middle] ?? 0) <= offset) low = middle;
+      else high = middle - 1;
+    }
+    return `${low + 1}:${offset - (starts[low] ?? 0) + 1}`;
+  };
+}
+
+/**
+ * Replaces the no-break spaces that a web page or a word processor leaves where plain ones belong: at both ends of a line and
+ * beside punctuation. Those between words stay. The length of the text does not change.
+ */
+export function withPlainSpaces(text: string): string {
+  return text.replace(/[ \u00a0\u2007\u202f]+/g, (spaces, offset: number) => {
+    const [before = '\n', after = '\n'] = [text[offset - 1], text[offset + spaces.length]];
+    return '\n:,-[{'.includes(before) || '\n:,#*]}'.includes(after) ? ' '.repeat(spaces.length) : spaces;
+  });
+}

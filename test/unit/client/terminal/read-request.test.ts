@@ -1,0 +1,79 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { readRequest } from '../../../../client/terminal/read-request.ts';
+import { mistyped, SAVINGS } from '../../../support/written-input.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'thb-request-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const REQUEST = { cluster: 'old', root: 'backups', set: 'shop', by: 'Jörg', tables: ['shop:*'], copy: { mappers: 8 } };
+const TEXT = JSON.stringify(REQUEST, null, 2);
+
+function read(content: string | Buffer) {
+  writeFileSync(join(folder, 'r.json'), content);
+  return readRequest('restoreTables', { file: join(folder, 'r.json'), options: {} });
+}
+
+test.each(SAVINGS)('a request as %s: reads like the clean one', async (_, toBytes) => {
+  expect(await read(toBytes(TEXT))).toEqual(REQUEST);
+});
+
+test('standard input: is decoded like a file', () => {
+  const module = new URL('../../../../activities/inventory/text-file.ts', import.meta.url).href;
+  const program = `process.stdout.write((await import('${module}')).readTextFile('-'))`;
+  const input = Buffer.from(`\uFEFF${TEXT}`, 'utf16le');
+  expect(execFileSync(process.execPath, ['--input-type=module', '-e', program], { input }).toString()).toBe(TEXT);
+});
+
+test('null: is a field that is left out, also beside a field that it would contradict', async () => {
+  const nulls = { ...REQUEST, backup: null, to: null, as: null, copy: { mappers: 8, bandwidthMb: null } };
+  expect(await read(JSON.stringify(nulls))).toStrictEqual(REQUEST);
+});
+
+test('a field that is given twice with one value: is read', async () => {
+  expect(await read(TEXT.replace('{', '{ "set":"shop" ,'))).toEqual(REQUEST);
+});
+
+test.each([
+  [Buffer.from(TEXT, 'latin1'), /r.json:5:11 .*Windows-1252/],
+  [TEXT.replace('"by"', '"set"'), /r.json:5:3 has "set" twice/],
+  [TEXT.replace('"shop:*"', '"shop:*",'), /r.json:8:3 is not JSON: remove the comma before "]"/],
+  [TEXT.replace('"old"', '“old”'), /r.json:2:14 is not JSON: text needs straight double quotes/],
+  [TEXT.replace('"old",', '"old", // from'), /r.json:2:21 is not JSON: JSON has no comments/],
+  [TEXT.replace('"old",', '"old"'), /r.json:3:3 is not JSON: Expected ','/],
+  [TEXT.replace('"old"', '\u200b"old"'), /r.json:2:14 is not JSON: the character U\+200B/],
+  [TEXT.replace('8', '"8"'), /copy.mappers: "8" must be a whole number.*without quotes/],
+  [
+    TEXT.replace('"shop:*"', `${'['.repeat(10_000)}${']'.repeat(10_000)}`),
+    /r.json:7:\d+ is nested more than 100 levels/,
+  ],
+  [' '.repeat(5 * 2 ** 20), /larger than the limit of 4 MiB/],
+])('mistake %#: is refused with its place and its cause', async (content, message) => {
+  await expect(read(content)).rejects.toMatchObject({
+    code: 'request.invalid',
+    message: expect.stringMatching(message),
+  });
+});
+
+test('whatever is typed: is read, or refused as a request', async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      fc.oneof(
+        mistyped(TEXT),
+        fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      ),
+      async (content) => {
+        const outcome = await read(content).then(
+          () => 'read',
+          (error) => error.code ?? error,
+        );
+        expect(['read', 'request.invalid']).toContain(outcome);
+      },
+    ),
+    { numRuns: 300 },
+  );
+});

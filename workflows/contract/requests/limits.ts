@@ -1,0 +1,47 @@
+/**
+ * How large a file or a request may be (docs/inventory.md). Temporal takes a payload of 2 MiB, so no run can come near
+ * these numbers: they only end a mistake quickly.
+ */
+export const INPUT_LIMITS = {
+  fileBytes: 4 * 2 ** 20,
+  /** Lists and groups inside each other. */
+  depth: 100,
+  /** Of one list or group, such as the tables of a request. */
+  entries: 50_000,
+  /** Of a whole file or request, with what the aliases of YAML repeat. */
+  values: 500_000,
+  /** Names, values, punctuation, spaces and line ends. Counting them is much quicker than parsing them. */
+  yamlTokens: 500_000,
+  /** That one failure lists. It travels through Temporal too. */
+  problems: 200,
+} as const;
+
+const count = (limit: number): string => limit.toLocaleString('en');
+const USE_PATTERNS = 'many tables can be named by a pattern, such as "shop:*"';
+
+/** Each is the end of a sentence that begins with the place. */
+export const LIMIT_RULES = {
+  depth: `is nested more than ${INPUT_LIMITS.depth} levels deep`,
+  entries: `has more than ${count(INPUT_LIMITS.entries)} entries; ${USE_PATTERNS}`,
+  values: `has more than ${count(INPUT_LIMITS.values)} values`,
+  yamlTokens: `has more than ${count(INPUT_LIMITS.yamlTokens)} YAML tokens (values, punctuation, spaces); ${USE_PATTERNS}`,
+} as const;
+
+/** The first place at which a value exceeds a limit. Everything else that walks the value may use recursion after this. */
+export function findExcess(input: unknown): { path: string[]; rule: string } | undefined {
+  let values = 0;
+  const visit = (value: unknown, path: string[]): ReturnType<typeof findExcess> => {
+    values += 1;
+    if (values > INPUT_LIMITS.values) return { path: [], rule: LIMIT_RULES.values };
+    if (typeof value !== 'object' || value === null) return undefined;
+    if (path.length >= INPUT_LIMITS.depth) return { path: path.slice(0, 1), rule: LIMIT_RULES.depth };
+    const { length } = Array.isArray(value) ? value : Object.keys(value);
+    if (length > INPUT_LIMITS.entries) return { path, rule: LIMIT_RULES.entries };
+    for (const [key, part] of Object.entries(value)) {
+      const excess = visit(part, [...path, key]);
+      if (excess !== undefined) return excess;
+    }
+    return undefined;
+  };
+  return visit(input, []);
+}

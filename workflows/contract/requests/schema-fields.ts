@@ -1,0 +1,46 @@
+import { z } from 'zod';
+
+/** What an object in a schema can have at a path, e.g. `['copy']`; empty where there is no object. */
+export function findFields(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
+  const [key, ...rest] = path;
+  const at = unwrap(schema);
+  if (key === undefined) return at instanceof z.ZodObject ? Object.keys(at.shape) : [];
+  if (at instanceof z.ZodArray || at instanceof z.ZodRecord) return findFields(toItem(at), rest);
+  const field: unknown = at instanceof z.ZodObject ? at.shape[String(key)] : undefined;
+  return field instanceof z.ZodType ? findFields(field, rest) : [];
+}
+
+/**
+ * The input without the fields that are `null`, which is how programs and YAML's `name:` say that a field is left out. An entry
+ * of a list or a name of the user's own stays, so that the schema reports it: a set that lost its lines must not vanish.
+ */
+export function withoutNulls(input: unknown, schema: z.ZodType): unknown {
+  if (typeof input !== 'object' || input === null) return input;
+  const at = unwrap(schema);
+  // A field may take one group or a list of them.
+  if (Array.isArray(input)) return input.map((item) => withoutNulls(item, at instanceof z.ZodArray ? toItem(at) : at));
+  if (at instanceof z.ZodRecord) {
+    return Object.fromEntries(Object.entries(input).map(([name, value]) => [name, withoutNulls(value, toItem(at))]));
+  }
+  if (!(at instanceof z.ZodObject)) return input;
+  return Object.fromEntries(
+    Object.entries(input).flatMap(([name, value]: [string, unknown]) => {
+      const field: unknown = at.shape[name];
+      if (!(field instanceof z.ZodType)) return [[name, value]];
+      return value === null ? [] : [[name, withoutNulls(value, field)]];
+    }),
+  );
+}
+
+function toItem(holder: z.ZodArray | z.ZodRecord): z.ZodType {
+  return (holder instanceof z.ZodArray ? holder.element : holder.valueType) as z.ZodType;
+}
+
+/** The schema without what makes it optional or transforms it. */
+function unwrap(schema: z.ZodType): z.ZodType {
+  const { written } = schema.meta() ?? {};
+  if (written instanceof z.ZodType) return unwrap(written);
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault)
+    return unwrap(schema.unwrap() as z.ZodType);
+  return schema instanceof z.ZodPipe ? unwrap(schema.in as z.ZodType) : schema;
+}
