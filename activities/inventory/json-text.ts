@@ -1,5 +1,5 @@
 import { INPUT_LIMITS, LIMIT_RULES } from '../../workflows/contract/requests/limits.ts';
-import { findUndecoded, NOT_UTF8, type TextError, withPlainSpaces } from './text-file.ts';
+import { findUndecoded, MARKDOWN_FENCE, NOT_UTF8, type TextError, withPlainSpaces } from './text-file.ts';
 
 /** Reads JSON that a person wrote. Unlike `JSON.parse` it knows the place of every mistake, and refuses a field with two values. */
 export function parseJson(written: string): { value: unknown } | { error: TextError } {
@@ -22,6 +22,7 @@ function tryParse(text: string): { value: unknown } | { failure: string } {
 
 function toSyntaxError(text: string, failure: string): TextError {
   if (text.trim() === '') return { offset: 0, message: 'is empty' };
+  if (text.startsWith('```')) return { offset: 0, message: MARKDOWN_FENCE };
   if (failure.startsWith('Unexpected end')) return { offset: text.length, message: 'is not JSON: it ends too early' };
   const [, reason, position] = /^(.*?)(?: in JSON)? at position (\d+) \(line/.exec(failure) ?? [];
   const offset = position === undefined ? findUnexpected(text) : Number(position);

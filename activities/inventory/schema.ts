@@ -7,8 +7,8 @@ import { CREDENTIAL_PLACES, listUriProblems } from './storage-uri.ts';
 
 /** A name or address, an optional port; IPv6 in brackets. */
 export const HOST = /^(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9](?:[A-Za-z0-9_.-]*[A-Za-z0-9])?)(?::\d{1,5})?$/;
-/** Also as a domain spells it: `CORP\ops`, `CORP+ops`, `ops@corp.example.org`, `CORP\jörg m`. */
-const USER = /^[\p{L}\p{N}_](?:[\p{L}\p{N}_.@+\\-]| (?=[\p{L}\p{N}]))*\$?$/u;
+/** Also as a domain spells it: `CORP\ops`, `CORP+ops`, `ops@corp.example.org`, `CORP\jörg m`. Full-width letters are a slip. */
+const USER = /^(?!.*[\uff00-\uffef])[\p{L}\p{N}_](?:[\p{L}\p{N}_.@+\\-]| (?=[\p{L}\p{N}]))*\$?$/u;
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const SECRET_VARIABLE = /(?:PASSWORD|PASSPHRASE|SECRET|TOKEN|CREDENTIALS?)$/i;
 const PROGRAM = /^(?:[A-Za-z0-9_][A-Za-z0-9_.+-]*|\/[A-Za-z0-9_.+/-]+)$/;

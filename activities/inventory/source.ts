@@ -1,7 +1,7 @@
 import { Composer, CST, type Document, isMap, isNode, isScalar, isSeq, Lexer, type Pair, Parser } from 'yaml';
 import type { YAMLError, YAMLMap } from 'yaml';
 import { INPUT_LIMITS, LIMIT_RULES } from '../../workflows/contract/requests/limits.ts';
-import { createLocator, findUndecoded, NOT_UTF8, type TextError } from './text-file.ts';
+import { createLocator, findUndecoded, MARKDOWN_FENCE, NOT_UTF8, type TextError } from './text-file.ts';
 import { expandAliases, isMerge, QUOTE_PATTERNS } from './yaml-aliases.ts';
 
 type Path = readonly PropertyKey[];
@@ -42,6 +42,7 @@ export function parseYaml(file: string, text: string): YamlSource {
 }
 
 function readDocument(text: string): { document?: Document.Parsed; errors: TextError[] } {
+  if (text.startsWith('```')) return { errors: [{ offset: 0, message: MARKDOWN_FENCE }] };
   const tokens = readTokens(text);
   if (!Array.isArray(tokens)) return { errors: [tokens] };
   // The library compares each key with all keys before it, so `expandAliases` looks for repeated keys instead.

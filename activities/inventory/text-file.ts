@@ -13,6 +13,9 @@ export interface TextError {
 export const NOT_UTF8 =
   'has a character that is not valid UTF-8; the file is probably in Windows-1252 or another legacy encoding. Save it as UTF-8';
 
+/** For a text that was copied from a page together with the lines around it. */
+export const MARKDOWN_FENCE = 'begins with the ``` of Markdown; remove that line and the last one';
+
 /** Stands for bytes that could not be decoded. It is half of a surrogate pair, which no valid file can hold. */
 const UNDECODED = '\udcff';
 const STANDARD_INPUT = 0;

@@ -34,12 +34,12 @@ function parseCount(given: string, { least, most }: Range = { least: 0, most: In
   throw new RuleError(`must be a whole number${most === Infinity ? '' : ` from ${least} to ${most}`}`);
 }
 
-/** `a, b` → both; nothing between two commas is nothing. */
+/** `a, b` → both, and so are the lines of `"$(cat tables.txt)"`; nothing between two commas is nothing. */
 export function splitList(list: string): string[];
 export function splitList(list: string | undefined): string[] | undefined;
 export function splitList(list: string | undefined): string[] | undefined {
   return list
-    ?.split(',')
+    ?.split(/[,\r\n]/)
     .map((part) => part.trim())
     .filter(Boolean);
 }

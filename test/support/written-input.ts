@@ -67,14 +67,14 @@ export const CLUSTERS = {
   alerts: { 'on-call': { webhook: { urlEnv: 'HOOK', headers: { 'X-Team': 'storage' } }, command: { argv: ['page'] } } },
 };
 
-const WORDS =
+/** What people type into a field or an option, right or wrong. */
+export const WORDS =
   `old new orders shop:* !shop:tmp_* * *_events default:t hbase:meta constructor __proto__ toString constructor://x/y
   s3a://bucket/x hdfs://ns/a/ 0s 90 90s 1h30m 26h 7d 1w 99999999999999999999d 2026-11-21T07:15:00Z 2026-11-21T08:15+01:00
   2026-02-31T00:00Z 1795245300000 946684800000 99999999999999 UTC Asia/Kolkata @daily SUN true 7 \\x00 a\\ ~/key /dev/null/key`.split(
     /\s+/,
   );
 
-/** What people put into a field, right or wrong. */
 const anyValue = fc.oneof(
   {
     weight: 6,
@@ -110,7 +110,7 @@ function withValue(holder: unknown, [key, ...rest]: string[], value: unknown): u
 }
 
 const SLIPS = [
-  ...'*!&:-,#?|>%@`"\'[]{}\\\t\n \0\u00a0',
+  ...'*!&:-,#?|>%@`"\'[]{}\\\t\n \0\u00a0'.split(''),
   '<<: ',
   '&a ',
   '*a',

@@ -134,6 +134,9 @@ function toOneLine(written: unknown): string {
   return line.length > MAX_LENGTH ? '' : line;
 }
 
+/** Temporal searches by nanoseconds in 64 bits, which end in 2262. */
+const LATEST_SINCE_MS = Date.UTC(2262, 0);
+
 /**
  * Reads the start of a period that ends now: a time, an age (`30d`, `10 minutes ago`), or a day or a month, which begins at
  * 00:00 UTC.
@@ -144,8 +147,8 @@ export function parseSince(written: unknown, nowMs: number): ParsedTime {
   if ('ms' in age) return { ms: Math.max(0, nowMs - age.ms) };
   const day = /^\d{4}-\d\d$/.test(text) ? `${text}-01` : text;
   const time = parseInstant(/^\d{4}-\d\d-\d\d$/.test(day) ? `${day}T00:00Z` : text);
-  const isAge = /^\d{1,7}$/.test(text) || ('rule' in time && time.rule === TIME_RULE);
-  if (!isAge) return time;
+  if ('ms' in time) return { ms: Math.min(Math.max(0, time.ms), LATEST_SINCE_MS) };
+  if (!/^\d{1,7}$/.test(text) && time.rule !== TIME_RULE) return time;
   const rule = `must be an age or a time, such as 30d or 2026-11-01T00:00:00Z (units: ${DURATION_UNITS})`;
   return { rule: age.cause === undefined ? rule : `${age.cause}; it ${rule}` };
 }

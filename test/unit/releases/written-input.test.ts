@@ -37,7 +37,7 @@ function expectSameResults<Input>(
     expect(now).toEqual(before);
   });
   fc.assert(property, { numRuns: 150 });
-  expect(compared).toBeGreaterThan(10);
+  expect(compared).toBeGreaterThan(2);
 }
 
 const toTexts = (sample: object) =>

@@ -36,7 +36,8 @@ export const by = oneLine('a name').optional().describe('Who asks, for the audit
 /** A point in time: text or a number in, milliseconds since 1970 out. */
 export const instant = z.union([z.string(), z.number()], { error: TIME_RULE }).transform((written, context) => {
   const parsed = parseInstant(written);
-  if ('ms' in parsed) return parsed.ms;
+  // HBase refuses a negative time, which "1970-01-01 00:00+08:00" is.
+  if ('ms' in parsed) return Math.max(0, parsed.ms);
   context.addIssue({ code: 'custom', message: parsed.rule });
   return z.NEVER;
 });

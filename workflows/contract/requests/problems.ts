@@ -135,7 +135,7 @@ export function toPath(path: Path): string {
  * whose secret may have a slash, and without its query.
  */
 function show(value: unknown): string {
-  const text = (typeof value === 'object' || typeof value === 'string' ? JSON.stringify(value) : String(value))
+  const text = (typeof value === 'number' || typeof value === 'bigint' ? String(value) : (JSON.stringify(value) ?? ''))
     .replace(/\/\/[^\s"@]*@?/g, (start) => (start.endsWith('@') ? '//…@' : start))
     .replace(/(:\/\/[^\s"?]*)(\?[^\s"]*)?/g, (uri, start: string, query?: string) => (query ? `${start}?…` : uri));
   return (text.length > 80 ? `${text.slice(0, 77)}…` : text).replace(INVISIBLE, toEscape);

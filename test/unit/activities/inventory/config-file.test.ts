@@ -52,6 +52,10 @@ describe('a file that is saved in another way', () => {
     expect(load(Buffer.from(`# Jörg\n${SMALL}`, 'latin1'))).toEqual(load(SMALL));
   });
 
+  test('a block of Markdown: is refused with one problem', () => {
+    expect(problemsOf(() => load(`\`\`\`yaml\n${SMALL}`))).toEqual([expect.stringMatching(/^f.yaml:1:1 .*Markdown/)]);
+  });
+
   test('a no-break space inside of a value stays', () => {
     expect(load(`${SMALL}    owner: 'Müller,\u00a0J.'\n`).sets[0]?.owner).toBe('Müller,\u00a0J.');
   });
@@ -108,13 +112,13 @@ describe('YAML', () => {
 
 describe('limits', () => {
   const names = (count: number) => Array.from({ length: count }, (_, index) => `t${index}`);
-  const bomb = names(10).map((name, index) => `${name}: &${name} [${Array(9).fill(index ? `*t${index - 1}` : 'x')}]`);
+  const bomb = names(10).map((name, index) => `${name}: &${name} [${(index ? `*t${index - 1},` : 'x,').repeat(9)}]`);
 
   test.each([
     ['aliases that multiply', bomb.join('\n'), /^f.yaml:6:\d+ has more than 500,000 values, counting/],
     ['10,000 levels', `sets: ${'['.repeat(10_000)}`, /^f.yaml:1:\d+ is nested more than 100 levels/],
     ['a million line ends', '\n'.repeat(1_000_000), /^f.yaml:1:1 has more than 500,000 YAML tokens/],
-    ['100,000 tables', `${SET}    tables: [${names(100_000)}]`, /^f.yaml:6:13 has more than 50,000 entries/],
+    ['100,000 tables', `${SET}    tables: [${names(100_000).join()}]`, /^f.yaml:6:13 has more than 50,000 entries/],
   ])('%s: are refused', (_, text, problem) => {
     expect(problemsOf(() => load(text))).toEqual([expect.stringMatching(problem)]);
   });
@@ -124,7 +128,7 @@ describe('limits', () => {
   });
 
   test('as many tables as the limit allows are read', () => {
-    expect(load(`${SET}    tables: [${names(50_000)}]`).sets[0]?.tables).toHaveLength(50_000);
+    expect(load(`${SET}    tables: [${names(50_000).join()}]`).sets[0]?.tables).toHaveLength(50_000);
   });
 
   test('of thousands of problems the first 200 are listed', () => {

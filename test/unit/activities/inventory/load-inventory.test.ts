@@ -163,6 +163,7 @@ test.each([
   ['ssh: { host: a, user: u, keyFile: key }\n    programs: { hbase: "hbase; rm" }', 'name on the PATH'],
   [`ssh: { hosts: [a], user: u, keyFile: ${'k'.repeat(300)} }`, 'its name is too long'],
   ["ssh: { host: a, user: '-oProxyCommand=x', keyFile: key }", 'must be a login name'],
+  ['ssh: { host: a, user: ｏｐｓ, keyFile: key }', 'must be a login name'],
   ['ssh: { host: a, user: "CORP\\tom", keyFile: key }', 'must be a login name'],
   ['ssh: { host: a, user: u, keyFile: key }\n    workDir: ../elsewhere', 'must be a folder on the host'],
   ['ssh: { host: a, user: u, keyFile: key }\n    stateDir: /a/../b', 'without ".."'],

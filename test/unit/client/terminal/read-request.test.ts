@@ -46,6 +46,7 @@ test.each([
   [TEXT.replace('"old",', '"old", // from'), /r.json:2:21 is not JSON: JSON has no comments/],
   [TEXT.replace('"old",', '"old"'), /r.json:3:3 is not JSON: Expected ','/],
   [TEXT.replace('"old"', '\u200b"old"'), /r.json:2:14 is not JSON: the character U\+200B/],
+  [`\`\`\`json\n${TEXT}`, /r.json:1:1 begins with the ``` of Markdown/],
   [TEXT.replace('8', '"8"'), /copy.mappers: "8" must be a whole number.*without quotes/],
   [
     TEXT.replace('"shop:*"', `${'['.repeat(10_000)}${']'.repeat(10_000)}`),

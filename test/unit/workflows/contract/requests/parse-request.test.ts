@@ -35,6 +35,11 @@ test('a time: is the same as a number and as text', () => {
   expect(parsed).toMatchObject([1, 2, 3].map(() => ({ request: { untilMs: 1_795_245_300_000 } })));
 });
 
+test('a time before 1970: is the start of 1970', () => {
+  const parsed = restoreSnapshot.parse({ ...restoreSnapshot.example, until: '1970-01-01 00:00+08:00' });
+  expect(parsed).toMatchObject({ request: { untilMs: 0 } });
+});
+
 test('a table of the namespace "backup": can be named, unless hbase backup made it', () => {
   const parse = (table: string) => migrateTables.parse({ ...migrateTables.example, tables: [table] });
   expect(['backup:orders', 'backup:*', 'backup:system'].map((table) => 'request' in parse(table))).toEqual([
