@@ -37,4 +37,5 @@ async function reap(stateDir: string): Promise<void> {
 }
 
 const [, program, stateDir] = process.argv;
-if (program === PROGRAM && stateDir !== undefined) await reap(stateDir);
+// An `await` here would keep CommonJS projects from loading the sandbox. A rejection still ends the process.
+if (program === PROGRAM && stateDir !== undefined) void reap(stateDir);
