@@ -7,6 +7,7 @@ import {
   type NativeConnectionOptions,
 } from '@temporalio/worker';
 import type { DataConverter } from '@temporalio/common';
+import { toJsonText, toPlainLine } from '../workflows/contract/plain-text.ts';
 import { DEFAULT_TASK_QUEUE } from '../workflows/contract/workflow-types.ts';
 import { bundleOurWorkflows } from './bundle-workflows.ts';
 import { HBasePlugin } from './plugin.ts';
@@ -110,14 +111,16 @@ function toIsoTime(entry: LogEntry): string {
 
 function writeJsonLine(entry: LogEntry): void {
   const line = { time: toIsoTime(entry), level: entry.level, message: entry.message, ...toPlain(entry.meta) };
-  process.stderr.write(`${JSON.stringify(line)}\n`);
+  process.stderr.write(`${toJsonText(line)}\n`);
 }
 
 function writeTextLine(entry: LogEntry): void {
   const { workflowId, activityType, error } = toPlain(entry.meta);
   const where = [workflowId, activityType].filter(Boolean).join(' ');
   const why = error === undefined ? '' : `: ${typeof error === 'string' ? error : JSON.stringify(error)}`;
-  process.stderr.write(`${toIsoTime(entry)} ${entry.level} ${entry.message}${where && ` (${where})`}${why}\n`);
+  const line = `${toIsoTime(entry)} ${entry.level} ${entry.message}${where && ` (${where})`}${why}`;
+  // Output of clusters and workflow IDs are in it, and must not forge lines of the log.
+  process.stderr.write(`${toPlainLine(line)}\n`);
 }
 
 /** Errors do not survive JSON.stringify, and bigints break it. */
