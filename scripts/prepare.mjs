@@ -8,8 +8,8 @@ const root = realpathSync(fileURLToPath(new URL('..', import.meta.url)));
 const { env } = process;
 
 /**
- * npm also runs `prepare` after it has installed a clone's own packages, and after `prepack`. A clone runs its sources,
- * so its install must neither wait for a build nor fail with one. That holds for npm's own clone of a git URL too: npm
+ * npm also runs `prepare` for `npm ci` and `npx temporal-hbase` in a clone, and after `prepack`. A clone runs its
+ * sources, so it must neither wait for a build nor fail with one. That holds for npm's own clone of a git URL too: npm
  * runs `prepare` there once more, for the project that asked for it.
  */
 function isRunForTheClone() {
