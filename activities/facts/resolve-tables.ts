@@ -10,6 +10,7 @@ import {
   withoutMark,
 } from '../../workflows/contract/names.ts';
 import { findNearest } from '../../workflows/contract/requests/nearest.ts';
+import { limitProblems } from '../../workflows/contract/requests/problems.ts';
 
 /** Each suggestion compares a name with every table of the cluster. */
 const MOST_SUGGESTIONS = 20;
@@ -51,7 +52,11 @@ export function resolveTables(patterns: string[], { existing, cluster }: Existin
   const tables = [...new Set(matches.flat())].toSorted();
   const isEmpty = tables.length === 0 && missing.length === 0;
   const empty = isEmpty ? [{ field: 'tables', message: `after all exclusions no table of ${cluster} is left` }] : [];
-  return { tables, missing, problems: [...problems, ...empty, ...findTwice(patterns, matches)] };
+  return {
+    tables,
+    missing,
+    problems: limitProblems([...problems, ...empty, ...findTwice(patterns, matches)], 'tables'),
+  };
 }
 
 /** A name without `*` is looked up, so that a long list of names does not take the square of its length. */

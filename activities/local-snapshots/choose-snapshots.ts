@@ -1,5 +1,6 @@
 import type { Problem } from '../../workflows/contract/failures.ts';
 import type { SnapshotRestoreRequest } from '../../workflows/contract/local-snapshots/requests/restore-snapshot.ts';
+import { INPUT_LIMITS } from '../../workflows/contract/requests/limits.ts';
 import { findNearest } from '../../workflows/contract/requests/nearest.ts';
 import { toIso } from '../../workflows/contract/quantities.ts';
 import type { SnapshotInfo } from '../hbase/cluster.ts';
@@ -27,17 +28,15 @@ interface ChosenSnapshots {
 export function chooseSnapshots(request: SnapshotRestoreRequest, known: ChoosableSnapshots): ChosenSnapshots {
   const { set, snapshots, as } = request;
   if (set !== undefined) return chooseOfSet({ ...request, set }, known);
-  const found = known.listed.filter(({ name }) => snapshots.includes(name));
-  const names = known.listed.map(({ name }) => name);
-  const missing = snapshots.filter((name) => !names.includes(name));
+  const wanted = new Set(snapshots);
+  const found = known.listed.filter(({ name }) => wanted.has(name));
+  const names = new Set(known.listed.map(({ name }) => name));
+  const missing = [...snapshots.entries()].filter(([, name]) => !names.has(name));
   const named = nameRestored({ tables: found, what: known.cluster }, { tables: [], as });
-  const problems = missing.map((name) => {
-    const nearest = findNearest(name, names);
+  const problems = missing.slice(0, INPUT_LIMITS.problems).map(([index, name]) => {
+    const nearest = findNearest(name, [...names]);
     const hint = nearest === undefined ? '' : `; did you mean "${nearest}"?`;
-    return {
-      field: `snapshots.${snapshots.indexOf(name)}`,
-      message: `"${name}" does not exist on ${known.cluster}${hint}`,
-    };
+    return { field: `snapshots.${index}`, message: `"${name}" does not exist on ${known.cluster}${hint}` };
   });
   return { tables: named.tables, problems: [...problems, ...named.problems] };
 }

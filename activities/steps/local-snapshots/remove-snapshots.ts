@@ -1,4 +1,5 @@
 import type { Problem } from '../../../workflows/contract/failures.ts';
+import { INPUT_LIMITS } from '../../../workflows/contract/requests/limits.ts';
 import { findNearest } from '../../../workflows/contract/requests/nearest.ts';
 import { findUnknownName, refuseProblems } from '../../facts/plan-operation.ts';
 import { deleteOwned, findOwned, type OwnedSnapshot } from '../../local-snapshots/set-snapshots.ts';
@@ -27,13 +28,14 @@ function findProblems(
   const sets = [...new Set(owned.map((one) => one.set))];
   const isMissing = set !== undefined && !sets.includes(set);
   const missing = { field: 'set', message: `${cluster} has no set "${set}"; known sets: ${sets.join(', ') || 'none'}` };
-  const foreign = snapshots.filter((name) => !owned.some(({ snapshot }) => snapshot === name));
+  const ownNames = new Set(owned.map(({ snapshot }) => snapshot));
+  const foreign = [...snapshots.entries()].filter(([, name]) => !ownNames.has(name)).slice(0, INPUT_LIMITS.problems);
   return [
     ...(isMissing ? [missing] : []),
     ...(set === undefined && snapshots.length === 0
       ? [{ field: 'set', message: 'is missing; give a set or names' }]
       : []),
-    ...foreign.map((name) => ({ field: `snapshots.${snapshots.indexOf(name)}`, message: whyNot(name, names) })),
+    ...foreign.map(([index, name]) => ({ field: `snapshots.${index}`, message: whyNot(name, names) })),
   ];
 }
 

@@ -3,7 +3,10 @@ import { flag, timezone } from './fields.ts';
 
 const DAYS = ['MON', 'TUE', 'WED', 'THU', 'FRI', 'SAT', 'SUN'];
 const DAY = DAYS.join('|');
-const WINDOW = new RegExp(`^(?:(${DAY})(?:-(${DAY}))? )?([01]\\d|2[0-3]):([0-5]\\d)-([01]\\d|2[0-4]):([0-5]\\d)$`, 'i');
+const WINDOW = new RegExp(
+  `^(?:(${DAY})(?:-(${DAY}))? )?([01]?\\d|2[0-3]):([0-5]\\d)-([01]?\\d|2[0-4]):([0-5]\\d)$`,
+  'i',
+);
 const RULE = 'must be hours of the day, such as "08:00-18:00", "MON-FRI 08:00-18:00" or "SAT 22:00-06:00"';
 const DAY_MINUTES = 1_440;
 
@@ -37,7 +40,11 @@ const quietWindow = z.string({ error: RULE }).transform((text, context): QuietWi
 });
 
 function parseWindow(text: string): QuietWindow | undefined {
-  const [, first, last = first, ...times] = WINDOW.exec(text) ?? [];
+  const plain = text
+    .trim()
+    .replace(/\s+/g, ' ')
+    .replace(/ ?[-–] ?/g, '-');
+  const [, first, last = first, ...times] = WINDOW.exec(plain) ?? [];
   const [fromHour, fromMinutes, toHour, toMinutes] = times.map(Number);
   if (toMinutes === undefined) return undefined;
   const fromMinute = Number(fromHour) * 60 + Number(fromMinutes);

@@ -19,6 +19,11 @@ describe('quietHours', () => {
     });
   });
 
+  test.each(['Mon–Fri 8:00–18:00', ' MON - FRI\u00a008:00 - 18:00'])('%j: is read like the clean form', (window) => {
+    const [typed, clean] = [window, 'MON-FRI 08:00-18:00'].map((one) => quietHours.parse({ timezone, windows: [one] }));
+    expect(typed).toEqual(clean);
+  });
+
   test.each(['8-18', 'MON 08:00', '08:00-24:30', 'MON-DOE 08:00-18:00', '25:00-26:00', ''])(
     '%j: is refused with an example',
     (window) => {
