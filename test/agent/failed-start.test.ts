@@ -4,11 +4,17 @@ import { expect, onTestFinished, test } from 'vitest';
 import { AgentClient } from '../../activities/hbase/agent-client.ts';
 import { type HBaseInstallation, installHBase } from '../../sandbox/hbase/install.ts';
 import { createLocalGateway } from '../support/local-gateway.ts';
-import { createGatewayHost } from './gateway-host.ts';
+import { createGatewayHost, installJRuby, OLDEST_JRUBY } from './gateway-host.ts';
 
-async function createAgent(installation: HBaseInstallation) {
-  const { folder, hbase, remove } = await createGatewayHost(installation);
-  const agent = new AgentClient(createLocalGateway({ hbase, workDir: path.join(folder, 'work') }));
+async function createAgent(installation: HBaseInstallation, settings = {}) {
+  const { folder, hbase, remove } = await createGatewayHost(installation, settings);
+  const environment = {
+    HBASE_OPTS: `-Djava.security.krb5.conf=${folder}/krb5.conf`,
+    KRB5KEYTAB: `${folder}/missing.keytab`,
+    KRB5PRINCIPAL: 'gateway@TEST',
+  };
+  await writeFile(`${folder}/krb5.conf`, '[libdefaults]\ndefault_realm = TEST\ndns_lookup_kdc = false\n');
+  const agent = new AgentClient(createLocalGateway({ hbase, workDir: path.join(folder, 'work'), environment }));
   onTestFinished(() => agent.close().then(remove));
   return { folder, agent };
 }
@@ -20,6 +26,16 @@ test('a missing jar that the login needs is named, and not reported as a failure
   await expect(agent.call('ping')).rejects.toMatchObject({
     code: 'agent.misconfigured',
     message: expect.stringMatching(/exit code 1\. .*NoClassDefFoundError: org\/apache\/hadoop\/util\/PlatformName/),
+  });
+});
+
+test('a login without its keytab is a failure of Kerberos, with the reason', async () => {
+  const { agent } = await createAgent(await installJRuby(OLDEST_JRUBY), {
+    'hadoop.security.authentication': 'kerberos',
+  });
+  await expect(agent.call('ping')).rejects.toMatchObject({
+    code: 'gateway.kerberos',
+    message: expect.stringMatching(/Unable to obtain password.*missing\.keytab/),
   });
 });
 
