@@ -33,7 +33,7 @@ const BY_THE_CLOCK = {
   'test/e2e/migrate/beside-other-peers.test.ts': 'is the pace of a writer',
   'test/e2e/faults/dying-worker.ts': 'kills itself in the middle of a long step',
   'test/replay/stories/wait-stories.ts': 'polls for waits that take minutes',
-  'test/e2e/package/foreign-project.ts': 'is the limit of a program',
+  'test/package/foreign-project.ts': 'is the limit of a program',
 };
 
 /** @returns {string[]} tests that sleep, instead of waiting until something is so */
