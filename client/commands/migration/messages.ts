@@ -92,8 +92,10 @@ const NOT_CANCELLED = 'not cancelled';
 async function askForDigest({ context, output }: Call, status: MigrationStatus): Promise<string | undefined> {
   const { workflowId, phase, evidenceDigest, canCutOver, blockers } = status;
   if (evidenceDigest === undefined || !canCutOver) {
-    const why = blockers.map(({ code, message }) => `${code}: ${message}`).join('; ');
-    throw new Failure('message.refused', `too early: ${workflowId} is ${phase}${why === '' ? '' : `, ${why}`}`);
+    const state =
+      phase === 'awaiting-approval' ? `${workflowId} cannot be approved now` : `too early: ${workflowId} is ${phase}`;
+    const reasons = blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
+    throw new Failure('message.refused', [state, ...reasons].join('; '));
   }
   if (!isAsked(context, { isAgreed: false })) {
     const command = `temporal-hbase approve ${toShellWord(workflowId)} --digest ${evidenceDigest}`;

@@ -19,6 +19,7 @@ import {
   watchSeeing,
   type StepStubs,
 } from '../stub-steps.ts';
+import { FORGERY } from '../../support/hostile-text.ts';
 
 const test = inOrder.concurrent;
 
@@ -112,6 +113,23 @@ test('resume: a disk hold that is lifted leaves the gate shut that somebody else
     expect(await handle.executeUpdate('resume', { args: [{ by: 'bob', code: 'rejected' }] })).toContain(
       'lifted rejected',
     );
+    await approve(handle);
+    expect((await handle.result()).phase).toBe('done');
+  });
+});
+
+test('a rejection with a hostile reason: is accepted and kept exactly; status and details offer no approval', async () => {
+  await env.withMigration(createStubSteps(['shop:a']), async (handle) => {
+    const readDetails = async () =>
+      (await handle.query<{ currentDetails: string }>('__temporal_workflow_metadata')).currentDetails;
+    await until(handle, ({ canCutOver }) => canCutOver);
+    expect(await readDetails()).toContain('To approve');
+    await handle.signal('rejectCutover', { by: 'bob', reason: FORGERY });
+    const { blockers } = await until(handle, ({ canCutOver }) => !canCutOver);
+    expect(blockers.at(-1)?.message).toBe(`rejected by bob: ${FORGERY}`);
+    expect(await readDetails()).toContain(String.raw`\<img src=x\>`);
+    expect(await readDetails()).not.toContain('approveCutover');
+    await handle.signal('resume', { code: 'rejected' });
     await approve(handle);
     expect((await handle.result()).phase).toBe('done');
   });

@@ -129,8 +129,10 @@ describe.concurrent('quiet hours', () => {
     await env.withMigration(stubs, async (handle) => {
       await until(handle, ({ canCutOver }) => canCutOver);
       Object.assign(clock, { isQuiet: true, forMs: 3_600_000 });
-      await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'quiet-hours'));
-      await expect(approve(handle)).rejects.toMatchObject({
+      const quiet = await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'quiet-hours'));
+      expect(quiet.canCutOver).toBe(false);
+      const approval = { by: 'ann', digest: quiet.evidenceDigest };
+      await expect(handle.executeUpdate('approveCutover', { args: [approval] })).rejects.toMatchObject({
         cause: { message: expect.stringMatching(/quiet hours until .*approve after them/) },
       });
       await expect(handle.executeUpdate('resume', { args: [{ by: 'ann' }] })).rejects.toMatchObject({

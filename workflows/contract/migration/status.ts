@@ -125,7 +125,7 @@ export interface MigrationStatus {
   /** What the preflight found, also the accepted warnings (docs/preflight.md). */
   findings: Finding[];
   paused: boolean;
-  /** True when an approval would be accepted now, unless `blockers` has quiet hours. */
+  /** True when an approval would be accepted now. If not, `blockers` says why. */
   canCutOver: boolean;
   /** What the run waits for, each with its start. */
   blockers: Blocker[];

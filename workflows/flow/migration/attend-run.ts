@@ -8,7 +8,7 @@ import { createHeldStepBoard, untilHealedOrRefused, untilUndone } from './until-
 import { wasReset } from './forgotten-copies.ts';
 import { Inbox } from './inbox.ts';
 import { createLastKnownMemo } from './last-known.ts';
-import { type MessageName } from '../../contract/migration/messages.ts';
+import type { Approval, MessageName } from '../../contract/migration/messages.ts';
 import type { MigrationStatus } from '../../contract/migration/status.ts';
 import { MESSAGE_RULES } from './message-rules.ts';
 import { STATUS_QUERY } from '../../contract/workflow-types.ts';
@@ -22,6 +22,7 @@ import { step } from '../step-proxies.ts';
 import { untilStopped } from './stop-work.ts';
 import { toEnding } from './undo.ts';
 import { toCause } from '../workflow-failure.ts';
+import { toShownStatus } from './shown-status.ts';
 
 /** What `migrateTables` and `replicateTables` differ in. */
 export interface Recipe<R> {
@@ -46,13 +47,17 @@ export async function attendRun<R>(input: unknown, recipe: Recipe<R>): Promise<R
   };
   const memo = createLastKnownMemo();
   const gauges = createMigrationGauges();
+  let approval: Approval | undefined;
   const live = new LiveMigration(start, (status) => {
-    setCurrentDetails(toCurrentDetails(status));
+    showDetails(status, approval);
     memo.take(status);
     gauges.take(status);
   });
   setHeldStepBoard(createHeldStepBoard(live));
-  const inbox = new Inbox(live);
+  const inbox = new Inbox(live, (changed) => {
+    approval = changed;
+    showDetails(live.status, approval);
+  });
   inbox.wasReset = carried === undefined && wasReset();
   const outside = CancellationScope.current();
   return CancellationScope.nonCancellable(async () => {
@@ -144,9 +149,13 @@ interface Beginning {
   ask: (alerts: AskedAlerts | undefined) => void;
 }
 
+function showDetails(status: MigrationStatus, approval: Approval | undefined): void {
+  setCurrentDetails(toCurrentDetails(toShownStatus(status, approval)));
+}
+
 /** Sets every handler, before the workflow's first await. */
 function listen(inbox: Inbox): void {
-  setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => inbox.live.status, {
+  setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => toShownStatus(inbox.live.status, inbox.approval), {
     description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
   });
   for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) listenFor(inbox, name);

@@ -11,7 +11,8 @@ import type { Blocker } from '../../contract/findings.ts';
 
 /** What persons have said and the flow has not yet acted on. Handlers write it, the flow reads and clears it. */
 export class Inbox {
-  approval: Approval | undefined;
+  #approval: Approval | undefined;
+  readonly #onApproval: ((approval: Approval | undefined) => void) | undefined;
   /** Tables to be tried again, oldest first. */
   readonly retries: string[] = [];
   /** Those of them whose rows are repaired. */
@@ -34,8 +35,19 @@ export class Inbox {
   /** Set when someone gave up the undo: who, and what had blocked it. */
   undoGivenUp: string | undefined;
 
-  constructor(live: LiveMigration) {
+  /** `onApproval` is called when an approval comes or goes, which changes no status but changes what is shown. */
+  constructor(live: LiveMigration, onApproval?: (approval: Approval | undefined) => void) {
     this.live = live;
+    this.#onApproval = onApproval;
+  }
+
+  get approval(): Approval | undefined {
+    return this.#approval;
+  }
+
+  set approval(approval: Approval | undefined) {
+    this.#approval = approval;
+    this.#onApproval?.(approval);
   }
 
   /** The mark stands: from here everything only completes forward. */

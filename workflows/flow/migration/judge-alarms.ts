@@ -1,6 +1,7 @@
 import type { MigrationStatus } from '../../contract/migration/status.ts';
 import type { Blocker, Health } from '../../contract/findings.ts';
 import type { Alarm, AlarmCode } from '../../contract/alerts.ts';
+import { toShownStatus } from './shown-status.ts';
 
 interface Question {
   blockerAfterMs: number;
@@ -20,8 +21,9 @@ const NEVER = new Set(['lag', 'cancelling', 'quiet-hours']);
 const FULL_SOON_MS = 86_400_000;
 
 export function listAlarms(status: MigrationStatus, question: Question): Alarm[] {
+  const { blockers } = toShownStatus(status);
   return [
-    ...status.blockers.filter((blocker) => dueMsOf(blocker, question) <= question.nowMs).map(toAlarm),
+    ...blockers.filter((blocker) => dueMsOf(blocker, question) <= question.nowMs).map(toAlarm),
     ...listForecast(status, question),
     ...status.cutovers.flatMap(({ epoch, outcome, failure }) =>
       outcome === 'unfenced' && failure !== undefined ? [toFailedAttempt(status, { epoch, ...failure })] : [],

@@ -55,6 +55,15 @@ describe('messages', () => {
     expect(stderr).toContain('too early: w is copying');
   });
 
+  test('approve after a rejection without a digest: says how to ask again', async () => {
+    const fix = 'send resume with {"code": "rejected"}';
+    const blockers = [{ code: 'rejected', message: 'rejected by ann', since: '', fix }];
+    const rejected = status({ phase: 'awaiting-approval', evidenceDigest: 'e1', blockers });
+    const { exitCode, stderr } = await runWith(['approve', 'w'], { answers: { status: rejected } });
+    expect(exitCode).toBe(11);
+    expect(stderr).toContain('w cannot be approved now; rejected by ann → temporal-hbase resume w --what rejected\n');
+  });
+
   test('a refusal: exit 11 with its reason', async () => {
     const refused = ApplicationFailure.create({ type: 'message.refused', message: 'too early: the phase is copying' });
     const answers = { approveCutover: new WorkflowUpdateFailedError('rejected', refused) };

@@ -1,0 +1,87 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { formatStatus } from '../../../../../client/render/migration/migration-status.ts';
+import { toCurrentDetails } from '../../../../../workflows/flow/migration/current-details.ts';
+import type { Inbox } from '../../../../../workflows/flow/migration/inbox.ts';
+import { listAlarms } from '../../../../../workflows/flow/migration/judge-alarms.ts';
+import { MESSAGE_RULES } from '../../../../../workflows/flow/migration/message-rules.ts';
+import { toShownStatus } from '../../../../../workflows/flow/migration/shown-status.ts';
+import { inboxAtGate, status, tableStatus } from '../status-fixture.ts';
+
+function openGate(): Inbox {
+  const inbox = inboxAtGate();
+  inbox.live.block({ code: 'approval', message: 'proven', fix: 'send approveCutover with the evidence digest' });
+  return inbox;
+}
+
+function send(inbox: Inbox, name: keyof typeof MESSAGE_RULES, body: object): void {
+  const verdict = MESSAGE_RULES[name].judge(inbox, { by: 'ann', ...body });
+  if ('accept' in verdict) verdict.accept();
+}
+
+const EVENTS = {
+  reject: (inbox: Inbox) => send(inbox, 'rejectCutover', {}),
+  pause: (inbox: Inbox) => send(inbox, 'pause', {}),
+  approve: (inbox: Inbox) => send(inbox, 'approveCutover', { digest: 'e1' }),
+  cancel: (inbox: Inbox) => send(inbox, 'cancelMigration', {}),
+  resume: (inbox: Inbox) => send(inbox, 'resume', {}),
+  askAgain: (inbox: Inbox) => send(inbox, 'resume', { code: 'rejected' }),
+  quietHoursBegin: ({ live }: Inbox) => live.block({ code: 'quiet-hours', message: 'quiet' }),
+  quietHoursEnd: ({ live }: Inbox) => live.unblock('quiet-hours'),
+};
+
+function show({ live, approval }: Inbox) {
+  const shown = toShownStatus(live.status, approval);
+  const terminal = formatStatus({ status: shown, progress: [], pending: [], nowMs: Date.now() }).join('\n');
+  return { shown, terminal, details: toCurrentDetails(shown) };
+}
+
+test('at the gate: an approval is offered exactly when it would be accepted, whatever happened before', () => {
+  const names = Object.keys(EVENTS) as (keyof typeof EVENTS)[];
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...names), { maxLength: 6 }), (events) => {
+      const inbox = openGate();
+      for (const event of events) EVENTS[event](inbox);
+      const isAccepted = 'accept' in MESSAGE_RULES.approveCutover.judge(inbox, { by: 'bob', digest: 'e1' });
+      const { shown, terminal, details } = show(inbox);
+      expect(shown.canCutOver).toBe(isAccepted);
+      expect(terminal.includes('temporal-hbase approve')).toBe(isAccepted);
+      expect(details.includes('approveCutover')).toBe(isAccepted);
+    }),
+    { examples: names.map((name) => [[name]]) },
+  );
+});
+
+test('rejected: says how to ask again, and no alert says how to approve', () => {
+  const inbox = openGate();
+  EVENTS.reject(inbox);
+  const { terminal, details } = show(inbox);
+  expect(terminal).toContain('temporal-hbase resume w --what rejected to allow approvals again');
+  expect(details).toContain('send resume with `{"code": "rejected"}`');
+  const alarms = listAlarms(inbox.live.status, { blockerAfterMs: 0, nowMs: Date.now() });
+  expect(alarms.map(({ message }) => message)).toEqual(['proven', expect.stringContaining('to allow approvals again')]);
+});
+
+test('approved while a compare runs: says by whom', () => {
+  const inbox = openGate();
+  EVENTS.approve(inbox);
+  expect(show(inbox).terminal).toContain('approved by ann already');
+});
+
+test('cancelling: offers no message, since each would be refused', () => {
+  const inbox = openGate();
+  EVENTS.reject(inbox);
+  EVENTS.cancel(inbox);
+  expect(show(inbox).terminal).not.toContain('temporal-hbase');
+});
+
+test.each([
+  ['retryTable, or cutOverWithout, or cancelMigration', 'retryTable, or cancelMigration'],
+  ['cutOverWithout, or cancelMigration', 'cancelMigration'],
+  ['retryTable copies it again, or cutOverWithout', 'retryTable copies it again'],
+])('the last table of a wave: cannot be left out, so "%s" does not offer that', (fix, shownFix) => {
+  const blockers = [{ code: 'bulk-load', table: 'a', message: 'loaded', since: '', fix }];
+  const toFix = (leftOutBy?: string) =>
+    toShownStatus(status({ blockers, tables: [tableStatus('a'), tableStatus('b', { leftOutBy })] })).blockers[0]?.fix;
+  expect([toFix(), toFix('ann')]).toEqual([fix, shownFix]);
+});
