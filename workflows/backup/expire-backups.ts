@@ -1,11 +1,12 @@
 import { patched, sleep, workflowInfo } from '@temporalio/workflow';
 import type { ExpiryPlan } from '../contract/backup/plans.ts';
-import type { EmptiedTrash, ExpiryInput, ExpiryReport } from '../contract/backup/expiry.ts';
+import type { EmptiedTrash, ExpiryCounts, ExpiryInput, ExpiryReport } from '../contract/backup/expiry.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
-import { formatDuration } from '../contract/quantities.ts';
+import { formatBytes, formatDuration, toIso } from '../contract/quantities.ts';
 import { isDryRun, noteWait } from '../flow/dry-run.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, toEndOfWorkflow } from '../flow/workflow-failure.ts';
+import { plural } from '../flow/details.ts';
 
 /**
  * Removes backups that no rule of a retention keeps, and the files that no backup needs any more. It is alone in the root
@@ -75,6 +76,9 @@ async function holdRoot({ plan: { root }, ref, live }: Operation<ExpiryPlan>, ag
   live.enter('working');
 }
 
+/** The blocker between the move to the trash and the second look. Scripts read the code, so it is never renamed. */
+const GRACE = 'grace';
+
 /**
  * Other tools export without a lease. The second look finds what they need, if it comes late enough (H39). Meanwhile the
  * root is free: that look reads everything again, also what our own runs have made since.
@@ -88,8 +92,7 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
   });
   requireNoStops(plan.root.name, stops);
   if (inTrash.files + inTrash.manifests === 0) return folders;
-  const seconds = Math.round(plan.graceMs / 1_000);
-  live.notice(`${inTrash.files} files, ${inTrash.bytes} B, are in the trash; they are checked again in ${seconds} s`);
+  live.notice(`${describeTrash(inTrash)}; it is checked again in ${formatDuration(plan.graceMs)}`);
   const isFree = patched('expiry-frees-root');
   if (isFree) {
     const summary = `let others use ${plan.root.name} meanwhile`;
@@ -102,9 +105,24 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
     undo: 'none needed',
     doneWhen: 'the time has passed',
   });
-  if (!isDryRun()) await sleep(plan.graceMs);
+  const until = toIso(Date.now() + plan.graceMs);
+  live.block({
+    code: GRACE,
+    message: `${describeTrash(inTrash)}; at ${until} it is checked again and deleted`,
+    fix: 'nothing to do: the wait lets exports by other tools end',
+  });
+  try {
+    if (!isDryRun()) await sleep(plan.graceMs);
+  } finally {
+    live.lift(GRACE);
+  }
   if (isFree) await holdRoot(operation, true);
   return folders;
+}
+
+/** Backups that share all their files with others leave only manifests. */
+function describeTrash({ manifests, files, bytes }: ExpiryCounts): string {
+  return `the trash holds ${plural(manifests, 'snapshot manifest')} and ${plural(files, 'data file')} (${formatBytes(bytes)})`;
 }
 
 const MOST_SHOWN = 50;

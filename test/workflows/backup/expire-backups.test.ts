@@ -7,6 +7,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { backUp, holdAt, listLeft, PLACE, runIdOf, write } from './backup-site.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
+import { cliOn } from '../command-line.ts';
 
 const test = inOrder.concurrent;
 
@@ -53,6 +54,21 @@ test('expiry: what no rule holds goes', async () => {
     expect(await listIds(site)).toEqual([second]);
     expect(listLeft(site.source)).toEqual([]);
     expect(await handle.query<OperationStatus>('status')).toMatchObject({ operation: 'expiry', phase: 'done' });
+  });
+});
+
+test('expiry: who follows it reads what is in the trash and when the wait ends', async () => {
+  await env.withWorld(async (site) => {
+    await twoBackups(site);
+    const handle = await site.launch('expireBackups', { ...EXPIRY, grace: '1h' });
+    const readBlockers = async () => (await handle.query<OperationStatus>('status')).blockers ?? [];
+    const { since } = await waitUntil('it waits', async () => (await readBlockers())[0]);
+    const onWrite = (text: string) => void (text.includes('trash holds') && handle.cancel());
+    const { stdout } = await cliOn(env, site.taskQueue)(['backup', 'follow', handle.workflowId], { onWrite });
+    const end = new Date(Date.parse(since) + 3_600_000).toISOString();
+    expect(stdout).toMatch(new RegExp(`the trash holds 2 snapshot manifests and .*; at ${end} it is checked again`));
+    expect(stdout).not.toContain('copied');
+    expect(await readBlockers()).toEqual([]);
   });
 });
 
