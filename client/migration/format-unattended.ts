@@ -2,6 +2,7 @@ import type { LastKnown } from '../../workflows/contract/migration/last-known.ts
 import { formatDuration, formatSince } from '../../workflows/contract/quantities.ts';
 import type { UnattendedMigration } from './read-unattended.ts';
 import { formatUnattended, formatUnattendedLine } from '../render/unattended.ts';
+import { describePhase, describeWait } from '../render/progress.ts';
 
 /** What is known of a migration while no worker answers for it, and what to do. */
 export function formatUnattendedMigration(view: UnattendedMigration): string[] {
@@ -20,13 +21,13 @@ export function formatUnattendedMigrationLine(view: UnattendedMigration): string
 }
 
 function formatLastKnown(known: LastKnown, nowMs: number): string[] {
-  const { phase, since, asOf, paused, source, target, runId, tables, waitsFor, more } = known;
+  const { asOf, paused, source, target, runId, tables, waitsFor, more } = known;
   const run = runId === undefined ? '' : `, run ${runId}`;
   return [
-    `last known, ${formatSince(asOf, nowMs)} ago: ${phase} for ${formatSince(since, nowMs)}${paused ? ' (paused)' : ''}`,
+    `last known, ${formatSince(asOf, nowMs)} ago: ${describePhase(known, nowMs)}${paused ? ' (paused)' : ''}`,
     `${source} → ${target}${run}, ${tables.done} of ${tables.total} tables copied`,
-    ...waitsFor.map((one) => `waited for ${one.code} since ${formatSince(one.since, nowMs)}: ${one.message}`),
-    ...(more === undefined ? [] : [`and for ${more} more`]),
+    ...waitsFor.map((one) => describeWait(one, nowMs)),
+    ...(more === undefined ? [] : [`and ${more} more blockers`]),
     ...formatFence(known, nowMs),
   ];
 }

@@ -7,6 +7,7 @@ import type {
 } from '../../workflows/contract/comparing/compare-tables.ts';
 import { formatBytes, formatSince } from '../../workflows/contract/quantities.ts';
 import { formatColumns } from './columns.ts';
+import { describePhase } from './progress.ts';
 
 interface CompareView {
   status: CompareStatus;
@@ -17,7 +18,7 @@ interface CompareView {
 
 /** A compare that goes on, for a terminal. */
 export function formatCompare({ status, nowMs, now }: CompareView): string[] {
-  const { workflowId, phase, since, source, target, tables, unread, blockers, failure } = status;
+  const { workflowId, source, target, tables, unread, blockers, failure } = status;
   const toRow = ({ table, phase: state, since: at, sizeBytes }: ComparingTable): string[] => [
     `  ${table}`,
     state,
@@ -25,12 +26,12 @@ export function formatCompare({ status, nowMs, now }: CompareView): string[] {
     formatBytes(sizeBytes),
   ];
   return [
-    `${workflowId}: ${phase} for ${formatSince(since, nowMs)}`,
+    `${workflowId}: ${describePhase(status, nowMs)}`,
     `  ${source} with ${target}`,
     ...formatColumns(tables.map(toRow)),
     ...now.map((line) => `  now: ${line}`),
     ...unread.map(({ why }) => `  not compared: ${why}`),
-    ...blockers.map(({ message, since: at }) => `  waits since ${at}: ${message}`),
+    ...blockers.map(({ message, since: at }) => `  waiting since ${at}: ${message}`),
     ...formatFailed(failure),
   ];
 }

@@ -1,8 +1,9 @@
 import { formatFailed } from './failed.ts';
-import { isCopied, type OperationStatus, type OperationTable } from '../../workflows/contract/operation-status.ts';
+import type { OperationPhase, OperationStatus, OperationTable } from '../../workflows/contract/operation-status.ts';
 import { formatColumns } from './columns.ts';
 import { formatBytes, formatSince } from '../../workflows/contract/quantities.ts';
 import type { Blocker } from '../../workflows/contract/findings.ts';
+import { describePhase } from './progress.ts';
 
 export interface OperationView {
   status: OperationStatus;
@@ -13,11 +14,11 @@ export interface OperationView {
 
 /** Everything about one operation, for a terminal. */
 export function formatOperation({ status, nowMs, now }: OperationView): string[] {
-  const { workflowId, operation, phase, since, cluster, target, root, set, backupId, runId } = status;
+  const { workflowId, operation, cluster, target, root, set, backupId, runId } = status;
   return [
-    `${workflowId}: ${phase} for ${formatSince(since, nowMs)}`,
+    `${workflowId}: ${describePhase(status, nowMs)}`,
     `  ${operation} of ${cluster}${target === undefined ? '' : ` to ${target}`}${suffix('root', root)}${suffix('set', set)}${suffix('backup', backupId)}${suffix('run', runId)}`,
-    ...formatColumns(status.tables.map((table) => toRow(table, { nowMs, isCopied: isCopied(status) }))),
+    ...formatColumns(status.tables.map((table) => toRow(table, nowMs))),
     ...now.map((line) => `  now: ${line}`),
     ...status.notices.slice(-3).map(({ at, message }) => `  note ${at}: ${message}`),
     ...status.residues.map(({ cluster: on, what, command }) => `  kept on ${on}: ${what} (${command})`),
@@ -27,33 +28,52 @@ export function formatOperation({ status, nowMs, now }: OperationView): string[]
   ];
 }
 
+const PHASE_WORDS: Partial<Record<OperationPhase, string>> = {
+  'waiting-for-root': 'waiting for the backup root',
+  working: 'running',
+  sealing: 'finishing',
+  completing: 'cleaning up',
+};
+
 /** One line per change, for a pipe. */
 export function formatOperationLine({ status, now }: OperationView): string {
   const { operation, phase, tables } = status;
-  const counts = new Map<string, number>();
-  for (const table of tables) counts.set(table.phase, (counts.get(table.phase) ?? 0) + 1);
-  const states = [...counts].map(([state, count]) => `${count} ${state}`).join(', ');
   const copied = tables.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0);
-  const progress = isCopied(status) ? `${formatBytes(copied)} copied` : '';
   const parts = [
-    `${operation} ${phase}`,
-    states,
-    progress,
+    `${operation} ${PHASE_WORDS[phase] ?? phase}`,
+    formatTables(tables),
+    // Bytes are counted when the copy of a table ends, and files that the destination has already are not counted.
+    copied > 0 ? `${formatBytes(copied)} copied` : '',
     ...(status.blockers ?? []).slice(0, 1).map(formatWait),
     ...now.slice(0, 2),
   ];
   return parts.filter((part) => part !== '').join('; ');
 }
 
-function formatWait({ message, since, fix }: Blocker): string {
-  return `waits since ${since}: ${message}${fix ? ` → ${fix}` : ''}`;
+const TABLE_WORDS: Partial<Record<OperationTable['phase'], string>> = {
+  snapshot: 'taking a snapshot',
+  digesting: 'being read back',
+};
+
+function formatTables(tables: readonly OperationTable[]): string {
+  if (tables.length === 0) return '';
+  const all = `${tables.length} ${tables.length === 1 ? 'table' : 'tables'}`;
+  const done = tables.filter(({ phase }) => phase === 'done').length;
+  const bytes = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  if (done === tables.length) return bytes > 0 ? `${all}, ${formatBytes(bytes)}` : all;
+  const counts = new Map<OperationTable['phase'], number>();
+  for (const { phase } of tables)
+    if (phase !== 'done' && phase !== 'waiting') counts.set(phase, (counts.get(phase) ?? 0) + 1);
+  const others = [...counts].map(([phase, count]) => `${count} ${TABLE_WORDS[phase] ?? phase}`);
+  return [`${done} of ${all} done`, ...others].join(', ');
 }
 
-function toRow(
-  { table, phase, since, sizeBytes, copiedBytes, failure }: OperationTable,
-  { nowMs, isCopied: hasSizes }: { nowMs: number; isCopied: boolean },
-): string[] {
-  const sizes = `${hasSizes ? `${formatBytes(copiedBytes)} copied of ` : ''}${formatBytes(sizeBytes)}`;
+function formatWait({ message, since, fix }: Blocker): string {
+  return `waiting since ${since}: ${message}${fix ? ` → ${fix}` : ''}`;
+}
+
+function toRow({ table, phase, since, sizeBytes, copiedBytes, failure }: OperationTable, nowMs: number): string[] {
+  const sizes = `${copiedBytes > 0 ? `${formatBytes(copiedBytes)} copied of ` : ''}${formatBytes(sizeBytes)}`;
   const why = failure === undefined ? '' : `${failure.code}: ${failure.message}`;
   return [`  ${table}`, phase, formatSince(since, nowMs), sizes, why];
 }

@@ -27,7 +27,7 @@ function wasTakenOver({ state, lastFailure }: PendingStep): boolean {
 /** e.g. `restoreTable shop:a: attempt 57, last failure 12 s ago: hbase.failed: Class … cannot be loaded`. */
 export function formatTrying(pending: PendingStep, nowMs: number): string {
   const { step, table, attempt, state, lastFailure } = pending;
-  if (isWaiting(pending)) return `${step}: ${shorten(lastFailure?.message ?? '', MOST_CHARACTERS)}`;
+  if (isWaiting(pending)) return shorten(lastFailure?.message ?? '', MOST_CHARACTERS);
   const paused = state === 'paused' ? ', paused in Temporal' : '';
   return `${step}${table === undefined ? '' : ` ${table}`}: attempt ${attempt}${paused}${formatFailure(lastFailure, nowMs)}`;
 }

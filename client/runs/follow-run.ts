@@ -6,6 +6,7 @@ import { readStatus } from '../temporal/read-status.ts';
 import { readUnattended } from '../temporal/read-unattended.ts';
 import { toReportedFailure } from '../temporal/reported-failure.ts';
 import { ENDED, pollUntilFound, type WatchedRun } from './watch-run.ts';
+import { describeWork, hasOwnWords } from '../render/progress.ts';
 
 interface EndingStatus {
   phase: string;
@@ -66,7 +67,7 @@ async function readView<Status>(
 ): Promise<RunView<Status>> {
   const { status, pending } = await readStatus(client, { workflowId, ask });
   const nowMs = context.nowMs();
-  const now = progressOf(pending).map(({ step, table, phase }) => [step, table, phase].filter(Boolean).join(' '));
+  const now = progressOf(pending).filter(hasOwnWords).map(describeWork);
   const trying = pending.filter(isTryingAgain).map((step) => formatTrying(step, nowMs));
   return { status, now: [...now, ...trying], nowMs };
 }

@@ -45,8 +45,3 @@ export interface OperationTable {
   copiedBytes: number;
   failure?: { code: string; message: string };
 }
-
-/** Without a root and another cluster nothing is copied. */
-export function isCopied({ root, target }: Pick<OperationStatus, 'root' | 'target'>): boolean {
-  return root !== undefined || target !== undefined;
-}

@@ -1,5 +1,5 @@
 import { formatBytes } from '../contract/quantities.ts';
-import { isCopied, type OperationStatus, type OperationTable } from '../contract/operation-status.ts';
+import type { OperationStatus, OperationTable } from '../contract/operation-status.ts';
 import { andMore, lastNotice, plural, shortTime, toDetails } from './details.ts';
 import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
@@ -34,17 +34,16 @@ function blockers({ blockers: all = [] }: OperationStatus): string {
     .join('\n\n');
 }
 
-function tables(status: OperationStatus): string {
-  const { tables: all } = status;
+function tables({ tables: all }: OperationStatus): string {
   if (all.length === 0) return '';
   const open = all.toSorted((a, b) => urgency(b) - urgency(a));
-  const lines = open.slice(0, MOST_TABLES).map((table) => toLine(table, isCopied(status)));
+  const lines = open.slice(0, MOST_TABLES).map(toLine);
   return [`**${plural(all.length, 'table')}**`, '', ...lines, ...andMore(all.length - MOST_TABLES)].join('\n');
 }
 
-function toLine({ table, phase, sizeBytes, copiedBytes, failure: cause }: OperationTable, hasSizes: boolean): string {
+function toLine({ table, phase, sizeBytes, copiedBytes, failure: cause }: OperationTable): string {
   const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
-  const copied = hasSizes ? `, ${formatBytes(copiedBytes)} copied` : '';
+  const copied = copiedBytes > 0 ? `, ${formatBytes(copiedBytes)} copied` : '';
   return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${copied}${why}`;
 }
 

@@ -18,7 +18,10 @@ const { set: _set, ...PLACE_AND_WAIT } = OPERATION_FLAGS;
 const CHAIN_FLAGS: FlagParametersForType<ChainFlags, AppContext> = {
   ...PLACE_AND_WAIT,
   chain: text('Name of the chain of exports (default: that of --input)', 'chain'),
-  tables: text('Names and patterns, comma-separated (default: those of --input)', 'orders,shop:*'),
+  tables: text(
+    'Names and patterns, comma-separated; * is the namespace default, *:* is all (default: those of --input)',
+    'orders,shop:*',
+  ),
 };
 
 interface ExportFlags extends ChainFlags {

@@ -41,7 +41,10 @@ export const backupNowCommand = defineCommand<OperationFlags & { tables?: string
   examples: ["temporal-hbase backup now --cluster old --root backups --tables 'orders,shop:*' --wait"],
   flags: {
     ...OPERATION_FLAGS,
-    tables: text('Names and patterns, comma-separated (default: those of --input)', 'orders,shop:*'),
+    tables: text(
+      'Names and patterns, comma-separated; * is the namespace default, *:* is all (default: those of --input)',
+      'orders,shop:*',
+    ),
     digests: flag('Record digests of the exported files, so that drills can compare with them'),
   },
   run: (call) => start('backUpTables', call, { tables: splitList(call.flags.tables), digests: call.flags.digests }),

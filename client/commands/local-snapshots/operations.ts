@@ -16,7 +16,10 @@ interface RunFlags extends StartFlags {
 const RUN_FLAGS: FlagParametersForType<RunFlags, AppContext> = {
   ...START_FLAGS,
   set: text('Set of snapshots (default: that of --input, else made from the tables)', 'set'),
-  tables: text('Names and patterns, comma-separated (default: those of --input)', 'orders,shop:*'),
+  tables: text(
+    'Names and patterns, comma-separated; * is the namespace default, *:* is all (default: those of --input)',
+    'orders,shop:*',
+  ),
 };
 
 export const snapshotTakeCommand = defineCommand<RunFlags & { keepLast?: number; keepWithin?: string }>({

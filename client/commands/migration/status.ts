@@ -7,9 +7,13 @@ import { flag } from '../../terminal/flags.ts';
 
 export const statusCommand = defineCommand<{ watch?: boolean }>({
   brief: 'Show the phase of a migration, what it waits for, and since when',
+  description:
+    'Show the phase of a migration, what it waits for, and since when. The exit code is 0 whenever it can be shown, also ' +
+    'if the migration has failed. A script uses --watch, which waits for the end and exits with the code of the failure, ' +
+    'or reads `phase` of --json.',
   examples: ['temporal-hbase status migrate-dc-exit-1', 'temporal-hbase status migrate-dc-exit-1 --watch'],
   flags: {
-    watch: flag('Follow it until it ends'),
+    watch: flag('Follow it until it ends, and exit with the code of its failure if it fails'),
   },
   arguments: [{ placeholder: 'workflow-id', brief: 'As `migrate` printed it' }],
   exits: { [FAILURES['temporal.no-worker'].exit]: 'no worker carries it on; what Temporal itself knows is shown' },

@@ -13,6 +13,7 @@ import { formatTrying, isTryingAgain } from '../pending.ts';
 import type { Blocker } from '../../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import { describePhase, describeWait, describeWork } from '../progress.ts';
 
 export interface StatusView {
   status: MigrationStatus;
@@ -26,14 +27,14 @@ export interface StatusView {
 /** The whole status as lines. Pure: what `status`, `status --watch` and the demo paint. */
 export function formatStatus({ status, progress, pending, nowMs }: StatusView): string[] {
   return [
-    `${status.workflowId}: ${status.phase} for ${formatSince(status.since, nowMs)}${status.paused ? ' (paused)' : ''}`,
+    `${status.workflowId}: ${describePhase(status, nowMs)}${status.paused ? ' (paused)' : ''}`,
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
     ...formatCopyForecast(status, nowMs),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
     ...progress.map((step) => `  now: ${formatProgress(step)}`),
     ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
     ...formatReplication(status),
-    ...status.blockers.map((blocker) => `  waits for ${formatBlocker(blocker, status.workflowId, nowMs)}`),
+    ...status.blockers.map((blocker) => `  ${formatBlocker(blocker, status.workflowId, nowMs)}`),
     ...formatApproval(status),
     ...status.residues.map(({ what, command }) => `  left on purpose: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
@@ -44,7 +45,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
 
 /** One line per change, for pipes and logs: the state and its reason. */
 export function formatStatusLine({ status, progress, pending, nowMs }: StatusView): string {
-  const reasons = status.blockers.map(({ code, since }) => `${code} ${formatSince(since, nowMs)}`);
+  const reasons = status.blockers.map(({ code, since }) => `${code} (for ${formatSince(since, nowMs)})`);
   const copied = status.tables.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0);
   const total = status.tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const copy = forecastCopy(status, nowMs);
@@ -58,7 +59,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
     total > 0 ? `copied ${formatBytes(copied)}/${formatBytes(total)}` : '',
     copy === undefined ? '' : `about ${formatDuration(copy.leftMs)} left`,
     status.backlog?.probeLagMs === undefined ? '' : `lag ${formatDuration(status.backlog.probeLagMs)}`,
-    reasons.length > 0 ? `waits: ${reasons.join(', ')}` : '',
+    reasons.length > 0 ? `waiting: ${reasons.join(', ')}` : '',
     active === undefined ? '' : `now: ${formatProgress(active)}`,
     trying === undefined ? '' : `trying: ${formatTrying(trying, nowMs)}`,
   ]
@@ -87,14 +88,14 @@ function formatVerdict(verdict: VerificationVerdict | undefined): string {
   return `DIFFERENT: ${verdict.differentRows} rows${verdict.examplesFile ? `, examples in ${verdict.examplesFile}` : ''}`;
 }
 
-function formatProgress({ step, table, phase, done, total, unit, leftMs }: StepProgress): string {
-  const subject = table === undefined ? step : `${step} ${table}`;
-  if (done === undefined || total === undefined || total === 0) return `${subject}: ${phase}`;
+function formatProgress(progress: StepProgress): string {
+  const { done, total, unit, leftMs } = progress;
+  if (done === undefined || total === undefined || total === 0) return describeWork(progress);
   const percent = Math.floor((100 * done) / total);
   const amount =
     unit === 'bytes' ? `${formatBytes(done)} of ${formatBytes(total)}` : `${done} of ${total} ${unit ?? ''}`.trimEnd();
   const left = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
-  return `${subject}: ${phase}, ${amount} (${percent} %)${left}`;
+  return `${describeWork(progress)}, ${amount} (${percent} %)${left}`;
 }
 
 function formatReplication({ backlog, heldWals }: MigrationStatus): string[] {
@@ -113,9 +114,10 @@ function formatHeld({ bytes, freeBytes, diskFullAt }: HeldWals): string {
   return `${formatBytes(bytes)}, ${freeBytes === null ? 'no limit known' : `${formatBytes(freeBytes)} free`}${full}`;
 }
 
-function formatBlocker({ code, message, since, fix, table }: Blocker, workflowId: string, nowMs: number): string {
+function formatBlocker(blocker: Blocker, workflowId: string, nowMs: number): string {
+  const { fix, table } = blocker;
   const advice = fix ? ` → ${toCommands(fix, { workflowId, table })}` : '';
-  return `${code} since ${formatSince(since, nowMs)}: ${message}${advice}`;
+  return `${describeWait(blocker, nowMs)}${advice}`;
 }
 
 function formatApproval({ workflowId, canCutOver, evidenceDigest }: MigrationStatus): string[] {

@@ -22,7 +22,7 @@ export function formatPlan({ plan, steps }: PlanReport): string[] {
       ? []
       : [
           `not accepted yet: ${unaccepted.join(', ')}`,
-          `  \`${plan.request.standing ? 'replicate' : 'migrate'}\` refuses until each is fixed or accepted: --accept-warnings ${unaccepted.join(',')}`,
+          `  \`${plan.request.standing ? 'replicate' : 'migrate'}\` refuses until each is fixed or accepted: --accept-warnings ${[...plan.request.acceptWarnings, ...unaccepted].join(',')}`,
         ]),
   ];
 }

@@ -33,7 +33,7 @@ test('status without a worker: the last known phase, what it waits for, and the 
   expect(exitCode).toBe(17);
   expect(stdout).toMatch(/no worker answers; Temporal shows it as RUNNING/);
   expect(stdout).toMatch(/awaiting-approval for/);
-  expect(stdout).toMatch(/waited for approval since/);
+  expect(stdout).toMatch(/waiting for .+ \(approval\): /);
   expect(stdout).toMatch(/pending: watchRun/);
   expect(stdout).toContain(`temporal-hbase worker --clusters clusters.yaml --task-queue ${site.queue}`);
   const listed = (await cli(['list', '--json'], site.queue)).document();
@@ -49,7 +49,7 @@ test('status without a worker of a run that has ended: its report', async () => 
     Object.assign(site, { id: handle.workflowId, queue: taskQueue });
   });
   const { stdout, exitCode } = await cli(['status', site.id], site.queue);
-  expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`${site.id}: done for`)]);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(`${site.id}: done .+ ago`)]);
 });
 
 test('status --watch without a worker: says so and goes on watching, until Ctrl-C leaves it running', async () => {

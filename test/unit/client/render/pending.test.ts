@@ -20,5 +20,5 @@ test.each<[string, Partial<PendingStep>, boolean]>([
 
 test('a step that waits for another run: says for which one, and not how often it looked', () => {
   const step: PendingStep = { step: 'leaseRoot', workflowId: 'w', attempt: 57, state: 'scheduled', lastFailure: BUSY };
-  expect(formatTrying(step, 0)).toBe(`leaseRoot: ${BUSY.message}`);
+  expect(formatTrying(step, 0)).toBe(BUSY.message);
 });

@@ -15,7 +15,7 @@ const showLine = (change: Partial<MigrationStatus>, progress: StepProgress[] = [
 describe('formatStatus', () => {
   test('a blocker: shows its reason, since when, and what to do', () => {
     const blockers = [{ code: 'disk', message: 'full at noon', since: SINCE, fix: 'free space' }];
-    expect(show({ blockers })).toContain('waits for disk since 2 min 0 s: full at noon → free space');
+    expect(show({ blockers })).toContain('waiting for 2 min 0 s (disk): full at noon → free space');
   });
 
   test('a copy: says how fast it is, and how long the rest needs', () => {
@@ -62,7 +62,7 @@ describe('formatStatus', () => {
 
   test('progress: a step without a total shows no percentage', () => {
     const step = { step: 'export', table: 'a', phase: 'copying', at: SINCE };
-    expect(show({}, [step])).toContain('now: export a: copying');
+    expect(show({}, [step])).toContain('now: a: copying');
     expect(show({}, [{ ...step, done: 1_024, total: 2_048, unit: 'bytes' }])).toContain('1.0 KiB of 2.0 KiB (50 %)');
     expect(show({}, [{ ...step, done: 1, total: 2, leftMs: 120_000 }])).toContain('(50 %), about 2 min 0 s left');
     expect(show({}, [{ ...step, done: 0, total: 0 }])).not.toContain('%');
@@ -82,7 +82,7 @@ describe('formatStatusLine', () => {
     const tables = [tableStatus('a', { phase: 'export', sizeBytes: 2_048, copiedBytes: 1_024 })];
     const blockers = [{ code: 'lag', message: 'behind', since: SINCE }];
     expect(showLine({ phase: 'copying', tables, blockers })).toBe(
-      'copying; a=export; copied 1.0 KiB/2.0 KiB; about 2 min 0 s left; waits: lag 2 min 0 s',
+      'copying; a=export; copied 1.0 KiB/2.0 KiB; about 2 min 0 s left; waiting: lag (for 2 min 0 s)',
     );
   });
 

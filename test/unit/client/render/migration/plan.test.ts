@@ -46,5 +46,6 @@ test('formatPlan: warnings that are not accepted yet stand beside the plan, with
   const text = (acceptWarnings: string[]) =>
     formatPlan({ plan: { ...plan, request: { ...plan.request, acceptWarnings } }, steps: [] }).join('\n');
   expect(text([])).toMatch(/not accepted yet: clock\.skew\n.*--accept-warnings clock\.skew$/);
+  expect(text(['table.mob'])).toMatch(/--accept-warnings table\.mob,clock\.skew$/);
   expect(text(['clock.skew'])).toMatch(/nothing was written$/);
 });

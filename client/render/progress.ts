@@ -1,0 +1,39 @@
+import type { Blocker } from '../../workflows/contract/findings.ts';
+import type { StepProgress } from '../../workflows/contract/progress.ts';
+import { formatSince } from '../../workflows/contract/quantities.ts';
+
+type Work = Pick<StepProgress, 'step' | 'table' | 'phase'>;
+
+/** Phases that programs read in `--json`, so only their display can change. */
+const PHASE_WORDS: ReadonlyMap<string, string> = new Map([
+  ['export', 'exporting'],
+  ['import', 'importing'],
+  ['transfer', 'transferring'],
+]);
+
+/** What a running step does, e.g. `shop:orders: importing`. */
+export function describeWork({ step, table, phase }: Work): string {
+  const words = step === 'settleNotes' ? 'cleaning up' : (PHASE_WORDS.get(phase) ?? phase);
+  return table === undefined ? words : `${table}: ${words}`;
+}
+
+/** Until a step reports anything, its phase is its name with spaces. */
+export function hasOwnWords({ step, phase }: Work): boolean {
+  return phase.replaceAll(' ', '') !== step.toLowerCase();
+}
+
+const LAST_PHASES: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
+
+/** `copying for 2 min 5 s`, or `failed 2 min 5 s ago`. */
+export function describePhase({ phase, since }: { phase: string; since: string }, nowMs: number): string {
+  const duration = formatSince(since, nowMs);
+  return LAST_PHASES.has(phase) ? `${phase} ${duration} ago` : `${phase} for ${duration}`;
+}
+
+/** `waiting for 2 min 5 s (disk): the disk is 91 % full`. */
+export function describeWait(
+  { code, since, message }: Pick<Blocker, 'code' | 'since' | 'message'>,
+  nowMs: number,
+): string {
+  return `waiting for ${formatSince(since, nowMs)} (${code}): ${message}`;
+}

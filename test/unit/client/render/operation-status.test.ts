@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { formatOperation, formatOperationLine } from '../../../../client/render/operation-status.ts';
+import type { OperationStatus, OperationTable } from '../../../../workflows/contract/operation-status.ts';
+import { LiveOperation } from '../../../../workflows/flow/live-operation.ts';
+
+const SINCE = '2026-11-20T10:00:00.000Z';
+
+function toView(change: Partial<OperationStatus>, tables: Partial<OperationTable>[] = []) {
+  const start = { operation: 'restore', workflowId: 'w', cluster: 'old', root: 'backups' } as const;
+  const rows = tables.map((table, index) => ({
+    table: `t${index}`,
+    phase: 'done' as const,
+    since: SINCE,
+    sizeBytes: 2_048,
+    copiedBytes: 0,
+    ...table,
+  }));
+  const status = { ...new LiveOperation(start, () => undefined).status, since: SINCE, tables: rows, ...change };
+  return { status, nowMs: Date.parse(SINCE) + 5_000, now: [] };
+}
+
+test.each<[string, Partial<OperationStatus>, Partial<OperationTable>[]]>([
+  ['restore done; 1 table, 2.0 KiB', { phase: 'done' }, [{}]],
+  [
+    'backup done; 2 tables, 4.0 KiB; 1.0 KiB copied',
+    { operation: 'backup', phase: 'done' },
+    [{ copiedBytes: 1_024 }, {}],
+  ],
+  ['restore running; 1 of 2 tables done, 1 copying', { phase: 'working' }, [{}, { phase: 'copying' }]],
+  ['restore failed; 0 of 2 tables done, 1 failed', { phase: 'failed' }, [{ phase: 'failed' }, { phase: 'waiting' }]],
+  ['expiry waiting for the backup root', { operation: 'expiry', phase: 'waiting-for-root' }, []],
+])('formatOperationLine: %s', (line, change, tables) => {
+  expect(formatOperationLine(toView(change, tables))).toBe(line);
+});
+
+test('formatOperation: says how long ago it ended, and claims no amount that was not copied', () => {
+  const [headline, , row] = formatOperation(toView({ phase: 'done' }, [{}]));
+  expect([headline, row]).toEqual(['w: done 5.0 s ago', '  t0  done  5.0 s  2.0 KiB']);
+});
