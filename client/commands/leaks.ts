@@ -2,6 +2,7 @@ import { commandForLiving } from '../../workflows/contract/both/living-run.ts';
 import { FAILURES } from '../../workflows/contract/failures.ts';
 import type { CleanReport } from '../../workflows/contract/notes.ts';
 import type { RunOverview } from '../../workflows/contract/both/run-overview.ts';
+import type { Side } from '../../workflows/contract/run.ts';
 import { confirm, isAsked } from '../terminal/confirm.ts';
 import { requireWorker } from '../temporal/require-worker.ts';
 import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
@@ -9,6 +10,7 @@ import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
 import { formatColumns } from '../render/columns.ts';
 import { flag } from '../terminal/flags.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import { formatArchiveUse } from '../render/backup/archive-use.ts';
 
 /** Runs that clusters know of, whether Temporal still knows them or not. */
 export const leaksCommand = defineCommand<object>({
@@ -21,25 +23,33 @@ export const leaksCommand = defineCommand<object>({
     await using connected = await context.connect(flags);
     await requireWorker(connected);
     const client = new ClusterClient(toClientOptions(connected, output));
-    const runs = await client.findLeaks(runId);
+    const { withArchiveUse } = await import('../backup/read-archive-use.ts');
+    const runs = await withArchiveUse(connected.client, await client.findLeaks(runId), context.nowMs());
     output.document(runs);
     if (runs.length === 0) output.line('no run has left anything on the clusters');
-    for (const line of runs.flatMap(formatRun)) output.line(line);
+    for (const line of runs.flatMap((run) => formatRun(run, context.nowMs()))) output.line(line);
     return runs.some(({ unreadable }) => unreadable !== undefined) ? FAILURES['ssh.unreachable'].exit : 0;
   },
 });
 
-function formatRun(overview: RunOverview): string[] {
-  const { run, workflow, notes, claims, marks, unreadable } = overview;
+function formatRun(overview: RunOverview, nowMs: number): string[] {
+  const { run, workflow, notes, claims, marks, unreadable, archive } = overview;
   if (unreadable !== undefined) return [`cannot read cluster ${run.source}: ${unreadable}`];
   const where = run.source === run.target ? run.source : `${run.source} → ${run.target}`;
+  const toPlace = (side: Side): string => `  ${run.source === run.target ? run.source : side}`;
   const rows = [
-    ...notes.map(({ side, kind, subject, at }) => [`  ${side}`, kind, subject, at]),
-    ...claims.map(({ side, table }) => [`  ${side}`, 'claim', table, '']),
-    ...marks.map(({ epoch, decision, at }) => ['  source', `mark ${epoch}`, decision, at]),
+    ...notes.map(({ side, kind, subject, at }) => [toPlace(side), kind, subject, at]),
+    ...claims.map(({ side, table }) => [toPlace(side), 'claim', table, '']),
+    ...marks.map(({ epoch, decision, at }) => [toPlace('source'), `mark ${epoch}`, decision, at]),
   ];
   const name = run.workflowId || 'its record is missing';
-  return [`run ${run.runId} (${name}), ${where}, ${workflow}`, ...formatColumns(rows), `  ${toAdvice(overview)}`];
+  const state = archive === undefined ? workflow : `WAL archive of the set ${archive.set}`;
+  const advice = archive === undefined ? [toAdvice(overview)] : formatArchiveUse(overview, archive, nowMs);
+  return [
+    `run ${run.runId} (${name}), ${where}, ${state}`,
+    ...formatColumns(rows),
+    ...advice.map((line) => `  ${line}`),
+  ];
 }
 
 function toAdvice(overview: RunOverview): string {

@@ -1,4 +1,4 @@
-import type { ArchiveRunPlan } from '../../../workflows/contract/backup/archive.ts';
+import { FORGOTTEN_HOLDER_MS, type ArchiveRunPlan } from '../../../workflows/contract/backup/archive.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import type { ArchiveHolder, WalArchive } from '../catalogue/wal-archive.ts';
 import type { StepWorld } from '../../step/define-step.ts';
@@ -46,9 +46,6 @@ export async function releaseHolder(tick: TickWorld, { number, id }: ArchiveHold
   await remove(tick, id);
 }
 
-/** Longer than two ticks of any schedule are apart. */
-const FORGOTTEN_MS = 2 * 86_400_000;
-
 /**
  * Removes what keeps WALs for nothing: a holder of this archive that it does not know, or has released; and one for a root
  * that the clusters file does not have any more, and that no tick has rotated for long.
@@ -61,7 +58,7 @@ export async function sweepHolders(tick: TickWorld): Promise<void> {
   await releaseHolders(tick, ({ runId, id, rootUri, at }) =>
     runId === input.plan.archiveRunId
       ? !standing.has(id)
-      : !roots.has(rootUri) && deps.nowMs() - Date.parse(at) > FORGOTTEN_MS,
+      : !roots.has(rootUri) && deps.nowMs() - Date.parse(at) > FORGOTTEN_HOLDER_MS,
   );
 }
 

@@ -121,7 +121,9 @@ function findOrphans(
 function toOverview(summaries: RunSummary[], { run, workflow }: Pick<RunOverview, 'run' | 'workflow'>): RunOverview {
   const plan = summaries.find((summary) => summary.plan)?.plan;
   const operation = summaries.find((summary) => summary.operation)?.operation;
-  const sideOf = ({ cluster }: RunSummary): Side => (cluster === run.target ? 'target' : 'source');
+  // A run on one cluster has that cluster as its source and as its target.
+  const sideOf = ({ cluster }: RunSummary): Side =>
+    cluster === run.target && cluster !== run.source ? 'target' : 'source';
   return {
     run,
     workflow,

@@ -8,6 +8,7 @@ import { ARCHIVE, archiveOf, IN_FLIGHT_MS, tick } from './archive-site.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
+import { cliOn } from '../command-line.ts';
 
 const test = inOrder.concurrent;
 
@@ -69,9 +70,18 @@ describe('archiveWals', () => {
     await env.withWorld(async (site) => {
       await begin(site);
       const runs = await site.run<RunOverview[]>('findLeaks', {});
-      expect(runs.map(({ run, notes }) => [run.runId, notes.map(({ kind }) => kind)])).toEqual([
-        [expect.stringMatching(/^hold_/), ['wal-holder']],
+      expect(runs.map(({ run, notes }) => [run.runId, notes.map(({ side, kind }) => `${side} ${kind}`)])).toEqual([
+        [expect.stringMatching(/^hold_/), ['source wal-holder']],
       ]);
+      const readLeaks = async () => (await cliOn(env, site.taskQueue)(['leaks'])).stdout;
+      expect(await readLeaks()).toMatch(/in use: its last tick was .* ago, started by hand/);
+      const schedule = await env.temporal.client.schedule.create({
+        scheduleId: `hbase-archive/${SET}`,
+        spec: {},
+        action: { type: 'startWorkflow', workflowType: 'archiveWals', taskQueue: site.taskQueue, args: [ARCHIVE] },
+      });
+      expect(await readLeaks()).toContain('belongs to the schedule hbase-archive/shop, which is active');
+      await schedule.delete();
       expect(await stop(site)).toMatchObject({ removedHolders: [expect.stringContaining('thb_hold_')] });
       expect(peersOf(site)).toEqual([]);
       expect(await site.run('findLeaks', {})).toEqual([]);
@@ -85,7 +95,10 @@ describe('archiveWals', () => {
       const [{ run }] = await site.run<[RunOverview]>('findLeaks', {});
       const kept = await site.launch('cleanRun', { runId: run.runId });
       // Whether a schedule still feeds it is nothing that Temporal could say of one workflow.
-      expect(await readFailure(kept)).toMatchObject({ type: 'run.active' });
+      expect(await readFailure(kept)).toMatchObject({
+        type: 'run.active',
+        message: expect.stringContaining('ends that archive'),
+      });
       const input = { runId: run.runId, force: true };
       expect(await site.run<CleanReport>('cleanRun', input)).toMatchObject({ leaks: [] });
       expect(peersOf(site)).toEqual([]);

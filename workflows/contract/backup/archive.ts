@@ -11,6 +11,9 @@ export type { ArchiveRequest, StopArchiveRequest } from './requests/archive-wals
 
 /** WALs in a backup root, and what of them is known: the second half of a restore to a second (H41–H51). */
 
+/** A holder that no tick has replaced for this long is forgotten. No schedule has its ticks so far apart. */
+export const FORGOTTEN_HOLDER_MS = 2 * 86_400_000;
+
 /** What a tick holds its archive for. WARNING: in leases of runs in flight, by which the next tick knows them. */
 export function tickPurpose(set: string): string {
   return `archive of ${set}`;

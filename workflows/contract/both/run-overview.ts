@@ -22,4 +22,18 @@ export interface RunOverview {
   targetAway?: string;
   /** Why the cluster `run.source` could not be read. It is about all runs there, so `run` has no ID. */
   unreadable?: string;
+  /** Only of the run that holds the WALs of an archive. The command `leaks` adds it; the workflow `findLeaks` does not. */
+  archive?: ArchiveUse;
+}
+
+/** Whether a WAL archive still needs its holder. */
+export interface ArchiveUse {
+  set: string;
+  /**
+   * `scheduled` and `paused`: its schedule exists. `unscheduled`: it has none, but a tick ran within two days.
+   * `abandoned`: neither.
+   */
+  state: 'scheduled' | 'paused' | 'unscheduled' | 'abandoned';
+  /** ISO 8601; absent while it has no holder. */
+  lastTickAt?: string;
 }

@@ -1,0 +1,42 @@
+import type { Client } from '@temporalio/client';
+import { FORGOTTEN_HOLDER_MS } from '../../workflows/contract/backup/archive.ts';
+import { getArchivedSet } from '../../workflows/contract/both/living-run.ts';
+import type { ArchiveUse, RunOverview } from '../../workflows/contract/both/run-overview.ts';
+import { readSchedules } from './schedules/live-schedules.ts';
+
+/**
+ * Adds `archive` to each run that holds the WALs of an archive. Such a run has no workflow of its own, so only its schedule
+ * and its last tick tell it from a leak.
+ */
+export async function withArchiveUse(client: Client, runs: RunOverview[], nowMs: number): Promise<RunOverview[]> {
+  const scheduleIds = runs.filter(({ run }) => getArchivedSet(run) !== undefined).map(({ run }) => run.workflowId);
+  const schedules = await readSchedules(client, [...new Set(scheduleIds)]);
+  return runs.map((overview) => {
+    const { run, operation, notes } = overview;
+    const set = getArchivedSet(run);
+    if (set === undefined) return overview;
+    // A set of the same name may be archived from another cluster, or into another root.
+    const schedule = schedules.find(
+      ({ id, shape: { input } }) =>
+        id === run.workflowId && input['cluster'] === run.source && input['root'] === operation?.root?.name,
+    );
+    // Each tick replaces the holder, and notes the new one.
+    const ticks = notes.filter(({ kind }) => kind === 'wal-holder').map(({ at }) => at);
+    const lastTickAt = ticks.toSorted().at(-1);
+    return { ...overview, archive: { set, state: judgeUse({ schedule, lastTickAt, nowMs }), lastTickAt } };
+  });
+}
+
+interface SignsOfUse {
+  schedule: { paused: boolean } | undefined;
+  lastTickAt: string | undefined;
+  nowMs: number;
+}
+
+function judgeUse({ schedule, lastTickAt, nowMs }: SignsOfUse): ArchiveUse['state'] {
+  if (schedule?.paused === false) return 'scheduled';
+  if (schedule !== undefined) return 'paused';
+  return lastTickAt !== undefined && nowMs - Date.parse(lastTickAt) <= FORGOTTEN_HOLDER_MS
+    ? 'unscheduled'
+    : 'abandoned';
+}
