@@ -8,15 +8,17 @@ interface MessageTaker {
   description: string;
   /** Changes nothing: it is also the validator of the update. */
   judge(body: unknown): MessageVerdict;
+  /** A further reason to refuse an update. A replay skips validators, so this may become stricter without a patch. */
+  refuseUpdate?(body: unknown): string | undefined;
   notice(message: string): void;
   /** Code of a refusal. @default `message.refused` */
   getCode?(): FailureCode;
 }
 
 /** Each message is a signal (a refusal is recorded in the status) and an update (the sender gets the answer at once). */
-export function takeMessage(name: string, { description, judge, notice, getCode }: MessageTaker): void {
-  const requireAccepted = (body: unknown) => {
-    const judged = judge(body);
+export function takeMessage(name: string, { description, judge, refuseUpdate, notice, getCode }: MessageTaker): void {
+  const requireAccepted = (body: unknown, refused?: string) => {
+    const judged = refused === undefined ? judge(body) : { refused };
     if ('accept' in judged) return judged;
     const code = getCode?.() ?? 'message.refused';
     throw ApplicationFailure.nonRetryable(judged.refused, code, { code });
@@ -29,6 +31,6 @@ export function takeMessage(name: string, { description, judge, notice, getCode 
   setHandler(defineSignal<[unknown]>(name), onSignal, { description });
   setHandler(defineUpdate<string, [unknown]>(name), (body) => requireAccepted(body).accept(), {
     description,
-    validator: (body) => void requireAccepted(body),
+    validator: (body) => void requireAccepted(body, refuseUpdate?.(body)),
   });
 }

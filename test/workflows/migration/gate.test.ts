@@ -195,6 +195,20 @@ test('gate: a table whose rows differ is repaired by `retry --repair`, and not c
   });
 });
 
+test('an approval whose notAfter is unclear: is refused with the cause', async () => {
+  await env.plain.withMigration(createStubSteps(['shop:a']), async (handle) => {
+    const { evidenceDigest: digest } = await until(handle, ({ canCutOver }) => canCutOver);
+    const approve = (notAfter: unknown) =>
+      handle
+        .executeUpdate('approveCutover', { args: [{ by: 'ann', digest, notAfter }] })
+        .catch((error) => error.cause.message);
+    expect(await approve('2999-01-01T00:00:00')).toContain('has no time zone');
+    expect(await approve('2999-02-31T00:00:00Z')).toContain('is not a time that exists');
+    expect(await approve(Date.UTC(2200, 0))).toContain('must be written as "2200-01-01T00:00:00.000Z"');
+    expect(await approve('2999-01-01 08:00:00 +0800')).toContain('approved by ann');
+  });
+});
+
 test.each([
   ['a pause', 'pause', 'paused by bob'],
   ['the time after which the approval is not valid', 'notAfter', 'it was valid until'],

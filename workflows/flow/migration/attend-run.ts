@@ -10,6 +10,7 @@ import { Inbox } from './inbox.ts';
 import { createLastKnownMemo } from './last-known.ts';
 import type { Approval, MessageName } from '../../contract/migration/messages.ts';
 import type { MigrationStatus } from '../../contract/migration/status.ts';
+import { refuseUnclearNotAfter } from './message-bodies.ts';
 import { MESSAGE_RULES } from './message-rules.ts';
 import { STATUS_QUERY } from '../../contract/workflow-types.ts';
 import { takeMessage } from '../take-message.ts';
@@ -166,6 +167,7 @@ function listenFor(inbox: Inbox, name: MessageName): void {
   takeMessage(name, {
     description,
     judge: (body) => judge(inbox, body),
+    refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
     notice: (message) => inbox.live.notice(message),
     getCode: () => (inbox.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),
   });

@@ -9,6 +9,7 @@ import type {
   Resume,
   RetryTable,
 } from '../../contract/migration/messages.ts';
+import { parseInstant } from '../../contract/parse-time.ts';
 
 /** The one JSON object a message carries. */
 export interface Body<B> {
@@ -51,6 +52,22 @@ export const readBody = {
   ),
   remark: body<Remark>({ by: 'your name' }, (raw) => mayHaveText(raw, 'by')),
 };
+
+/**
+ * The gate reads `notAfter` with `Date.parse`, as released runs did. That takes a time without a zone in the zone of whichever
+ * worker runs it, and February 31st as a day of March.
+ */
+export function refuseUnclearNotAfter(raw: unknown): string | undefined {
+  const written = isRecord(raw) ? raw['notAfter'] : undefined;
+  if (typeof written !== 'string' && typeof written !== 'number') return undefined;
+  // A day alone begins at 00:00 UTC on every worker.
+  const parsed = parseInstant(String(written).replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00Z'));
+  const field = `notAfter ${JSON.stringify(written).slice(0, 80)}`;
+  if ('rule' in parsed) return `${field} ${parsed.rule}`;
+  return Date.parse(String(written)) === parsed.ms
+    ? undefined
+    : `${field} must be written as "${new Date(parsed.ms).toISOString()}"`;
+}
 
 function body<B extends object>(example: B, isOfShape: (raw: Fields) => boolean): Body<B> {
   return {
