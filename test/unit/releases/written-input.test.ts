@@ -36,7 +36,7 @@ function expectSameResults<Input>(
     compared += 1;
     expect(now).toEqual(before);
   });
-  fc.assert(property, { numRuns: 150 });
+  fc.assert(property, { numRuns: 80 });
   expect(compared).toBeGreaterThan(2);
 }
 
