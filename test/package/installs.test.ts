@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
+import { defaultCacheDir } from '../../sandbox/host/folders.ts';
 import { startTemporal } from '../../sandbox/temporal/start-temporal.ts';
 import { COMMAND, expectUsable } from './expect-usable.ts';
 import { createForeignProject, readInstalledVersion, type Install, type Place } from './foreign-project.ts';
@@ -32,7 +33,7 @@ describe.each<Install>([
   });
 
   test("the worker starts without a warning of Node and without webpack's report", async () => {
-    await using temporal = await startTemporal({ stateDir: project.folder });
+    await using temporal = await startTemporal({ stateDir: project.folder, cacheDir: defaultCacheDir() });
     // The worker greets its clusters at its start. This gateway is the test's own server, which speaks no SSH.
     const [host, port] = temporal.address.split(':');
     await project.runOrFail(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', 'key']);
