@@ -62,7 +62,8 @@ function readHeaders({ headers, headersEnv }: AlertWebhook, options: AlertDelive
       throw toUndelivered(options.target, `the value of ${variable} cannot be used as the header ${name}`);
     }
   }
-  all.set('idempotency-key', options.message.id);
+  // The ID of a migration's alert may hold a table's name, and a header takes only Latin-1 without line breaks.
+  all.set('idempotency-key', options.message.id.replace(/[^ -~\xA0-\xFF]+/gu, encodeURIComponent));
   return all;
 }
 

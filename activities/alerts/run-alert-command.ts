@@ -1,4 +1,5 @@
 import { formatDuration } from '../../workflows/contract/quantities.ts';
+import { toJsonText } from '../../workflows/contract/plain-text.ts';
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { AlertCommand } from '../inventory/inventory.ts';
 import { type AlertDelivery, toUndelivered } from './alert-delivery.ts';
@@ -22,7 +23,7 @@ export async function runAlertCommand(command: AlertCommand, options: AlertDeliv
   const tail = collectTail(child);
   // A program that does not read its input is no error.
   child.stdin?.on('error', () => undefined);
-  child.stdin?.end(`${JSON.stringify(message)}\n`);
+  child.stdin?.end(`${toJsonText(message)}\n`);
   try {
     const failed = await waitForExit(child);
     signal.throwIfAborted();

@@ -16,6 +16,8 @@ import type { MigrateTablesInput } from '../../workflows/contract/migration/requ
 import type { ReplicateTablesInput } from '../../workflows/contract/migration/requests/replicate-tables.ts';
 import type { PlanReport } from '../../workflows/contract/migration/plan.ts';
 import { toCanonicalName, toPattern, toTablesName } from '../../workflows/contract/names.ts';
+import { toMarkdownSummary } from '../../workflows/contract/markdown.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { ClusterClient } from '../runs/cluster-client.ts';
 import { sendUpdate } from '../temporal/send-update.ts';
 
@@ -75,7 +77,7 @@ export class MigrationClient extends ClusterClient {
         input.name === undefined
           ? [`a ${noun} of these tables from ${input.source} to ${input.target} is already running as`, '']
           : [`the name "${input.name}" is in use by`, `; for another ${noun} choose another name`];
-      const message = `${what} ${workflowId}: \`temporal-hbase status ${workflowId}\` shows it${other}`;
+      const message = `${what} ${workflowId}: \`temporal-hbase status ${toShellWord(workflowId)}\` shows it${other}`;
       throw new Failure('run.active', message, {}, { cause: error });
     }
   }
@@ -184,5 +186,5 @@ function toUnnamed({ source, target, tables }: WaveInput): string {
 }
 
 function toSummary({ source, target, tables }: WaveInput): string {
-  return `${source} → ${target}: ${tables.map(toPattern).join(', ')}`.slice(0, 180);
+  return toMarkdownSummary(`${source} → ${target}: ${tables.map(toPattern).join(', ')}`);
 }

@@ -150,3 +150,13 @@ test('a target with both: the command runs after the webhook, and either failing
   await failureOf(deliver({ name: 'both', ...(webhook && { webhook }), ...(command && { command }) }));
   expect(hook.received).toHaveLength(1);
 });
+
+test('a webhook gets an ID that no header can hold percent-encoded, and the exact one in the body', async () => {
+  await using hook = await startWebhook();
+  const message = { ...MESSAGE, id: 'run/blocked/u:用户' };
+  const target = toWebhook({ url: hook.url });
+  await deliverAlert({ target, message, environment: {}, signal: new AbortController().signal });
+  expect(hook.received).toMatchObject([
+    { headers: { 'idempotency-key': 'run/blocked/u:%E7%94%A8%E6%88%B7' }, body: { id: message.id } },
+  ]);
+});
