@@ -3,7 +3,7 @@ import type { RangeDigest } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import type { ContentDigest } from '../../workflows/contract/comparing/compare-tables.ts';
 
-/** Two digests can only be compared if they were made of equal pages. */
+/** WARNING: digests are only equal if their pages are, and the backups of 0.1.0 hold digests of such pages. */
 const PAGE_ROWS = 5_000;
 const RANGES_AT_ONCE = 4;
 

@@ -2,7 +2,14 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { Failure } from '../../workflows/contract/failure.ts';
-import { isAlive, type ProcessRecord, removeRecord, stopProcess, stopRecordedProcesses } from '../host/processes.ts';
+import {
+  isAlive,
+  type ProcessRecord,
+  removeRecord,
+  signal,
+  stopProcess,
+  stopRecordedProcesses,
+} from '../host/processes.ts';
 import type { HBaseLineName } from '../host/versions.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { toDefaultFs, toHost } from './conf.ts';
@@ -16,6 +23,8 @@ export interface StartedHBaseCluster extends AsyncDisposable {
   readonly binDir: string;
   readonly confDir: string;
   readonly logsDir: string;
+  /** `127.0.0.1:<port>`: the cluster key without its znode. */
+  readonly zkQuorum: string;
   /** `127.0.0.1:<port>:/hbase`, as `add_peer` takes it; `localhost` for both where clients log in. */
   readonly clusterKey: string;
   /** `hdfs://127.0.0.1:<port>/hbase`. */
@@ -31,11 +40,16 @@ export interface StartedHBaseCluster extends AsyncDisposable {
   killRegionServer(index: number): Promise<void>;
   /** Starts a killed region server again, at the same port; returns when it serves. */
   startRegionServer(index: number): Promise<void>;
+  /** SIGSTOP, as a long garbage collection. After the session time-out the master takes the server for dead. */
+  pauseRegionServer(index: number): void;
+  /** SIGCONT. A server that was taken for dead aborts. */
+  resumeRegionServer(index: number): void;
 }
 
 export function createHandle(place: ClusterPlace, state: ClusterState, records: ProcessRecord[]): StartedHBaseCluster {
   const processes = [...records];
   const defaultFs = toDefaultFs(state);
+  const zkQuorum = `${toHost(state)}:${state.ports.zooKeeper}`;
   const stop = () => stopCluster(place, state);
   return {
     name: state.name,
@@ -43,7 +57,8 @@ export function createHandle(place: ClusterPlace, state: ClusterState, records: 
     binDir: place.folders.binDir,
     confDir: place.folders.confDir,
     logsDir: place.folders.logsDir,
-    clusterKey: `${toHost(state)}:${state.ports.zooKeeper}:/hbase`,
+    zkQuorum,
+    clusterKey: `${zkQuorum}:/hbase`,
     rootDir: `${defaultFs}/hbase`,
     defaultFs,
     regionServers: state.regionServers.length,
@@ -60,6 +75,8 @@ export function createHandle(place: ClusterPlace, state: ClusterState, records: 
     startRegionServer: async (index) => {
       processes.push(await startRegionServer({ place, state, processes, index }));
     },
+    pauseRegionServer: (index) => signal(getRegionServer(state, processes, index), 'SIGSTOP'),
+    resumeRegionServer: (index) => signal(getRegionServer(state, processes, index), 'SIGCONT'),
   };
 }
 

@@ -78,6 +78,8 @@ export interface StartedWriter extends AsyncDisposable {
   readRefusals(): Promise<RefusalPeriod[]>;
   /** Waits until so many more operations have been acknowledged. */
   waitForAcknowledged(count: number, timeoutMs?: number): Promise<void>;
+  /** Operations a second; 0 pauses the writer. */
+  setRate(rate: number): Promise<void>;
   /** Moves tables (default: all) to the named cluster, as the switch script does; returns once each was written there. */
   switchTo(cluster: string, tables?: readonly string[]): Promise<void>;
   /** Holds all writes back; returns when none is in flight. */
@@ -179,6 +181,7 @@ function createHandle(handle: Handle): StartedWriter {
     readLedger,
     readPauses: async () => listWritePauses(await readLedger()),
     readRefusals: async () => listRefusalPeriods(await readLedger()),
+    setRate: (rate) => tell(folder, { file: 'rate', text: String(rate) }),
     waitForAcknowledged: (count, timeoutMs = 60_000) => waitForAcknowledged(handle, { count, timeoutMs }),
     switchTo: (cluster, tables = []) => request(handle, ['switch', cluster, ...tables]),
     fence: () => request(handle, ['fence']),

@@ -59,7 +59,7 @@ async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport
     backedUp,
     root: root.name,
     cluster: request.cluster,
-    tables: restored,
+    tables: restored.map((table) => withReplayed(table, replayed)),
     ...(replayed === undefined ? {} : { replayed }),
     bytes: restored.reduce((sum, { bytes }) => sum + bytes, 0),
     durationMs: Date.now() - startedMs,
@@ -149,6 +149,14 @@ async function compareImported(
   const what = { run: ref, root, backupId, table: planned };
   await step('compareFiles', what, { summary: `read the imported files of ${table}` });
   return { compared: 'equal' };
+}
+
+/** A step that a worker of 0.2.0 ran has no counts by table. */
+function withReplayed(table: RestoredTable, replayed: ReplayedWals | undefined): RestoredTable {
+  const edits = replayed?.editsByTable?.[table.from];
+  if (replayed === undefined || edits === undefined) return table;
+  const { wals, bytes, entries } = replayed;
+  return { ...table, replayed: { wals, bytes, entries, edits } };
 }
 
 async function publish({ plan, ref, live }: Operation<RestorePlan>, table: PlannedRestore): Promise<void> {

@@ -1,5 +1,6 @@
 import { type Health, HEALTH_WORDS } from './findings.ts';
 import type { ClusterName } from './names.ts';
+import { toChatText } from './plain-text.ts';
 
 /** What a migration sends alerts about. WARNING: in alerts that programs read; never rename one. */
 export type AlarmCode =
@@ -53,6 +54,8 @@ export interface AlertMessage {
   root: string;
   level: Health;
   code: TroubleCode | AlarmCode | 'test';
+  /** The same as `code`, for receivers written against 0.1.0. Every message that is delivered has it. */
+  kind?: AlertMessage['code'];
   /** Set only in an alert about a migration. `set` and `root` are then empty, and `cluster` is the source. */
   migration?: { workflowId: string; target: ClusterName };
   /** What the problem is about, such as a file, a table or a part of the schedule. */
@@ -81,7 +84,7 @@ export function toAlertText({ event, level, since, message, place }: TextParts):
     recovered: `recovered from: ${message}`,
     test: message,
   };
-  return `[${HEALTH_WORDS[level]}] ${place}: ${what[event]}`.replace(/\s+/g, ' ');
+  return toChatText(`[${HEALTH_WORDS[level]}] ${place}: ${what[event]}`);
 }
 
 /** The message of `backup alert test`. */

@@ -67,4 +67,11 @@ export interface ClusterReport {
   facts: ClusterFact[];
   /** Worst first. */
   findings: Finding[];
+  /** This and the keys below are those of a row of 0.1.0. They show the worst finding; `health` if there is none. */
+  fact: string;
+  value: string;
+  level: 'OK' | 'WARN' | 'FAILED';
+  fix?: string;
+  /** The gateway that did not answer. */
+  host?: string;
 }

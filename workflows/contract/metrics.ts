@@ -61,7 +61,7 @@ export const METRICS = {
   troubles: spec(
     ['temporal_hbase_backup_troubles', 'gauge', 'count'],
     [...SET, 'level'],
-    'Problems of the set, by level `warn` and `error`',
+    'Problems of the set, by level `warn` and `error`; `critical` repeats `error`, so always select a level',
   ),
   gaps: spec(
     ['temporal_hbase_backup_wal_chain_gap', 'gauge', 'count'],

@@ -80,7 +80,8 @@ function decideTrouble(
   { trouble, stood, at }: { trouble: Trouble; stood: StandingTrouble | undefined; at: string },
 ): AlertDecision {
   const message = trouble.message.slice(0, MOST_LETTERS);
-  const told: StandingTrouble = { since: at, toldAt: at, ...stood, set: seen.watched.set, ...trouble, message };
+  const { set } = seen.watched;
+  const told: StandingTrouble = { since: at, toldAt: at, ...stood, set, ...trouble, kind: trouble.code, message };
   const isWorse = stood?.level === 'warn' && trouble.level === 'error';
   if (stood === undefined || isWorse) {
     const standing = { ...told, toldAt: at };
@@ -124,6 +125,7 @@ function toMessage({ watched, status }: SeenSet, { event, trouble, at }: AlertOc
     root,
     level,
     code,
+    kind: code,
     subject,
     message,
     text: toAlertText({ event, level, since, message, place: `backups of ${set} (${cluster} → ${root})` }),

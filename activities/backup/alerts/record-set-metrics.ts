@@ -32,6 +32,8 @@ export function recordSetMetrics(metrics: Metrics | undefined, { watched, status
   for (const level of ['warn', 'error'] as const) {
     const count = problems.filter((problem) => problem.level === level).length;
     metrics.record(METRICS.troubles, count, { ...labels, level });
+    // Alert rules and dashboards written against 0.1.0 select this label, and would stay silent without it.
+    if (level === 'error') metrics.record(METRICS.troubles, count, { ...labels, level: 'critical' });
   }
   const { rpoMs, provenMs: provenObjectiveMs } = objective;
   if (rpoMs !== undefined) metrics.record(METRICS.rpo, rpoMs / 1_000, labels);

@@ -20,10 +20,13 @@ export const sendAlert = defineActivity({
       throw new Failure('request.invalid', `${file} has no alert target "${name}"; known targets: ${known}`);
     }
     const count = (outcome: string): void => deps.metrics?.record(METRICS.alerts, 1, { target: name, outcome });
-    await deliverAlert({ target, message, environment: process.env, signal: ctx.signal }).catch((error: unknown) => {
-      count('failed');
-      throw error;
-    });
+    const body = { ...message, kind: message.code };
+    await deliverAlert({ target, message: body, environment: process.env, signal: ctx.signal }).catch(
+      (error: unknown) => {
+        count('failed');
+        throw error;
+      },
+    );
     count('delivered');
     return { changed: true };
   },

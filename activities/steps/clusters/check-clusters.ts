@@ -1,6 +1,7 @@
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { toFinalHint } from '../../../workflows/contract/failures.ts';
-import { type ClusterReport, compareLevels, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
+import { type ClusterReport, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
+import { toClusterReport } from '../../../workflows/contract/cluster-report.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { judgeOwnPorts } from '../../facts/closed-ports.ts';
@@ -51,19 +52,20 @@ async function checkOne(cluster: ClusterName, world: StepWorld): Promise<Cluster
     // The fence guard must go on when the worker's connection is gone: that is when it is needed.
     ...judgeGateways(cluster, survival ?? []),
   ];
-  return { cluster, facts: [...describeCluster(side), ...phoenix], findings: findings.toSorted(compareLevels) };
+  return toClusterReport({ cluster, facts: [...describeCluster(side), ...phoenix], findings });
 }
 
 async function checkRoot(cluster: ClusterName, uri: string, { deps }: StepWorld): Promise<ClusterReport> {
   const findings = await readRootFindings(await deps.cluster(cluster), uri);
   const verdict = worstLevel(findings) === 'error' ? 'no' : 'yes';
-  return { cluster, facts: [{ fact: `can start on ${uri}`, value: verdict }], findings };
+  return toClusterReport({ cluster, facts: [{ fact: `can start on ${uri}`, value: verdict }], findings });
 }
 
 function toUnanswered(cluster: ClusterName, error: unknown): ClusterReport {
   if (!(error instanceof Failure)) throw error;
-  const { code, message } = error;
-  return { cluster, facts: [], findings: [{ code, level: 'error', cluster, message, fix: toFinalHint(code) }] };
+  const { code, message, place } = error;
+  const findings: Finding[] = [{ code, level: 'error', cluster, message, fix: toFinalHint(code) }];
+  return toClusterReport({ cluster, facts: [], findings, host: place.host });
 }
 
 async function checkStateFolder(name: ClusterName, { deps }: StepWorld): Promise<Finding[]> {

@@ -168,4 +168,6 @@ export interface ReplayedWals {
   entries: number;
   /** Edits of these tables in the WALs that were read, also those after the instant. */
   edits: number;
+  /** The same for each table, by its name in the backup. */
+  editsByTable?: Record<TableName, number>;
 }

@@ -62,6 +62,8 @@ export interface RestoredTable {
   compared: 'equal' | 'not-compared';
   /** Why it was not compared. */
   why?: string;
+  /** With an instant: the one replay of all tables, with the `edits` of this table. */
+  replayed?: Omit<ReplayedWals, 'editsByTable'>;
   /** Snapshot of the table as it was before the restore. It stays until someone deletes it. */
   failsafe?: SnapshotName;
 }

@@ -61,6 +61,8 @@ export interface VerificationVerdict extends ComparedRows {
   method: 'agents' | 'jobs' | 'counts';
   /** Whole table, or rows touched since `provenUntilMs` of the verdict before. */
   scope: 'table' | 'window';
+  /** How long the first read of everything took, without reading again the rows that differed. */
+  lookMs?: number;
   /** Source clock, ms: writes acknowledged before this are covered by the verdict. */
   provenUntilMs: number;
   /** Up to 10 row keys, hex, only with `verify.showKeys`; otherwise the file on the gateway is named. */

@@ -33,6 +33,8 @@ async function compare(input: CompareScratchInput, world: StepWorld): Promise<Dr
   const list = await catalogue.readFiles(record, recorded);
   const changed = await findChanged({ run, cluster, table: table.from, files: list.files }, world);
   const found = await digest(input, { cluster, recorded }, world);
+  // A backup of 0.1.0 has no digests of files. Only its digest of all cells shows that a file has changed since.
+  const backedUp = table.everyNthRegion === undefined ? recorded.content : undefined;
   return {
     rows: found.rows,
     cells: found.cells,
@@ -43,6 +45,7 @@ async function compare(input: CompareScratchInput, world: StepWorld): Promise<Dr
       ...compareFiles(list, (await cluster.listSnapshotFiles({ name: table.snapshot })) ?? []),
       ...changed.slice(0, MOST_TOLD).map(describeChanged),
       ...compareContent(content, found),
+      ...(backedUp === undefined ? [] : compareContent(backedUp, content).map((what) => `in the root, ${what}`)),
     ].map((what) => `${table.from}: ${what}`),
   };
 }

@@ -1,4 +1,4 @@
-import type { JudgedSets, WatchedSet, WatchState } from '../../../../workflows/contract/backup/alerts.ts';
+import type { JudgedSets, WatchedSet } from '../../../../workflows/contract/backup/alerts.ts';
 import type { ArchiveOverview } from '../../../../workflows/contract/backup/archive.ts';
 import { judgeSet } from '../../../../workflows/contract/backup/judge-set.ts';
 import { WATCH } from '../../../../workflows/contract/backup/requests/watch-backups.ts';
@@ -9,6 +9,7 @@ import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { decideAlerts, type SeenSet } from '../../../backup/alerts/decide-alerts.ts';
 import { recordSetMetrics } from '../../../backup/alerts/record-set-metrics.ts';
+import { toWatchState } from '../../../backup/alerts/watch-state.ts';
 import { readOverview } from '../../../backup/wals/read-overview.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { withRoot } from '../../../backup/roots/with-root.ts';
@@ -30,7 +31,7 @@ export const judgeBackups = defineActivity({
     for (const watched of parsed.request.sets) seen.push(await seeSet(watched, world));
     const nowMs = world.deps.nowMs();
     for (const { watched, status } of seen) recordSetMetrics(world.deps.metrics, { watched, status, nowMs });
-    const state = decideAlerts({ seen, before: toState(before), nowMs });
+    const state = decideAlerts({ seen, before: toWatchState(before), nowMs });
     const sets = seen.flatMap(({ status }) => (status === undefined ? [] : [summarise(status)]));
     return { at: new Date(nowMs).toISOString(), sets, state };
   },
@@ -39,15 +40,6 @@ export const judgeBackups = defineActivity({
 /** It goes into a history with every watch. */
 function summarise({ set, level, problems }: SetStatus): JudgedSets['sets'][number] {
   return { set, level, problems: problems.slice(0, MOST_PROBLEMS).map(({ message }) => message.slice(0, 300)) };
-}
-
-/**
- * Reads the state of the previous run. It is empty if the schedule was created again, or if another version wrote it.
- */
-export function toState(before: unknown): WatchState {
-  const state = (before as { formatVersion?: unknown; state?: Partial<WatchState> } | null | undefined)?.state;
-  const { standing, outbox } = state ?? {};
-  return Array.isArray(standing) && Array.isArray(outbox) ? { standing, outbox } : { standing: [], outbox: [] };
 }
 
 async function seeSet(watched: WatchedSet, world: StepWorld): Promise<SeenSet> {

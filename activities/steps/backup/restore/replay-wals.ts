@@ -60,7 +60,7 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
   }
   const { version } = await cluster.readFacts();
   const size = parseVersion(version).major < 2 ? 1 : WALS_OF_A_JOB;
-  const total: ReplayedWals = { wals: wals.length, bytes: 0, entries: 0, edits: 0 };
+  const total = { wals: wals.length, bytes: 0, entries: 0 };
   for (let at = 0; at < wals.length; at += size) {
     const part = wals.slice(at, at + size);
     const job = toJob(input, { part, inputs: inputs.slice(at, at + size), fromMs, number: at / size });
@@ -69,10 +69,12 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
     total.bytes += part.reduce((sum, { bytes }) => sum + bytes, 0);
     world.ctx.progress({ phase: 'replaying WALs', done: at + part.length, total: wals.length, unit: 'wals' });
   }
-  total.edits = wals
-    .flatMap(({ tables }) => tables)
-    .reduce((sum, one) => sum + (names.has(one.table) ? one.edits : 0), 0);
-  return total;
+  const edits = [...names].map((table) => [table, countEdits(wals, table)] as const);
+  return { ...total, edits: edits.reduce((sum, [, count]) => sum + count, 0), editsByTable: Object.fromEntries(edits) };
+}
+
+function countEdits(wals: readonly ArchivedWal[], table: TableName): number {
+  return wals.flatMap(({ tables }) => tables).reduce((sum, one) => sum + (one.table === table ? one.edits : 0), 0);
 }
 
 /** It has edits of the tables in this time, according to its index. */

@@ -36,9 +36,12 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const { record } = await openSide(run, world);
   const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run) } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
-  const look = await lookOnce(input, { comparison: await startComparison(input, world), world });
+  const comparison = await startComparison(input, world);
+  const look = await lookOnce(input, { comparison, world });
+  const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
-  return { ...(await judgeTable({ run, scope: 'table', showKeys, live, ...look, ...repair }, world.deps)), proof };
+  const verdict = await judgeTable({ run, scope: 'table', showKeys, live, ...look, ...repair }, world.deps);
+  return { ...verdict, proof, lookMs };
 }
 
 async function lookOnce(

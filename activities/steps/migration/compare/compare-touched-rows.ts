@@ -57,7 +57,7 @@ async function compareAll(input: CompareTouchedInput, world: StepWorld): Promise
   );
   const walBytes = sides.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
   return {
-    verdicts: judged.flatMap((one) => ('verdict' in one ? [one.verdict] : [])),
+    verdicts: judged.flatMap((one) => ('verdict' in one ? [{ ...one.verdict, lookMs }] : [])),
     failures: judged.flatMap((one) => ('failure' in one ? [one.failure] : [])),
     walBytes,
     lookMs,

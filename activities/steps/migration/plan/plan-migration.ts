@@ -3,6 +3,7 @@ import type {
   MigrationRequest,
   PlanMigrationInput,
 } from '../../../../workflows/contract/migration/plan.ts';
+import type { Finding } from '../../../../workflows/contract/findings.ts';
 import { digestUse, type InventoryUse } from '../../../inventory/digest.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
@@ -41,7 +42,7 @@ async function plan(
   const findings = runPreflight(facts);
   if (isPreview !== true || findings.some(({ level }) => level === 'error')) {
     const refusal = `${request.source} → ${request.target} cannot be ${isStanding === true ? 'replicated' : 'migrated'} yet`;
-    requireAcceptable(findings, { refusal, acceptWarnings: request.acceptWarnings });
+    requireAcceptable(findings, { refusal, acceptWarnings: listAccepted(request, findings) });
   }
   const { deps } = world;
   // Else days of copying would pass before the first fence guard says so.
@@ -86,4 +87,11 @@ async function resolve(request: MigrationRequest, { deps, ctx }: StepWorld): Pro
   const { tables, problems } = resolveTables(patterns, { existing, cluster: request.source });
   refuse(problems, request.standing !== undefined);
   return tables;
+}
+
+/** Release 0.1.0 called `disk.nearly-full` of the source `disk.source-nearly-full`. That name never accepts a full target. */
+function listAccepted({ source, acceptWarnings }: MigrationRequest, findings: Finding[]): string[] {
+  const isOnlySource = findings.every(({ code, cluster }) => code !== 'disk.nearly-full' || cluster === source);
+  const hasOldName = acceptWarnings.includes('disk.source-nearly-full');
+  return hasOldName && isOnlySource ? [...acceptWarnings, 'disk.nearly-full'] : acceptWarnings;
 }

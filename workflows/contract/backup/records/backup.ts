@@ -36,6 +36,8 @@ const backedUpTable = z.looseObject({
    * no earlier backup had read them. Absent without `digests`.
    */
   read: z.looseObject({ files: size, bytes: size }).optional(),
+  /** Only in backups of 0.1.0 with `digests`: a digest of all cells, with which a drill compares. */
+  content: z.looseObject({ rows: size, cells: size, digest: z.string() }).optional(),
 });
 export type BackedUpTable = KnownFields<z.output<typeof backedUpTable>>;
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { toState } from '../../../../../activities/steps/backup/health/judge-backups.ts';
+import { toWatchState } from '../../../../../activities/backup/alerts/watch-state.ts';
 import { decideAlerts, type SeenSet } from '../../../../../activities/backup/alerts/decide-alerts.ts';
 import type { WatchedSet, WatchState } from '../../../../../workflows/contract/backup/alerts.ts';
 import type { Trouble } from '../../../../../workflows/contract/backup/set-status.ts';
@@ -170,6 +170,6 @@ test('alerts: in whatever order troubles come and go, each is raised before it r
 test.each([undefined, null, 'x', {}, { state: {} }, { formatVersion: 1, state: { standing: 1, outbox: [] } }])(
   'state: %j of a watch before is a fresh start',
   (before) => {
-    expect(toState(before)).toEqual(EMPTY);
+    expect(toWatchState(before)).toEqual(EMPTY);
   },
 );

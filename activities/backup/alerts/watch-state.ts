@@ -1,0 +1,28 @@
+import type { WatchState } from '../../../workflows/contract/backup/alerts.ts';
+
+/**
+ * Reads the state in the result of the previous watch, whichever release wrote it. The state is empty for the first run
+ * of a schedule.
+ */
+export function toWatchState(before: unknown): WatchState {
+  const { standing, outbox } = (before as { state?: Partial<WatchState> } | null | undefined)?.state ?? {};
+  if (!Array.isArray(standing) || !Array.isArray(outbox)) return { standing: [], outbox: [] };
+  return {
+    standing: standing.map((trouble) => withTodaysLevel(withCode(trouble))),
+    outbox: outbox.map(({ target, message }) => {
+      const status = message.status && withTodaysLevel(message.status);
+      return { target, message: { ...withTodaysLevel(withCode(message)), status } };
+    }),
+  };
+}
+
+/** Release 0.1.0 stored only `kind`, and 0.2.0 only `code`. */
+function withCode<T extends { code?: string; kind?: string }>(stored: T): T {
+  const code = stored.code ?? stored.kind;
+  return { ...stored, code, kind: code };
+}
+
+/** Release 0.1.0 called the worst level `critical`. */
+function withTodaysLevel<T extends { level: string }>(stored: T): T {
+  return stored.level === 'critical' ? { ...stored, level: 'error' } : stored;
+}
