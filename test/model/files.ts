@@ -11,6 +11,8 @@ export interface FileNode {
   isLost?: true;
   /** What a modelled file holds: a manifest, or the cells of an HFile. */
   payload?: unknown;
+  /** Of a file from the model of an earlier release, which computed the digest in another way. */
+  sha256?: string;
 }
 
 /** As HDFS says it. */
@@ -18,8 +20,8 @@ export function describeLoss(path: string): string {
   return `org.apache.hadoop.hdfs.BlockMissingException: Could not obtain block: BP-1-127.0.0.1-1:blk_1_1 file=${path}`;
 }
 
-export function digestNode({ content, payload = null }: FileNode): string {
-  return digestOf({ content, payload });
+export function digestNode({ content, payload = null, sha256 }: FileNode): string {
+  return sha256 ?? digestOf({ content, payload });
 }
 
 /** One HDFS: files by absolute path; folders are what the paths imply. */
