@@ -1,9 +1,11 @@
 import { commandForLiving } from '../../workflows/contract/both/living-run.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
 import { FAILURES } from '../../workflows/contract/failures.ts';
 import type { CleanReport } from '../../workflows/contract/notes.ts';
 import type { RunOverview } from '../../workflows/contract/both/run-overview.ts';
 import type { Side } from '../../workflows/contract/run.ts';
 import { confirm, isAsked } from '../terminal/confirm.ts';
+import type { ConnectedClient } from '../temporal/connect.ts';
 import { requireWorker } from '../temporal/require-worker.ts';
 import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
@@ -24,7 +26,8 @@ export const leaksCommand = defineCommand<object>({
     await requireWorker(connected);
     const client = new ClusterClient(toClientOptions(connected, output));
     const { withArchiveUse } = await import('../backup/read-archive-use.ts');
-    const runs = await withArchiveUse(connected.client, await client.findLeaks(runId), context.nowMs());
+    const found = await withArchiveUse(connected.client, await client.findLeaks(runId), context.nowMs());
+    const runs = await markStuck(connected, found);
     output.document(runs);
     if (runs.length === 0) output.line('no run has left anything on the clusters');
     for (const line of runs.flatMap((run) => formatRun(run, context.nowMs()))) output.line(line);
@@ -32,7 +35,19 @@ export const leaksCommand = defineCommand<object>({
   },
 });
 
-function formatRun(overview: RunOverview, nowMs: number): string[] {
+/** `stuck`: its workflow is running, and no worker can continue it. */
+type MarkedRun = RunOverview & { stuck?: true };
+
+async function markStuck({ client }: ConnectedClient, runs: RunOverview[]): Promise<MarkedRun[]> {
+  const { findStuckRuns } = await import('../temporal/find-stuck-runs.ts');
+  const running = runs.flatMap(({ run, workflow }) => (workflow === 'running' ? [run.workflowId] : []));
+  const stuck = await findStuckRuns(client, running);
+  return runs.map((one) =>
+    one.workflow === 'running' && stuck.has(one.run.workflowId) ? { ...one, stuck: true } : one,
+  );
+}
+
+function formatRun(overview: MarkedRun, nowMs: number): string[] {
   const { run, workflow, notes, claims, marks, unreadable, archive } = overview;
   if (unreadable !== undefined) return [`cannot read cluster ${run.source}: ${unreadable}`];
   const where = run.source === run.target ? run.source : `${run.source} → ${run.target}`;
@@ -52,8 +67,12 @@ function formatRun(overview: RunOverview, nowMs: number): string[] {
   ];
 }
 
-function toAdvice(overview: RunOverview): string {
+function toAdvice(overview: MarkedRun): string {
   const clean = `temporal-hbase clean ${toShellWord(overview.run.runId)}`;
+  if (overview.stuck) {
+    const terminate = `temporal workflow terminate --workflow-id ${toShellWord(overview.run.workflowId)}`;
+    return `no worker can continue it (workflow.stuck): start workers of its version; or ${terminate}, then ${clean}`;
+  }
   if (overview.workflow === 'running') return `running: ${commandForLiving(overview)}`;
   if (overview.workflow === 'ended') return `clean it: ${clean} --dry-run`;
   return `Temporal does not know it; if you are sure that it has ended: ${clean} --dry-run, then ${clean} --force`;
@@ -85,9 +104,19 @@ async function clean({ flags, arguments: [runId = ''], context, output }: Comman
   await requireWorker(connected);
   const client = new ClusterClient(toClientOptions(connected, output));
   const input = { runId, dropTargetTables: flags.dropTargetTables === true, force: flags.force === true };
+  const cleanRun = (dryRun: boolean): Promise<CleanReport> =>
+    client.cleanRun({ ...input, dryRun }).catch(async (error: unknown) => {
+      const { toReportedFailure } = await import('../temporal/reported-failure.ts');
+      if (toReportedFailure(error).code !== 'run.active') throw error;
+      // The advice of `run.active` is a cancel, which a stuck run cannot take.
+      const [found] = await markStuck(connected, await client.findLeaks(runId));
+      if (found?.stuck !== true) throw error;
+      const message = `The workflow ${found.run.workflowId} of run ${runId} is still running, and no worker can continue it.`;
+      throw new Failure('workflow.stuck', message, {}, { cause: error });
+    });
   const isDry = flags.dryRun === true;
   if (!isDry && isAsked(context, { isAgreed: flags.yes === true })) {
-    const planned = await client.cleanRun({ ...input, dryRun: true });
+    const planned = await cleanRun(true);
     for (const line of formatReport(planned)) output.note(line);
     const question =
       planned.outcome === 'completed' ? `Complete ${planned.workflowId}?` : `Undo ${planned.workflowId}?`;
@@ -96,7 +125,7 @@ async function clean({ flags, arguments: [runId = ''], context, output }: Comman
       return 1;
     }
   }
-  const report = await client.cleanRun({ ...input, dryRun: isDry });
+  const report = await cleanRun(isDry);
   output.document(report);
   for (const line of formatReport(report)) output.line(line);
   return report.leaks.length === 0 ? 0 : 9;

@@ -2,26 +2,31 @@ import { type Client, WorkflowFailedError } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import { isLastKnown, LAST_KNOWN, type LastKnown } from '../../workflows/contract/migration/last-known.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
-import { readUnattended, type UnattendedRun } from '../temporal/read-unattended.ts';
+import { readUnattended, type Unanswered, type UnattendedRun } from '../temporal/read-unattended.ts';
+import { isOpen } from '../temporal/workflow-states.ts';
 import type { StatusView } from '../render/migration/migration-status.ts';
 
 export interface UnattendedMigration extends UnattendedRun {
   lastKnown?: LastKnown;
 }
 
-export function isAttended(view: StatusView | UnattendedMigration): view is StatusView {
+export interface AttendedMigration extends StatusView {
+  /** Temporal's own word for its state, e.g. `TERMINATED`. */
+  workflow: string;
+}
+
+export type MigrationView = AttendedMigration | UnattendedMigration;
+
+export function isAttended(view: MigrationView): view is AttendedMigration {
   return 'status' in view;
 }
 
 /** Reads it without asking any worker. A run that has ended has its report in its history. */
-export async function readUnattendedMigration(
-  client: Client,
-  wanted: { workflowId: string; nowMs: number },
-): Promise<StatusView | UnattendedMigration> {
-  const { view, memo, isOpen } = await readUnattended(client, wanted);
-  const report = isOpen ? undefined : await readReport(client, wanted.workflowId);
-  const { pending, nowMs } = view;
-  if (report !== undefined) return { status: report, progress: [], pending, nowMs };
+export async function readUnattendedMigration(client: Client, wanted: Unanswered): Promise<MigrationView> {
+  const { view, memo } = await readUnattended(client, wanted);
+  const report = isOpen(view.workflow) ? undefined : await readReport(client, wanted.workflowId);
+  const { pending, nowMs, workflow } = view;
+  if (report !== undefined) return { status: report, progress: [], pending, nowMs, workflow };
   const lastKnown = memo?.[LAST_KNOWN];
   return { ...view, ...(isLastKnown(lastKnown) ? { lastKnown } : {}) };
 }

@@ -3,6 +3,7 @@ import { formatSince } from '../../workflows/contract/quantities.ts';
 import type { UnattendedRun } from '../temporal/read-unattended.ts';
 import { formatLastFailure, formatTrying } from './pending.ts';
 import { toWorkerCommand } from '../temporal/silence.ts';
+import { isOpen } from '../temporal/workflow-states.ts';
 
 /** A worker that waits for work polls again within a minute. */
 const POLL_LASTS_MS = 70_000;
@@ -10,12 +11,25 @@ const POLL_LASTS_MS = 70_000;
 /** What is known of a run while no worker answers for it, and what to do; `known` is what its product knows. */
 export function formatUnattended(view: UnattendedRun, known: readonly string[] = []): string[] {
   const { workflowId, workflow, taskQueue, pending, stuck, nowMs } = view;
+  if (!isOpen(workflow)) return formatEnd(view, known);
   return [
     `${workflowId}: ${formatWhy(view)}; Temporal shows it as ${workflow}`,
     ...known.map((line) => `  ${line}`),
     ...pending.map((step) => `  pending: ${formatTrying(step, nowMs)}`),
     `  ${formatWorker(view)}`,
     stuck === undefined ? `  start one: ${toWorkerCommand(taskQueue)}` : `  do: ${FAILURES['workflow.stuck'].hint}`,
+  ];
+}
+
+/** A run that has ended without a report, for example by a terminate. No worker changes that. */
+export function formatEnd(
+  { workflowId, workflow }: Pick<UnattendedRun, 'workflowId' | 'workflow'>,
+  known: readonly string[],
+): string[] {
+  return [
+    `${workflowId}: has ended without a report; Temporal shows it as ${workflow}`,
+    ...known.map((line) => `  ${line}`),
+    '  do: `temporal-hbase leaks` lists what it left on the clusters, and `temporal-hbase clean <run-id>` removes that',
   ];
 }
 
@@ -26,11 +40,14 @@ export function formatUnattendedLine(view: UnattendedRun, known: readonly string
 }
 
 function formatWhy({ stuck }: UnattendedRun): string {
-  return stuck === undefined ? 'no worker answers' : 'no worker can continue it';
+  return stuck === undefined ? 'no worker answers' : 'no worker can continue it (workflow.stuck)';
 }
 
 function formatWorker({ taskQueue, polledAt, seenAt, stuck, nowMs }: UnattendedRun): string {
-  if (stuck !== undefined) return `its workflow task fails: attempt ${stuck.attempt}${formatLastFailure(stuck, nowMs)}`;
+  if (stuck !== undefined) {
+    if (stuck.attempt === undefined) return stuck.message;
+    return `its workflow task fails: attempt ${stuck.attempt}${formatLastFailure(stuck, nowMs)}`;
+  }
   const queue = `the task queue "${taskQueue}"`;
   if (polledAt === undefined) {
     const seen = seenAt === undefined ? '' : `; one was last seen ${formatSince(seenAt, nowMs)} ago`;

@@ -1,4 +1,4 @@
-import type { Client } from '@temporalio/client';
+import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
@@ -33,18 +33,25 @@ const ASKED_AT_ONCE = 8;
 
 /** What runs now of a run and of its children. Needs no worker. */
 export async function readPending(client: Client, workflowId: string): Promise<PendingStep[]> {
-  const raw = await describe(client, workflowId);
-  const children = (raw.pendingChildren ?? []).flatMap(({ workflowId: id }) => (id ? [id] : []));
-  const ofChildren = await inParallel({ items: children, limit: ASKED_AT_ONCE }, async (id) =>
-    readSteps(client, { workflowId: id, raw: await describe(client, id) }),
-  );
-  const own = await readSteps(client, { workflowId, raw });
-  return [...own, ...ofChildren.flat()].map((one) => withTable(one, workflowId));
+  return (await describeRun(client, workflowId)).pending;
 }
 
-async function describe(client: Client, workflowId: string): Promise<RunDescription> {
-  const { raw } = await lookAgain({ what: workflowId }, () => client.workflow.getHandle(workflowId).describe());
-  return raw;
+/** The same, with Temporal's own word for the state of the run, e.g. `RUNNING`. */
+export async function describeRun(
+  client: Client,
+  workflowId: string,
+): Promise<{ workflow: string; pending: PendingStep[] }> {
+  const { raw, status } = await describe(client, workflowId);
+  const children = (raw.pendingChildren ?? []).flatMap(({ workflowId: id }) => (id ? [id] : []));
+  const ofChildren = await inParallel({ items: children, limit: ASKED_AT_ONCE }, async (id) =>
+    readSteps(client, { workflowId: id, raw: (await describe(client, id)).raw }),
+  );
+  const own = await readSteps(client, { workflowId, raw });
+  return { workflow: status.name, pending: [...own, ...ofChildren.flat()].map((one) => withTable(one, workflowId)) };
+}
+
+function describe(client: Client, workflowId: string): Promise<WorkflowExecutionDescription> {
+  return lookAgain({ what: workflowId }, () => client.workflow.getHandle(workflowId).describe());
 }
 
 function readSteps(

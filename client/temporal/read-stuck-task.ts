@@ -2,10 +2,10 @@ import type { Client } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { toIsoTime } from './raw-values.ts';
 
-/** A workflow task that fails again and again: a worker lives, and cannot carry the run on. */
+/** Why a worker that lives cannot continue a run: its workflow task fails again and again, or its replay for a query. */
 export interface StuckTask {
-  /** At least 2. */
-  attempt: number;
+  /** Of the workflow task, at least 2. Absent if only a query has failed: a run that waits has no task. */
+  attempt?: number;
   message: string;
   /** ISO time of the failure that the history has; later ones are not in it. */
   at?: string;
@@ -33,4 +33,10 @@ export async function readStuckTask(
   if (failed == null) return undefined;
   const at = toIsoTime(last?.eventTime);
   return { attempt, message: failed.failure?.message ?? 'no reason is given', at };
+}
+
+/** The same, for a caller that has no description of the run yet. */
+export async function readFailingTask(client: Client, workflowId: string): Promise<StuckTask | undefined> {
+  const { raw } = await client.workflow.getHandle(workflowId).describe();
+  return readStuckTask(client, { workflowId, raw });
 }

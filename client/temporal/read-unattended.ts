@@ -1,8 +1,11 @@
 import type { Client } from '@temporalio/client';
+import { Failure } from '../../workflows/contract/failure.ts';
 import { lookAgain } from './look-again.ts';
 import { readLastPoll } from './read-last-poll.ts';
 import { type PendingStep, readPending } from './read-pending.ts';
 import { readStuckTask, type StuckTask } from './read-stuck-task.ts';
+import { toReportedFailure } from './reported-failure.ts';
+import { isOpen } from './workflow-states.ts';
 
 /** A run for which no worker answers: what Temporal itself knows. */
 export interface UnattendedRun {
@@ -20,17 +23,31 @@ export interface UnattendedRun {
   nowMs: number;
 }
 
-/** Reads it without asking any worker. */
+export interface Unanswered {
+  workflowId: string;
+  nowMs: number;
+  /** What the query of its status has thrown. */
+  error: unknown;
+}
+
+/**
+ * Reads it without asking any worker.
+ *
+ * @throws `error`, unless it says that no worker answers or can replay the run.
+ */
 export async function readUnattended(
   client: Client,
-  { workflowId, nowMs }: { workflowId: string; nowMs: number },
-): Promise<{ view: UnattendedRun; memo: Record<string, unknown> | undefined; isOpen: boolean }> {
+  { workflowId, nowMs, error }: Unanswered,
+): Promise<{ view: UnattendedRun; memo: Record<string, unknown> | undefined }> {
+  const { code, message } = toReportedFailure(error);
+  if (code !== 'temporal.unreachable' && code !== 'workflow.stuck') throw error;
   const { status, taskQueue, memo, raw } = await lookAgain({ what: workflowId }, () =>
     client.workflow.getHandle(workflowId).describe(),
   );
   const pending = await readPending(client, workflowId);
   const polledAt = await readLastPoll(client, taskQueue);
-  const stuck = await readStuckTask(client, { workflowId, raw });
+  const ofQuery = code === 'workflow.stuck' ? { message } : undefined;
+  const stuck = isOpen(status.name) ? ((await readStuckTask(client, { workflowId, raw })) ?? ofQuery) : undefined;
   const seenAt = pending
     .flatMap(({ lastSeenAt }) => lastSeenAt ?? [])
     .toSorted()
@@ -45,7 +62,22 @@ export async function readUnattended(
     pending,
     nowMs,
   };
-  return { view, memo, isOpen: OPEN.has(status.name) };
+  return { view, memo };
 }
 
-const OPEN: ReadonlySet<string> = new Set(['RUNNING', 'PAUSED']);
+/** `workflow.stuck` for a run that has `stuck`. */
+export function toStuckFailure({ workflowId, stuck }: UnattendedRun): Failure | undefined {
+  return stuck && new Failure('workflow.stuck', `no worker can continue ${workflowId}: ${stuck.message}`);
+}
+
+/**
+ * Ends the watching of a run whose history does not fit the code of the workers. That never heals without a person,
+ * unlike a task that fails on one faulty worker.
+ */
+export function requireReplayable(view: UnattendedRun): void {
+  const failure = toStuckFailure(view);
+  if (failure?.message.includes(NONDETERMINISM) === true) throw failure;
+}
+
+/** Temporal's code in the message of that error. */
+const NONDETERMINISM = 'TMPRL1100';

@@ -1,6 +1,7 @@
 import {
   isGrpcServiceError,
   NamespaceNotFoundError,
+  QueryNotRegisteredError,
   ServiceError,
   WorkflowFailedError,
   WorkflowNotFoundError,
@@ -17,6 +18,7 @@ import {
   ValueError,
 } from '@temporalio/common';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { toStatus } from './look-again.ts';
 import { NoWorkerFailure } from './no-worker-failure.ts';
 import {
   FAILURES,
@@ -51,9 +53,8 @@ export function toReportedFailure(error: unknown): ReportedFailure {
   if (error instanceof NamespaceNotFoundError) {
     return report('temporal.unreachable', `this Temporal server has no namespace "${error.namespace}"`);
   }
-  if (error instanceof ServiceError || isGrpcServiceError(error)) {
-    return report('temporal.unreachable', toServiceMessage(error));
-  }
+  if (error instanceof QueryNotRegisteredError) return fromFailedQuery(error);
+  if (error instanceof ServiceError || isGrpcServiceError(error)) return fromServiceError(error);
   if (error instanceof ValueError && error.message.startsWith('Unknown encoding')) {
     return report(
       'temporal.codec',
@@ -73,10 +74,20 @@ export function toReportedFailure(error: unknown): ReportedFailure {
   return report('internal', error instanceof Error ? (error.stack ?? error.message) : String(error));
 }
 
+/** The SDK throws this error for every query that fails in a worker, also when the worker cannot replay the run. */
+function fromFailedQuery({ message }: QueryNotRegisteredError): ReportedFailure {
+  if (message.includes('did not register a handler'))
+    return report('workflow.not-found', `this workflow has no status to show: ${message}`);
+  return report('workflow.stuck', `the worker cannot replay the history of this run: ${message}`);
+}
+
 /** The gRPC status says which part did not answer: the server, or no worker for a query. */
-function toServiceMessage(error: Error): string {
-  const why = error.cause instanceof Error ? error.cause.message : error.message;
-  return `Temporal did not carry out the request: ${why}`;
+function fromServiceError(error: Error): ReportedFailure {
+  const why = toStatus(error).message || error.message;
+  // The server refuses queries after a workflow task has failed several times.
+  if (/Workflow Task in failed state/i.test(why))
+    return report('workflow.stuck', `the workflow task of this run fails again and again: ${why}`);
+  return report('temporal.unreachable', `Temporal did not carry out the request: ${why}`);
 }
 
 function isWrapper(error: unknown): error is Error {

@@ -1,6 +1,8 @@
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
+
 /** What starts a worker of this very queue. */
 export function toWorkerCommand(taskQueue: string): string {
-  return `temporal-hbase worker --clusters clusters.yaml --task-queue ${taskQueue}`;
+  return `temporal-hbase worker --clusters clusters.yaml --task-queue ${toShellWord(taskQueue)}`;
 }
 
 export function describeSilence(taskQueue: string, polledAt: string | undefined): string {

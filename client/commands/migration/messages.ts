@@ -68,7 +68,7 @@ function defineMessage<Flags extends object>({
         rest,
         call: { context, output, connected },
       }).catch(async (error: unknown) => {
-        throw await inCommands(error, workflowId);
+        throw await explain(error, connected, workflowId);
       });
       const lines = [answer].flat();
       output.document({ workflowId, answer: lines.join('\n') });
@@ -78,11 +78,17 @@ function defineMessage<Flags extends object>({
   });
 }
 
-/** A refusal says which message to send first. */
-async function inCommands(error: unknown, workflowId: string): Promise<unknown> {
+/** A refusal says which message to send first, and a query that got no answer says if the run is stuck. */
+async function explain(error: unknown, { client }: Call['connected'], workflowId: string): Promise<unknown> {
   const { toReportedFailure } = await import('../../temporal/reported-failure.ts');
   const { code, message } = toReportedFailure(error);
-  return code === 'message.refused' ? new Failure(code, toCommands(message, { workflowId })) : error;
+  if (code === 'message.refused') return new Failure(code, toCommands(message, { workflowId }));
+  if (code !== 'temporal.unreachable') return error;
+  // It throws too when it is Temporal that does not answer.
+  const { readFailingTask } = await import('../../temporal/read-stuck-task.ts');
+  const stuck = await readFailingTask(client, workflowId);
+  if (stuck === undefined) return error;
+  return new Failure('workflow.stuck', `no worker can continue ${workflowId}: ${stuck.message}`, {}, { cause: error });
 }
 
 const NOT_APPROVED = 'not approved';

@@ -1,7 +1,5 @@
 import { defineCommand } from '../../terminal/define-command.ts';
-import { formatUnattendedMigration } from '../../migration/format-unattended.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
-import { formatStatus } from '../../render/migration/migration-status.ts';
 import { requireShownBy } from '../../runs/shown-by.ts';
 import { flag } from '../../terminal/flags.ts';
 
@@ -20,13 +18,13 @@ export const statusCommand = defineCommand<{ watch?: boolean }>({
   async run({ flags, arguments: [workflowId = ''], context, output }) {
     await using connected = await context.connect(flags);
     await requireShownBy('status', connected.client, workflowId);
-    const { isAttended, readAnyView, toDocument, watchMigration } = await import('../../migration/watch-migration.ts');
+    const { formatView, isAttended, readAnyView, toDocument, watchMigration } =
+      await import('../../migration/watch-migration.ts');
     if (flags.watch === true) return await watchMigration({ connected, workflowId, context, output });
     const view = await readAnyView({ connected, workflowId, context });
-    const hasWorker = isAttended(view);
     // A document does not depend on what a text can show.
-    if (output.isJson) output.document(hasWorker ? toDocument(view) : view);
-    else for (const line of hasWorker ? formatStatus(view) : formatUnattendedMigration(view)) output.line(line);
-    return hasWorker ? 0 : FAILURES['temporal.no-worker'].exit;
+    if (output.isJson) output.document(toDocument(view));
+    else for (const line of formatView(view)) output.line(line);
+    return isAttended(view) ? 0 : FAILURES['temporal.no-worker'].exit;
   },
 });

@@ -58,7 +58,7 @@ export function connectFake({
       if (result instanceof Error) throw result;
       return result;
     },
-    describe: async () => ({ type: types[workflowId], raw: described[workflowId] ?? {} }),
+    describe: async () => ({ type: types[workflowId], status: { name: 'RUNNING' }, raw: described[workflowId] ?? {} }),
   });
   const client = {
     withDeadline: (_: number, call: () => Promise<unknown>) => call(),

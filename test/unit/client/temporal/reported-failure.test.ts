@@ -1,4 +1,5 @@
 import {
+  QueryNotRegisteredError,
   ServiceError,
   WorkflowFailedError,
   WorkflowNotFoundError,
@@ -68,6 +69,18 @@ describe('toReportedFailure', () => {
       ended(new CancelledFailure('everything was undone')),
       'cancelled',
       'everything was undone',
+    ],
+    [
+      'a query of a run that the worker cannot replay',
+      new QueryNotRegisteredError('[TMPRL1100] Nondeterminism error', 3),
+      'workflow.stuck',
+      'TMPRL1100',
+    ],
+    [
+      'a query of a workflow that has no status',
+      new QueryNotRegisteredError('Workflow did not register a handler for status.', 3),
+      'workflow.not-found',
+      'has no status',
     ],
     ['a terminated workflow', ended(new TerminatedFailure('stop')), 'run.leaks', 'terminated'],
     [

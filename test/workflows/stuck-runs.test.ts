@@ -1,0 +1,208 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { bundleWorkflowCode, DefaultLogger, Worker } from '@temporalio/worker';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createActivities } from '../../worker/activities.ts';
+import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
+import { createRealClock } from '../model/clock.ts';
+import { createModelDeps } from '../model/model-deps.ts';
+import { createRandom } from '../model/random.ts';
+import { createModelWorld } from '../model/world.ts';
+import { checkOutRelease } from '../support/releases.ts';
+import { waitUntil } from '../support/wait-until.ts';
+import { PLACE } from './backup/backup-site.ts';
+import { cliOn } from './command-line.ts';
+import { IN_PROCESS } from './in-process.ts';
+import { addTables, isWritable, listOurs, requestFor } from './model-environment.ts';
+import { readFailure, startWorkflowEnvironment, until, type WorkflowEnvironment } from './workflow-environment.ts';
+
+/** Runs that the workflows and steps of 0.1.0 have started, and that today's code cannot replay. */
+
+const TABLE = 'shop:a';
+const WAY_OUT = /temporal workflow terminate .*temporal-hbase clean/s;
+
+let env: WorkflowEnvironment;
+let versions;
+beforeAll(async () => {
+  env = await startWorkflowEnvironment();
+  const release = checkOutRelease('0.1.0');
+  const logger = new DefaultLogger('ERROR');
+  const steps = await import(join(release, 'activities/index.ts'));
+  const model = await import(join(release, 'test/model/model-deps.ts'));
+  versions = {
+    released: {
+      createActivities: steps.createActivities,
+      createModelDeps: (options) => withAgentOfRelease(model.createModelDeps(options)),
+      workflowBundle: await bundleWorkflowCode({ workflowsPath: join(release, 'workflows/index.ts'), logger }),
+    },
+    today: { createActivities, createModelDeps, workflowBundle: { code: env.bundledCode } },
+  };
+});
+afterAll(() => env.stop());
+
+/** Today's model of HBase lacks two fields that the agent of 0.1.0 answered. */
+function withAgentOfRelease(deps) {
+  const cluster = async (name) => {
+    const model = await deps.cluster(name);
+    return {
+      ...model,
+      readFacts: async () => ({ ...(await model.readFacts()), peers: await model.listPeers() }),
+      readTable: (table) => model.readTable(table).then((found) => found && { ...found, sizeBytes: 300 }),
+    };
+  };
+  return { ...deps, cluster };
+}
+
+/** One modelled pair of clusters, which the workers of both versions serve one after the other. */
+async function createSite({ onTestFinished }) {
+  const clock = createRealClock(10);
+  onTestFinished(() => clock.stop());
+  const random = createRandom(1);
+  const traits = { rollDelayMs: 200, servers: 1 };
+  const world = createModelWorld({ clusters: ['old', 'new'], clock, random, traits: { old: traits, new: traits } });
+  await addTables(world.member('old'), [TABLE]);
+  const link = { clock, random, decide: () => ({ kind: 'none' }), isAlive: () => true };
+  const runCommand = async () => ({ exitCode: 0, outputTail: '' });
+  const taskQueue = randomUUID();
+  return {
+    source: world.member('old'),
+    target: world.member('new'),
+    cli: cliOn(env, taskQueue),
+    start: (type, input) => env.start(type, { taskQueue, workflowId: `migrate-${randomUUID()}`, args: [input] }),
+    async withWorker(version, use) {
+      const { workflowBundle, ...code } = versions[version];
+      const steps = code.createActivities(code.createModelDeps({ world, link, random, runCommand }));
+      const activities = Object.fromEntries(Object.entries(steps).map(([name, run]) => [ACTIVITY_PREFIX + name, run]));
+      const connection = env.temporal.nativeConnection;
+      const worker = await Worker.create({ connection, taskQueue, workflowBundle, activities, ...IN_PROCESS });
+      return worker.runUntil(use);
+    },
+  };
+}
+
+function startAtGate(site, version) {
+  return site.withWorker(version, async () => {
+    const handle = await site.start('migrateTables', requestFor([TABLE]));
+    const { runId } = await until(handle, ({ canCutOver }) => canCutOver);
+    return { handle, runId, id: handle.workflowId };
+  });
+}
+
+async function expectStuck({ cli }, commands: string[][]) {
+  for (const args of commands) {
+    const { exitCode, stdout, stderr } = await cli(args);
+    expect([args, exitCode]).toEqual([args, 17]);
+    expect(stdout + stderr).toContain('workflow.stuck');
+    expect(stdout + stderr).toMatch(WAY_OUT);
+  }
+}
+
+describe.concurrent('a run of 0.1.0', () => {
+  test('at its gate: every command names the way out, and that way leaves nothing on the clusters', async (context) => {
+    const site = await createSite(context);
+    const { cli, source, target } = site;
+    const { handle, runId, id } = await startAtGate(site, 'released');
+    expect(source.state.peers.size).toBeGreaterThan(0);
+    await site.withWorker('today', async () => {
+      const commands = [
+        ['status', id],
+        ['status', id, '--watch'],
+        ['approve', id],
+        ['cancel', id, '--dry-run'],
+        ['clean', runId, '--yes'],
+      ];
+      // While the run waits, only its replay for a query fails. After a message its workflow task fails too.
+      await expectStuck(site, commands);
+      await expectStuck(site, [['cancel', id]]);
+      await handle.signal('pause', {});
+      const isRefused = async () => ((await handle.describe()).raw.pendingWorkflowTask?.attempt ?? 0) > 2;
+      await waitUntil('its workflow task has failed twice', isRefused, 60_000);
+      await expectStuck(site, commands);
+      expect((await cli(['status', id, '--json'])).document()).toMatchObject({
+        workflow: 'RUNNING',
+        stuck: { message: expect.stringContaining('Nondeterminism') },
+        error: { code: 'workflow.stuck' },
+      });
+      const leaks = await cli(['leaks']);
+      expect(leaks.stdout).toContain(`terminate --workflow-id ${id}, then temporal-hbase clean ${runId}`);
+      expect(leaks.stdout).not.toContain('cancel');
+      expect((await cli(['leaks', '--json'])).document()).toMatchObject([{ workflow: 'running', stuck: true }]);
+
+      await handle.terminate();
+      const { stdout } = await cli(['status', id]);
+      expect(stdout).toMatch(/has ended without a report; Temporal shows it as TERMINATED.*temporal-hbase clean/s);
+      expect(stdout).not.toContain('worker');
+      expect((await cli(['status', id, '--watch'])).stderr).toContain('error run.leaks');
+      expect((await cli(['leaks'])).stdout).toContain(`clean it: temporal-hbase clean ${runId}`);
+      expect(await cli(['clean', runId, '--yes'])).toMatchObject({
+        exitCode: 0,
+        stdout: expect.stringContaining('was undone'),
+      });
+      expect((await cli(['leaks'])).stdout).toContain('no run has left anything');
+    });
+    expect([listOurs(source), listOurs(target), isWritable(source, TABLE)]).toEqual([[], [], true]);
+  });
+
+  test('at its gate: a worker of its version continues it, and its end is then shown from its history', async (context) => {
+    const site = await createSite(context);
+    const { handle, id } = await startAtGate(site, 'released');
+    await site.withWorker('today', () => expectStuck(site, [['status', id]]));
+    await site.withWorker('released', async () => {
+      await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
+      await readFailure(handle);
+    });
+    await site.withWorker('today', async () => {
+      const shown = await site.cli(['status', id]);
+      expect(shown).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(`${id}: cancelled`) });
+    });
+    expect(listOurs(site.source)).toEqual([]);
+  });
+
+  test('a backup that has ended is shown from its history, and one that has not is stuck', async (context) => {
+    const site = await createSite(context);
+    const request = { ...PLACE, tables: [TABLE], set: 'shop' };
+    const { finished, backupId, open } = await site.withWorker('released', async () => {
+      const first = await site.start('backUpTables', request);
+      const report = await first.result();
+      site.source.state.traits.yarnIsFull = true;
+      const second = await site.start('backUpTables', request);
+      const isExporting = async () =>
+        (await second.describe()).raw.pendingActivities.some(({ activityType }) => /export/.test(activityType.name));
+      await waitUntil('the second backup exports', isExporting, 60_000);
+      return { finished: first.workflowId, backupId: report.backupId, open: second };
+    });
+    await site.withWorker('today', async () => {
+      const shown = await site.cli(['backup', 'follow', finished]);
+      expect(shown).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('COMPLETED') });
+      expect((await site.cli(['backup', 'follow', finished, '--json'])).document()).toMatchObject({ backupId });
+      await expectStuck(site, [['backup', 'follow', open.workflowId]]);
+      await open.terminate();
+      expect((await site.cli(['backup', 'follow', open.workflowId])).stderr).toContain('error run.leaks');
+      const [{ run }] = (await site.cli(['leaks', '--json'])).document();
+      expect((await site.cli(['clean', run.runId, '--yes'])).exitCode).toBe(0);
+      expect((await site.cli(['leaks', '--json'])).document()).toEqual([]);
+    });
+  });
+});
+
+test("a terminated run of today's version is not shown as waiting, and no command follows it for ever", async (context) => {
+  const site = await createSite(context);
+  const { cli } = site;
+  const { handle, id, runId } = await startAtGate(site, 'today');
+  await site.withWorker('today', async () => {
+    expect((await cli(['leaks'])).stdout).toContain(`running: temporal-hbase cancel ${id}`);
+    expect((await cli(['clean', runId, '--yes'])).stderr).toContain('error run.active');
+    await handle.terminate();
+    const { exitCode, stdout } = await cli(['status', id]);
+    expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/TERMINATED.*last phase was awaiting-approval/s)]);
+    expect(stdout).not.toContain('approve');
+    expect((await cli(['status', id, '--json'])).document()).toMatchObject({ runId, workflow: 'TERMINATED' });
+    expect((await cli(['status', id, '--watch'])).stderr).toContain('error run.leaks');
+
+    site.source.state.traits.yarnIsFull = true;
+    const backup = await site.start('backUpTables', { ...PLACE, tables: [TABLE], set: 'shop' });
+    await until(backup, ({ phase }) => phase === 'working');
+    await backup.terminate();
+    expect((await cli(['backup', 'follow', backup.workflowId])).stderr).toContain('error run.leaks');
+  });
+});
