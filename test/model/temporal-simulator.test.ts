@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { createVirtualClock, type VirtualClock } from './clock.ts';
 import { createRandom } from './random.ts';
 import type { StepContext } from '../../activities/step/context.ts';
-import { behave, type Engine, type RunStep, type StepSide, type StoryRun } from './temporal/engine.ts';
+import { behave, type Engine, type RunStep, type StepSide, STORY_LIMITS, type StoryRun } from './temporal/engine.ts';
 import { STORIES } from './temporal/stories.ts';
 import { createTemporalSimulator, getSandbox, type SimHandle, type SimWorker } from './temporal-simulator.ts';
 
@@ -21,7 +21,13 @@ async function setUp(): Promise<SimulatedEngine> {
   const sandbox = await getSandbox(workflowsPath);
   const attempts: string[] = [];
   const onAttempt = (type: string, attempt: number): number => attempts.push(`${type} ${attempt}`);
-  const simulator = createTemporalSimulator({ clock, random: createRandom(7), sandbox, onAttempt });
+  const simulator = createTemporalSimulator({
+    clock,
+    random: createRandom(7),
+    sandbox,
+    limits: STORY_LIMITS,
+    onAttempt,
+  });
   let worker: SimWorker | undefined;
   const end = async <T>(promise: Promise<T>): Promise<T> => {
     let ended = false;
@@ -92,6 +98,14 @@ describe('temporal simulator', () => {
     await engine.startWorker(async () => 'second attempt');
     expect(await engine.end(run.result())).toBe('second attempt');
     expect(seen).toEqual(['stopped: true']);
+  });
+
+  test('a command with too large a payload fails its workflow task', async () => {
+    const engine = await setUp();
+    await engine.startWorker(behave);
+    await engine.start('growing', { workflowId: 'w', input: { length: STORY_LIMITS.payloadBytes, heeds: false } });
+    await expect(engine.clock.runFor(1_000)).rejects.toThrow('TMPRL1103');
+    expect(engine.attempts).toEqual([]);
   });
 
   test('a workflow that goes another way in the replay is caught', async () => {

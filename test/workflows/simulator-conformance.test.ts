@@ -7,14 +7,15 @@ import { bundleWorkflowCode, DefaultLogger, Runtime, Worker } from '@temporalio/
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { defaultCacheDir } from '../../sandbox/host/folders.ts';
 import { installTemporal } from '../../sandbox/temporal/install-temporal.ts';
-import type { Engine, EngineWorker, RunStep, StoryRun } from '../model/temporal/engine.ts';
+import { type Engine, type EngineWorker, type RunStep, STORY_LIMITS, type StoryRun } from '../model/temporal/engine.ts';
+import { toDynamicConfig } from '../model/temporal/limits.ts';
 import { STORIES } from '../model/temporal/stories.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { IN_PROCESS } from './in-process.ts';
 
 /** The simulator of `test/model/temporal` is its own idea of Temporal: here a server tells the same stories. */
 
-const STEP_TYPES = ['echo', 'fail', 'hang'];
+const STEP_TYPES = ['echo', 'fail', 'fill', 'hang'];
 const RESET = { name: 'workflow task completed', type: 7 };
 const SIGNALED = 'workflowExecutionSignaledEventAttributes';
 const logger = new DefaultLogger('ERROR');
@@ -30,7 +31,11 @@ beforeAll(async () => {
     installTemporal({ cacheDir, pinnedOnly: true }),
   ]);
   workflowBundle = bundle;
-  const extraArgs = ['history.transferProcessorMaxPollRPS=2000', 'frontend.WorkflowPauseEnabled=true'];
+  const extraArgs = [
+    'history.transferProcessorMaxPollRPS=2000',
+    'frontend.WorkflowPauseEnabled=true',
+    ...toDynamicConfig(STORY_LIMITS),
+  ];
   temporal = await TestWorkflowEnvironment.createLocal({
     server: {
       executable: { type: 'existing-path', path },

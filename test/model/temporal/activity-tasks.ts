@@ -1,8 +1,10 @@
-import { CancelledFailure } from '@temporalio/common';
+import { ApplicationFailure, CancelledFailure } from '@temporalio/common';
 import type { coresdk } from '@temporalio/proto';
 import type { ProgressReport } from '../../../activities/step/context.ts';
 import type { ModelClock } from '../clock.ts';
 import type { Random } from '../random.ts';
+import { measurePayloads } from './history-size.ts';
+import { UPLOAD_TOO_LARGE } from './limits.ts';
 import {
   cancelledProto,
   fromPayload,
@@ -28,6 +30,7 @@ export interface ActivityTaskOptions {
   workflowId: string;
   runId: string;
   schedule: Schedule;
+  mostResultBytes: number;
   /** A worker that polls now. */
   findWorker: () => SimWorker | undefined;
   isRunOpen: () => boolean;
@@ -192,8 +195,11 @@ function timeOut(task: Task, attempt: Attempt, type: 1 | 4): void {
 }
 
 function succeed(task: Task, result: unknown): void {
+  const payload = toPayload(result);
+  if (measurePayloads([payload]) > task.mostResultBytes)
+    return fail(task, ApplicationFailure.retryable(UPLOAD_TOO_LARGE, 'PayloadsTooLarge'));
   close(task);
-  resolve(task, { completed: { result: toPayload(result) } });
+  resolve(task, { completed: { result: payload } });
 }
 
 function fail(task: Task, error: unknown): void {

@@ -4,21 +4,24 @@ import type { ModelClock } from '../clock.ts';
 import type { Random } from '../random.ts';
 import type { ActivityTask, Resolution, Schedule } from './activity-tasks.ts';
 import type { Execution, Outcome } from './execution.ts';
+import type { ServerLimits } from './limits.ts';
 import { cancelledProto, fromPayload, toPayload, wrapChildFailure, type Command, type Job } from './payloads.ts';
 import { optionalTsToMs } from './sdk-internals.ts';
+import type { SimWorker } from './worker.ts';
 
 /** What a run's commands set going, as the server does. */
 export interface CommandWorld {
   clock: ModelClock;
   random: Random;
+  limits: ServerLimits;
   push(execution: Execution, job: Job): void;
   /** undefined when a run of this id is open. */
   begin(workflowType: string, start: StartRequest): Execution | undefined;
   /** Ends the run and begins it again before a message of this name came, or at its nth task. */
   reset(execution: Execution, to: string | number): void;
   find(workflowId: string): Execution | undefined;
-  /** Some worker polls. */
-  isServed(): boolean;
+  /** A worker that polls now. */
+  findWorker(): SimWorker | undefined;
   startActivity(execution: Execution, schedule: Schedule, onResolved: (resolution: Resolution) => void): ActivityTask;
   closeRun(execution: Execution, outcome: Outcome): void;
   /** The next run of its ID begins with these arguments. */
@@ -64,10 +67,23 @@ function signalOther(
     const other = world.find(workflowExecution?.workflowId || childWorkflowId || '');
     const isMeant = !workflowExecution?.runId || workflowExecution.runId === other?.runId;
     const isOpen = other !== undefined && isMeant && other.outcome === undefined;
-    if (isOpen) world.push(other, { signalWorkflow: { signalName: signalName!, input: args ?? [], identity: '' } });
-    const failure = isOpen ? {} : { failure: { message: 'not found', source: 'Server' } };
+    const isTaken = isOpen && takeSignal(world, other, { signalName: signalName!, input: args ?? [], identity: '' });
+    const message = isOpen ? 'The per-workflow signal limit was exceeded' : 'not found';
+    const failure = isTaken ? {} : { failure: { message, source: 'Server' } };
     world.push(execution, { resolveSignalExternalWorkflow: { seq: seq!, ...failure } });
   });
+}
+
+/** False when the run has had as many signals as the server allows. */
+export function takeSignal(
+  world: CommandWorld,
+  execution: Execution,
+  signalWorkflow: coresdk.workflow_activation.ISignalWorkflow,
+): boolean {
+  if (execution.signalsTaken >= world.limits.signals) return false;
+  execution.signalsTaken += 1;
+  world.push(execution, { signalWorkflow });
+  return true;
 }
 
 function cancelOther(

@@ -1,5 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { ApplicationFailure } from '@temporalio/common';
+import { DEFAULT_LIMITS, type ServerLimits } from './limits.ts';
+
+/** Both engines run with these. Limits of bytes are the defaults; those of counts would take minutes to reach. */
+export const STORY_LIMITS: ServerLimits = {
+  ...DEFAULT_LIMITS,
+  suggested: { ...DEFAULT_LIMITS.suggested, events: 100 },
+  most: { ...DEFAULT_LIMITS.most, events: 200 },
+  signals: 5,
+};
 
 /**
  * What both the simulator and a real server must do alike: the simulator is only worth what it has in common with
@@ -57,6 +66,7 @@ export const behave: RunStep = async (type, input, side) => {
     const { type: code, retryable } = input as { type: string; retryable: boolean };
     throw ApplicationFailure.create({ message: 'no', type: code, nonRetryable: !retryable });
   }
+  if (type === 'fill') return 'x'.repeat(input as number);
   if (type === 'hang') {
     const ended = await side.hang().catch((error: unknown) => error);
     throw input === 'then fail' ? ApplicationFailure.create({ message: 'torn', type: 'soft' }) : ended;

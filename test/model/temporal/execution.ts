@@ -1,5 +1,7 @@
 import type { ActivityTask } from './activity-tasks.ts';
-import { toTimestamp, type Command, type FailureProto, type Job } from './payloads.ts';
+import { addTaskEnd, addTaskStart, EMPTY, type HistorySize, measureCommandPayloads } from './history-size.ts';
+import { isLong, type ServerLimits, UPLOAD_TOO_LARGE } from './limits.ts';
+import { toLong, toTimestamp, type Command, type FailureProto, type Job } from './payloads.ts';
 import type { WorkflowSandbox } from './sandbox.ts';
 import type { Workflow } from './sdk-internals.ts';
 
@@ -17,7 +19,7 @@ export interface Execution {
   /** Says to the run that waits for it how this one has ended. */
   tellParent: ((outcome: Outcome) => void) | undefined;
   /** In a worker's cache; undefined after the worker is gone, and then replayed. */
-  cached: Workflow | undefined;
+  cached: { workflow: Workflow; sandbox: WorkflowSandbox } | undefined;
   /** Every task so far: what a replay goes through. */
   readonly history: PastTask[];
   pending: Job[];
@@ -33,6 +35,7 @@ export interface Execution {
   readonly updates: Map<string, UpdateSink>;
   /** Each has an id of its own, whoever sends it. */
   updatesSent: number;
+  signalsTaken: number;
   /** `PARENT_CLOSE_POLICY_TERMINATE` 1, `_ABANDON` 2, `_REQUEST_CANCEL` 3. */
   parentClosePolicy: number;
   readonly onClosed: ((outcome: Outcome) => void)[];
@@ -42,7 +45,8 @@ export type Outcome =
   | { kind: 'completed'; result: unknown }
   | { kind: 'failed'; failure: FailureProto }
   | { kind: 'cancelled' }
-  | { kind: 'terminated' }
+  /** With a reason when the server did it. */
+  | { kind: 'terminated'; reason?: string }
   /** By the next run of its ID. */
   | { kind: 'continued' };
 
@@ -53,8 +57,10 @@ export interface UpdateSink {
 
 export interface PastTask {
   atMs: number;
-  /** Events before it. */
-  historyLength: number;
+  /** Of the history as this task saw it, and as it left it. */
+  size: HistorySize;
+  sizeAfter: HistorySize;
+  continueAsNewSuggested: boolean;
   jobs: Job[];
   commands: string;
   /** What it set going. */
@@ -65,21 +71,46 @@ export interface PastTask {
 }
 
 /** Runs one task: loads the workflow (replaying what was), activates it, and answers its commands. */
-export async function runTask(sandbox: WorkflowSandbox, execution: Execution, nowMs: number): Promise<Command[]> {
+export async function runTask(
+  sandbox: WorkflowSandbox,
+  execution: Execution,
+  { nowMs, limits }: { nowMs: number; limits: ServerLimits },
+): Promise<Command[]> {
   const jobs = execution.pending;
   execution.pending = [];
-  const workflow = execution.cached ?? (await replay(sandbox, execution));
-  execution.cached = workflow;
-  const historyLength = 3 + execution.history.length * 4;
-  const task = await activate(workflow, execution, { jobs, atMs: nowMs, historyLength, isReplaying: false, flags: [] });
-  remember(execution, { atMs: nowMs, jobs, historyLength, ...task });
+  const workflow = await load(sandbox, execution);
+  const size = addTaskStart(getSize(execution), jobs);
+  const start = { jobs, atMs: nowMs, size, continueAsNewSuggested: isLong(size, limits) };
+  const task = await activate(workflow, execution, { ...start, isReplaying: false, flags: [] });
+  // A real worker fails such a task again and again, and the run is stuck.
+  if (task.commands.some((command) => measureCommandPayloads(command) > limits.payloadBytes))
+    throw new Error(`workflow task of ${execution.workflowId} failed: ${UPLOAD_TOO_LARGE}`);
+  remember(execution, { ...start, ...task, sizeAfter: addTaskEnd(size, jobs, task.commands) });
   return task.commands;
+}
+
+export function getSize({ history }: Execution): HistorySize {
+  return history.at(-1)?.sizeAfter ?? EMPTY;
+}
+
+export function evict(execution: Execution): void {
+  void execution.cached?.workflow.dispose();
+  execution.cached = undefined;
+}
+
+/** A worker with other code has nothing of the run in its cache. */
+async function load(sandbox: WorkflowSandbox, execution: Execution): Promise<Workflow> {
+  if (execution.cached?.sandbox === sandbox) return execution.cached.workflow;
+  evict(execution);
+  const workflow = await replay(sandbox, execution);
+  execution.cached = { workflow, sandbox };
+  return workflow;
 }
 
 /** An update that was rejected leaves nothing in history, nor does a task that had nothing else. */
 function remember(
   execution: Execution,
-  task: Pick<PastTask, 'atMs' | 'historyLength' | 'jobs' | 'flags'> & { commands: Command[] },
+  task: Omit<PastTask, 'commands' | 'scheduled' | 'patches'> & { commands: Command[] },
 ): void {
   const rejected = new Set(
     task.commands.flatMap(({ updateResponse }) =>
@@ -94,8 +125,7 @@ function remember(
 
 /** Loads the workflow when no worker has it. */
 export async function runQuery(sandbox: WorkflowSandbox, execution: Execution, query: Job): Promise<Command[]> {
-  const workflow = execution.cached ?? (await replay(sandbox, execution));
-  execution.cached = workflow;
+  const workflow = await load(sandbox, execution);
   // `variant` is what the generated message class computes.
   const activation = { runId: execution.runId, jobs: [Object.assign({ variant: 'queryWorkflow' }, query)] };
   const completion = await workflow.activate(activation);
@@ -126,25 +156,19 @@ function withoutValidator(job: Job): Job {
   return job.doUpdate ? { doUpdate: { ...job.doUpdate, runValidator: false } } : job;
 }
 
-/** A fourth of the server's own default, so that a day is enough. */
-const LONG_HISTORY = 1_000;
-
-interface Activation {
-  jobs: Job[];
-  atMs: number;
-  historyLength: number;
+interface Activation extends Pick<PastTask, 'jobs' | 'atMs' | 'size' | 'continueAsNewSuggested' | 'flags'> {
   isReplaying: boolean;
-  flags: number[];
 }
 
 async function activate(workflow: Workflow, execution: Execution, activation: Activation) {
-  const { jobs, atMs, historyLength, isReplaying, flags } = activation;
+  const { jobs, atMs, size, continueAsNewSuggested, isReplaying, flags } = activation;
   const completion = await workflow.activate({
     runId: execution.runId,
     timestamp: toTimestamp(atMs),
     isReplaying,
-    historyLength,
-    continueAsNewSuggested: historyLength >= LONG_HISTORY,
+    historyLength: size.events,
+    historySizeBytes: toLong(size.bytes),
+    continueAsNewSuggested,
     availableInternalFlags: flags,
     jobs: jobs.toSorted((a, b) => rank(a) - rank(b)),
   });

@@ -10,12 +10,14 @@ import {
   defineSignal,
   defineUpdate,
   executeChild,
+  getExternalWorkflowHandle,
   isCancellation,
   patched,
   proxyActivities,
   setHandler,
   sleep,
   startChild,
+  upsertMemo,
   workflowInfo,
 } from '@temporalio/workflow';
 import { isDryRun, recordRecipe } from '../../../workflows/flow/dry-run.ts';
@@ -26,6 +28,8 @@ interface Steps {
   echo(input: string): Promise<string>;
   fail(input: { type: string; retryable: boolean }): Promise<string>;
   hang(input: string): Promise<string>;
+  /** Answers so many characters. */
+  fill(length: number): Promise<string>;
 }
 
 const retry = { initialInterval: '100 milliseconds', maximumAttempts: 3 } as const;
@@ -219,6 +223,58 @@ export async function dryThenReal(): Promise<boolean[]> {
 export async function fickle(): Promise<string> {
   if (workflowInfo().unsafe.isReplaying) await sleep('1 minute');
   return steps.hang('b');
+}
+
+/** The size of its history after each kind of command and message. One at a time: a real server batches what it can. */
+export async function measuring(): Promise<Record<string, { events: number; bytes: number }>> {
+  const { workflowId } = workflowInfo();
+  const sizes: Awaited<ReturnType<typeof measuring>> = {};
+  const measure = async (name: string, work: Promise<unknown>): Promise<void> => {
+    await work;
+    sizes[name] = { events: workflowInfo().historyLength, bytes: workflowInfo().historySize };
+  };
+  let messages = 0;
+  setHandler(defineSignal('remark'), () => void (messages += 1));
+  setHandler(defineUpdate('tell'), () => (messages += 1));
+  /** A step that hangs shows the story that this task is over, so that its next message gets a task of its own. */
+  const hear = (count: number): Promise<unknown> =>
+    Promise.race([steps.hang('listening'), condition(() => messages === count, '1 minute')]);
+  await measure('start', Promise.resolve());
+  await measure('signal', hear(1));
+  await measure('update', hear(2));
+  await measure('activity', steps.echo('a'));
+  await measure('failure', steps.fail({ type: 'hard', retryable: false }).catch(describeFailure));
+  await measure('timer', sleep(1, { summary: 'a moment' }));
+  patched('newer');
+  upsertMemo({ phase: 'measuring' });
+  await Promise.all([condition(() => messages === 3, '1 minute'), Promise.resolve().then(() => (messages += 1))]);
+  await measure('marker, memo and unsent timer', sleep(1));
+  await measure('child', executeChild(echoTwice, { args: ['a'], workflowId: `${workflowId}/child` }));
+  await measure('payloads', steps.echo('x'.repeat(100_000)));
+  return sizes;
+}
+
+/** Has text echoed again and again, until the server suggests another run, or for ever. */
+export async function growing({ length, heeds }: { length: number; heeds: boolean }): Promise<number> {
+  for (let rounds = 0; ; rounds += 1) {
+    if (heeds && workflowInfo().continueAsNewSuggested) return rounds;
+    await steps.echo('x'.repeat(length));
+  }
+}
+
+export async function filling(length: number): Promise<number | string> {
+  return steps.fill(length).then((text) => text.length, describeFailure);
+}
+
+/** How many signals another run takes. */
+export async function signalling(workflowId: string): Promise<number> {
+  for (let taken = 0; ; taken += 1) {
+    try {
+      await getExternalWorkflowHandle(workflowId).signal('remark');
+    } catch {
+      return taken;
+    }
+  }
 }
 
 function describeFailure(error: unknown): string {

@@ -80,3 +80,8 @@ export function wrapChildFailure(
 export function toTimestamp(ms: number) {
   return msToTs(ms);
 }
+
+/** The protocol's 64-bit integer, without a dependency on the package that has its class. */
+export function toLong(value: number) {
+  return msToTs(value * 1_000).seconds;
+}

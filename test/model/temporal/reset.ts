@@ -12,6 +12,7 @@ export function takeOver(world: CommandWorld, { from, to, at }: { from: Executio
   const kept = from.history.slice(0, at);
   to.history.push(...kept);
   to.updatesSent = from.updatesSent;
+  to.signalsTaken = from.signalsTaken;
   const due = from.history[at]?.jobs ?? [];
   const later = [...from.history.slice(at + 1).flatMap(({ jobs }) => jobs), ...from.pending];
   for (const job of [...due, ...later.filter(isMessage)]) world.push(to, job);

@@ -6,14 +6,18 @@ import { type ActivityEnd, startActivityTask, toActivityEnd } from './activity-t
 import { carryOut, type CommandWorld } from './commands.ts';
 import { createHandle, type SimHandle } from './handle.ts';
 import { findMessage, takeOver } from './reset.ts';
-import { runTask, type Execution, type Outcome } from './execution.ts';
-import { toPayload, toTimestamp, type FailureProto, type Job } from './payloads.ts';
+import { evict, getSize, runTask, type Execution, type Outcome } from './execution.ts';
+import { measurePayloads } from './history-size.ts';
+import { BLOB_TOO_LARGE, DEFAULT_LIMITS, findExcess, type ServerLimits } from './limits.ts';
+import { toLong, toPayload, toTimestamp, type FailureProto, type Job } from './payloads.ts';
 import type { WorkflowSandbox } from './sandbox.ts';
 
 export interface SimulatorOptions {
   clock: ModelClock;
   random: Random;
+  /** The workflow code of each worker that brings none of its own. */
   sandbox: WorkflowSandbox;
+  limits?: ServerLimits | undefined;
   onAttempt?: (activityType: string, attempt: number) => void;
   onActivityFailure?: (activityType: string, failure: FailureProto) => void;
   onActivityEnd?: (end: ActivityEnd) => void;
@@ -24,20 +28,24 @@ export interface SimulatorOptions {
  * activities are tried again by their policies; a killed worker's workflows are replayed on the next one.
  */
 export interface TemporalSimulator {
-  startWorker(run: SimWorker['run'], slots?: number): SimWorker;
+  startWorker(run: SimWorker['run'], slots?: number, sandbox?: WorkflowSandbox): SimWorker;
   /** kill -9: its activities freeze where they stand, its cached workflows are gone. */
   killWorker(worker: SimWorker): void;
   start(workflowType: string, start: { workflowId: string; input?: unknown }): SimHandle;
   handle(workflowId: string): SimHandle;
   /** Ids of runs that are open. */
   open(): string[];
+  /** Calls back when so many more workflow tasks are done, of whichever runs. */
+  afterTasks(count: number, callback: () => void): void;
 }
 
 export function createTemporalSimulator(options: SimulatorOptions): TemporalSimulator {
-  const { clock, random } = options;
+  const { clock, random, limits = DEFAULT_LIMITS } = options;
   const workers: SimWorker[] = [];
   const executions = new Map<string, Execution>();
   let runs = 0;
+  let tasksDone = 0;
+  const waiting: { atTask: number; callback: () => void }[] = [];
   const findWorker = (): SimWorker | undefined => workers.find((worker) => worker.alive && worker.connected);
 
   const push = (execution: Execution, job: Job): void => {
@@ -53,13 +61,18 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
   const processTask = async (execution: Execution): Promise<void> => {
     execution.taskScheduled = false;
     if (execution.outcome || execution.pending.length === 0) return;
-    if (!findWorker() || execution.paused) {
+    const worker = findWorker();
+    if (!worker || execution.paused) {
       execution.taskScheduled = true;
       clock.after(random.between(50, 200), () => processTask(execution));
       return;
     }
-    const commands = await runTask(options.sandbox, execution, clock.nowMs());
-    for (const command of commands) carryOut(world, execution, command);
+    const commands = await runTask(worker.sandbox, execution, { nowMs: clock.nowMs(), limits });
+    const reason = findExcess(getSize(execution), limits);
+    if (reason === undefined) for (const command of commands) carryOut(world, execution, command);
+    else closeRun(world, execution, { kind: 'terminated', reason });
+    tasksDone += 1;
+    for (const { atTask, callback } of waiting) if (atTask === tasksDone) callback();
   };
   const create = (
     identity: Omit<Identity, 'runId' | 'firstRunId' | 'nowMs' | 'seed'>,
@@ -104,11 +117,12 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
   const world: CommandWorld = {
     clock,
     random,
+    limits,
     push,
     begin,
     reset,
     find: (workflowId) => executions.get(workflowId),
-    isServed: () => findWorker() !== undefined,
+    findWorker,
     startActivity: (execution, schedule, onResolved) =>
       startActivityTask({
         clock,
@@ -116,6 +130,7 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
         workflowId: execution.workflowId,
         runId: execution.runId,
         schedule,
+        mostResultBytes: limits.payloadBytes,
         findWorker,
         isRunOpen: () => execution.outcome === undefined,
         isPaused: () => execution.paused,
@@ -133,10 +148,11 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
     closeRun: (execution, outcome) => closeRun(world, execution, outcome),
     continueRun,
   };
-  const toHandle = (workflowId: string): SimHandle => createHandle({ world, workflowId, sandbox: options.sandbox });
+  const toHandle = (workflowId: string): SimHandle => createHandle({ world, workflowId });
   return {
-    startWorker: (run, slots = DEFAULT_SLOTS) => {
-      const worker: SimWorker = { id: workers.length + 1, alive: true, connected: true, slots, running: 0, run };
+    startWorker: (run, slots = DEFAULT_SLOTS, sandbox = options.sandbox) => {
+      const id = workers.length + 1;
+      const worker: SimWorker = { id, alive: true, connected: true, slots, running: 0, sandbox, run };
       workers.push(worker);
       return worker;
     },
@@ -145,17 +161,15 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
       for (const execution of executions.values()) evict(execution);
     },
     start: (workflowType, { workflowId, input }) => {
+      if (measurePayloads([toPayload(input)]) > limits.payloadBytes) throw new Error(BLOB_TOO_LARGE);
       if (!begin(workflowType, { workflowId, input, parent: undefined })) throw new Error(`${workflowId} is running`);
       return toHandle(workflowId);
     },
     handle: toHandle,
+    afterTasks: (count, callback) =>
+      count === 0 ? callback() : void waiting.push({ atTask: tasksDone + count, callback }),
     open: () => [...executions.values()].filter(({ outcome }) => !outcome).map(({ workflowId }) => workflowId),
   };
-}
-
-function evict(execution: Execution): void {
-  void execution.cached?.dispose();
-  execution.cached = undefined;
 }
 
 interface Identity {
@@ -185,6 +199,7 @@ function createExecution({ nowMs, ...identity }: Identity): Execution {
     formerChildren: new Map(),
     updates: new Map(),
     updatesSent: 0,
+    signalsTaken: 0,
     parentClosePolicy: TERMINATE,
     onClosed: [],
   };
@@ -200,7 +215,7 @@ function toInitialJob(
       workflowId,
       workflowType,
       arguments: [...args],
-      randomnessSeed: toTimestamp(seed * 1_000).seconds,
+      randomnessSeed: toLong(seed),
       headers: {},
       firstExecutionRunId: firstRunId,
       attempt: 1,

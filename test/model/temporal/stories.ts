@@ -2,6 +2,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import { expect } from 'vitest';
 import { CHILD_STORIES } from './child-stories.ts';
 import { begin, behave, type RunStep, type Story } from './engine.ts';
+import { LIMIT_STORIES } from './limit-stories.ts';
 
 const FOR_EVER = new Promise<never>(() => {});
 
@@ -189,4 +190,5 @@ export const STORIES: Story[] = [
     },
   },
   ...CHILD_STORIES,
+  ...LIMIT_STORIES,
 ];

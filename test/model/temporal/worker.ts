@@ -1,6 +1,7 @@
 import { CancelledFailure } from '@temporalio/common';
 import type { CancelCause, ProgressReport, StepContext } from '../../../activities/step/context.ts';
 import type { ModelClock } from '../clock.ts';
+import type { WorkflowSandbox } from './sandbox.ts';
 
 /** One worker process of the simulation. */
 export interface SimWorker {
@@ -12,6 +13,8 @@ export interface SimWorker {
   /** Activities at once; more wait at the server. */
   readonly slots: number;
   running: number;
+  /** Its workflow code. */
+  readonly sandbox: WorkflowSandbox;
   run(activityType: string, input: unknown, ctx: StepContext): Promise<unknown>;
 }
 

@@ -5,6 +5,7 @@ import type { WatchEvent } from '../../../workflows/contract/migration/run-watch
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { createRandom } from '../../model/random.ts';
 import { createTemporalSimulator, getSandbox, type SimHandle } from '../../model/temporal-simulator.ts';
+import { suggestAfter } from '../../model/temporal/limits.ts';
 import type { StubSteps } from '../../workflows/stub-steps.ts';
 
 /** A migration whose steps are stubs, on the virtual clock: a weekend of waiting takes a second. */
@@ -28,6 +29,8 @@ export interface Sights {
 }
 
 const WORKFLOWS = fileURLToPath(new URL('../../../workflows/index.ts', import.meta.url));
+/** A fourth of the server's own default, so that a day is enough for a replication to continue as new. */
+const LIMITS = suggestAfter(1_000);
 const LOOK_MS = 3_000;
 const BEAT_MS = 1_500;
 
@@ -38,7 +41,7 @@ export async function startStubbedRun(
   { type = 'migrateTables', input = {} }: { type?: string; input?: unknown } = {},
 ): Promise<StubbedRun> {
   const sandbox = await getSandbox(WORKFLOWS);
-  const simulator = createTemporalSimulator({ clock, random: createRandom(1), sandbox });
+  const simulator = createTemporalSimulator({ clock, random: createRandom(1), sandbox, limits: LIMITS });
   simulator.startWorker((type, input, ctx) => {
     if (type === 'hbase.watchRun') return watch(sights, input as WatchInput, ctx);
     return beatWhile(ctx, activities[type]!(input as never));
