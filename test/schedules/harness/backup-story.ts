@@ -1,15 +1,14 @@
-import { fileURLToPath } from 'node:url';
 import { createCatalogue, type RootCatalogue } from '../../../activities/backup/catalogue/create-catalogue.ts';
 import type { BackupState } from '../../../workflows/contract/backup/record.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { BACKUP_ROOT } from '../../model/model-deps.ts';
 import { createRandom } from '../../model/random.ts';
-import { createTemporalSimulator, getSandbox, type TemporalSimulator } from '../../model/temporal-simulator.ts';
+import { createTemporalSimulator, type TemporalSimulator } from '../../model/temporal-simulator.ts';
 import { createModelWorld, type ModelMember } from '../../model/world.ts';
+import { type Build, getTodaysBuild } from './builds.ts';
 import { createWorkers, type Workers } from './workers.ts';
 
-const WORKFLOWS = fileURLToPath(new URL('../../../workflows/index.ts', import.meta.url));
 const LIMITS = { maxEvents: 300_000, maxMs: 3 * 3_600_000 };
 
 export const PLACE = { cluster: 'old', root: BACKUP_ROOT };
@@ -30,17 +29,25 @@ export interface BackupStory {
   backUp(more?: object): Promise<string>;
 }
 
-export async function createBackupStory(seed: number): Promise<BackupStory> {
+export async function createBackupStory(seed: number, firstBuild?: Build): Promise<BackupStory> {
+  const build = firstBuild ?? (await getTodaysBuild());
   const random = createRandom(seed);
   const clock = createVirtualClock();
   const world = createModelWorld({ clusters: ['old', 'new'], clock, random: random.fork('world') });
   const simulator = createTemporalSimulator({
     clock,
     random: random.fork('temporal'),
-    sandbox: await getSandbox(WORKFLOWS),
+    sandbox: build.sandbox,
   });
   const runCommand = () => Promise.resolve({ exitCode: 0, outputTail: '' });
-  const workers = createWorkers({ world, simulator, random: random.fork('workers'), faultChance: 0, runCommand });
+  const workers = createWorkers({
+    world,
+    simulator,
+    build,
+    random: random.fork('workers'),
+    faultChance: 0,
+    runCommand,
+  });
   workers.start();
   const old = world.member('old');
   const settle = async <T>(promise: Promise<T>): Promise<T> => {

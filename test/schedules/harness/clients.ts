@@ -36,7 +36,7 @@ interface ClientsOptions {
   world: ModelWorld;
   clock: ModelClock;
   random: Random;
-  scenario: Scenario;
+  scenario: Pick<Scenario, 'tables' | 'writePauseMs'>;
 }
 
 export function startClients({ world, clock, random, scenario }: ClientsOptions): Clients {

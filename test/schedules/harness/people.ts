@@ -66,14 +66,15 @@ async function readStatus({ handle, onStatus }: PersonOptions): Promise<Migratio
 function act(options: PersonOptions, memory: Memory, status: MigrationStatus): void {
   const { scenario, clock, clients, answers } = options;
   const handle = options.handle();
-  const { cancelAfterMs, terminateAfterMs } = scenario.person;
+  const { cancelAfterMs, terminateAfterMs, arrivesAfterMs = 0, patienceMs = PATIENCE_MS } = scenario.person;
   const elapsedMs = clock.nowMs() - memory.startedMs;
+  if (elapsedMs < arrivesAfterMs) return;
   const hasCutOver = status.cutovers.some(({ outcome }) => outcome === 'cut-over');
   if (terminateAfterMs !== undefined && elapsedMs > terminateAfterMs) {
     answers.hasAskedToStop = true;
     return handle.terminate();
   }
-  const isTired = elapsedMs > PATIENCE_MS || status.cutovers.length > TRIES;
+  const isTired = elapsedMs > patienceMs || status.cutovers.length > TRIES;
   if (isTired || (cancelAfterMs !== undefined && elapsedMs > cancelAfterMs))
     cancel(options, status.phase === 'undoing');
   if (status.blockers.some(({ code }) => code === 'clients') && scenario.input.cutover?.switchClients === undefined) {
@@ -83,7 +84,8 @@ function act(options: PersonOptions, memory: Memory, status: MigrationStatus): v
     return;
   }
   if (hasCutOver || scenario.person.isAway) return;
-  if (status.canCutOver) decide(options, memory, status);
+  // Also into a pause, a rejection or quiet hours, where the status says that it cannot cut over.
+  if (status.canCutOver || status.blockers.some(({ code }) => code === 'approval')) decide(options, memory, status);
   helpTables(options, memory, status);
   const held = ['watch', 'disk', 'held', 'rejected', 'approval-expired'];
   for (const { code } of status.blockers.filter((blocker) => held.includes(blocker.code))) {

@@ -17,16 +17,16 @@ export interface MarkSeen {
 }
 
 /** At the mark both sides show the same, and the source takes no write. */
-export function judgeMark(world: ModelWorld, scenario: Scenario, cutOver: string[]): string[] {
+export function judgeMark(world: ModelWorld, scenario: Pick<Scenario, 'input'>, cutOver: string[]): string[] {
   const [source, target] = [world.member('old'), world.member('new')];
   return cutOver.flatMap((table) => [
-    ...compareVisible(source, target, table),
+    ...compareVisible(source, target, table).map((line) => `I3: at the mark ${line}`),
     ...judgeFences(world, scenario, [table]).map((line) => `I4: at the mark ${line}`),
   ]);
 }
 
 /** The source of what was cut over takes no write, at the mark and for good. */
-export function judgeFences(world: ModelWorld, { input }: Scenario, cutOver: string[]): string[] {
+export function judgeFences(world: ModelWorld, { input }: Pick<Scenario, 'input'>, cutOver: string[]): string[] {
   return input.cutover?.fence === 'command' ? [] : cutOver.flatMap((table) => judgeFence(world.member('old'), table));
 }
 
@@ -37,11 +37,11 @@ function judgeFence({ state }: ModelMember, name: string): string[] {
   return open.length === 0 ? [] : [`${open.length} regions of ${name} on the source take writes`];
 }
 
-function compareVisible(source: ModelMember, target: ModelMember, name: string): string[] {
+export function compareVisible(source: ModelMember, target: ModelMember, name: string): string[] {
   const rows = new Set([...rowsOf(source, name), ...rowsOf(target, name)]);
   return [...rows].flatMap((row) => {
     const [here, there] = [describeRow(source, name, row), describeRow(target, name, row)];
-    return here === there ? [] : [`I3: at the mark ${name} ${row} differs: source ${here} target ${there}`];
+    return here === there ? [] : [`${name} ${row} differs: source ${here} target ${there}`];
   });
 }
 

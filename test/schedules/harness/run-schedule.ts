@@ -1,17 +1,13 @@
-import { fileURLToPath } from 'node:url';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { createRandom, type Random } from '../../model/random.ts';
-import {
-  createTemporalSimulator,
-  getSandbox,
-  type SimHandle,
-  type TemporalSimulator,
-} from '../../model/temporal-simulator.ts';
+import { createTemporalSimulator, type SimHandle, type TemporalSimulator } from '../../model/temporal-simulator.ts';
+import type { ServerLimits } from '../../model/temporal/limits.ts';
 import { createModelWorld, type ModelWorld } from '../../model/world.ts';
 import { WRITER_FAMILIES } from '../../model/writer.ts';
 import { arrangeAccidents } from './accidents.ts';
 import { createAnswers, type Answers } from './answers.ts';
+import { type Build, getTodaysBuild } from './builds.ts';
 import { startClients, type Clients } from './clients.ts';
 import { describeResidue, judgeEnd, type End } from './ending.ts';
 import { type Lies, withLies } from './lies.ts';
@@ -20,7 +16,7 @@ import { takeInventory, type Inventory } from './leftovers.ts';
 import { startPerson } from './people.ts';
 import { addOtherPeer, startOthers, THEIRS, type Others } from './others.ts';
 import { judgeMark, judgeStatus, type MarkSeen } from './properties.ts';
-import { createScenario, type Scenario } from './scenario.ts';
+import { createScenario, type Scenario, toStart } from './scenario.ts';
 import type { Sabotage } from './steps.ts';
 import { collectUnhandled, takeUnhandled } from './unhandled.ts';
 import { listTags } from './tags.ts';
@@ -49,6 +45,11 @@ export interface ScheduleOptions {
   /** Overrides what the seed says. */
   adjust?: (scenario: Scenario) => Scenario;
   verbose?: boolean;
+  /** What the first worker runs (default: today's code). */
+  build?: Build;
+  limits?: ServerLimits;
+  /** Adds to the story, once its run is started. */
+  arrange?: (schedule: Schedule) => void;
 }
 
 /** Everything of one schedule while it runs. */
@@ -75,9 +76,10 @@ export interface Schedule {
   usedUp: UsedUpSteps;
   /** Each is called when the mark of a cutover is set. */
   onCutOver: (() => void)[];
+  /** Each is called when the run has ended, before the world is judged. */
+  onEnd: (() => void)[];
 }
 
-const WORKFLOWS = fileURLToPath(new URL('../../../workflows/index.ts', import.meta.url));
 const LIMITS = { maxEvents: 150_000, maxMs: 3 * 3_600_000 };
 
 /** One seeded story from an empty world to the last check. */
@@ -87,7 +89,9 @@ export async function runSchedule(options: ScheduleOptions): Promise<ScheduleRes
   const { clock, simulator, scenario, broken } = schedule;
   let ending = 'unknown';
   try {
-    simulator.start('migrateTables', { workflowId: 'migrate', input: scenario.input });
+    const { type, input } = toStart(scenario);
+    simulator.start(type, { workflowId: 'migrate', input });
+    options.arrange?.(schedule);
     const handle = (): SimHandle => simulator.handle('migrate');
     const { lies } = options;
     const hasCutOver = (): boolean => schedule.marks.some(({ decision }) => decision === 'cut-over');
@@ -111,6 +115,7 @@ export async function runSchedule(options: ScheduleOptions): Promise<ScheduleRes
       ending += `, reset, ${await awaitEnd(schedule, handle)}`;
       await keepResidues(schedule, handle());
     }
+    for (const tell of schedule.onEnd) tell();
     const end = await judgeEnd(schedule, handle());
     for (const line of end.broken) broken.add(line);
     ending = describeEnd(ending, end);
@@ -142,7 +147,7 @@ function describeEnd(ending: string, { cutOver }: End): string {
   return cutOver.length > 0 ? `${ending}, cut over` : ending;
 }
 
-async function setUp({ seed, sabotage, adjust, verbose }: ScheduleOptions): Promise<Schedule> {
+async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: ScheduleOptions): Promise<Schedule> {
   const random = createRandom(seed);
   const drawn = createScenario(seed, random.fork('scenario'));
   const scenario = adjust ? adjust(drawn) : drawn;
@@ -168,12 +173,13 @@ async function setUp({ seed, sabotage, adjust, verbose }: ScheduleOptions): Prom
   const clients = startClients({ world, clock, random: random.fork('clients'), scenario });
   const others = startOthers({ world, clock, random: random.fork('others'), scenario });
   await clock.runFor(scenario.initialRows * 50);
-  const sandbox = await getSandbox(WORKFLOWS);
+  const build = options.build ?? (await getTodaysBuild());
   const usedUp = createUsedUpSteps(() => clock.nowMs());
   const simulator = createTemporalSimulator({
     clock,
     random: random.fork('temporal'),
-    sandbox,
+    sandbox: build.sandbox,
+    limits,
     onAttempt: (type, attempt) => note?.(`attempt ${attempt} of ${type}`),
     onActivityFailure: (type, failure) =>
       note?.(`${type} failed: ${failure.applicationFailureInfo?.type}: ${failure.message}`),
@@ -184,6 +190,7 @@ async function setUp({ seed, sabotage, adjust, verbose }: ScheduleOptions): Prom
   const workers = createWorkers({
     world,
     simulator,
+    build,
     random: random.fork('workers'),
     faultChance,
     slots,
@@ -215,6 +222,7 @@ async function setUp({ seed, sabotage, adjust, verbose }: ScheduleOptions): Prom
     answers,
     usedUp,
     onCutOver: [],
+    onEnd: [],
   };
   holder.onUnfence = () => clients.unfence();
   holder.onMark = (content) => takeMark(schedule, content);

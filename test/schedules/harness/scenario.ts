@@ -13,6 +13,8 @@ export interface Scenario {
   targetBefore: 'absent' | 'empty';
   writePauseMs: number;
   input: MigrateTablesInput;
+  /** With this the run is a standing replication, and `input.cutover` is not used. */
+  replication?: { compareEvery: string };
   traits: Record<string, Partial<ClusterTraits>>;
   /** Chance that one call of a worker to a cluster goes wrong. */
   faultChance: number;
@@ -31,6 +33,10 @@ export interface Scenario {
     terminateAfterMs: number | undefined;
     rejectsFirst: boolean;
     isAway?: boolean;
+    /** Only looks until then. */
+    arrivesAfterMs?: number;
+    /** Cancels a run that has not ended by then (default: 20 minutes). */
+    patienceMs?: number;
     unruly?: Unruly;
   };
 }
@@ -105,6 +111,12 @@ export function createScenario(seed: number, random: Random): Scenario {
     person: createPerson(random),
     slots: random.pick([100, 6]),
   };
+}
+
+export function toStart({ input, replication }: Scenario): { type: string; input: unknown } {
+  if (replication === undefined) return { type: 'migrateTables', input };
+  const { cutover: _cutover, verify: { fullInsideFenceCells: _insideFence, ...verify } = {}, ...shared } = input;
+  return { type: 'replicateTables', input: { ...shared, verify, ...replication } };
 }
 
 function createInput(tables: string[], random: Random): MigrateTablesInput {

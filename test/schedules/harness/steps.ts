@@ -1,8 +1,8 @@
 import type { StepDeps } from '../../../activities/step/deps.ts';
-import { createActivities } from '../../../worker/activities.ts';
 import type { StepHost } from '../../../activities/step/host.ts';
 import { ACTIVITY_PREFIX } from '../../../workflows/contract/workflow-types.ts';
 import type { StepName } from '../../../workflows/contract/both/steps.ts';
+import type { StepCode } from './step-code.ts';
 
 type Run = (input: unknown) => Promise<unknown>;
 export type RegisteredSteps = Map<string, Run>;
@@ -11,13 +11,14 @@ export type RegisteredSteps = Map<string, Run>;
 export type Sabotage = Partial<Record<StepName, (input: unknown, real: Run, deps: StepDeps) => Promise<unknown>>>;
 
 export interface StepsOptions {
+  code: StepCode;
   deps: StepDeps;
   host: StepHost;
   sabotage?: Sabotage | undefined;
 }
 
-export function createLinkedSteps({ deps, host, sabotage = {} }: StepsOptions): RegisteredSteps {
-  const steps = Object.entries(createActivities(deps, host)) as [StepName, Run][];
+export function createLinkedSteps({ code, deps, host, sabotage = {} }: StepsOptions): RegisteredSteps {
+  const steps = Object.entries(code.createActivities(deps, host)) as [StepName, Run][];
   return new Map(
     steps.map(([name, run]) => {
       const broken = sabotage[name];

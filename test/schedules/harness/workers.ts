@@ -1,10 +1,10 @@
 import type { CommandCall, CommandResult } from '../../../activities/step/deps.ts';
-import { temporalHost } from '../../../activities/step/temporal-host.ts';
 import type { StepContext } from '../../../activities/step/context.ts';
 import type { StepHost } from '../../../activities/step/host.ts';
 import { judgeTimeLimit, runAsStep } from './time-limits.ts';
 import { createLinkedSteps, type RegisteredSteps, type Sabotage } from './steps.ts';
-import { createModelDeps } from '../../model/model-deps.ts';
+import type { Build } from './builds.ts';
+import type { StepCode } from './step-code.ts';
 import type { Call, DecideFault, Fault, Link } from '../../model/faults.ts';
 import type { Random } from '../../model/random.ts';
 import type { SimWorker, TemporalSimulator } from '../../model/temporal-simulator.ts';
@@ -15,16 +15,22 @@ export interface Workers {
   start(): void;
   kill(awayMs: number): void;
   cutOff(awayMs: number): void;
+  /** Kills the worker. Each later one runs this build, and none of its steps may fail as a bug. */
+  upgrade(to: Build, awayMs: number): void;
   /** Of one call between a worker and a cluster. */
   setFaultChance(chance: number): void;
   /** Whether a cluster answers workers at all. */
   setReachable(cluster: string, reachable: boolean): void;
   onCall: ((call: Call) => void) | undefined;
+  onStep: ((activityType: string) => void) | undefined;
   /** Broken rules of steps, whatever came of them. */
   broken: Set<string>;
   /** What came to pass. */
   told: Set<string>;
 }
+
+/** In the clusters file of each worker. It has neither a webhook nor a command, so every alert is delivered. */
+export const ALERT_TARGET = 'on-call';
 
 const FEW_SLOTS = 10;
 /** Longer than any heartbeat. */
@@ -33,6 +39,7 @@ const SLOW_MS = 7_000;
 export interface WorkersOptions {
   world: ModelWorld;
   simulator: TemporalSimulator;
+  build: Build;
   random: Random;
   faultChance: number;
   /** Steps at once. */
@@ -46,7 +53,8 @@ export interface WorkersOptions {
 export function createWorkers(options: WorkersOptions): Workers {
   const { world, simulator, random } = options;
   let current: SimWorker | undefined;
-  let faultChance = options.faultChance;
+  let { faultChance, build } = options;
+  let isUpgraded = false;
   const away = new Set<string>();
   const decide: DecideFault = ({ cluster }) => {
     const fault = away.has(cluster) ? ({ kind: 'refused' } as const) : decideFault(random, faultChance);
@@ -65,7 +73,14 @@ export function createWorkers(options: WorkersOptions): Workers {
         workers.onCall?.(call);
       },
     };
-    alive.current = simulator.startWorker(createRun(options, link), options.slots);
+    const run = createRun(options, link, build.steps);
+    const runAndTell: SimWorker['run'] = (activityType, input, ctx) => {
+      workers.onStep?.(activityType);
+      const result = run(activityType, input, ctx);
+      if (isUpgraded) result.catch((error: unknown) => judgeFailure(workers, error));
+      return result;
+    };
+    alive.current = simulator.startWorker(runAndTell, options.slots, build.sandbox);
     current = alive.current;
   };
   const replaceAfter = (awayMs: number): void => void world.clock.after(awayMs, start);
@@ -74,6 +89,7 @@ export function createWorkers(options: WorkersOptions): Workers {
     broken: new Set(),
     told: new Set(options.slots !== undefined && options.slots < FEW_SLOTS ? ['few slots'] : []),
     onCall: undefined,
+    onStep: undefined,
     kill: (awayMs) => {
       if (!current?.alive || !current.connected) return;
       simulator.killWorker(current);
@@ -83,6 +99,11 @@ export function createWorkers(options: WorkersOptions): Workers {
       if (!current?.alive || !current.connected) return;
       current.connected = false;
       replaceAfter(awayMs);
+    },
+    upgrade: (to, awayMs) => {
+      build = to;
+      isUpgraded = true;
+      workers.kill(awayMs);
     },
     setFaultChance: (chance) => {
       faultChance = chance;
@@ -95,6 +116,14 @@ export function createWorkers(options: WorkersOptions): Workers {
   return workers;
 }
 
+/** A run whose step cannot read what an older version wrote undoes itself, and breaks no other promise by that. */
+function judgeFailure({ broken }: Workers, error: unknown): void {
+  const { type, message } = error as { type?: string; message?: string };
+  if (type === 'internal' || error instanceof UnknownStepError) broken.add(`U: after the upgrade, ${message}`);
+}
+
+class UnknownStepError extends Error {}
+
 function decideFault(random: Random, faultChance: number): Fault {
   if (faultChance === 0 || !random.chance(faultChance)) return { kind: 'none' };
   const kind = random.next();
@@ -106,15 +135,16 @@ function decideFault(random: Random, faultChance: number): Fault {
   return { kind: 'late', ms: random.between(50, 4_000) };
 }
 
-function createRun(options: WorkersOptions, link: Link): SimWorker['run'] {
-  const deps = createModelDeps({ ...options, link });
+function createRun(options: WorkersOptions, link: Link, code: StepCode): SimWorker['run'] {
+  const deps = code.createModelDeps({ ...options, link });
+  deps.inventory.alerts.set(ALERT_TARGET, { name: ALERT_TARGET });
   let next: StepContext | undefined;
   // `createContext` runs synchronously at the start of each step.
-  const host: StepHost = { createContext: () => next!, toThrown: temporalHost.toThrown };
-  const steps: RegisteredSteps = createLinkedSteps({ deps, host, sabotage: options.sabotage });
+  const host: StepHost = { createContext: () => next!, toThrown: code.temporalHost.toThrown };
+  const steps: RegisteredSteps = createLinkedSteps({ code, deps, host, sabotage: options.sabotage });
   return (activityType, input, ctx) => {
     const step = steps.get(activityType);
-    if (!step) return Promise.reject(new Error(`no activity ${activityType} is registered`));
+    if (!step) return Promise.reject(new UnknownStepError(`no activity ${activityType} is registered`));
     next = ctx;
     options.onStep?.(activityType, input);
     return runAsStep(activityType, () => step(input));

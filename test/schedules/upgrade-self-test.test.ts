@@ -1,0 +1,63 @@
+import { ApplicationFailure } from '@temporalio/common';
+import { describe, expect, test } from 'vitest';
+import type { Build } from './harness/builds.ts';
+import { TODAYS_STEPS } from './harness/step-code.ts';
+import { EXPIRIES } from './harness/upgrade/backup-stories.ts';
+import { listSeeds } from './harness/upgrade/describe-upgrades.ts';
+import { MIGRATIONS, REPLICATIONS, WAITING_MIGRATIONS } from './harness/upgrade/migration-stories.ts';
+import { plantTimer } from './harness/upgrade/plants.ts';
+import { getBuilds, type UpgradeStories } from './harness/upgrade/upgrade.ts';
+
+/** Places in long waits, each with the stories that pass it. */
+const PLANTS = [
+  { place: 'the periodic compare', after: /async function compareAgain\(.*\{$/, stories: REPLICATIONS },
+  { place: 'an alert', after: /async #tell\(.*\{$/, stories: WAITING_MIGRATIONS },
+  { place: 'quiet hours', after: /async function keepQuietHours\(.*\{$/, stories: WAITING_MIGRATIONS },
+  { place: 'a blind watch', after: /async #untilSeeing\(.*\{$/, stories: WAITING_MIGRATIONS },
+  // Every migration enters `waitShut`. Only one whose gate stays shut comes this far.
+  { place: 'a shut gate', after: /async function waitShut\(.*\{\n\s*while \(.*\{$/, stories: WAITING_MIGRATIONS },
+  {
+    place: 'an expiry that frees the root',
+    after: /patched\('expiry-frees-root'\);\n\s*if \(.*\{$/,
+    stories: EXPIRIES,
+  },
+];
+
+/** What the first seed breaks that breaks anything, of those that the upgrade test runs. */
+async function findFirstBroken(stories: UpgradeStories, to: Build): Promise<string> {
+  const { from } = await getBuilds();
+  for (const seed of listSeeds(stories.seeds)) {
+    const { broken } = await stories.tell(seed, { from, to });
+    if (broken.length > 0) return broken.join('\n');
+  }
+  return 'nothing';
+}
+
+describe('the upgrade test', () => {
+  test.each(PLANTS)('catches one more timer in $place', async ({ after, stories }) => {
+    const broken = await findFirstBroken(stories, await plantTimer(after));
+    expect(broken).toMatch(/is not deterministic[^]*in the replay[^]*startTimer/);
+  });
+
+  test('refuses a plant that matches nothing', async () => {
+    await expect(plantTimer(/function thatWasRenamed\(/)).rejects.toThrow('Nothing in workflows/ matches');
+  });
+
+  test.each([
+    ['cannot read its input', { closeRun: () => Promise.reject(createBug()) }, 'U: after the upgrade, no such field'],
+    ['is gone', { closeRun: undefined }, 'U: after the upgrade, no activity hbase.closeRun'],
+  ])('catches a step that %s', async (_, changed, wanted) => {
+    const { to } = await getBuilds();
+    const createActivities: typeof TODAYS_STEPS.createActivities = (deps, host) => {
+      const steps = Object.entries({ ...TODAYS_STEPS.createActivities(deps, host), ...changed });
+      return Object.fromEntries(steps.filter(([, run]) => run !== undefined)) as never;
+    };
+    const steps = { ...TODAYS_STEPS, createActivities };
+    expect(await findFirstBroken(MIGRATIONS, { ...to, steps })).toContain(wanted);
+  });
+});
+
+/** As the frame of a step reports a `TypeError`. */
+function createBug(): Error {
+  return ApplicationFailure.nonRetryable('no such field', 'internal');
+}
