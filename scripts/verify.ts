@@ -1,6 +1,6 @@
 /** `npm run verify`: every test that has not passed on this tree, shard by shard, with each result recorded. */
 import { execFileSync } from 'node:child_process';
-import { parseDuration } from '../workflows/contract/requests/duration.ts';
+import { parseDuration } from '../workflows/contract/parse-time.ts';
 import { parseCommandLine, refuse } from './testing/command-line.ts';
 import type { FileOutcome } from './testing/file-reporter.ts';
 import { readCheckout, readCommitted } from './testing/git.ts';
@@ -30,7 +30,8 @@ const tree = checkout.uncommitted.length === 0 ? checkout.tree : undefined;
 const allFiles = listTestFiles();
 // The committed durations decide, so that all machines divide one commit into the same shards.
 const allShards = planShards(allFiles, parseResults(readCommitted(RECORD)));
-const budgetSeconds = options.for === undefined ? Infinity : (parseDuration(options.for) ?? NaN) / 1_000;
+const budget = options.for === undefined ? { ms: Infinity } : parseDuration(options.for);
+const budgetSeconds = 'ms' in budget ? budget.ms / 1_000 : 0;
 
 const problems = listProblems();
 if (problems.length > 0) refuse(USAGE, problems);

@@ -7,13 +7,15 @@ import { needsClusters, type SuiteFile, type TestFile } from './suites.ts';
 /** Code and data that tests load without importing them. A change there counts like a change of a direct import. */
 const UNSEEN_BY_IMPORTS: readonly { changed: string; tests: string }[] = [
   // Workflow code reaches a test as a bundle.
-  { changed: 'workflows/**', tests: 'test/{replay/**,schedules/properties-few.test.ts}' },
+  { changed: 'workflows/**', tests: 'test/{replay/replay,schedules/properties-few}.test.ts' },
   { changed: 'test/replay/**', tests: 'test/replay/**' },
   // The agent's Ruby and Java are read from files and sent to a JVM.
   { changed: 'activities/hbase/agent/**', tests: 'test/{agent/**,unit/activities/hbase/*}' },
-  { changed: 'test/agent/**/*.rb', tests: 'test/agent/**' },
+  { changed: '{activities/hbase/agent-*.ts,scripts/build-mappers.mjs,test/agent/*.{rb,java}}', tests: 'test/agent/**' },
+  { changed: 'test/releases/**', tests: 'test/*/releases/**' },
   { changed: 'activities/**/*.sh', tests: 'test/ssh/jobs/**' },
   { changed: '{*.md,docs/**,test/README.md}', tests: 'test/unit/docs/**' },
+  { changed: 'docs/{plugin,sandbox}.md', tests: 'test/{package/typescript,e2e/package/pages}.test.ts' },
   { changed: '{package.json,scripts/build.mjs}', tests: 'test/package/**' },
 ];
 

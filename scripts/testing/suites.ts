@@ -104,7 +104,7 @@ export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('co
 
 /** What `npm test` runs beside the real clusters, with the processor time that they leave. */
 export const SEED_SELECTION: Partial<Record<Project, string[]>> = {
-  schedules: ['test/schedules/{properties-few,properties-more,self-test}.test.ts'],
+  schedules: ['test/schedules/{properties-few,properties-more,self-test,upgrade-quick}.test.ts'],
 };
 
 export interface SuiteFile extends TestFile {
