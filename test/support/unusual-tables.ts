@@ -154,7 +154,7 @@ const FILES: UnusualTable[] = (['flush', 'split', 'load'] as const).map((finish)
   targetHolds: PLAIN_CELLS.length + (finish === 'load' ? 1 : 0),
 }));
 
-/** The model moves each by itself in `npm test`, one migration of real clusters all of them in `npm run matrix`. */
+/** The model moves each by itself in `npm test`, one migration of real clusters all of them in `npm run verify`. */
 export const UNUSUAL_TABLES: UnusualTable[] = [
   ...ATTRIBUTES,
   ...FAMILIES,
