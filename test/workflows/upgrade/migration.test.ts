@@ -1,0 +1,112 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { listLeftovers, takeInventory } from '../../schedules/harness/leftovers.ts';
+import {
+  judgeFences,
+  judgeJobs,
+  judgeLedger,
+  judgeMark,
+  judgeSides,
+  type MarkSeen,
+} from '../../schedules/harness/properties.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { requestFor } from '../model-environment.ts';
+import { type Handle, readStatus } from '../workflow-environment.ts';
+import {
+  expectBothWorked,
+  isInCopy,
+  PATIENCE_MS,
+  startUpgradeEnvironment,
+  TABLES,
+  type UpgradeEnvironment,
+  type UpgradeSite,
+} from './upgrade-site.ts';
+
+let env: UpgradeEnvironment;
+beforeAll(async () => {
+  env = await startUpgradeEnvironment();
+});
+afterAll(() => env.stop());
+
+/** The fence guard of the model counts ten times as fast, and must wait for the change of workers. */
+const MAX_WRITE_PAUSE = '30m';
+
+async function startMigration(site: UpgradeSite, approval: 'required' | 'automatic') {
+  const { world, target, clients } = site;
+  const input = requestFor(TABLES, { approval, maxWritePause: MAX_WRITE_PAUSE });
+  const before = takeInventory(world);
+  const marks: MarkSeen[] = [];
+  site.onMark = (content) => {
+    const { decision } = JSON.parse(content) as { decision: string };
+    marks.push({ atMs: Date.now(), decision, tables: TABLES, broken: judgeMark(world, { input }, TABLES) });
+  };
+  const run: Handle = await site.start('migrateTables', input);
+  /** By the model, whatever the run reports. */
+  const expectCutOver = async (): Promise<void> => {
+    await run.result();
+    await waitUntil('clients write to the target', () => clients.acknowledged.at(-1)?.cluster === 'new');
+    await site.stopWriters();
+    expect(marks).toMatchObject([{ decision: 'cut-over', broken: [] }]);
+    expect([
+      ...clients.hidden,
+      ...judgeLedger(clients, () => target),
+      ...judgeSides(clients, marks[0], TABLES),
+      ...judgeFences(world, { input }, TABLES),
+      ...judgeJobs(world, { startOnce: true }),
+      ...listLeftovers(before, takeInventory(world), { cutOver: TABLES, keptTargetTables: true, residues: [] }),
+    ]).toEqual([]);
+    await expectBothWorked(run);
+  };
+  return { run, marks, expectCutOver };
+}
+
+describe('a migration that the release began', () => {
+  test("cuts over when today's worker takes over during a copy", () =>
+    env.withSite(async (site) => {
+      const released = await site.startWorker('released');
+      const cutOff = released.cutOffAt(isInCopy(released));
+      const { run, expectCutOver } = await startMigration(site, 'automatic');
+      await cutOff;
+      const today = await site.upgrade(released, run);
+      await expectCutOver();
+      expect(today.steps).toContain('exportSnapshot');
+    }));
+
+  test("cuts over by the digest that the release showed when today's worker takes over at the gate", () =>
+    env.withSite(async (site) => {
+      const released = await site.startWorker('released');
+      const { run, expectCutOver } = await startMigration(site, 'required');
+      await waitUntil('the evidence is sealed', () => released.steps.includes('sealEvidence'), PATIENCE_MS);
+      await waitUntil('the gate is open', async () => (await readStatus(run)).canCutOver, PATIENCE_MS);
+      const { evidenceDigest } = await readStatus(run);
+      await site.upgrade(released, run);
+      await run.executeUpdate('approveCutover', { args: [{ by: 'ann', digest: evidenceDigest }] });
+      await expectCutOver();
+    }));
+
+  test("cuts over in the same attempt when today's worker takes over inside the fence", () =>
+    env.withSite(async (site) => {
+      const isFenced = (): boolean => TABLES.every((table) => site.source.state.tables.get(table)!.readOnly);
+      const released = await site.startWorker('released');
+      const cutOff = released.cutOffAt(isFenced);
+      const { run, marks, expectCutOver } = await startMigration(site, 'automatic');
+      await cutOff;
+      await released.stop();
+      expect([isFenced(), marks]).toEqual([true, []]);
+      await site.upgrade(released, run);
+      await expectCutOver();
+    }));
+
+  test('cuts over while both workers poll, as in a rolling update', () =>
+    env.withSite(async (site) => {
+      // Without a cache, no run sticks to one worker: each task may go to the other version.
+      const uncached = { maxCachedWorkflows: 0 };
+      const released = await site.startWorker('released', uncached);
+      const { expectCutOver } = await startMigration(site, 'automatic');
+      await waitUntil('the release has planned it', () => released.steps.length > 1, PATIENCE_MS);
+      const today = await site.startWorker('today', uncached);
+      await waitUntil("today's worker has joined", () => today.steps.length > 0, PATIENCE_MS);
+      const stepsBefore = released.steps.length;
+      await expectCutOver();
+      expect(Math.min(released.steps.length - stepsBefore, today.steps.length)).toBeGreaterThan(3);
+    }));
+});
