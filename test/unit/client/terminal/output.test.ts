@@ -35,7 +35,7 @@ const COMMANDS: [string, string[], (text: string) => Record<string, unknown>][] 
     (text) => ({ resume: ApplicationFailure.nonRetryable(`rejected by ${text}`, 'message.refused') }),
   ],
   ['backup audit', AUDIT, (text) => ({ auditBackups: toAudit(text) })],
-  ['leaks', ['leaks'], (text) => ({ findLeaks: [{ run: { source: 'old' }, notes: [], unreadable: text }] })],
+  ['leaks', ['leaks'], (text) => ({ findLeaks: [{ run: { runId: '', source: 'old' }, notes: [], unreadable: text }] })],
 ];
 
 async function print(args: string[], answers: Record<string, unknown>): Promise<string[]> {
