@@ -13,8 +13,12 @@ const unreleased = sections.get(UNRELEASED) ?? [];
 sections.delete(UNRELEASED);
 
 if (version === undefined) {
-  const { added } = compareNames(sections, await listPublicNames(fileURLToPath(new URL('../..', import.meta.url))));
-  sections.set(UNRELEASED, [...new Set([...unreleased, ...added])]);
+  sections.set(UNRELEASED, unreleased);
+  const current = await listPublicNames(fileURLToPath(new URL('../..', import.meta.url)));
+  const { added, removed } = compareNames(sections, current);
+  sections.set(UNRELEASED, [...unreleased, ...added]);
+  for (const name of removed) console.error(`listed, but missing from the sources: ${name}`);
+  if (removed.length > 0) process.exitCode = 1;
 } else {
   if (!Object.hasOwn(RELEASES, version)) throw new Error(`Add ${version} to test/support/releases.ts first.`);
   if (sections.has(version)) throw new Error(`The names of ${version} are already listed, and never change.`);

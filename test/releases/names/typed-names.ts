@@ -1,8 +1,10 @@
 import path from 'node:path';
 import {
   type CallExpression,
+  isArrowFunction,
   isBindingElement,
   isCallExpression,
+  isConditionalExpression,
   isIdentifier,
   isImportDeclaration,
   isObjectLiteralExpression,
@@ -13,6 +15,7 @@ import {
   isSpreadAssignment,
   isTypeNode,
   type Node,
+  type ReturnStatement,
 } from 'typescript/unstable/ast';
 import {
   API,
@@ -144,6 +147,13 @@ function listNodes(node: Node | undefined, nodes: Node[] = []): Node[] {
   return nodes;
 }
 
+/** The `return` statements of a function, without those of the callbacks in it. */
+function listOwnReturns(declaration: Node): ReturnStatement[] {
+  const nodes = listNodes(declaration);
+  const inCallbacks = new Set(nodes.filter(isArrowFunction).flatMap((callback) => listNodes(callback)));
+  return nodes.filter(isReturnStatement).filter((statement) => !inCallbacks.has(statement));
+}
+
 interface Body {
   /** The declarations of the functions and constants of the command line that it uses. */
   used: Node[];
@@ -245,17 +255,16 @@ class Sources {
     const { checker } = this.project;
     const type = checker.getTypeAtLocation(document);
     if (type === undefined) return [];
+    if (isConditionalExpression(document)) {
+      return [document.whenTrue, document.whenFalse].flatMap((branch) => this.#listTypesOf(branch));
+    }
     if (isObjectLiteralExpression(document)) {
       const spread = document.properties.filter(isSpreadAssignment);
       return [type, ...spread.flatMap(({ expression }) => this.#listTypesOf(expression))];
     }
     if (type.flags !== TypeFlags.NonPrimitive || !isCallExpression(document)) return [type];
     return this.#findDeclarations([document.expression])
-      .flatMap((called) =>
-        listNodes(called)
-          .filter(isReturnStatement)
-          .filter(({ parent }) => parent.parent === called),
-      )
+      .flatMap(listOwnReturns)
       .flatMap(({ expression }) => (expression === undefined ? [] : this.#listTypesOf(expression)));
   }
 
