@@ -22,7 +22,7 @@ const WITH_BUNDLE = { globalSetup: 'test/workflows/global-setup.ts', maxConcurre
 const WITH_CLUSTERS = { testTimeout: 900_000, fileParallelism: false, globalSetup: 'test/e2e/global-setup.ts' };
 
 const PROJECTS: Record<Project, Options> = {
-  unit: { testTimeout: 30_000 },
+  unit: { testTimeout: 30_000, isolate: false },
   replay: { testTimeout: 120_000 },
   ssh: { testTimeout: 120_000, globalSetup: 'test/ssh/global-setup.ts' },
   agent: { testTimeout: 600_000 },
