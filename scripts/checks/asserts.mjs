@@ -15,8 +15,10 @@ export function listToothless(text) {
   return lines.flatMap((line, at) => {
     const [, indent] = START.exec(line) ?? [];
     if (indent === undefined) return [];
-    const length = line.endsWith(');') ? 1 : lines.slice(at).findIndex((one) => isEnd(one, indent)) + 1;
-    return ASSERTS.test(lines.slice(at, at + length).join('\n')) ? [] : [line.trim()];
+    const rest = line.endsWith(');') ? [] : lines.slice(at + 1);
+    // A test whose function is one expression has no closing line of its own, and ends where the next one begins.
+    const end = rest.findIndex((one, index) => isEnd(one, indent) || START.exec(rest[index + 1] ?? '')?.[1] === indent);
+    return ASSERTS.test([line, ...(end === -1 ? rest : rest.slice(0, end + 1))].join('\n')) ? [] : [line.trim()];
   });
 }
 
