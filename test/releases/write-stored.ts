@@ -138,7 +138,7 @@ async function migrateUpToGate(table: string): Promise<{ runId: string; approve(
   const input = { source: 'old', target: 'new', tables: [table], acceptWarnings, cutover: { maxWritePause: '60s' } };
   const handle = simulator.start('migrateTables', { workflowId: `migrate-${table}`, input });
   await clock.runFor(120_000);
-  const readStatus = async () => (await settle(handle.query('status'))) as MigrationStatus;
+  const readStatus = () => settle(handle.query<MigrationStatus>('status'));
   const { phase, failure, runId = '' } = await readStatus();
   if (phase !== 'awaiting-approval') throw new Error(`The migration is ${phase}: ${failure?.message}`);
   const approve = async () =>

@@ -159,7 +159,13 @@ async function startWorker(
     ...IN_PROCESS,
     ...options,
   });
-  const ended = worker.run().finally(() => options.connection?.close());
+  const ended = (async () => {
+    try {
+      await worker.run();
+    } finally {
+      await options.connection?.close();
+    }
+  })();
   return {
     steps,
     cutOffAt: (wanted) => {
@@ -176,7 +182,8 @@ async function startWorker(
 /** By the server's record of one run: each version has completed workflow tasks and steps, and today's has failed no task. */
 export async function expectBothWorked(run: Handle): Promise<void> {
   const events = (await run.fetchHistory()).events ?? [];
-  const list = (identities: (string | null | undefined)[]) => [...new Set(identities.filter(Boolean))].toSorted();
+  const list = (identities: (string | null | undefined)[]) =>
+    [...new Set(identities.flatMap((identity) => identity || []))].toSorted();
   expect({
     tasks: list(events.map((event) => event.workflowTaskCompletedEventAttributes?.identity)),
     steps: list(events.map((event) => event.activityTaskCompletedEventAttributes?.identity)),
