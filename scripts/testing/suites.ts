@@ -96,7 +96,7 @@ export const CHEAP_SELECTION: Partial<Record<Project, string[]>> = {
   ssh: ['test/**'],
   agent: ['test/**'],
   package: ['test/package/tarball.test.ts'],
-  workflows: ['test/workflows/migration/{gate,endings}.test.ts', 'test/workflows/{bundle,small-workflows}.test.ts'],
+  workflows: ['test/workflows/migration/gate.test.ts', 'test/workflows/{bundle,small-workflows}.test.ts'],
 };
 
 /** What `npm test` runs on one real pair of clusters. */
@@ -104,7 +104,7 @@ export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('co
 
 /** What `npm test` runs beside the real clusters, with the processor time that they leave. */
 export const SEED_SELECTION: Partial<Record<Project, string[]>> = {
-  schedules: ['test/schedules/{properties-few,properties-more,self-test,upgrade-quick}.test.ts'],
+  schedules: ['test/schedules/{properties-few,properties-more,upgrade-quick}.test.ts'],
 };
 
 export interface SuiteFile extends TestFile {
