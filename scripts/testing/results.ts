@@ -64,7 +64,7 @@ export function updateRecord(files: readonly TestFile[], root = ROOT): void {
     .toSorted()
     .flatMap((key) => results.get(key) ?? []);
   // A process that is killed while it writes must not leave half a record.
-  const draft = join(root, `${JOURNAL}.draft`);
+  const draft = join(root, `${JOURNAL}.${process.pid}`);
   mkdirSync(dirname(draft), { recursive: true });
   writeFileSync(draft, kept.map((result) => `${JSON.stringify(result)}\n`).join(''));
   renameSync(draft, join(root, RECORD));
