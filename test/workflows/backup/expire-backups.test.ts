@@ -62,7 +62,8 @@ test('expiry: who follows it reads what is in the trash and when the wait ends',
     await twoBackups(site);
     const handle = await site.launch('expireBackups', { ...EXPIRY, grace: '1h' });
     const readBlockers = async () => (await handle.query<OperationStatus>('status')).blockers ?? [];
-    const { since } = await waitUntil('it waits', async () => (await readBlockers())[0]);
+    await waitUntil('it waits', async () => (await readBlockers()).length > 0);
+    const { since } = (await readBlockers())[0]!;
     const onWrite = (text: string) => void (text.includes('trash holds') && handle.cancel());
     const { stdout } = await cliOn(env, site.taskQueue)(['backup', 'follow', handle.workflowId], { onWrite });
     const end = new Date(Date.parse(since) + 3_600_000).toISOString();
