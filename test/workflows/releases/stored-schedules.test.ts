@@ -67,7 +67,11 @@ describe.each(Object.keys(RELEASES) as Release[])('the schedules of %s', (versio
       });
       const difference = await planSchedules(client, { desired, prune: false });
       expect(difference).toMatchObject({ foreign: [], changes: schedules.map(() => ({ action: 'update' })) });
-      await applySchedules(client, { difference, file, onWait: () => {} });
+      await applySchedules(client, {
+        difference,
+        file,
+        patience: { onWait: () => {}, interrupted: new AbortController().signal },
+      });
       await fire(watch);
       await Promise.all(handles.map((handle) => handle.delete()));
     });
