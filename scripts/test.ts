@@ -11,7 +11,7 @@ import {
   selectFiles,
   type TestFile,
 } from './testing/suites.ts';
-import { formatDuration, Tally } from './testing/tally.ts';
+import { formatSeconds, Tally } from './testing/tally.ts';
 
 const ALL = listTestFiles();
 const PROJECTS: string[] = [...new Set(ALL.map(({ project }) => project))];
@@ -43,7 +43,7 @@ async function run(title: string, files: readonly TestFile[], options: Partial<V
     ...options,
   });
   tally.addWholeRun(title, ended);
-  console.log(`${ended.output}=== ${title}: ended after ${formatDuration(process.uptime() - startedSeconds)}`);
+  console.log(`${ended.output}=== ${title}: ended after ${formatSeconds(process.uptime() - startedSeconds)}`);
 }
 
 if (named.length === 0) {

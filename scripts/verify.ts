@@ -9,7 +9,7 @@ import { afterSeconds, exitOnSignals, runVitest } from './testing/run-vitest.ts'
 import { estimateSeconds, planShards, takeNextShard, type Shard } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
 import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
-import { formatDuration, Tally } from './testing/tally.ts';
+import { formatSeconds, Tally } from './testing/tally.ts';
 import { hasPassedOn, measureRecentReach, sortByUrgency } from './testing/urgency.ts';
 
 const USAGE = `npm run verify                       every test file that has not passed on this tree
@@ -56,7 +56,7 @@ async function verify(): Promise<void> {
     const shard = takeNextShard(waiting, { shards, results, seconds });
     if (shard === undefined) break;
     console.log(
-      `\n=== ${shard.name}: ${shard.files.length} files, about ${formatDuration(estimateSeconds(shard.files, results))}`,
+      `\n=== ${shard.name}: ${shard.files.length} files, about ${formatSeconds(estimateSeconds(shard.files, results))}`,
     );
     const run = await runVitest(shard.files, {
       signal: afterSeconds(Math.min(seconds, SHARD_LIMIT_SECONDS)),

@@ -2,7 +2,7 @@
 import type { Result, Results } from './results.ts';
 import { estimateSeconds, type Shard } from './shards.ts';
 import { toKey, type SuiteFile } from './suites.ts';
-import { formatDuration } from './tally.ts';
+import { formatSeconds } from './tally.ts';
 import { hasPassedOn } from './urgency.ts';
 
 export interface Standing {
@@ -14,7 +14,7 @@ export interface Standing {
 export function formatStatus(shards: readonly Shard[], standing: Standing): string {
   const { results } = standing;
   const lines = shards.flatMap(({ name, files }) => [
-    `${name} (about ${formatDuration(estimateSeconds(files, results))})`,
+    `${name} (about ${formatSeconds(estimateSeconds(files, results))})`,
     ...files.map((file) => `  ${formatFile(file, results.get(toKey(file)))}`),
   ]);
   const files = shards.flatMap((shard) => shard.files);
@@ -37,5 +37,5 @@ function formatFile({ path }: SuiteFile, result: Result | undefined): string {
   const { outcome, commit, at, seconds, lastPassedOn } = result;
   const verdict = outcome === 'failed' ? 'FAILED' : outcome;
   const lastPass = lastPassedOn === undefined ? [] : [`(last passed on ${lastPassedOn})`];
-  return [verdict, commit, at.slice(0, 10), formatDuration(seconds).padStart(6), path, ...lastPass].join('  ');
+  return [verdict, commit, at.slice(0, 10), formatSeconds(seconds).padStart(6), path, ...lastPass].join('  ');
 }

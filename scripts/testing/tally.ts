@@ -33,14 +33,14 @@ export class Tally {
   printSlowest(): void {
     const slowest = this.#outcomes.toSorted((a, b) => b.seconds - a.seconds).slice(0, 10);
     if (slowest.length > 0) console.log('\nThe slowest files:');
-    for (const file of slowest) console.log(`${formatDuration(file.seconds).padStart(8)}  ${toKey(file)}`);
+    for (const file of slowest) console.log(`${formatSeconds(file.seconds).padStart(8)}  ${toKey(file)}`);
   }
 
   /** Prints every failure and the closing line, and sets the exit code. A skipped test fails the command too. */
   finish(): void {
     const passed = this.#outcomes.reduce((sum, file) => sum + file.passed, this.#passedChecks);
     const skipped = this.#outcomes.reduce((sum, file) => sum + file.skipped, 0);
-    console.log(`\nTook ${formatDuration(process.uptime())}.`);
+    console.log(`\nTook ${formatSeconds(process.uptime())}.`);
     for (const line of this.#failures) console.log(`FAILED ${line}`);
     console.log(`${passed} passed, ${this.#failures.length} failed, ${skipped} skipped`);
     process.exitCode = this.#failures.length + skipped === 0 ? 0 : 1;
@@ -48,7 +48,7 @@ export class Tally {
 }
 
 /** `75` becomes `1:15`. */
-export function formatDuration(seconds: number): string {
+export function formatSeconds(seconds: number): string {
   const whole = Math.round(seconds);
   return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`;
 }
