@@ -87,14 +87,14 @@ const RULES: Rule[] = [
     level: 'error',
     applies: ({ mob }) => mob,
     message: 'is a MOB family: exporting its files was never tested',
-    fix: 'Leave the table out, or turn MOB off and compact it on the source first.',
+    fix: 'Leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values.',
   },
   {
     code: 'family.new-version-behavior',
     level: 'error',
     applies: ({ attributes }) => attributes['NEW_VERSION_BEHAVIOR']?.toLowerCase() === 'true',
     message: 'has NEW_VERSION_BEHAVIOR: what is visible depends on sequence ids, which replication does not keep',
-    fix: 'Leave the table out, or turn NEW_VERSION_BEHAVIOR off on the source first.',
+    fix: 'Leave the table out. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells.',
   },
   {
     code: 'family.encrypted',

@@ -131,11 +131,11 @@ export const PREFLIGHT_CODES = {
     'Accept it. If clients write to families that stay, `temporal-hbase unfence` lets them again after the cutover',
   ),
   'family.prefix-tree': row('error', 'HBase 2 cannot read PREFIX_TREE', 'Change the encoding and compact first'),
-  'family.mob': row('error', 'The export of MOB files was never tested', 'Leave the table out'),
+  'family.mob': row('error', 'The export of MOB files was never tested', 'Leave the table out, and move it with `copy`. Do not turn MOB off'),
   'family.new-version-behavior': row(
     'error',
     'What is visible depends on sequence ids, which replication does not keep',
-    'Leave the table out, or turn `NEW_VERSION_BEHAVIOR` off first',
+    'Leave the table out. Do not turn it off: clients would see other cells',
   ),
   'family.encrypted': row('warn', 'The target needs the same master key', 'Give it the same key provider'),
   'family.other-key': row(
