@@ -1,7 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import type { CommandCall, CommandResult } from '../activities/step/deps.ts';
 import { Failure } from '../workflows/contract/failure.ts';
 import type { Inventory } from '../activities/inventory/inventory.ts';
 import type { Gateway } from '../activities/ssh/gateway.ts';
+import type { ExecResult } from '../activities/ssh/exec.ts';
+import { GRACE_SECONDS, type SupervisedCall, toEnding, toSupervised } from '../activities/ssh/supervised-command.ts';
+import { formatDuration } from '../workflows/contract/quantities.ts';
 import type { ClusterName } from '../workflows/contract/names.ts';
 
 interface NamedCommandCall {
@@ -12,6 +16,9 @@ interface NamedCommandCall {
 }
 
 const TAIL_BYTES = 1_024;
+const END_MS = 10_000;
+/** The exit codes of `timeout` after TERM and after KILL. */
+const TIMED_OUT: ReadonlySet<number | undefined> = new Set([124, 137]);
 
 /**
  * Runs a command that the clusters file names: workflow inputs can only refer to it, never bring an argv of their own
@@ -25,15 +32,46 @@ export async function runNamedCommand({ inventory, name, call, gatewayOf }: Name
   }
   const argv = call.check === true ? (command.check ?? []) : [...command.argv, ...toActionArgument(call)];
   if (argv.length === 0) return { exitCode: 0, outputTail: `the command "${name}" has no check` };
-  const result = await gatewayOf(command.runOn).exec(argv, {
-    stdin: `${JSON.stringify(call.input)}\n`,
-    timeoutMs: command.timeoutMs,
-    signal: call.signal,
-  });
+  const gateway = gatewayOf(command.runOn);
+  const supervised: SupervisedCall = {
+    workDir: gateway.cluster.workDir,
+    runId: call.input.runId,
+    name,
+    action: call.action === 'fence' || call.action === 'unfence' ? call.action : 'run',
+    epoch: call.input.epoch ?? 0,
+    callId: randomUUID(),
+    limitMs: command.timeoutMs,
+  };
+  const result = await execSupervised(argv, { gateway, supervised, call });
+  if (TIMED_OUT.has(result.exitCode) && result.durationMs >= command.timeoutMs) {
+    const message = `Command ${name} did not end within ${formatDuration(command.timeoutMs)} and was ended; what it did is unknown.`;
+    throw new Failure('ssh.failed', message, { cluster: command.runOn, host: gateway.hostInUse, command: name });
+  }
   return {
     exitCode: result.exitCode ?? 128,
     outputTail: `${result.stdout}${result.stderr}`.slice(-TAIL_BYTES),
   };
+}
+
+async function execSupervised(
+  argv: readonly string[],
+  { gateway, supervised, call }: { gateway: Gateway; supervised: SupervisedCall; call: CommandCall },
+): Promise<ExecResult> {
+  const { signal } = call;
+  // It may first wait for an earlier call, which has the same limit.
+  const timeoutMs = 2 * (supervised.limitMs + GRACE_SECONDS * 1_000) + END_MS;
+  try {
+    return await gateway.exec(toSupervised(argv, supervised), {
+      stdin: `${JSON.stringify(call.input)}\n`,
+      timeoutMs,
+      signal,
+    });
+  } catch (error) {
+    // An unfence is never cut short. If the host cannot be told, the time limit on the host still ends the command.
+    if (signal?.aborted === true && supervised.action !== 'unfence')
+      await Promise.allSettled([gateway.exec(toEnding(supervised), { timeoutMs: END_MS })]);
+    throw error;
+  }
 }
 
 /** A client switch has one meaning only; a fence command gets the direction. */

@@ -41,7 +41,7 @@ export interface CommandCall {
   /** Appended to argv: `fence`, `unfence`, `switch`. */
   action?: 'fence' | 'unfence' | 'switch';
   /** JSON on its standard input. */
-  input: unknown;
+  input: { runId: string; epoch?: number } & Record<string, unknown>;
   signal?: AbortSignal;
 }
 

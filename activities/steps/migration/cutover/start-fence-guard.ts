@@ -2,6 +2,7 @@ import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { FenceInput, ArmedGuard } from '../../../../workflows/contract/migration/fencing.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { StepDeps } from '../../../step/deps.ts';
+import { toSupervised } from '../../../ssh/supervised-command.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { FenceGuardOrder, JobKey, JobState } from '../../../jobs/jobs.ts';
 import { requireCommand } from '../../../migration/fencing/fence-application.ts';
@@ -65,8 +66,25 @@ function toOrder(input: GuardInput, { markPath, deps }: { markPath: string; deps
     markPath,
     deadlineMs,
     tables: fence === 'command' ? [] : tables.map((table) => ({ ...table, fence })),
-    ...(fence === 'command' ? { unfenceCommand: [...requireLocalArgv(input, deps), 'unfence'] } : {}),
+    ...(fence === 'command' ? { unfenceCommand: toUnfenceCommand(input, deps) } : {}),
   };
+}
+
+/** The guard gives up on a command after two minutes, so the host has ended it before. */
+const UNFENCE_LIMIT_MS = 110_000;
+
+/** It takes turns with the worker's calls, and so ends a fence that still runs. */
+function toUnfenceCommand(input: FenceInput, deps: StepDeps): string[] {
+  const { run, epoch } = input;
+  return toSupervised([...requireLocalArgv(input, deps), 'unfence'], {
+    workDir: deps.inventory.clusters.get(run.source)?.workDir ?? '',
+    runId: run.runId,
+    name: requireCommand(input),
+    action: 'unfence',
+    epoch,
+    callId: 'guard',
+    limitMs: UNFENCE_LIMIT_MS,
+  });
 }
 
 /** The guard runs the command on the source's gateway by itself, so the command must be at home there. */
