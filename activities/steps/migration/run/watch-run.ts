@@ -23,7 +23,7 @@ const TRY_AGAIN_MS = 2_000;
 
 /**
  * One heartbeating activity instead of ticking timers: 30 s × 3 days would be 70,000 events (H35). Returns at
- * the first event that is not in `seen`, and at the first of `seen` that is over; the workflow decides and watches
+ * the first look with events that are not in `seen`, or with some of `seen` that are over; the workflow decides and watches
  * again. With `once` it looks at everything now, and says all that is new: what cannot be seen is among it.
  */
 export const watchRun = defineActivity({
@@ -65,11 +65,17 @@ async function keepLooking(state: WatchLoop, sight: Sight): Promise<WatchEvent> 
   const { everyMs } = LOOKS[sight.kind];
   for (;;) {
     const hasSeen = await tryLook(state, sight);
-    const [event] = hasSeen ? findNew(state, sight) : [];
+    const event = toAnswer(hasSeen ? findNew(state, sight) : []);
     if (event !== undefined) return event;
     if (sight.kind === 'disk' && hasSeen && !state.isOver) report(state);
     await sleepOn(state, hasSeen ? everyMs : Math.min(everyMs, SOON_MS));
   }
+}
+
+/** Each start of the watch adds all tables to the history, so one answer has all that a look has found (H35). */
+function toAnswer(events: WatchEvent[]): WatchEvent | undefined {
+  const [first] = events;
+  return first !== undefined && events.length > 1 ? { ...first, events } : first;
 }
 
 /** It also judges a look that has not ended. */

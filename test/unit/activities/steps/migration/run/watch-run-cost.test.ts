@@ -21,3 +21,19 @@ test('a watch: asks for the loads of regions only while another peer ships, and 
   await clock.runFor(59_000);
   expect(asked).toEqual(['readPeerLags', 'readPeerLags']);
 });
+
+test('a change of many tables: is one answer, since each start of the watch adds all tables to the history', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  const { clock, run, table, old, settle } = fixture;
+  const tables = ['shop:a', 'shop:b', 'shop:c'].map((name) => ({ ...table, table: name }));
+  for (const { table: name } of tables)
+    await settle(
+      old.cluster.createTable({ table: name, families: [{ name: 'd', scope: 1, ttlSeconds: 60 }], splitKeys: [] }),
+    );
+  const input = { run, peerIds: [], tables, sinceMs: clock.nowMs(), accepted: [], seen: [] };
+  const { events = [] } = await fixture.call(watchRun, input);
+  expect(new Set(events.map((event) => `${event.kind} ${event.table}`))).toEqual(
+    new Set(tables.map(({ table: name }) => `schema-changed ${name}`)),
+  );
+});
