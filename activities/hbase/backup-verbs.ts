@@ -97,8 +97,16 @@ export interface WalRowsPage {
 }
 
 export const walRows = z.object({
-  /** `isLoaded`: files were bulk-loaded into it, whose rows no WAL has. */
-  tables: z.array(z.object({ table: text, rows: texts, isLoaded: z.boolean() })),
+  tables: z.array(
+    z.object({
+      table: text,
+      rows: texts,
+      /** Files were bulk-loaded into it, whose rows no WAL has. */
+      isLoaded: z.boolean(),
+      /** Encoded names of regions that opened without a file, as after `truncate_region` (HB130). */
+      emptyRegions: texts,
+    }),
+  ),
   /** Read so far, of any table. */
   entries: count,
   /** Number of the entry at which the next page starts; undefined after the last. */
@@ -154,6 +162,9 @@ export const walCopy = fileCopy.extend({
       /** Encoded names of regions that opened or closed while it was written. */
       opened: texts,
       closed: texts,
+      /** Those of `opened` that had no file, and the time of each of `closed`. A job that 0.2.0 has started tells neither. */
+      openedEmpty: texts.optional(),
+      closedAtMs: z.array(count).optional(),
     }),
   ),
 });

@@ -97,6 +97,7 @@ function createTableVerbs(call: Call): TableVerbs {
     readTable: (table) => readTable(call, table),
     readTableSize: (table) => call('readTableSize', { table }),
     listRegions: (table) => call('listRegions', { table }),
+    listRegionFolders: (table) => call('listRegionFolders', { table }),
     isEveryRegionOpen: (table) => call('isEveryRegionOpen', { table }),
     listNamespaces: () => call('listNamespaces'),
     createNamespace: (namespace, properties) => call('createNamespace', { namespace, properties }),
@@ -121,6 +122,7 @@ function createSnapshotVerbs(call: Call): SnapshotVerbs {
     deleteSnapshot: (name) => call('deleteSnapshot', { name }),
     cloneSnapshot: (name, table) => call('cloneSnapshot', { name, table }),
     restoreSnapshot: (name) => call('restoreSnapshot', { name }),
+    alterSnapshot: (name, change) => call('alterSnapshot', { name, change }),
     readSnapshotFiles: (name, rootUri) => call('readSnapshotFiles', { name, rootUri }),
   };
 }

@@ -35,6 +35,8 @@ export const WHOLE_FAMILY = Number.MAX_SAFE_INTEGER;
 export interface CellBounds {
   /** Ignore cells written before this, by family: TTL can expire between two scans (H18). `WHOLE_FAMILY` ignores all of it. */
   ignoreBeforeMs?: Record<FamilyName, number>;
+  /** For families with TTL and MIN_VERSIONS: of the cells before `beforeMs`, only the newest `minVersions` of a column count. */
+  expiring?: Record<FamilyName, { beforeMs: number; minVersions: number }>;
   /** Reads only cells with an older timestamp. */
   beforeMs?: number;
   /** Reads only this many of the newest ones of each column. */

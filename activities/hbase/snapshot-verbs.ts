@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import type { SchemaChange } from '../../workflows/contract/operation.ts';
 import { count, text } from './reply.ts';
 
 export interface SnapshotVerbs {
@@ -13,6 +14,8 @@ export interface SnapshotVerbs {
   cloneSnapshot(name: SnapshotName, table: TableName): Promise<void>;
   /** The table must exist and be disabled. */
   restoreSnapshot(name: SnapshotName): Promise<void>;
+  /** Changes the descriptor that tables get from this snapshot. It refuses a snapshot that no run has named. */
+  alterSnapshot(name: SnapshotName, change: SchemaChange): Promise<void>;
   /** Files and bytes of a snapshot's manifest, under this cluster's root or another one. */
   readSnapshotFiles(name: SnapshotName, rootUri?: string): Promise<SnapshotFiles | undefined>;
 }

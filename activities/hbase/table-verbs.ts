@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
+import type { SchemaChange } from '../../workflows/contract/operation.ts';
 import { count, fields, text, texts } from './reply.ts';
 
 export interface TableVerbs {
@@ -9,6 +10,8 @@ export interface TableVerbs {
   /** Store file bytes, as each region server that has a part of it reports them. */
   readTableSize(table: TableName): Promise<number>;
   listRegions(table: TableName): Promise<RegionInfo[]>;
+  /** What the file system has of a table, whatever `hbase:meta` says. */
+  listRegionFolders(table: TableName): Promise<RegionFolder[]>;
   listNamespaces(): Promise<string[]>;
   createNamespace(namespace: string, properties?: Record<string, string>): Promise<void>;
   deleteNamespace(namespace: string): Promise<void>;
@@ -67,6 +70,17 @@ export const region = z.object({
 });
 export type RegionInfo = z.output<typeof region>;
 
+export const regionFolder = z.object({
+  name: text,
+  /** The encoded name of the region that its `.regioninfo` describes. It is absent if that file is missing. */
+  describedRegion: text.optional(),
+  /** When that file was written, which is when the folder was made. */
+  describedMs: count.optional(),
+  /** Files that a split or a merge has left, and that stand for a half of another region's file. */
+  references: count,
+});
+export type RegionFolder = z.output<typeof regionFolder>;
+
 export interface CreateTableSpec {
   table: TableName;
   families: FamilySpec[];
@@ -83,14 +97,11 @@ export interface FamilySpec {
   attributes?: Record<string, string>;
 }
 
-export interface TableChange {
+export interface TableChange extends SchemaChange {
   readOnly?: boolean;
   scopes?: Record<FamilyName, number>;
-  ttlSeconds?: Record<FamilyName, number>;
   /** Their data is deleted with them. */
   dropFamilies?: FamilyName[];
-  /** Table attributes; null removes. */
-  attributes?: Record<string, string | null>;
 }
 
 /** The fence of `epoch` is only applied while no mark of that epoch exists. */

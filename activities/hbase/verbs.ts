@@ -19,7 +19,7 @@ import { bulkLoads, peer, queues, walRoot } from './replication-verbs.ts';
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
-import { region, table } from './table-verbs.ts';
+import { region, regionFolder, table } from './table-verbs.ts';
 
 /** Kind of the verb, as in `agent/verbs.rb`, the shape of its reply, and its time limit. */
 interface VerbSpec<Reply extends z.ZodType = z.ZodType> {
@@ -69,6 +69,7 @@ export const VERBS = {
   readTable: read(table.optional()),
   readTableSize: read(count),
   listRegions: read(z.array(region)),
+  listRegionFolders: bulk(z.array(regionFolder)),
   isEveryRegionOpen: read(flag),
   listNamespaces: read(texts),
   createNamespace: change,
@@ -87,6 +88,7 @@ export const VERBS = {
   deleteSnapshot: change,
   cloneSnapshot: change,
   restoreSnapshot: change,
+  alterSnapshot: change,
   readSnapshotFiles: bulk(snapshotFiles.optional()),
   listSnapshotFiles: bulk(z.array(snapshotFile).optional()),
   describeSnapshot: bulk(describedSnapshot.optional()),

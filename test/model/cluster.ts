@@ -67,6 +67,7 @@ function createTableVerbs(state: ClusterState) {
     },
     readTableSize: async (name) => requireTable(state, name).rows.keys().length * 100,
     listRegions: async (name) => tables.describeRegions(requireTable(state, name)),
+    listRegionFolders: async (name) => tables.listRegionFolders(state, name),
     listNamespaces: async () => [...state.namespaces],
     createNamespace: async (name, properties = {}) => {
       if (state.namespaces.has(name)) throw hbaseFailed(state, `NamespaceExistException: ${name}`);
@@ -96,6 +97,7 @@ function createSnapshotVerbs(world: snapshots.SnapshotWorld) {
   return {
     listSnapshots: async () => snapshots.listSnapshots(world),
     takeSnapshot: (name, table, options) => snapshots.takeSnapshot(world, { name, table, ...options }),
+    alterSnapshot: async (name, change) => snapshots.alterSnapshot(world, name, change),
     deleteSnapshot: (name) => snapshots.deleteSnapshot(world, name),
     cloneSnapshot: (name, table) => snapshots.cloneSnapshot(world, name, table),
     restoreSnapshot: (name) => snapshots.restoreSnapshot(world, name),

@@ -16,6 +16,14 @@ export function toChanged(state: ClusterState, found: TableState, change: TableC
   for (const [name, ttlSeconds] of Object.entries(change.ttlSeconds ?? {})) {
     requireFamily(state, table, name).ttlSeconds = ttlSeconds;
   }
+  for (const [name, { VERSIONS, ...own }] of Object.entries(change.familyAttributes ?? {})) {
+    const family = requireFamily(state, table, name);
+    family.maxVersions = Number(VERSIONS ?? family.maxVersions);
+    const kept = Object.entries({ ...family.attributes, ...own }).filter(
+      (entry): entry is [string, string] => entry[1] !== null,
+    );
+    if (kept.length > 0 || family.attributes) family.attributes = Object.fromEntries(kept);
+  }
   for (const name of change.dropFamilies ?? []) families.delete(requireFamily(state, table, name).name);
   for (const [key, value] of Object.entries(change.attributes ?? {})) {
     if (value === null) delete table.attributes[key];

@@ -82,12 +82,15 @@ export function readCells(
   state: ClusterState,
   table: TableState,
   row: string,
-  { ignoreBeforeMs = {}, ...bounds }: CellBounds = {},
+  { ignoreBeforeMs = {}, expiring = {}, ...bounds }: CellBounds = {},
 ): CellData[] {
   const view = { rules: table.families, nowMs: serverNowMs(state) };
   const isBounded = Object.values(bounds).some((bound) => bound !== undefined);
   const cells = isBounded ? readBounded({ table, row }, bounds, view) : table.rows.read(row, view);
-  return cells.filter(({ family, timestampMs }) => {
+  return cells.filter(({ family, qualifier, timestampMs }, at) => {
+    const rule = expiring[family];
+    const older = rule && cells[at - rule.minVersions];
+    if (older?.family === family && older.qualifier === qualifier && timestampMs < rule.beforeMs) return false;
     const fromMs = ignoreBeforeMs[family] ?? -Infinity;
     return fromMs !== WHOLE_FAMILY && timestampMs >= fromMs;
   });

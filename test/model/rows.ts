@@ -18,6 +18,7 @@ export interface Cell {
 export interface FamilyRules {
   maxVersions: number;
   ttlSeconds: number;
+  attributes?: Record<string, string>;
 }
 export type RulesByFamily = ReadonlyMap<string, FamilyRules>;
 
@@ -99,16 +100,16 @@ function isHeld(cell: Cell, { nowMs, holdMs }: { nowMs: number; holdMs: number }
  * Hidden cells do not count as versions.
  */
 function toVisible(cells: readonly Cell[], { rules, nowMs }: View): Cell[] {
-  const newestFirst = cells.filter(
-    (cell) => cell.type === 'put' && !isExpired(cell, rules, nowMs) && !isHidden(cell, cells),
-  );
+  const newestFirst = cells.filter((cell) => cell.type === 'put' && !isHidden(cell, cells));
   newestFirst.sort(byPlace);
   const counts = new Map<string, number>();
   return newestFirst.filter((cell) => {
     const column = `${cell.family}:${cell.qualifier}`;
     const count = (counts.get(column) ?? 0) + 1;
     counts.set(column, count);
-    return count <= (rules.get(cell.family)?.maxVersions ?? 0);
+    const family = rules.get(cell.family);
+    const lasts = count <= Number(family?.attributes?.['MIN_VERSIONS'] ?? 0) || !isExpired(cell, rules, nowMs);
+    return lasts && count <= (family?.maxVersions ?? 0);
   });
 }
 

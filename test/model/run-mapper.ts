@@ -40,14 +40,18 @@ async function copyOne({ cluster }: ProgramWorld, _own: unknown, words: string[]
 
 function digestRange(
   { state }: ProgramWorld,
-  { table: name = '', until = 'Infinity', from = '', versions }: Record<string, string>,
+  { table: name = '', until = 'Infinity', from = '', expiring: told, versions }: Record<string, string>,
   [startRow = '', stopRow = '']: string[],
 ): string {
   const bounds = from.split(',').map((bound) => bound.split(' '));
   const ignoreBeforeMs = Object.fromEntries(bounds.map(([family = '', ms]) => [fromHex(family), Number(ms)]));
+  const rules = told?.split(',').map((rule) => rule.split(' ')) ?? [];
+  const expiring = Object.fromEntries(
+    rules.map(([family = '', ms, least]) => [fromHex(family), { beforeMs: Number(ms), minVersions: Number(least) }]),
+  );
   const table = requireReadable(state, name);
   const rows = table.rows.keys(startRow, stopRow).flatMap((row): Row[] => {
-    const bounds = { ignoreBeforeMs, beforeMs: Number(until), versions: Number(versions ?? Infinity) };
+    const bounds = { ignoreBeforeMs, expiring, beforeMs: Number(until), versions: Number(versions ?? Infinity) };
     const cells = readCells(state, table, row, bounds);
     return cells.length === 0 ? [] : [[row, cells]];
   });

@@ -1,8 +1,9 @@
-import type { SnapshotFiles, SnapshotInfo } from '../../activities/hbase/cluster.ts';
+import type { SnapshotFiles, SnapshotInfo, TableChange } from '../../activities/hbase/cluster.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
 import { nodesBelow, type FileNode, type ModelFileSystems } from './files.ts';
 import { createRowStore, type Cell } from './rows.ts';
 import { withTableLock } from './table-lock.ts';
+import { toChanged } from './descriptors.ts';
 import { writeDescriptor } from './descriptor-file.ts';
 import { buildRegions, buildTable, openAll, requireNamespace } from './tables.ts';
 import {
@@ -151,6 +152,13 @@ export async function deleteSnapshot(world: SnapshotWorld, name: string): Promis
   const { state } = world;
   if (!readManifest(world, name)) throw notFound(state, `SnapshotDoesNotExistException: ${name}`);
   state.fileSystem.nodes.delete(manifestPath(rootPathOf(state), name));
+}
+
+export function alterSnapshot(world: SnapshotWorld, name: string, change: TableChange): void {
+  const manifest = requireManifest(world, name);
+  const table = Object.assign(buildTable(manifest.table, manifest.families), { attributes: manifest.attributes });
+  const { families, attributes } = toChanged(world.state, table, change);
+  writeManifest(world, { ...manifest, families: [...families.values()], attributes });
 }
 
 export function measureSnapshot(world: SnapshotWorld, name: string, rootUri?: string): SnapshotFiles | undefined {

@@ -114,6 +114,8 @@ export interface WalEntry {
   consumedBy: string[];
   /** HFiles of a bulk load; its rows are not in the log. */
   bulkLoadFiles: number;
+  /** A region that has opened without a file. */
+  emptyRegion?: string;
   atMs: number;
 }
 
@@ -164,6 +166,10 @@ export interface RegionState {
   isReopening?: boolean;
   /** Mutations without WAL that are in memory only. */
   unlogged?: number;
+  /** The region that its folder describes, where that is another one (HB125). */
+  describedRegion?: string;
+  /** When `truncate_region` has made its folder again. */
+  madeMs?: number;
   /** A daughter that still reads its parent's files. */
   hasReferences: boolean;
   /** The file that a clone or a restore has linked in; it is the region's own until something is written. */

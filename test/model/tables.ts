@@ -6,6 +6,7 @@ import type {
   RegionInfo,
   TableChange,
 } from '../../activities/hbase/cluster.ts';
+import type { RegionFolder } from '../../activities/hbase/table-verbs.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
 import { removeDescriptor, writeDescriptor } from './descriptor-file.ts';
@@ -265,5 +266,14 @@ export function describeRegions(table: TableState): RegionInfo[] {
     endKey,
     ...(server === undefined ? {} : { server }),
     online: server !== undefined,
+  }));
+}
+
+export function listRegionFolders(state: ClusterState, name: string): RegionFolder[] {
+  return (state.tables.get(name)?.regions ?? []).map(({ encodedName, describedRegion, madeMs, hasReferences }) => ({
+    name: encodedName,
+    describedRegion: describedRegion ?? encodedName,
+    describedMs: madeMs ?? 0,
+    references: Number(hasReferences),
   }));
 }

@@ -133,18 +133,25 @@ export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEn
   const all = (readSource(world, uri).payload ?? []) as WalEntry[];
   const rows = new Map(tables.map((table) => [table, new Set<string>()]));
   const loaded = new Set<string>();
+  const emptied = new Map<string, string[]>();
   const count = (): number => [...rows.values()].reduce((sum, { size }) => sum + size, 0);
   let entries = fromEntry;
   for (; entries < all.length && count() < limit; entries += 1) {
-    const { table, cells, atMs, bulkLoadFiles } = all[entries]!;
+    const { table, cells, atMs, bulkLoadFiles, emptyRegion } = all[entries]!;
     if (atMs < sinceMs) continue;
     if (bulkLoadFiles > 0) loaded.add(table);
+    if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
     for (const { row } of cells) rows.get(table)?.add(row);
   }
   return {
     tables: [...rows]
-      .map(([table, touched]) => ({ table, rows: [...touched], isLoaded: loaded.has(table) }))
-      .filter(({ rows: touched, isLoaded }) => touched.length > 0 || isLoaded),
+      .map(([table, touched]) => ({
+        table,
+        rows: [...touched],
+        isLoaded: loaded.has(table),
+        emptyRegions: emptied.get(table) ?? [],
+      }))
+      .filter(({ rows: touched, isLoaded, emptyRegions }) => touched.length + emptyRegions.length > 0 || isLoaded),
     entries,
     ...(count() >= limit ? { nextEntry: entries } : {}),
   };

@@ -6,7 +6,7 @@ import {
   type RegionState,
   type TableState,
 } from './state.ts';
-import type { Cell, CellType } from './rows.ts';
+import { type Cell, type CellType, createRowStore } from './rows.ts';
 
 /** What a client's call does to a table: the write path, with its fences. */
 
@@ -55,9 +55,13 @@ export interface Edit {
   cells: Omit<Cell, 'sequence'>[];
   consumedBy: string[];
   bulkLoadFiles?: number;
+  emptyRegion?: string;
 }
 
-export function append(state: ClusterState, { table, region, cells, consumedBy, bulkLoadFiles = 0 }: Edit): void {
+export function append(
+  state: ClusterState,
+  { table, region, cells, consumedBy, bulkLoadFiles = 0, emptyRegion }: Edit,
+): void {
   const server = state.servers.find((one) => one.name === region.server)!;
   const groups = [...server.current.values()];
   const group = groups[Number.parseInt(region.encodedName.slice(-8), 16) % groups.length]!;
@@ -67,6 +71,7 @@ export function append(state: ClusterState, { table, region, cells, consumedBy, 
     scopes: { ...region.scopes },
     consumedBy,
     bulkLoadFiles,
+    ...(emptyRegion !== undefined && { emptyRegion }),
     atMs: serverNowMs(state),
   });
   state.wakeShippers();
@@ -80,6 +85,16 @@ export function bulkLoad(state: ClusterState, tableName: string, cells: Omit<Cel
   const region = requireOnline(state, table, findRegion(table, cells[0]!.row));
   for (const cell of cells) table.rows.add(cell);
   append(state, { table, region, cells: [], consumedBy: [], bulkLoadFiles: 1 });
+}
+
+/** `truncate_region` of the region that has this row: only its opening without files is logged (HB130). */
+export function truncateRegion(state: ClusterState, tableName: string, row: string): void {
+  const table = requireTable(state, tableName);
+  const region = findRegion(table, row);
+  const others = table.rows.copy('', '').filter((cell) => findRegion(table, cell.row) !== region);
+  table.rows = createRowStore(others.toSorted((a, b) => a.sequence - b.sequence));
+  Object.assign(region, { origin: undefined, madeMs: serverNowMs(state) });
+  append(state, { table, region, cells: [], consumedBy: [], emptyRegion: region.encodedName });
 }
 
 export function findRegion(table: TableState, row: string): RegionState {

@@ -94,6 +94,17 @@ export interface TablePublication {
   instant?: { scratch: TableName; snapshot: SnapshotName };
   /** REPLICATION_SCOPE of the families that do not get the snapshot's. */
   scopes?: Record<FamilyName, number>;
+  /** The table is disabled again once it has been checked. */
+  staysDisabled?: true;
+  /** The table may be dropped although its quotas, group or permissions cannot be read, and so cannot be set again. */
+  mayLoseLimits?: true;
+}
+
+/** A change of a table's descriptor. An attribute that is null is removed. */
+export interface SchemaChange {
+  attributes?: Record<string, string | null>;
+  familyAttributes?: Record<FamilyName, Record<string, string | null>>;
+  ttlSeconds?: Record<FamilyName, number>;
 }
 
 /**
@@ -104,7 +115,7 @@ export interface TablePublication {
 export interface OperationSteps {
   /** Opens the record of a run on one cluster, before its first other write. Claims the tables that the plan names. */
   openRun(input: { plan: OperationPlan }): Promise<StepResult>;
-  /** Absent: clone. Exists: failsafe snapshot, restore in place. Returns when every region is open. */
+  /** Clones the snapshot, or replaces the table after a failsafe snapshot. Returns when its descriptor and regions are right. */
   publishRestore(input: PublishRestoreInput): Promise<StepResult>;
   /** Clone in the run's own namespace: no scope, writable, without TTL and compactions (H46, H50). */
   publishScratch(input: PublishScratchInput): Promise<StepResult>;

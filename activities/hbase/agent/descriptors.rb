@@ -6,12 +6,13 @@ module TemporalHBase
     end
 
     FOREVER_SECONDS = 2_147_483_647
+    ANY_ROW_SIZE = { 'hbase.table.max.rowsize' => java.lang.Long::MAX_VALUE.to_s }
 
-    # For reading files in this process: no cell expires, and no coprocessor of the table is looked for.
+    # For reading files in this process: no cell expires, no row is too big, and no coprocessor of the table is looked for.
     def self.without_ttl(descriptor)
       lasting = descriptor.getColumnFamilies.inject({}) { |map, f| map.update(f.getNameAsString => FOREVER_SECONDS) }
       modern = descriptor.respond_to?(:getCoprocessorDescriptors)
-      (modern ? Modern : Classic).without_coprocessors(descriptor, 'ttlSeconds' => lasting)
+      (modern ? Modern : Classic).without_coprocessors(descriptor, 'ttlSeconds' => lasting, 'attributes' => ANY_ROW_SIZE)
     end
 
     def self.bytes(text)
@@ -26,6 +27,15 @@ module TemporalHBase
       end
       descriptor.getConfiguration.each { |key, value| found[key] = value } if descriptor.respond_to?(:getConfiguration)
       found
+    end
+
+    # A family has two maps, and `attributes` does not say in which one a key was. nil removes the key.
+    def self.change_family(family, attributes)
+      attributes.each do |key, value|
+        family.setValue(key, key.include?('.') ? nil : value)
+        family.setConfiguration(key, key.include?('.') ? value : nil)
+      end
+      family
     end
 
     def self.coprocessors(descriptor)
@@ -74,6 +84,10 @@ module TemporalHBase
         (change['scopes'] || {}).each do |name, scope|
           family = HBClient::ColumnFamilyDescriptorBuilder.newBuilder(Tables.family_of(descriptor, name))
           builder.modifyColumnFamily(family.setScope(scope).build)
+        end
+        (change['familyAttributes'] || {}).each do |name, attributes|
+          family = HBClient::ColumnFamilyDescriptorBuilder.newBuilder(Tables.family_of(builder.build, name))
+          builder.modifyColumnFamily(Descriptors.change_family(family, attributes).build)
         end
         change_ttl(builder, change['ttlSeconds'] || {})
         (change['dropFamilies'] || []).each { |name| builder.removeColumnFamily(Descriptors.bytes(name)) }
@@ -134,6 +148,7 @@ module TemporalHBase
         copy = HB::HTableDescriptor.new(descriptor)
         copy.setReadOnly(change['readOnly']) unless change['readOnly'].nil?
         (change['scopes'] || {}).each { |name, scope| Tables.family_of(copy, name).setScope(scope) }
+        (change['familyAttributes'] || {}).each { |name, own| Descriptors.change_family(Tables.family_of(copy, name), own) }
         (change['ttlSeconds'] || {}).each { |name, ttl| Tables.family_of(copy, name).setTimeToLive(ttl) }
         (change['dropFamilies'] || []).each { |name| copy.removeFamily(Descriptors.bytes(name)) }
         (change['attributes'] || {}).each { |key, value| change_attribute(copy, key, value) }

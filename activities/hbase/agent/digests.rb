@@ -12,23 +12,10 @@ module TemporalHBase
     FIRST_GETS = 20
     MOST_GETS = 500
     GET_BYTES = 16 << 20
+    GET_CELLS = 1000
 
     def initialize(cluster)
       @cluster = cluster
-    end
-
-    # What a page of rows is, however they are read: yields the limit and what takes a row.
-    def self.page(limit)
-      sha = Sha.new
-      rows = 0
-      last = nil
-      yield limit, lambda { |result|
-        sha.add(result)
-        rows += 1
-        last = result
-      }
-      { 'rows' => rows, 'cells' => sha.cells, 'digest' => sha.take, 'lastRow' => last && Hex.encode(last.getRow),
-        'done' => rows < limit }
     end
 
     # Every version of every cell of a range.
@@ -46,20 +33,26 @@ module TemporalHBase
     end
 
     def digest_range(request)
-      Digests.page(request.fetch('limit')) do |limit, take|
-        scan = range_scan(request, request['startRow'], request['stopRow'], limit)
-        each_row(request, scan) { |result| take.call(result) }
+      limit = request.fetch('limit')
+      RowParts.patiently do |cell_by_cell|
+        page = Page.new(limit, request['expiring'])
+        read_range(request, range_scan(request, request, limit), limit, page, cell_by_cell)
+        page.answer
       end
     end
 
     def digest_rows(request)
-      sha = Sha.new
-      found = []
-      each_result(request) do |result|
-        sha.add(result)
-        found << { 'row' => Hex.encode(result.getRow), 'cells' => sha.cells, 'digest' => sha.take }
+      RowParts.patiently do |cell_by_cell|
+        each = EachRow.new(request['expiring'])
+        if request['rows'].nil?
+          read_range(request, range_scan(request, request.fetch('range'), MAX_RANGE_ROWS), MAX_RANGE_ROWS, each, cell_by_cell)
+        elsif cell_by_cell
+          request['rows'].each { |row| read_row(request, row, each, true) }
+        else
+          read_rows(request, request['rows'], each)
+        end
+        each.found
       end
-      found
     end
 
     # A raw scan, delete markers included, since a scan of visible cells shows nothing for a deleted older cell and
@@ -82,24 +75,30 @@ module TemporalHBase
       to_ms >= MOST_EXACT ? java.lang.Long::MAX_VALUE : to_ms
     end
 
-    def each_result(request, &block)
-      return each_get(request, request['rows'], &block) if request['rows']
-      range = request.fetch('range')
-      each_row(request, range_scan(request, range['startRow'], range['stopRow'], MAX_RANGE_ROWS), &block)
+    def read_range(request, scan, limit, reader, cell_by_cell)
+      @cluster.table(request.table) { |table| RowParts.read(request, RowParts.open(table, scan, cell_by_cell), limit, reader) }
     end
 
-    def each_get(request, rows)
-      @cluster.table(request.table) do |table|
-        size = FIRST_GETS
-        until rows.empty?
-          request.stop_if_cancelled
-          gets = rows.first(size).map { |row| bounded(HBClient::Get.new(Hex.decode(row)), request) }
-          rows = rows.drop(size)
-          found = table.get(java.util.ArrayList.new(gets)).reject { |result| result.isEmpty }
-          found.each { |result| yield result }
-          bytes = found.inject(1) { |sum, result| sum + HBClient::Result.getTotalSizeOfCells(result) }
-          size = [[GET_BYTES * gets.size / bytes, 1].max, MOST_GETS].min
+    def read_row(request, row, reader, cell_by_cell)
+      read_range(request, bounded(RowParts.scan_of_row(row), request), 1, reader, cell_by_cell)
+    end
+
+    # A get cannot be answered in parts. So it brings only the first cells, and a row that may have more is scanned.
+    def read_rows(request, rows, reader)
+      size = FIRST_GETS
+      until rows.empty?
+        request.stop_if_cancelled
+        gets = rows.first(size).map { |row| bounded(HBClient::Get.new(Hex.decode(row)), request) }
+        gets.each { |get| get.setMaxResultsPerColumnFamily(GET_CELLS) }
+        rows = rows.drop(size)
+        found = @cluster.table(request.table) { |table| table.get(java.util.ArrayList.new(gets)) }.reject { |result| result.isEmpty }
+        found.each do |result|
+          next read_row(request, Hex.encode(result.getRow), reader, false) if result.size >= GET_CELLS
+          reader.add(result)
+          reader.end_row(result)
         end
+        bytes = found.inject(1) { |sum, result| sum + HBClient::Result.getTotalSizeOfCells(result) }
+        size = [[GET_BYTES * gets.size / bytes, 1].max, MOST_GETS].min
       end
     end
 
@@ -121,8 +120,11 @@ module TemporalHBase
       end
     end
 
-    def range_scan(request, start_row, stop_row, limit)
-      bounded(new_scan(start_row, stop_row, limit), request)
+    # It has no limit of its own: the reader counts the rows, whose parts a server might count as rows.
+    def range_scan(request, range, limit)
+      scan = Digests.scan_of(range['startRow'], range['stopRow'])
+      scan.setCaching([CACHING, limit].min)
+      bounded(scan, request)
     end
 
     def new_scan(start_row, stop_row, limit)
@@ -156,18 +158,62 @@ module TemporalHBase
       list
     end
 
+    # One digest of all rows of a page, however they are read.
+    class Page
+      def initialize(limit, expiring = nil)
+        @limit = limit
+        @sha = Sha.new(expiring)
+        @rows = 0
+      end
+
+      def add(part)
+        @sha.add(part)
+      end
+
+      def end_row(part)
+        @rows += 1
+        @last = part
+      end
+
+      def answer
+        { 'rows' => @rows, 'cells' => @sha.cells, 'digest' => @sha.take, 'lastRow' => @last && Hex.encode(@last.getRow),
+          'done' => @rows < @limit }
+      end
+    end
+
+    # A digest for each row.
+    class EachRow
+      attr_reader :found
+
+      def initialize(expiring)
+        @sha = Sha.new(expiring)
+        @found = []
+      end
+
+      def add(part)
+        @sha.add(part)
+      end
+
+      def end_row(part)
+        @found << { 'row' => Hex.encode(part.getRow), 'cells' => @sha.cells, 'digest' => @sha.take }
+      end
+    end
+
     class Sha
       FIXED_BYTES = 8
       attr_reader :cells
 
-      def initialize
+      # `expiring` has, by family, the time before which only the newest `minVersions` versions of a column count.
+      def initialize(expiring)
         @digest = java.security.MessageDigest.getInstance('SHA-256')
         @cells = 0
         @key_values = HB::KeyValueUtil
+        @expiring = expiring
       end
 
       def add(result)
         result.rawCells.each do |cell|
+          next if @expiring && expiring?(cell)
           cell = @key_values.ensureKeyValue(cell) unless cell.is_a?(HB::KeyValue)
           @digest.update(cell.getBuffer, cell.getOffset, FIXED_BYTES + cell.getKeyLength + cell.getValueLength)
           @cells += 1
@@ -179,6 +225,16 @@ module TemporalHBase
         text = Hex.encode(@digest.digest)
         @cells = 0
         text
+      end
+
+      private
+
+      def expiring?(cell)
+        same = @before && HBUtil::Bytes.equals(HB::CellUtil.cloneRow(@before), HB::CellUtil.cloneRow(cell)) && HB::CellUtil.matchingColumn(@before, cell)
+        @version = same ? @version + 1 : 1
+        @before = cell
+        rule = @expiring[HBUtil::Bytes.toString(HB::CellUtil.cloneFamily(cell))]
+        !rule.nil? && @version > rule['minVersions'] && cell.getTimestamp < rule['beforeMs']
       end
     end
   end

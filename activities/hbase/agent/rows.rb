@@ -1,6 +1,32 @@
 module TemporalHBase
   # Single rows. Row keys and values are hex; qualifiers are in HBase's own readable form (`\x00` for other bytes).
   class Rows
+    # The cells of one row, which travel to the worker and back in one message.
+    class Versions
+      MOST_BYTES = 32 << 20
+      attr_reader :found
+
+      def initialize(table)
+        @table = table
+        @found = []
+        @bytes = 0
+      end
+
+      def add(part)
+        @bytes += HBClient::Result.getTotalSizeOfCells(part)
+        if @bytes > MOST_BYTES
+          raise Refusal.new('not-offered', "a row of #{@table} has more than #{MOST_BYTES >> 20} MB, and is not repaired: copy the table again")
+        end
+        part.rawCells.each do |cell|
+          @found << { 'family' => HBUtil::Bytes.toString(HB::CellUtil.cloneFamily(cell)),
+                      'qualifier' => Hex.encode(HB::CellUtil.cloneQualifier(cell)),
+                      'time' => cell.getTimestamp.to_s, 'value' => Hex.encode(HB::CellUtil.cloneValue(cell)) }
+        end
+      end
+
+      def end_row(_part); end
+    end
+
     def initialize(cluster, tables)
       @cluster = cluster
       @tables = tables
@@ -38,13 +64,11 @@ module TemporalHBase
     # Every visible version. Qualifiers are hex here and times are text, so that a copy is exact: clients may stamp by
     # nanoseconds, beyond what a number of JSON carries.
     def read_versions(request)
-      get = Digests.all_versions(HBClient::Get.new(Hex.decode(request.fetch('row'))))
-      result = @cluster.table(request.table) { |table| table.get(get) }
-      return [] if result.isEmpty
-      result.rawCells.map do |cell|
-        { 'family' => HBUtil::Bytes.toString(HB::CellUtil.cloneFamily(cell)),
-          'qualifier' => Hex.encode(HB::CellUtil.cloneQualifier(cell)),
-          'time' => cell.getTimestamp.to_s, 'value' => Hex.encode(HB::CellUtil.cloneValue(cell)) }
+      RowParts.patiently do |cell_by_cell|
+        versions = Versions.new(request.table)
+        scan = RowParts.scan_of_row(request.fetch('row'))
+        @cluster.table(request.table) { |table| RowParts.read(request, RowParts.open(table, scan, cell_by_cell), 1, versions) }
+        versions.found
       end
     end
 

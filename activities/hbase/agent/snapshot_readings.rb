@@ -30,9 +30,12 @@ module TemporalHBase
     end
 
     def digest_snapshot(request)
-      Digests.page(request.fetch('limit')) do |limit, take|
-        reading(request).each_row(request, limit) { |result| take.call(result) }
+      page = Digests::Page.new(request.fetch('limit'))
+      reading(request).each_row(request, request.fetch('limit')) do |result|
+        page.add(result)
+        page.end_row(result)
       end
+      page.answer
     end
 
     # True when there was something of ours to remove.

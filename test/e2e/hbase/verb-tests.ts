@@ -78,6 +78,9 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       );
       expect(await cluster.isEveryRegionOpen(table)).toBe(true);
       expect(await cluster.readTableSize(table)).toBe(0);
+      const names = (await cluster.listRegions(table)).map(({ encodedName }) => encodedName).toSorted();
+      const folders = (await cluster.listRegionFolders(table)).toSorted((a, b) => a.name.localeCompare(b.name));
+      expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: 0 })));
     });
   });
 
@@ -187,6 +190,50 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       await cluster.restoreSnapshot(snapshot);
       await cluster.enableTable(table);
       expect(await digestWhole(cluster, table)).toEqual(content);
+    });
+  });
+
+  test('snapshots: one of a run gets another schema, and any other is left alone', async () => {
+    const cluster = open();
+    await withNamespace(cluster, newNamespace(), async (namespace) => {
+      const [table, copy] = [`${namespace}:t`, `${namespace}:copy`];
+      const snapshot = `thb_${namespace}`;
+      const families = [{ name: 'a', ttlSeconds: 3_600, attributes: { 'some.setting': 'x' } }];
+      await cluster.createTable({ table, families, splitKeys: [] });
+      await cluster.putSentinels(table, 'abcd');
+      await cluster.takeSnapshot(snapshot, table);
+      const change = { ttlSeconds: { a: 7_200 }, familyAttributes: { a: { VERSIONS: '4', 'some.setting': null } } };
+      await expect(cluster.alterSnapshot('by_hand', change)).rejects.toThrow('not a snapshot of a run');
+      await cluster.alterSnapshot(snapshot, change);
+      await cluster.cloneSnapshot(snapshot, copy);
+      const [family] = (await cluster.readTable(copy))?.families ?? [];
+      expect([family?.ttlSeconds, family?.maxVersions, family?.attributes['some.setting']]).toEqual([
+        7_200,
+        4,
+        undefined,
+      ]);
+      expect(await digestWhole(cluster, copy)).toEqual(await digestWhole(cluster, table));
+    });
+  });
+
+  test('rows: those that a server refuses as too big have the digests that they have elsewhere', async () => {
+    const cluster = open();
+    await withNamespace(cluster, newNamespace(), async (namespace) => {
+      const cells = ['61', '62', '63'].map((qualifier) => ({
+        family: 'b',
+        qualifier,
+        time: '7',
+        value: 'ab'.repeat(40_000),
+      }));
+      const read = async (name: string, attributes: Record<string, string>) => {
+        const table = `${namespace}:${name}`;
+        await cluster.createTable({ table, families: FAMILIES, splitKeys: [], attributes });
+        for (const row of ['01', '02']) await cluster.writeVersions(table, { row, puts: cells, deletes: [] });
+        expect(await cluster.readVersions(table, '01')).toEqual(cells);
+        const page = await cluster.digestRange({ table, startRow: '', stopRow: '', limit: 1 });
+        return [page, await digestWhole(cluster, table), await cluster.digestRows({ table, rows: ['01', '02', '03'] })];
+      };
+      expect(await read('narrow', { 'hbase.table.max.rowsize': '65536' })).toEqual(await read('plain', {}));
     });
   });
 

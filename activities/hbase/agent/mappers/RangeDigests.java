@@ -15,6 +15,7 @@ import org.apache.hadoop.hbase.client.Connection;
 import org.apache.hadoop.hbase.client.ConnectionFactory;
 import org.apache.hadoop.hbase.client.Result;
 import org.apache.hadoop.hbase.client.ResultScanner;
+import org.apache.hadoop.hbase.client.RowTooBigException;
 import org.apache.hadoop.hbase.client.Scan;
 import org.apache.hadoop.hbase.client.Table;
 import org.apache.hadoop.hbase.util.Bytes;
@@ -31,18 +32,28 @@ public final class RangeDigests extends TaskMapper {
   void run(String[] words, Writer out, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
     try (Connection connection = ConnectionFactory.createConnection(conf);
-        Table table = connection.getTable(TableName.valueOf(conf.get(PREFIX + "table")));
-        ResultScanner rows = table.getScanner(toScan(words[0], words[1], conf))) {
-      digest(rows, new Chunk(out, conf.getLong(PREFIX + "chunk.bytes", 0)), context);
+        Table table = connection.getTable(TableName.valueOf(conf.get(PREFIX + "table")))) {
+      try {
+        out.write(digest(table, toScan(words[0], words[1], conf), context));
+      } catch (RowTooBigException tooBig) {
+        // A server refuses a part that is larger than the table allows a row to be (HB129).
+        out.write(digest(table, toScan(words[0], words[1], conf).setBatch(1), context));
+      }
     }
   }
 
-  private static void digest(ResultScanner rows, Chunk chunk, Context context) throws IOException {
-    for (Result row = rows.next(); row != null; row = rows.next()) {
-      chunk.add(row);
-      context.progress();
+  private static String digest(Table table, Scan scan, Context context) throws IOException {
+    Configuration conf = context.getConfiguration();
+    Chunks chunks = new Chunks(conf.getLong(PREFIX + "chunk.bytes", 0));
+    ExpiringCells expiring = new ExpiringCells(conf.getStrings(PREFIX + "expiring", new String[0]));
+    try (ResultScanner parts = table.getScanner(scan)) {
+      for (Result part = parts.next(); part != null; part = parts.next()) {
+        chunks.beginPart(part.getRow());
+        for (Cell cell : part.rawCells()) if (!expiring.isLeftOut(cell)) chunks.add(cell);
+        context.progress();
+      }
     }
-    chunk.end();
+    return chunks.finish();
   }
 
   private static Scan toScan(String startRow, String stopRow, Configuration conf) throws IOException {
@@ -50,6 +61,7 @@ public final class RangeDigests extends TaskMapper {
     scan.withStartRow(toBytes(startRow));
     scan.withStopRow(toBytes(stopRow));
     scan.setCacheBlocks(false);
+    scan.setAllowPartialResults(true);
     // A server answers with 2 MB at most; a site may have set far fewer rows.
     scan.setCaching(10_000);
     scan.setMaxVersions(conf.getInt(PREFIX + "versions", Integer.MAX_VALUE));
@@ -64,27 +76,27 @@ public final class RangeDigests extends TaskMapper {
     return scan;
   }
 
-  private static byte[] toBytes(String hex) {
+  static byte[] toBytes(String hex) {
     // 1.x takes no empty text.
     return hex.isEmpty() ? new byte[0] : Bytes.fromHex(hex);
   }
 
-  /** Ends at a row whose key says so, sooner after much data: equal rows are cut equally by whoever reads them. */
-  private static final class Chunk {
+  /** A chunk ends at a row whose key says so, sooner after much data: equal rows are cut equally by whoever reads them. */
+  private static final class Chunks {
     /** The agent reads files of 16 MB at most: after each 2 MB the chunks are twice as large, on both sides alike. */
     private static final int LONG_FILE = 2 << 20;
 
-    private final Writer out;
+    private final StringBuilder lines = new StringBuilder();
     private final MessageDigest sha;
     private double averageBytes;
     private int written;
     private long rows;
     private long cells;
     private long bytes;
-    private byte[] last;
+    private long bytesBeforeRow;
+    private byte[] row;
 
-    Chunk(Writer out, double averageBytes) throws IOException {
-      this.out = out;
+    Chunks(double averageBytes) throws IOException {
       this.averageBytes = averageBytes;
       try {
         sha = MessageDigest.getInstance("SHA-256");
@@ -93,25 +105,31 @@ public final class RangeDigests extends TaskMapper {
       }
     }
 
-    void add(Result row) throws IOException {
-      long before = bytes;
-      for (Cell cell : row.rawCells()) {
-        // Lengths, row, family, qualifier, timestamp, type and value, without tags: the agent digests the same bytes.
-        KeyValue whole = KeyValueUtil.ensureKeyValue(cell);
-        int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
-        sha.update(whole.getBuffer(), whole.getOffset(), length);
-        bytes += length;
-        cells += 1;
-      }
+    void beginPart(byte[] key) {
+      if (Arrays.equals(key, row)) return;
+      if (row != null && toFraction(row) < (bytes - bytesBeforeRow) / averageBytes) endChunk();
+      row = key;
       rows += 1;
-      last = row.getRow();
-      if (toFraction(last) < (bytes - before) / averageBytes) end();
+      bytesBeforeRow = bytes;
     }
 
-    void end() throws IOException {
-      if (rows == 0) return;
-      String line = Bytes.toHex(last) + " " + rows + " " + cells + " " + bytes + " " + Bytes.toHex(sha.digest()) + "\n";
-      out.write(line);
+    void add(Cell cell) {
+      // Lengths, row, family, qualifier, timestamp, type and value, without tags: the agent digests the same bytes.
+      KeyValue whole = KeyValueUtil.ensureKeyValue(cell);
+      int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
+      sha.update(whole.getBuffer(), whole.getOffset(), length);
+      bytes += length;
+      cells += 1;
+    }
+
+    String finish() {
+      if (rows > 0) endChunk();
+      return lines.toString();
+    }
+
+    private void endChunk() {
+      String line = Bytes.toHex(row) + " " + rows + " " + cells + " " + bytes + " " + Bytes.toHex(sha.digest()) + "\n";
+      lines.append(line);
       rows = cells = bytes = 0;
       written += line.length();
       if (written < LONG_FILE) return;

@@ -104,9 +104,23 @@ final class WalEntries implements Closeable {
   /** How many files were bulk-loaded, by a marker of it; 0 for every other one. */
   int countLoaded(Cell marker) throws IOException {
     Object load = describe(marker, "getBulkLoadDescriptor");
+    return load == null ? 0 : countFiles(load);
+  }
+
+  /** The store files that the descriptor of a bulk load or of a region event lists. */
+  static int countFiles(Object descriptor) throws IOException {
     int count = 0;
-    if (load != null) for (Object store : (List<?>) get(load, "getStoresList")) count += (int) get(store, "getStoreFileCount");
+    for (Object store : (List<?>) get(descriptor, "getStoresList")) count += (int) get(store, "getStoreFileCount");
     return count;
+  }
+
+  static boolean isOpening(Object event) throws IOException {
+    return "REGION_OPEN".equals(get(event, "getEventType").toString());
+  }
+
+  /** The encoded name of the region of an event. */
+  static String getRegion(Object event) throws IOException {
+    return (String) get(get(event, "getEncodedRegionName"), "toStringUtf8");
   }
 
   static Object get(Object owner, String getter) throws IOException {

@@ -21,7 +21,9 @@ final class WalRange {
     private long bulkLoadFiles;
     /** Encoded names of regions, quoted. */
     private final List<String> opened = new ArrayList<>();
+    private final List<String> openedEmpty = new ArrayList<>();
     private final List<String> closed = new ArrayList<>();
+    private final List<Long> closedAtMs = new ArrayList<>();
   }
 
   void add(WalEntries entry) throws IOException {
@@ -44,7 +46,8 @@ final class WalRange {
       lastMs = Math.max(lastMs, found.lastMs);
       told.add("{\"table\":\"" + each.getKey().getNameAsString() + "\",\"edits\":" + found.edits
           + tellTimes(found.firstMs, found.lastMs) + ",\"bulkLoadFiles\":" + found.bulkLoadFiles
-          + ",\"opened\":" + found.opened + ",\"closed\":" + found.closed + "}");
+          + ",\"opened\":" + found.opened + ",\"closed\":" + found.closed
+          + ",\"openedEmpty\":" + found.openedEmpty + ",\"closedAtMs\":" + found.closedAtMs + "}");
     }
     return "\"entries\":" + entries + (told.isEmpty() ? "" : tellTimes(firstMs, lastMs)) + ",\"tables\":" + told;
   }
@@ -57,8 +60,9 @@ final class WalRange {
     found.bulkLoadFiles += entry.countLoaded(marker);
     Object event = entry.describe(marker, "getRegionEventDescriptor");
     if (event == null) return;
-    boolean isOpened = "REGION_OPEN".equals(WalEntries.get(event, "getEventType").toString());
-    Object region = WalEntries.get(WalEntries.get(event, "getEncodedRegionName"), "toStringUtf8");
-    (isOpened ? found.opened : found.closed).add("\"" + region + "\"");
+    boolean isOpened = WalEntries.isOpening(event);
+    (isOpened ? found.opened : found.closed).add("\"" + WalEntries.getRegion(event) + "\"");
+    if (!isOpened) found.closedAtMs.add(entry.writtenMs);
+    else if (WalEntries.countFiles(event) == 0) found.openedEmpty.add("\"" + WalEntries.getRegion(event) + "\"");
   }
 }

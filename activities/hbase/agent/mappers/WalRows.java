@@ -27,6 +27,8 @@ public final class WalRows implements Closeable {
     private final Set<ByteBuffer> rows = new HashSet<>();
     /** No WAL has the rows of files that were bulk-loaded. */
     private boolean isLoaded;
+    /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
+    private final Set<String> emptyRegions = new HashSet<>();
   }
 
   /** @param bytes from a listing: a WAL that has some and cannot be read is never an empty one. */
@@ -83,22 +85,30 @@ public final class WalRows implements Closeable {
   private static int add(Touched touched, WalEntries entry) throws IOException {
     int before = touched.rows.size();
     for (Cell cell : entry.cells) {
-      if (entry.isMarker) touched.isLoaded |= entry.countLoaded(cell) > 0;
+      if (entry.isMarker) addMarker(touched, entry, cell);
       else if (!touched.rows.contains(ByteBuffer.wrap(cell.getRowArray(), cell.getRowOffset(), cell.getRowLength())))
         touched.rows.add(ByteBuffer.wrap(CellUtil.cloneRow(cell)));
     }
     return touched.rows.size() - before;
   }
 
+  private static void addMarker(Touched touched, WalEntries entry, Cell marker) throws IOException {
+    touched.isLoaded |= entry.countLoaded(marker) > 0;
+    Object event = entry.describe(marker, "getRegionEventDescriptor");
+    if (event != null && WalEntries.isOpening(event) && WalEntries.countFiles(event) == 0)
+      touched.emptyRegions.add("\"" + WalEntries.getRegion(event) + "\"");
+  }
+
   private static StringBuilder tell(Map<TableName, Touched> page) {
     StringBuilder told = new StringBuilder("[");
     for (Map.Entry<TableName, Touched> each : page.entrySet()) {
       Touched touched = each.getValue();
-      if (touched.rows.isEmpty() && !touched.isLoaded) continue;
+      if (touched.rows.isEmpty() && !touched.isLoaded && touched.emptyRegions.isEmpty()) continue;
       told.append(told.length() == 1 ? "{\"table\":\"" : ",{\"table\":\"");
       for (char letter : each.getKey().getNameAsString().toCharArray())
         told.append(letter < 127 ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
-      told.append("\",\"isLoaded\":").append(touched.isLoaded).append(",\"rows\":[");
+      told.append("\",\"isLoaded\":").append(touched.isLoaded);
+      told.append(",\"emptyRegions\":").append(touched.emptyRegions).append(",\"rows\":[");
       String separator = "\"";
       for (ByteBuffer row : touched.rows) {
         told.append(separator).append(Bytes.toHex(row.array())).append('"');
