@@ -2,7 +2,7 @@ import type { ComparedTable } from '../../workflows/contract/comparing/compare-t
 import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../workflows/contract/run.ts';
 import type { StepWorld } from '../step/define-step.ts';
-import type { CellBounds, HBaseCluster, RowDigest } from '../hbase/cluster.ts';
+import type { CellBounds, HBaseCluster, RowDigest, TableDescription } from '../hbase/cluster.ts';
 import { WHOLE_FAMILY } from '../hbase/row-verbs.ts';
 import type { StepContext } from '../step/context.ts';
 import { clipRanges, type KeyRange, toKeyRanges } from './key-ranges.ts';
@@ -55,7 +55,11 @@ export async function startComparison(
   { ctx, deps }: StepWorld,
 ): Promise<Comparison> {
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
-  const [sourceClocks, targetClocks] = await Promise.all([source.readClocks(), target.readClocks()]);
+  const [sourceClocks, targetClocks, minVersions] = await Promise.all([
+    source.readClocks(),
+    target.readClocks(),
+    readMinVersions({ source, target, table, targetTable: targetTable ?? table.table }),
+  ]);
   const startedMs = ctx.nowMs();
   const clocks = [...sourceClocks, ...targetClocks].map(({ clockMs }) => clockMs);
   const newestMs = Math.max(...clocks);
@@ -68,9 +72,29 @@ export async function startComparison(
     level,
     startedMs,
     provenUntilMs: Math.min(...clocks),
-    bounds: () => toBounds(table, newestMs + ctx.nowMs() - startedMs),
+    bounds: () => toBounds(table, newestMs + ctx.nowMs() - startedMs, minVersions),
   };
 }
+
+/** MIN_VERSIONS by the source's name of a family. The larger one of both sides counts, since a reader sees that many there. */
+async function readMinVersions({
+  source,
+  target,
+  table,
+  targetTable,
+}: Pick<Comparison, 'source' | 'target' | 'table' | 'targetTable'>): Promise<Record<FamilyName, number>> {
+  if (!table.families.some(hasTtl)) return {};
+  const [here, there] = await Promise.all([source.readTable(table.table), target.readTable(targetTable)]);
+  const of = (found: TableDescription | undefined, wanted: FamilyName): number =>
+    found?.families.find(({ name }) => name === wanted)?.minVersions ?? 0;
+  const names = table.scope?.target?.names ?? {};
+  return Object.fromEntries(
+    table.families.map(({ name }) => [name, Math.max(of(here, name), of(there, names[name] ?? name))]),
+  );
+}
+
+const hasTtl = ({ ttlSeconds }: ComparedTable['families'][number]): boolean =>
+  ttlSeconds > 0 && ttlSeconds < FOREVER_SECONDS;
 
 /** Along the regions of the source, as far as the compare goes. */
 export async function listRanges({ source, table }: Comparison): Promise<KeyRange[]> {
@@ -112,17 +136,30 @@ export function isSameRow(
   return level === 'rows' || (onSource.digest === onTarget.digest && onSource.cells === onTarget.cells);
 }
 
-/** @param newestClockMs as in `toIgnoreBefore`. */
-export function toBounds(table: ComparedTable, newestClockMs: number): Record<Side, CellBounds> {
+/**
+ * @param newestClockMs as in `toIgnoreBefore`.
+ * @param minVersions by family: so many versions of a column never expire, and are compared at any age.
+ */
+export function toBounds(
+  table: ComparedTable,
+  newestClockMs: number,
+  minVersions: Record<FamilyName, number> = {},
+): Record<Side, CellBounds> {
   const { families, leftOut, scope = {} } = table;
   const { fromMs, toMs, versions, target } = scope;
-  const expiring = toIgnoreBefore({ families }, newestClockMs);
-  const begins = fromMs === undefined ? expiring : raiseBounds(families, { bounds: expiring, fromMs });
+  const lasts = ({ name }: { name: FamilyName }): boolean => (minVersions[name] ?? 0) > 0;
+  const expired = toIgnoreBefore({ families: families.filter((family) => !lasts(family)) }, newestClockMs);
+  const lasting = Object.entries(toIgnoreBefore({ families: families.filter(lasts) }, newestClockMs) ?? {});
+  const begins = fromMs === undefined ? expired : raiseBounds(families, { bounds: expired, fromMs });
   const onSide = (others: ComparedTable['leftOut'], names: Record<FamilyName, FamilyName> = {}): CellBounds => {
     const own = Object.entries(begins ?? {}).map(([name, ms]): [FamilyName, number] => [names[name] ?? name, ms]);
     const ignored = [...own, ...ignoreWhole(others)];
+    const expiring = lasting.map(
+      ([name, beforeMs]) => [names[name] ?? name, { beforeMs, minVersions: minVersions[name] ?? 0 }] as const,
+    );
     return {
       ...(ignored.length > 0 && { ignoreBeforeMs: Object.fromEntries(ignored) }),
+      ...(expiring.length > 0 && { expiring: Object.fromEntries(expiring) }),
       ...(toMs !== undefined && { beforeMs: toMs }),
       ...(versions !== undefined && { versions }),
     };
@@ -150,7 +187,7 @@ export function toIgnoreBefore(
   { families }: Pick<ComparedTable, 'families'>,
   newestClockMs: number,
 ): Record<FamilyName, number> | undefined {
-  const finite = families.filter(({ ttlSeconds }) => ttlSeconds > 0 && ttlSeconds < FOREVER_SECONDS);
+  const finite = families.filter(hasTtl);
   const bounds = finite.map(({ name, ttlSeconds }): [FamilyName, number] => {
     const ttlMs = ttlSeconds * 1_000;
     return [name, Math.round(newestClockMs - ttlMs + Math.min(MARGIN_MS, ttlMs / 2))];

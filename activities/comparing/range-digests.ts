@@ -40,6 +40,9 @@ export interface AlignedRange {
 export function toRangeWork(read: RangesToRead): MapperWork {
   const { table, folder, ranges, untilMs, ignoreBeforeMs = {}, versions, chunkBytes, mappers, sizeBytes } = read;
   const from = Object.entries(ignoreBeforeMs).map(([family, ms]) => `${Buffer.from(family).toString('hex')} ${ms}`);
+  const expiring = Object.entries(read.expiring ?? {}).map(
+    ([family, { beforeMs, minVersions }]) => `${Buffer.from(family).toString('hex')} ${beforeMs} ${minVersions}`,
+  );
   return {
     mapper: 'RangeDigests',
     folder,
@@ -50,6 +53,7 @@ export function toRangeWork(read: RangesToRead): MapperWork {
       'chunk.bytes': String(chunkBytes),
       ...(untilMs === undefined ? {} : { until: String(untilMs) }),
       ...(from.length === 0 ? {} : { from: from.join(',') }),
+      ...(expiring.length === 0 ? {} : { expiring: expiring.join(',') }),
       ...(versions === undefined ? {} : { versions: String(versions) }),
     },
     tasks: ranges.map(({ name, startRow, stopRow }) => ({

@@ -4,6 +4,8 @@ import type { StepContext } from '../../step/context.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from '../../comparing/comparison.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { WalRows } from '../../hbase/backup-verbs.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { compareEmptied } from './compare-emptied.ts';
 import { compareKeys } from './compare-keys.ts';
 import { readTouched } from '../proof-window/read-touched.ts';
 import type { WindowSide } from '../proof-window/window-holders.ts';
@@ -76,10 +78,11 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
   };
   const takeFrom =
     ({ side, cluster }: WindowSide) =>
-    async ({ table, rows, isLoaded }: WalRows['tables'][number]): Promise<void> => {
+    async ({ table, rows, isLoaded, emptyRegions }: WalRows['tables'][number]): Promise<void> => {
       // Those of the source are found by the watch, and block the cutover.
       if (isLoaded && side === 'target') open.get(table)?.fail(toLoaded(cluster.name, table));
       await open.get(table)?.take(rows);
+      if (emptyRegions.length > 0) await open.get(table)?.takeRegions(cluster, emptyRegions);
     };
   await Promise.all(
     unread.map(({ side, wals }) =>
@@ -121,6 +124,8 @@ function toLoaded(cluster: string, table: TableName): Failure {
 interface OpenTable {
   fail(error: unknown): void;
   take(rows: string[]): Promise<void>;
+  /** Compares all rows of these regions of one cluster. */
+  takeRegions(cluster: HBaseCluster, regions: string[]): Promise<void>;
   /** Compares what waits; undefined when something could not be compared. */
   flush(): Promise<Tally | undefined>;
   end(): Promise<TouchedLook>;
@@ -151,7 +156,17 @@ function openTable(
     keys.left -= Math.min(keys.left, rows.length);
   }
 
+  async function compareRegions(cluster: HBaseCluster, regions: string[]): Promise<void> {
+    if (failed) return;
+    try {
+      tally = sumTallies([tally, await compareEmptied(comparison, { cluster, regions })]);
+    } catch (error) {
+      failed = { error };
+    }
+  }
+
   return {
+    takeRegions: (cluster, regions) => (work = work.then(() => compareRegions(cluster, regions))),
     fail: (error) => {
       failed ??= { error };
     },

@@ -7,7 +7,7 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { toFreeMarker } from '../../replication/marker-takers.ts';
 import { type MissingPart, waitUntil } from '../../step/wait-until.ts';
-import { readTouched } from '../proof-window/read-touched.ts';
+import { readTouched, type TouchedReading } from '../proof-window/read-touched.ts';
 import { listNewestWals } from '../proof-window/window-wals.ts';
 import { readNewestClockMs, readOldestClockMs } from '../../facts/read-clocks.ts';
 
@@ -90,7 +90,9 @@ async function listLogged(
 ): Promise<TableName[]> {
   const touched = new Set<TableName>();
   const wals = await listNewestWals(run, { fromMs, world });
-  const take = async ({ table }: { table: TableName }): Promise<void> => void touched.add(table);
+  const take: TouchedReading['take'] = async ({ table, rows, isLoaded }) => {
+    if (rows.length > 0 || isLoaded) touched.add(table);
+  };
   await readTouched({ ctx: world.ctx, cluster, wals, tables, sinceMs: fromMs, take, done: async () => {} });
   return [...touched];
 }

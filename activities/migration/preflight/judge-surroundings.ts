@@ -22,9 +22,10 @@ export function judgeSurroundings(facts: PreflightFacts): PreflightFinding[] {
 
 function judgeLabels({ source, surroundings }: PreflightFacts): PreflightFinding[] {
   const codec = source.facts.settings['hbase.replication.rpc.codec'] ?? '';
-  const stripped = codec.endsWith('WithTags')
-    ? ''
-    : ' Replication strips them: hbase.replication.rpc.codec carries no tags.';
+  const stripped =
+    codec === '' || codec.endsWith('WithTags')
+      ? ''
+      : ' Replication strips them: hbase.replication.rpc.codec carries no tags.';
   return findingIf(surroundings.source.hasLabels, () => ({
     code: 'cells.visibility-labels',
     level: 'warn',
