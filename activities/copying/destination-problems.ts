@@ -2,7 +2,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { NO_ACCESS } from '../../workflows/contract/failures.ts';
 import { formatBytes } from '../../workflows/contract/quantities.ts';
 import type { OperationPlace } from '../facts/plan-operation.ts';
-import { HBASE_ID_FILE } from '../facts/seen-root.ts';
+import { findHBaseRoot } from '../facts/find-hbase-root.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { isInside } from '../inventory/storage-uri.ts';
 import { findCopierRefusal } from './copier-job.ts';
@@ -17,8 +17,10 @@ export async function listDestinationProblems(
   if (outer !== undefined) return [`${to} is inside ${outer}.`];
   const problems = [findCopierRefusal({ cluster: name, from, to, isChanging }, inventory)];
   try {
-    if ((await files.read(`${to}/${HBASE_ID_FILE}`)) !== undefined)
-      return [`${to} is the root directory of a cluster.`];
+    const hbaseRoot = await findHBaseRoot(files, { uri: to, rootDir: facts.rootDir });
+    if (hbaseRoot === to) return [`${to} is the root directory of a cluster.`];
+    if (hbaseRoot !== undefined)
+      return [`Of ${to} and ${hbaseRoot}, the root directory of a cluster, one is inside the other.`];
     await files.probeWrite(to);
     const freeBytes = (await files.readFreeBytes(to)) ?? Infinity;
     const needBytes = sizeBytes * (to.startsWith('hdfs:') ? Number(facts.settings['dfs.replication'] ?? 3) : 1);

@@ -35,7 +35,8 @@ export interface PreflightFacts extends SchemaDoubts {
   copyRoot?: SeenRoot;
   /** Clusters to which other peers would begin to ship tables of the wave because of this run. */
   peerClusters: PeerCluster[];
-  staging?: { uri: string; freeBytes: number | null };
+  /** `hbaseRoot`: the root directory of a cluster that it lies in. */
+  staging?: { uri: string; freeBytes: number | null; hbaseRoot?: string };
 }
 
 export interface SideFacts {

@@ -8,6 +8,7 @@ import { toSharedUri } from '../hbase/nameservices.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
 import { findNewOwner } from './gateway-user.ts';
 import { isOfPhoenix, listOtherPhoenixTables } from './phoenix.ts';
+import { findHBaseRoot } from './find-hbase-root.ts';
 import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
 import { readSizedTable } from './read-sized-table.ts';
@@ -186,6 +187,7 @@ async function readTable(
 async function readStaging({ input, failedProbes }: ProbeOutcome, { deps }: StepWorld): Promise<CopyFacts> {
   const { request, stagingRoot: uri = '' } = input;
   if (failedProbes.some(({ cluster, folder }) => cluster === request.source && folder === uri)) return {};
-  const freeBytes = await (await deps.cluster(request.source)).files.readFreeBytes(uri);
-  return { staging: { uri, freeBytes } };
+  const { files } = await deps.cluster(request.source);
+  const [freeBytes, hbaseRoot] = await Promise.all([files.readFreeBytes(uri), findHBaseRoot(files, { uri })]);
+  return { staging: { uri, freeBytes, ...(hbaseRoot !== undefined && { hbaseRoot }) } };
 }

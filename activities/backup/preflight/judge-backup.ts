@@ -2,7 +2,6 @@ import type { OperationCluster, RootRef } from '../../../workflows/contract/oper
 import type { BackupRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
-import { HBASE_ID_FILE } from '../../facts/seen-root.ts';
 import { findingIf, isHBaseBackupOn, type SizedTable } from '../../facts/facts.ts';
 import { isTooOld, sayTooOld } from '../../hbase/versions.ts';
 import { hasForeignDigit, judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
@@ -42,14 +41,8 @@ export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFi
   const about = { level: 'error', cluster: request.cluster } as const;
   const others = state.clusterIds.filter((id) => id !== place.clusterId);
   return [
-    ...judgeInside(root, place),
+    ...judgeInside(root, place, state.hbaseRoot),
     ...judgeRights({ root, place, state }),
-    ...findingIf(state.isHBaseRoot === true, () => ({
-      ...about,
-      code: 'root.inside-hbase',
-      message: `${root.uri} is the hbase.rootdir of a cluster: it has the file ${HBASE_ID_FILE}.`,
-      fix: 'Use a folder outside of every hbase.rootdir: HBase deletes files there that it does not know.',
-    })),
     ...findingIf(state.unwritable !== undefined, () => ({
       ...about,
       code: 'root.unwritable',

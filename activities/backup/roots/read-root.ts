@@ -1,15 +1,15 @@
-import type { RootRef } from '../../../workflows/contract/operation.ts';
+import type { OperationCluster, RootRef } from '../../../workflows/contract/operation.ts';
 import { createCatalogue } from '../catalogue/create-catalogue.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { HBASE_ID_FILE } from '../../facts/seen-root.ts';
+import { findHBaseRoot } from '../../facts/find-hbase-root.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { FolderRights } from '../../hbase/file-store.ts';
 import { explainUnusableUri } from '../../inventory/storage-uri.ts';
 
 /** What a plan must know of a root, as one cluster's gateway sees it. */
 export interface RootState {
-  /** The folder is the `hbase.rootdir` of a cluster, whichever that is. */
-  isHBaseRoot?: boolean;
+  /** The `hbase.rootdir` of a cluster, whichever that is, that is this folder, or lies around it or inside it. */
+  hbaseRoot?: string;
   /** Whose backups it holds; empty for a new one. */
   clusterIds: string[];
   /** Why a probe file could not be written. */
@@ -19,15 +19,19 @@ export interface RootState {
 }
 
 /** A root that cannot be used is a finding like others, since all reasons are told at once. */
-export const readRootState = (cluster: HBaseCluster, root: RootRef): Promise<RootState> =>
+export const readRootState = (
+  cluster: HBaseCluster,
+  root: RootRef,
+  { rootDir }: Pick<OperationCluster, 'rootDir'>,
+): Promise<RootState> =>
   orUnwritable(root, async () => {
     const clusterIds = await enter(cluster, root);
-    const [freeBytes, rights, id] = await Promise.all([
+    const [freeBytes, rights, hbaseRoot] = await Promise.all([
       cluster.files.readFreeBytes(root.uri),
       cluster.readFolderRights(root.uri),
-      cluster.files.read(`${root.uri}/${HBASE_ID_FILE}`),
+      findHBaseRoot(cluster.files, { uri: root.uri, rootDir }),
     ]);
-    return { clusterIds, freeBytes, rights, ...(id !== undefined && { isHBaseRoot: true }) };
+    return { clusterIds, freeBytes, rights, ...(hbaseRoot !== undefined && { hbaseRoot }) };
   });
 
 /** Only whether it can be written and read: enough for work on the backups that it holds already. */

@@ -27,13 +27,18 @@ export async function openUsableRoot({
   throw new Failure('root.unusable', message, { cluster: cluster.name });
 }
 
-/** What stands inside an HBase root is HBase's, whatever it looks like (H39). */
-export function judgeInside(root: RootRef, { name, rootDir }: OperationCluster): BackupFinding[] {
-  return findingIf(isInside(root.uri, rootDir) || isInside(rootDir, root.uri), () => ({
+/**
+ * What stands inside an HBase root is HBase's, whatever it looks like (H39).
+ *
+ * @param found what `findHBaseRoot` has answered
+ */
+export function judgeInside(root: RootRef, { name, rootDir }: OperationCluster, found?: string): BackupFinding[] {
+  const hbaseRoot = isInside(root.uri, rootDir) || isInside(rootDir, root.uri) ? rootDir : found;
+  return findingIf(hbaseRoot !== undefined, () => ({
     level: 'error',
     cluster: name,
     code: 'root.inside-hbase',
-    message: `Of ${root.uri} and hbase.rootdir ${rootDir}, one is inside the other.`,
+    message: `Of ${root.uri} and hbase.rootdir ${hbaseRoot}, one is inside the other.`,
     fix: 'Use a folder outside of every hbase.rootdir: HBase deletes files there that it does not know.',
   }));
 }

@@ -12,6 +12,7 @@ export function judgeSpace(facts: PreflightFacts): PreflightFinding[] {
     ...judgeNearlyFull(facts.source, waveBytes),
     ...judgeTarget(facts, waveBytes),
     ...judgeStaging(facts, waveBytes),
+    ...judgeStagingPlace(facts),
     ...judgeGrowth(facts),
     ...judgeLimit(facts),
   ];
@@ -74,6 +75,17 @@ function judgeTarget({ target, source }: PreflightFacts, waveBytes: number): Pre
     })),
     ...(freeBytes >= 2 * copyBytes ? judgeNearlyFull(target, waveBytes) : []),
   ];
+}
+
+/** No run removes a file below a root of HBase (H21), so what is staged there would stay for ever. */
+function judgeStagingPlace({ staging, source }: PreflightFacts): PreflightFinding[] {
+  return findingIf(staging?.hbaseRoot !== undefined, () => ({
+    code: 'path.inside-hbase',
+    level: 'error',
+    cluster: source.name,
+    message: `The staging root ${staging?.uri} is inside ${staging?.hbaseRoot}, the hbase.rootdir of a cluster.`,
+    fix: 'Use a folder outside of every hbase.rootdir.',
+  }));
 }
 
 function judgeStaging({ staging, source }: PreflightFacts, waveBytes: number): PreflightFinding[] {

@@ -131,7 +131,11 @@ export const PREFLIGHT_CODES = {
     'Accept it. If clients write to families that stay, `temporal-hbase unfence` lets them again after the cutover',
   ),
   'family.prefix-tree': row('error', 'HBase 2 cannot read PREFIX_TREE', 'Change the encoding and compact first'),
-  'family.mob': row('error', 'The export of MOB files was never tested', 'Leave the table out, and move it with `copy`. Do not turn MOB off'),
+  'family.mob': row(
+    'error',
+    'The export of MOB files was never tested',
+    'Leave the table out, and move it with `copy`. Do not turn MOB off',
+  ),
   'family.new-version-behavior': row(
     'error',
     'What is visible depends on sequence ids, which replication does not keep',
@@ -272,6 +276,11 @@ export const PREFLIGHT_CODES = {
     'error',
     "From the target's gateway, the staging root cannot be read",
     "Check network and rights of the gateway's user, and whether it has Hadoop's client of that storage",
+  ),
+  'path.inside-hbase': row(
+    'error',
+    'The staging root is inside the root directory of a cluster',
+    'Use a folder outside of every `hbase.rootdir`',
   ),
   'path.owner-refused': row('error', "Copied files cannot be given to the target's HBase", 'Copy by a staging root'),
   'network.target-unreachable': row(

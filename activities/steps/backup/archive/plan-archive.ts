@@ -15,6 +15,7 @@ import type { ClusterFacts } from '../../../hbase/cluster.ts';
 import { isYarn } from '../../../hbase/map-reduce.ts';
 import type { BackupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
 import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
+import { findHBaseRoot } from '../../../facts/find-hbase-root.ts';
 import { judgeInside } from '../../../backup/roots/usable-root.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
@@ -52,7 +53,7 @@ async function plan(asked: AskedOperation<ArchiveRequest>, { deps }: StepWorld):
   const { request, cluster, root, place, facts } = asked;
   await openUsableRoot({ cluster, root, deps });
   const findings = [
-    ...judgeInside(root, place),
+    ...judgeInside(root, place, await findHBaseRoot(cluster.files, { uri: root.uri, rootDir: place.rootDir })),
     ...judgeReplication(facts, cluster.name),
     ...judgeWalRoot({ name: cluster.name, facts, wals: await cluster.readWalRoot() }),
   ];

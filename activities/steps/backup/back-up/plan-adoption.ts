@@ -24,7 +24,7 @@ export const planAdoption = defineActivity({
 
 async function plan(asked: AskedOperation<AdoptionRequest>, { deps }: StepWorld): Promise<OwnPlan<AdoptionPlan>> {
   const { request, root, cluster, place, runId } = asked;
-  const findings = judgeRoot({ request, root, place, state: await readRootState(cluster, root) });
+  const findings = judgeRoot({ request, root, place, state: await readRootState(cluster, root, place) });
   requireAcceptable(findings, {
     refusal: `snapshots in ${root.name} cannot be adopted yet`,
     cluster: place.name,

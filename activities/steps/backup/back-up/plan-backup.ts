@@ -26,7 +26,7 @@ export const planBackup = defineActivity({
 async function plan(asked: AskedOperation<BackupRequest>, { deps }: StepWorld): Promise<OwnPlan<BackupPlan>> {
   const { request, root, cluster, place, runId, createdAt, nominalAt } = asked;
   const { tables, skipped, missing } = await readTables(asked);
-  const findings = judgeBackup({ ...asked, tables, skipped, state: await readRootState(cluster, root) });
+  const findings = judgeBackup({ ...asked, tables, skipped, state: await readRootState(cluster, root, place) });
   requireAcceptable(findings, {
     refusal: `${place.name} cannot be backed up into ${root.name} yet`,
     cluster: place.name,

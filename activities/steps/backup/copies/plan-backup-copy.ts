@@ -23,7 +23,7 @@ async function plan(asked: AskedOperation<CopyBackupsRequest>, { deps }: StepWor
   const intoRoots = request.copies.map(({ root }) => requireNames({ cluster: place.name, root }, deps.inventory));
   const findings: BackupFinding[] = [];
   for (const into of intoRoots) {
-    findings.push(...judgeCopyRoot({ from, into, place, state: await readRootState(cluster, into) }));
+    findings.push(...judgeCopyRoot({ from, into, place, state: await readRootState(cluster, into, place) }));
   }
   requireAcceptable(findings, {
     refusal: `Backups of ${from.name} cannot be copied yet`,

@@ -39,7 +39,7 @@ async function plan(asked: AskedOperation<ExportRequest>, { deps }: StepWorld): 
     ...findProblems(request, { tables, version: facts.version }),
   ];
   if (all.length > 0) throw toRequestFailure(all, toInvalidMessage(all, 'export request'));
-  const findings = judgeRoot({ request, root, place, state: await readRootState(cluster, root) });
+  const findings = judgeRoot({ request, root, place, state: await readRootState(cluster, root, place) });
   requireAcceptable(findings, {
     refusal: `${place.name} cannot be exported into ${root.name} yet`,
     cluster: place.name,
