@@ -41,6 +41,11 @@ export function judgeRootCopy({ request: { cluster, compare }, facts, entries, s
       peers.length > 0 && `The peers of ${cluster} are not copied: ${peers.map(({ id }) => id).join(', ')}.`,
     ),
     ...toFindings(
+      'rootdir.groups',
+      hasGroups(settings) &&
+        `${cluster} has region server groups, which name its hosts. On other hosts, the regions of a group without a live server do not open.`,
+    ),
+    ...toFindings(
       'rootdir.other-files',
       others.length > 0 && `These files of ${rootDir} are not copied: ${others.join(', ')}.`,
     ),
@@ -50,6 +55,10 @@ export function judgeRootCopy({ request: { cluster, compare }, facts, entries, s
         `Reading ${formatBytes(sizeBytes)} may add ${formatDuration(readMs)} to the downtime of ${cluster}.`,
     ),
   ];
+}
+
+function hasGroups(settings: RunningCluster['facts']['settings']): boolean {
+  return settings['hbase.coprocessor.master.classes']?.includes('RSGroupAdminEndpoint') === true;
 }
 
 export function judgeTransitions(

@@ -22,8 +22,11 @@ import { readRootFindings, requireRootFolder, toFindings } from '../../root-copy
 
 /** They may get their first file after the plan. */
 const ALWAYS = ['data', 'archive', 'mobdir', '.hbase-snapshot', 'MasterData', 'WALs'];
-/** HBase moves a WAL to `oldWALs` only when all its rows are in files. A root that is itself a copy has the record of that one. */
-const NEVER = new Set(['oldWALs', '.tmp', 'staging', '.hbck', RECORD_FOLDER]);
+/**
+ * HBase moves a WAL to `oldWALs` only when all its rows are in files. From 2.6 on it can keep its peers in `peers`, and a
+ * cluster on the copy would ship its writes to them. A root that is itself a copy has the record of that one.
+ */
+const NEVER = new Set(['oldWALs', 'peers', '.tmp', 'staging', '.hbck', RECORD_FOLDER]);
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planRootCopy = defineActivity({ name: 'planRootCopy', run: plan });

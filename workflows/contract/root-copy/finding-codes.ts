@@ -52,8 +52,13 @@ export const ROOT_COPY_CODES = {
   'rootdir.in-transition': row('error', 'Regions are being moved, opened or closed', 'Wait until all regions are open'),
   'rootdir.peers': row(
     'warn',
-    'Replication peers and their queues are in ZooKeeper, and are not copied',
+    'Replication peers and their queues are not copied',
     'Let the peers catch up before you approve. Add them again on a cluster that starts on the copy',
+  ),
+  'rootdir.groups': row(
+    'warn',
+    'Region server groups name the hosts of this cluster, and the regions of a group without a live server do not open',
+    'Start the new cluster with `hbase.rsgroup.fallback.enable=true`, and move its servers into the groups. This was not tried',
   ),
   'rootdir.other-files': row(
     'warn',
