@@ -1,3 +1,4 @@
+import { patched } from '@temporalio/workflow';
 import {
   chooseCompareMethod,
   type CompareScope,
@@ -15,6 +16,9 @@ export async function copyTable(operation: Operation<TableCopyPlan>, planned: Pl
   const { plan, ref, live } = operation;
   const { table, targetTable, before } = planned;
   await cloneSource(operation, planned);
+  // Only the snapshot keeps the files that a clone of a table that has just split refers to (HB128).
+  const keepsSnapshot = patched('copy-keeps-snapshot');
+  if (!keepsSnapshot) await deleteSnapshot(operation, planned);
   const { peerAddress, request } = plan;
   const input = { run: ref, table: planned, families: request.families };
   const about = before === 'absent' ? `create ${targetTable} like ${table}` : `note that ${targetTable} is written`;
@@ -28,6 +32,7 @@ export async function copyTable(operation: Operation<TableCopyPlan>, planned: Pl
   live.setTable(table, { phase: 'comparing', copiedBytes: planned.sizeBytes });
   const compared = await compare(operation, planned);
   await step('dropTableClone', input, { summary: `drop the clone of ${table}` });
+  if (keepsSnapshot) await deleteSnapshot(operation, planned);
   live.setTable(table, { phase: 'done' });
   return { table, targetTable, rows, created: before === 'absent', ...compared };
 }
@@ -43,8 +48,11 @@ async function cloneSource(
     { run: ref, namespace: plan.namespace, table: { table: clone, snapshot }, keepTtl: true },
     { summary: `clone ${table} as ${clone}` },
   );
+}
+
+async function deleteSnapshot({ ref }: Operation<TableCopyPlan>, { table, snapshot }: PlannedTableCopy): Promise<void> {
   const settled = { run: ref, side: 'source', kind: 'snapshot', outcome: 'completed', only: snapshot } as const;
-  await step('settleNotes', settled, { summary: `delete the snapshot of ${table}: its clone has the files` });
+  await step('settleNotes', settled, { summary: `delete the snapshot of ${table}` });
 }
 
 function toCopied({ startRow, stopRow, fromMs, toMs, versions, allCells }: TableCopyPlan['request']) {
