@@ -12,7 +12,7 @@ interface NewPlace {
   version: string;
   /** For a missing coprocessor. */
   level: Level;
-  fixes: Record<'classes' | 'refused', string>;
+  fixes: Record<'classes' | 'refused', string> & { jars?: string };
 }
 
 type SchemaFinding = Finding & {
@@ -54,7 +54,9 @@ function judgeClasses(
   { cluster, version, level, fixes }: NewPlace,
 ): SchemaFinding[] {
   const { table } = found;
-  const missing = listCoprocessors(found).flatMap(({ name }) => (missingClasses.includes(name) ? [name] : []));
+  const lacking = listCoprocessors(found).filter(({ name }) => missingClasses.includes(name));
+  const missing = lacking.flatMap(({ name, jar }) => (jar === '' ? [name] : []));
+  const ofJars = lacking.flatMap(({ name, jar }) => (jar === '' ? [] : [`${name} from ${jar}`]));
   const policy = getSplitPolicy(found) ?? '';
   const effect = isBefore(version, '2.2.0')
     ? 'each region server that opens the table would abort, one after another'
@@ -67,6 +69,15 @@ function judgeClasses(
       code: 'table.coprocessor',
       level,
       message: `${table} loads ${named}, which HBase on the gateway of ${cluster} does not have: without these classes ${effect}.`,
+    })),
+    ...findingIf(ofJars.length > 0, () => ({
+      ...about,
+      code: 'table.coprocessor',
+      level,
+      message: `${table} loads ${ofJars.join(' and ')}. That file does not exist, or is on the HDFS of another cluster than ${cluster}: whenever it cannot be read, ${effect}.`,
+      fix:
+        fixes.jars ??
+        `If the file exists and its cluster keeps running, accept it. Then copy it to ${cluster}, and alter the table there to name the copy.`,
     })),
     ...findingIf(missingClasses.includes(policy), () => ({
       ...about,

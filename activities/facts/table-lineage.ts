@@ -1,6 +1,6 @@
 import { splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import { digestOf } from '../digest.ts';
-import type { HBaseCluster } from '../hbase/cluster.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 
 const AT_ONCE = 8;
@@ -33,8 +33,16 @@ export interface LineageChange {
 /** Tables that are there; one that goes in between is as if it had gone before. */
 export async function readLineage(
   cluster: HBaseCluster,
-  { tables, rootDir }: { tables: TableName[]; rootDir: string },
+  place: { tables: TableName[]; rootDir: string },
 ): Promise<TableLineage[]> {
+  return (await readDescribedLineage(cluster, place)).map(({ lineage }) => lineage);
+}
+
+/** The same, each with the description that it was made from. */
+export async function readDescribedLineage(
+  cluster: HBaseCluster,
+  { tables, rootDir }: { tables: TableName[]; rootDir: string },
+): Promise<{ lineage: TableLineage; description: TableDescription }[]> {
   const existing = new Set(await cluster.listTables());
   const found = await inParallel(
     { items: tables.filter((table) => existing.has(table)), limit: AT_ONCE },
@@ -47,7 +55,7 @@ export async function readLineage(
       ]);
       if (!description) return undefined;
       const { enabled: _enabled, regions: _regions, ...descriptor } = description;
-      return {
+      const lineage = {
         table,
         families: description.families.map(({ name }) => name).toSorted(),
         descriptor: digestOf(descriptor),
@@ -56,6 +64,7 @@ export async function readLineage(
         stateMs,
         regions: regions.map(({ encodedName }) => encodedName).toSorted(),
       };
+      return { lineage, description };
     },
   );
   return found.filter((one) => one !== undefined);

@@ -9,6 +9,7 @@ import type { SchemaDoubts } from '../facts/table-classes.ts';
 import type { SnapshotDescription } from '../hbase/backup-verbs.ts';
 import type { PeeredFacts, SnapshotFiles, SnapshotInfo, Surroundings, TableDescription } from '../hbase/cluster.ts';
 import { judgeCloneName, sayTooLong } from '../names/clone-limits.ts';
+import { compactsByItself, losesClonedReferences } from '../restoring/cloned-references.ts';
 import { comesByScratch } from '../restoring/restored-scopes.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../restoring/judge-return.ts';
 import type { RunSummary } from '../run-record/run-record.ts';
@@ -61,6 +62,7 @@ export function judgeSnapshotRestore(known: SnapshotRestoreFacts): SnapshotFindi
     ...tables.flatMap((table) => [
       ...judgeReturn({ ...table, ...table.described, from: table.info.table }, place),
       ...judgeSnapshot(table, known),
+      ...judgeReferences(table, known),
       ...judgeName(table, known),
       ...judgeUse(table, known),
       ...judgeLoss(table, known),
@@ -123,6 +125,24 @@ function judgeSnapshot(
       fix: 'Start at once, or use another snapshot.',
     })),
   ];
+}
+
+/** A table that compacts is waited for instead. */
+function judgeReferences(
+  { as, info, described, files }: WantedSnapshot,
+  { cluster, facts }: SnapshotRestoreFacts,
+): SnapshotFinding[] {
+  return findingIf(
+    files.references > 0 && losesClonedReferences(facts.version) && !compactsByItself(described),
+    () => ({
+      level: 'warn',
+      cluster,
+      table: as,
+      code: 'restore.needs-snapshot',
+      message: `${info.name} was taken soon after a split or merge, and ${as} will not compact. On HBase ${facts.version} it loses rows if the snapshot is deleted before a major compaction.`,
+      fix: `Accept it. Before the snapshot expires or is deleted: alter '${as}', COMPACTION_ENABLED => true, READONLY => false; major_compact '${as}'`,
+    }),
+  );
 }
 
 function judgeName({ as, info }: WantedSnapshot, { cluster, facts }: SnapshotRestoreFacts): SnapshotFinding[] {

@@ -47,6 +47,12 @@ export function mintRetryNames(runId: RunId, { table, attempt }: { table: TableN
   return { peerId, snapshot: mintSnapshotName(runId, { table, round: `r${attempt}_` }) };
 }
 
+/** The number of the try that a snapshot was named for by `mintRetryNames`; 0 for any other snapshot. */
+export function parseRetryAttempt(runId: RunId, snapshot: SnapshotName): number {
+  const [, attempt = '0'] = /^r(\d{1,5})_/.exec(snapshot.slice(`${OWN_PREFIX}${runId}_`.length)) ?? [];
+  return Number(attempt);
+}
+
 /** Split keys, hex, that spread `regions` evenly over the first two bytes of a row key. */
 export function mintMarkerSplitKeys(regions: number): string[] {
   const step = 0x1_00_00 / (regions + 1);

@@ -3,13 +3,16 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { isRestoredFrom, type RestoreTarget } from './restored-state.ts';
+import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
+import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
+import { setLimits } from './table-limits.ts';
 import { isPlaceholder } from './placeholder.ts';
 
 type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
 
 /**
- * Absent → clone. Present and ours, or empty as planned → disable, restore; it stays disabled. The shell's recipe
- * forgets the disable, and the restore then fails on the enabled table (`HBaseAdmin.restoreSnapshot`).
+ * A table that is absent is cloned. One that is ours, or empty as planned, is disabled and restored, and stays disabled; or it
+ * is dropped and cloned, if HBase cannot restore it in place.
  *
  * @throws Failure `target.has-data` when the table is not the run's and not empty: it is never overwritten.
  */
@@ -20,12 +23,14 @@ export async function bringBack(input: BringBack): Promise<void> {
   if (found) await requireOurs(input, found);
   const { targetBefore: before, quotas } = planned;
   await record.note('target-table', table, { table, before, ...(quotas ? { quotas } : {}) });
-  if (!found) {
+  if (found?.enabled) await cluster.disableTable(table);
+  if (found && (await canRestoreInPlace(cluster, { table, snapshot: { name: snapshot } })))
+    await cluster.restoreSnapshot(snapshot);
+  else {
+    if (found) await dropKeepingLimits(input, table);
     await cluster.cloneSnapshot(snapshot, table);
-    return;
   }
-  if (found.enabled) await cluster.disableTable(table);
-  await cluster.restoreSnapshot(snapshot);
+  await setLimits(cluster, table, await readDroppedLimits(record, { table }));
 }
 
 async function requireOurs(input: BringBack, found: TableDescription): Promise<void> {
@@ -35,7 +40,7 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
   // A try before this one has its own snapshot, and what it restored is held for that one.
   const snapshots = notes.filter(({ kind }) => kind === 'imported-snapshot').map(({ subject }) => subject);
   const ours = [...new Set([snapshot, ...snapshots])];
-  if (ours.some((one) => isRestoredFrom(found, one))) return;
+  if ([...ours, ...listEarlierSnapshots(input)].some((one) => isRestoredFrom(found, one))) return;
   // Noted: an attempt of ours may have died after its clone, before the mark.
   const noted = notes.some(({ kind, subject }) => kind === 'target-table' && subject === planned.table);
   if (noted && (await hasRegionsOf(cluster, planned.table, ours))) return;
@@ -48,6 +53,12 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
     `${planned.table} on ${cluster.name} was not created by this run and may hold data: it is not overwritten.`,
     { cluster: cluster.name, table: planned.table },
   );
+}
+
+/** A standing replication deletes its snapshots, and their notes, once the copies are done. Their names follow from the try. */
+function listEarlierSnapshots({ run, table: { table, snapshot: first }, snapshot }: BringBack): SnapshotName[] {
+  const attempts = Array.from({ length: parseRetryAttempt(run.runId, snapshot) }, (_, attempt) => attempt);
+  return [first, ...attempts.map((attempt) => mintRetryNames(run.runId, { table, attempt }).snapshot)];
 }
 
 /** A clone has its name before it has regions (`CloneSnapshotProcedure`): only with these can anyone say whose it is. */

@@ -1,15 +1,65 @@
+import type { CarriedLimits } from '../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
+import type { SnapshotPlace } from '../hbase/backup-verbs.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import type { RestoredTableNote } from '../run-record/note-values.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
+import type { RunSide } from '../step/define-step.ts';
+import { readLimits } from './table-limits.ts';
 
-/** From here on clients may write to what a restore has put in the place of the table. */
-export async function keepReplaced(record: RunRecord, table: TableName): Promise<void> {
-  await record.keepFirst(toReplaced(table), async () => true);
+const FILE_TRACKER = 'hbase.store.file-tracker.impl';
+
+/**
+ * Whether HBase's `restore_snapshot` gives the right table. Each folder of a region must describe that region (HB125), neither
+ * may have a list of its files (HB126), and the table must have all regions of the snapshot and no other, or none of them. Any
+ * other table is dropped and cloned.
+ */
+export async function canRestoreInPlace(
+  cluster: HBaseCluster,
+  { table, snapshot }: { table: TableName; snapshot: SnapshotPlace },
+): Promise<boolean> {
+  const [found, described] = await Promise.all([cluster.readTable(table), cluster.describeSnapshot(snapshot)]);
+  if (!found || described?.table !== table || hasFileLists(found) || hasFileLists(described)) return false;
+  const folders = await cluster.listRegionFolders(table);
+  if (folders.some(({ name, describedRegion }) => describedRegion !== name)) return false;
+  const wanted = new Set(described.regions.map(({ encodedName }) => encodedName));
+  const shared = folders.filter(({ name }) => wanted.has(name)).length;
+  return shared === 0 || (shared === wanted.size && shared === folders.length);
 }
 
-export async function hasReplaced(record: RunRecord, table: TableName): Promise<boolean> {
-  return (await record.readKept(toReplaced(table))) !== undefined;
+function hasFileLists({ attributes, families }: Pick<TableDescription, 'attributes' | 'families'>): boolean {
+  const trackers = [attributes, ...families.map((family) => family.attributes)].map((own) => own[FILE_TRACKER]);
+  return trackers.some((tracker) => tracker !== undefined && tracker.toUpperCase() !== 'DEFAULT');
 }
 
-function toReplaced(table: TableName): string {
-  return `replaced ${table}`;
+/** Drops a disabled table, after the run record has what HBase deletes with it. */
+export async function dropKeepingLimits({ cluster, record }: RunSide, table: TableName): Promise<void> {
+  await record.keepFirst(`limits ${table}`, async () => (await readLimits(cluster, table)).limits);
+  await cluster.deleteTable(table);
+}
+
+/** What has to be set again on a table that this run has dropped. Up to 0.2.0 it was in the note. */
+export async function readDroppedLimits(
+  record: RunRecord,
+  { table, limits }: Pick<RestoredTableNote, 'table' | 'limits'>,
+): Promise<CarriedLimits | undefined> {
+  return ((await record.readKept(`limits ${table}`))?.value as CarriedLimits | undefined) ?? limits;
+}
+
+/**
+ * How far the restore of a table has come, where the table itself cannot say it:
+ *
+ * - `replaced`: clients may write to what the restore has put in the place of the table.
+ * - `checked`: it was found right, and is disabled next.
+ * - `given back`: an undo has dropped it, and whatever has its name from now on is the old table again.
+ * - `failsafe needed`: the undo has ended, and the old table still reads files that only its failsafe snapshot keeps.
+ */
+type Stage = 'replaced' | 'checked' | 'given back' | 'failsafe needed';
+
+export async function keepStage(record: RunRecord, table: TableName, stage: Stage): Promise<void> {
+  await record.keepFirst(`${stage} ${table}`, async () => true);
+}
+
+export async function hasStage(record: RunRecord, table: TableName, stage: Stage): Promise<boolean> {
+  return (await record.readKept(`${stage} ${table}`)) !== undefined;
 }

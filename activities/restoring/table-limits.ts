@@ -1,13 +1,53 @@
 import type { CarriedGrant, CarriedLimits } from '../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
-import type { HBaseCluster, Quota } from '../hbase/cluster.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
+import { findingIf } from '../facts/facts.ts';
+import type { HBaseCluster, Quota, Surroundings } from '../hbase/cluster.ts';
+
+type ReadableLimits = Pick<Surroundings, 'quotas' | 'groups' | 'grants' | 'unread'>;
+
+/** The names by which the cluster reports that it cannot read them. */
+const DELETED_WITH_TABLES = ['quotas', 'region server groups', 'permissions'];
 
 /** What HBase deletes with a table, and can be set again (HB97). */
-export async function readLimits(cluster: HBaseCluster, table: TableName): Promise<CarriedLimits> {
-  const { quotas, groups } = await cluster.readLimits([table]);
+export async function readLimits(
+  cluster: HBaseCluster,
+  table: TableName,
+): Promise<{ limits: CarriedLimits; unread: Surroundings['unread'] }> {
+  const { quotas, groups, grants, unread } = await readWhatIsAllowed(cluster, table);
   const isOwn = (quota: Quota): quota is Required<Quota> =>
     quota.subject === `table ${table}` && quota.request !== undefined;
-  return { quotas: quotas.filter(isOwn), group: groups.find(({ tables }) => tables.includes(table))?.name };
+  const limits = {
+    quotas: quotas.filter(isOwn),
+    group: groups.find(({ tables }) => tables.includes(table))?.name,
+    grants: grants.filter(({ subject }) => subject === `table ${table}`),
+  };
+  return { limits, unread };
+}
+
+async function readWhatIsAllowed(cluster: HBaseCluster, table: TableName): Promise<ReadableLimits> {
+  try {
+    return { ...(await cluster.readLimits([table])), unread: [] };
+  } catch (error) {
+    if (!(error instanceof Failure) || error.code !== 'hbase.denied') throw error;
+    return cluster.readSurroundings([table]);
+  }
+}
+
+/** Warns if these tables are dropped while some of what goes with them cannot be read. Pure. */
+export function judgeLostLimits(
+  dropped: readonly TableName[],
+  { cluster, unread }: { cluster: string; unread: Surroundings['unread'] },
+): RestoreFinding[] {
+  const lost = unread.filter(({ what }) => DELETED_WITH_TABLES.includes(what));
+  return findingIf(dropped.length > 0 && lost.length > 0, () => ({
+    code: 'restore.settings-lost',
+    level: 'warn',
+    cluster,
+    message: `${dropped.join(', ')} will be dropped and created again. HBase then deletes ${lost.map(({ what, why }) => `${what}, which cannot be read (${why})`).join('; ')}.`,
+    fix: "Let the gateway's user read them. Or write them down (`user_permission`, `list_quotas`), accept it, and set them again after the restore.",
+  }));
 }
 
 /** One change for each limit that the table does not have any more. */
@@ -17,7 +57,7 @@ export async function findLostLimits(
   { quotas = [], group, grants = [] }: CarriedLimits = {},
 ): Promise<(() => Promise<void>)[]> {
   if (quotas.length + grants.length === 0 && group === undefined) return [];
-  const now = await cluster.readLimits([table]);
+  const now = await readWhatIsAllowed(cluster, table);
   const lost = quotas.filter(({ request }) => !now.quotas.some((quota) => quota.request === request));
   const isIn = now.groups.some(({ name, tables }) => name === group && tables.includes(table));
   const lacking = grants.filter((grant) => !now.grants.some((one) => isSameGrant(one, grant)));

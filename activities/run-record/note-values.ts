@@ -102,7 +102,7 @@ export interface RestoredTableNote {
   merged?: string;
   /** The same of a copy: cells of this cluster. */
   copiedFrom?: ClusterName;
-  /** What HBase deletes with a table that is dropped to be cloned again. */
+  /** Only in notes of 0.2.0 and earlier: what HBase deletes with a table that is dropped to be cloned again. */
   limits?: CarriedLimits;
   /** Families that were replicated when the backup was made, and came back without their scope. */
   unshipped?: FamilyName[];

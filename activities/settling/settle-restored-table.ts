@@ -1,11 +1,20 @@
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import type { HBaseCluster } from '../hbase/cluster.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { toUndoneName } from '../names/own-names.ts';
 import type { NoteValues, RestoredTableNote } from '../run-record/note-values.ts';
 import { formatReplicate } from '../replication/scope-command.ts';
-import { hasReplaced } from '../restoring/replaced-table.ts';
+import { countUnsafeReferences } from '../restoring/cloned-references.ts';
+import {
+  canRestoreInPlace,
+  dropKeepingLimits,
+  hasStage,
+  keepStage,
+  readDroppedLimits,
+} from '../restoring/replaced-table.ts';
 import { setLimits } from '../restoring/table-limits.ts';
+import type { RunSide } from '../step/define-step.ts';
+import { waitUntil } from '../step/wait-until.ts';
 import type { Leftover, Look, Settling } from './settling.ts';
 import { dropTable } from './settle-tables.ts';
 
@@ -51,40 +60,103 @@ async function lookAtFailsafe({ table, failsafe }: RestoredTableNote, { cluster 
   return { state: 'kept', why: `${failsafe}: ${why}`, command: `delete_snapshot '${failsafe}'` };
 }
 
-async function lookAtCreated({ table }: RestoredTableNote, { cluster }: Settling): Promise<Leftover> {
+async function lookAtCreated({ table }: RestoredTableNote, settling: Settling): Promise<Leftover> {
+  const { cluster } = settling;
   if (!(await cluster.readTable(table))) return { state: 'settled' };
-  return { state: 'there', action: 'drop it', act: () => dropTable(cluster, table) };
+  const act = async (): Promise<void> => {
+    await requireNotStuck(table, settling);
+    await dropTable(cluster, table);
+  };
+  return { state: 'there', action: 'drop it', act };
 }
 
 /** The failsafe is the token: it is only there while the table is not back, and is taken of a disabled table. */
-async function lookAtOverwritten(note: RestoredTableNote, { cluster, record }: Settling): Promise<Leftover> {
+async function lookAtOverwritten(note: RestoredTableNote, settling: Settling): Promise<Leftover> {
+  const { cluster, record } = settling;
   const { table, failsafe, enabledBefore } = note;
   const [now, isTaken] = await Promise.all([cluster.readTable(table), hasSnapshot(cluster, failsafe)]);
-  if (isTaken) {
-    return { state: 'there', action: 'restore it as it was before', act: () => giveBack(note, { cluster, record }) };
-  }
+  const isNeeded = isTaken && (await hasStage(record, table, 'failsafe needed'));
+  if (isTaken && !isNeeded)
+    return { state: 'there', action: 'restore it as it was before', act: () => giveBack(note, settling) };
   if (now && enabledBefore && !now.enabled)
     return { state: 'there', action: 'enable it', act: () => cluster.enableTable(table) };
   const undone = toUndoneName(failsafe);
-  if (!(await hasSnapshot(cluster, undone))) return { state: 'settled' };
-  const why = `${table} as it was when its restore was undone, with what clients had written to it until then`;
-  return { state: 'kept', why: `${undone}: ${why}`, command: `delete_snapshot '${undone}'` };
+  const kept = [
+    ...(isNeeded ? [{ snapshot: failsafe, why: `${table} needs its files until a major compaction has ended` }] : []),
+    ...((await hasSnapshot(cluster, undone))
+      ? [
+          {
+            snapshot: undone,
+            why: `${table} as it was when its restore was undone, with what clients had written to it until then`,
+          },
+        ]
+      : []),
+  ];
+  if (kept.length === 0) return { state: 'settled' };
+  return {
+    state: 'kept',
+    why: kept.map(({ snapshot, why }) => `${snapshot}: ${why}`).join('; '),
+    command: kept.map(({ snapshot }) => `delete_snapshot '${snapshot}'`).join('; '),
+  };
 }
 
-/** Enabled last, and the failsafe goes before that: another attempt must not take back what clients write from then on. */
-async function giveBack(
-  note: RestoredTableNote,
-  { cluster, record }: Pick<Settling, 'cluster' | 'record'>,
-): Promise<void> {
-  const { table, failsafe, enabledBefore, limits } = note;
+/**
+ * Another attempt must not take back what clients write once the table is back. So a table that is restored in place is
+ * enabled only after its failsafe has gone; and of a clone, which opens at once, the record says before that it is the old one.
+ */
+async function giveBack(note: RestoredTableNote, settling: Settling): Promise<void> {
+  const { cluster, record } = settling;
+  const { table, failsafe, enabledBefore } = note;
   await requireWhole(cluster, { table, snapshot: failsafe });
+  await requireNotStuck(table, settling);
   const found = await cluster.readTable(table);
-  if (found?.enabled) await cluster.disableTable(table);
-  if (found && (await hasReplaced(record, table))) await keepUndone(note, cluster);
-  await cluster.restoreSnapshot(failsafe);
-  await setLimits(cluster, table, limits);
-  await cluster.deleteSnapshot(failsafe);
-  if (enabledBefore && !(await cluster.readTable(table))?.enabled) await cluster.enableTable(table);
+  if (!found || !(await hasStage(record, table, 'given back'))) await putBack(note, { ...settling, found });
+  await setLimits(cluster, table, await readDroppedLimits(record, note));
+  const isClone = await hasStage(record, table, 'given back');
+  const isNeeded = isClone && (await countUnsafeReferences(cluster, { table, snapshot: failsafe })) > 0;
+  const isEnabled = (await cluster.readTable(table))?.enabled === true;
+  if (isEnabled && !enabledBefore) await cluster.disableTable(table);
+  await (isNeeded ? keepStage(record, table, 'failsafe needed') : cluster.deleteSnapshot(failsafe));
+  if (enabledBefore && !isEnabled) await cluster.enableTable(table);
+}
+
+async function putBack(
+  note: RestoredTableNote,
+  { cluster, record, found }: RunSide & { found: TableDescription | undefined },
+): Promise<void> {
+  const { table, failsafe } = note;
+  if (found) {
+    if (found.enabled) await cluster.disableTable(table);
+    if (await hasStage(record, table, 'replaced')) await keepUndone(note, cluster);
+    if (await canRestoreInPlace(cluster, { table, snapshot: { name: failsafe } }))
+      return cluster.restoreSnapshot(failsafe);
+    await dropKeepingLimits({ cluster, record }, table);
+  }
+  await keepStage(record, table, 'given back');
+  await cluster.cloneSnapshot(failsafe, table);
+}
+
+/** The master tries for ever to open a region, and meanwhile begins no snapshot, disable or drop of its table. */
+const STUCK = { everyMs: 2_000, afterMs: 120_000 };
+
+/** Waits for what the master is still doing to the table, as long as that moves on. */
+async function requireNotStuck(table: TableName, { cluster, world: { ctx } }: Settling): Promise<void> {
+  let last = { waitsFor: '', sinceMs: ctx.nowMs() };
+  await waitUntil<void>({ ctx, everyMs: STUCK.everyMs }, async () => {
+    const [locks] = await cluster.readTableLocks([table]);
+    const unopened = locks?.waitsFor.filter((what) => / is (OPENING|FAILED_OPEN)$/.test(what)) ?? [];
+    if (unopened.length === 0) return { found: undefined };
+    const waitsFor = unopened
+      .map((what) => what.replace(/ is \w+$/, ''))
+      .toSorted()
+      .join(', ');
+    if (waitsFor !== last.waitsFor) last = { waitsFor, sinceMs: ctx.nowMs() };
+    if (ctx.nowMs() - last.sinceMs < STUCK.afterMs) return { missing: `${waitsFor} of ${table} is not open`, table };
+    const message =
+      `${cluster.name}: ${waitsFor} of ${table} does not open, and HBase changes nothing of the table until then. ` +
+      'The log of its region server says why. If the table existed before, its failsafe snapshot stays, and can be cloned under another name.';
+    throw new Failure('hbase.refused', message, { cluster: cluster.name, table });
+  });
 }
 
 /** I1: clients could write to the restored table. One of another attempt stays, since the table may be back by now. */

@@ -41,11 +41,15 @@ async function planFresh(input: PlanOperationInput): Promise<RestorePlan> {
   return plan;
 }
 
+/** These findings stop nothing, but the table shows other cells than a person may expect. */
+const ABOUT_CELLS: ReadonlySet<string> = new Set(['restore.ttl', 'restore.schema-merged']);
+
 async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport> {
   const { plan, ref, live } = operation;
   const { backupId, backedUp, root, request, tables } = plan;
   const startedMs = Date.now();
   await openImport(operation, `restore of ${backupId}`);
+  for (const { code, message, fix } of plan.findings) if (ABOUT_CELLS.has(code)) live.notice(`${message} ${fix ?? ''}`);
   const restored = await importAll(operation);
   const replayed = await bringByScratch(operation);
   await forEachBounded(tables, request.copy.parallelTables, (table) => publish(operation, table));

@@ -28,6 +28,11 @@ export const RESTORE_CODES = {
     'The table was altered since, and gets back its old schema',
     'If needed, alter it again after the restore',
   ),
+  'restore.settings-lost': row(
+    'warn',
+    'The table has to be dropped, which deletes its quotas, its group and its permissions, and some of them cannot be read',
+    "Let the gateway's user read them; or write them down, accept it, and set them again after the restore",
+  ),
   'restore.replicated': row(
     'warn',
     'A peer replicates the table, but does not ship what is restored',

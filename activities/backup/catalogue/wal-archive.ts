@@ -1,5 +1,5 @@
 import type { ArchivedWal, ArchiveTick, HeldName } from '../../../workflows/contract/backup/archive.ts';
-import type { TableLineage } from '../../facts/table-lineage.ts';
+import type { TickLineage } from '../wals/tick-lineage.ts';
 import type { PeerId } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -65,8 +65,8 @@ export interface WalArchive {
   /** undefined for an archive without ticks. @throws Failure `backup.damaged`. */
   readLastTick(): Promise<NamedTick | undefined>;
   /** Returns the digest. */
-  writeLineage(tables: TableLineage[]): Promise<string>;
-  readLineage(digest: string): Promise<TableLineage[]>;
+  writeLineage(tables: TickLineage[]): Promise<string>;
+  readLineage(digest: string): Promise<TickLineage[]>;
   /** Written before anything of the time before it goes. */
   raiseHorizon(ms: number): Promise<void>;
   /** 0 when nothing has gone. */
@@ -171,7 +171,7 @@ async function readArchive(store: CatalogueStore, paths: WalArchivePaths): Promi
   return text === undefined ? undefined : requireUndamaged(paths.archive, parseArchive(text));
 }
 
-async function readLineage(store: CatalogueStore, path: string): Promise<TableLineage[]> {
+async function readLineage(store: CatalogueStore, path: string): Promise<TickLineage[]> {
   const text = await store.files.read(path);
   if (text === undefined) throw new Failure('backup.damaged', `${path} is missing.`);
   return requireUndamaged(path, parseLineage(text)).tables;

@@ -11,8 +11,12 @@ import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../../restoring/judge-return.ts';
 import type { NamedTable } from '../../restoring/name-restored.ts';
+import { judgeLostLimits } from '../../restoring/table-limits.ts';
 import type { BackupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
-import { formatBytes } from '../../../workflows/contract/quantities.ts';
+import type { SchemaChange } from '../../../workflows/contract/operation.ts';
+import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
+import type { SchemaAtInstant } from '../wals/schema-at-instant.ts';
+import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 
 /** The cluster that tables come to. */
 export interface ArrivalFacts {
@@ -39,10 +43,16 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   /** Phoenix tables that the catalogue of the backup does not know. */
   forgotten: TableName[];
   /** Only for a point in time. */
-  surroundings?: Pick<Surroundings, 'grants' | 'unread'> | undefined;
+  surroundings?: Pick<Surroundings, 'unread'> | undefined;
   /** Only for compressed WALs: the root in which they are expanded. */
   expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
-  tables: (NamedTable<BackedUpTable> & { found: TableDescription | undefined })[];
+  tables: (NamedTable<BackedUpTable> & {
+    found: TableDescription | undefined;
+    /** In what `backedUp` differs from the record of the backup. */
+    schemaChange?: SchemaChange | undefined;
+    schemaDoubt?: SchemaAtInstant['doubt'];
+  })[];
+  nowMs: number;
 }
 
 /** Every reason why these tables should not come back there, before anything is written. Pure. */
@@ -56,10 +66,64 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: cluster, facts }),
     ...judgeNamespaces(known),
     ...judgeLost(known),
+    ...tables.flatMap((table) => [...judgeTtl(table, known), ...judgeSchemaDoubt(table, known)]),
     ...judgeExpansion(known),
     ...judgePhoenixLine(known),
     ...judgeCatalogue(known.forgotten, place),
     ...tables.flatMap(({ backedUp, ...table }) => judgeReturn({ ...backedUp, ...table, from: backedUp.table }, place)),
+  ];
+}
+
+/** It is no warning, since whoever restores in an emergency must not be stopped by it. */
+function judgeTtl(
+  { as, backedUp }: RestoreFacts['tables'][number],
+  { cluster, request, record, nowMs }: RestoreFacts,
+): BackupFinding[] {
+  const ageMs = nowMs - (request.toMs ?? record.startMs);
+  const expiring = backedUp.families.filter(
+    ({ ttlSeconds }) => ttlSeconds < FOREVER_SECONDS && ageMs >= (ttlSeconds * 1_000) / 2,
+  );
+  const families = expiring.map(
+    ({ name, ttlSeconds }) =>
+      `${ageMs >= ttlSeconds * 1_000 ? 'all' : 'the older'} cells of ${name} (TTL ${formatDuration(ttlSeconds * 1_000)})`,
+  );
+  return findingIf(expiring.length > 0, () => ({
+    code: 'restore.ttl',
+    level: 'info',
+    cluster,
+    table: as,
+    message: `${as} comes back as it was ${formatDuration(ageMs)} ago, so ${families.join(' and ')} have expired since.`,
+    fix: 'To see them, restore with "withoutTtl": true (--without-ttl).',
+  }));
+}
+
+function judgeSchemaDoubt(
+  { as, backedUp, schemaDoubt }: RestoreFacts['tables'][number],
+  { cluster }: RestoreFacts,
+): BackupFinding[] {
+  const families = backedUp.families
+    .map(
+      ({ name, ttlSeconds, maxVersions }) =>
+        `${name}: TTL ${ttlSeconds === FOREVER_SECONDS ? 'FOREVER' : ttlSeconds}, VERSIONS ${maxVersions}`,
+    )
+    .join('; ');
+  return [
+    ...findingIf(schemaDoubt === 'merged', () => ({
+      code: 'restore.schema-merged',
+      level: 'info',
+      cluster,
+      table: as,
+      message: `${backedUp.table} was altered between the archive runs before and after that time, so ${as} gets the larger TTL and VERSIONS (${families}).`,
+      fix: 'If needed, alter it after the restore.',
+    })),
+    ...findingIf(schemaDoubt === 'unknown', () => ({
+      code: 'restore.schema-unknown',
+      level: 'warn',
+      cluster,
+      table: as,
+      message: `${backedUp.table} may have been altered after its backup, and the archive does not say how. ${as} gets ${families}.`,
+      fix: 'If a TTL was raised, restore with "withoutTtl": true, and accept it. If VERSIONS was raised, only a later backup has the further versions.',
+    })),
   ];
 }
 
@@ -111,25 +175,10 @@ function judgeDrill({ cluster, record, lastDrill }: RestoreFacts): BackupFinding
   }));
 }
 
-/** The name by which the cluster reports what it cannot read. */
-const DELETED_WITH_TABLES = ['quotas', 'region server groups', 'permissions'];
-
-/** HBase deletes them with a table (HB97); quotas and groups that can be read are set again. */
+/** A restore to a point in time drops each table that it replaces. */
 function judgeLost({ cluster, tables, surroundings }: RestoreFacts): BackupFinding[] {
   const replaced = tables.flatMap(({ as, found }) => (found ? [as] : []));
-  const granted = replaced.filter((table) => surroundings?.grants.some(({ subject }) => subject === `table ${table}`));
-  const unread = surroundings?.unread.filter(({ what }) => DELETED_WITH_TABLES.includes(what)) ?? [];
-  const lost = [
-    ...granted.map((table) => `the permissions of ${table}`),
-    ...unread.map(({ what, why }) => `${what}, which cannot be read (${why})`),
-  ];
-  return findingIf(replaced.length > 0 && lost.length > 0, () => ({
-    code: 'restore.settings-lost',
-    level: 'warn',
-    cluster,
-    message: `${replaced.join(', ')} will be dropped and created again. HBase then deletes ${lost.join('; ')}.`,
-    fix: 'Write them down first (`user_permission` lists permissions), and set them again after the restore.',
-  }));
+  return judgeLostLimits(replaced, { cluster, unread: surroundings?.unread ?? [] });
 }
 
 /**
@@ -160,6 +209,11 @@ function judgeArriving(
       classes: isOwn
         ? `Nothing to do: the servers of ${cluster} had it when the backup was made.`
         : `Install what is missing on every server of ${cluster}, or use another cluster. If only the gateway lacks it, accept it.`,
+      ...(isOwn
+        ? {}
+        : {
+            jars: `Copy the jar to the same path on ${cluster}, and restore with "coprocessors": "local". Or restore with "coprocessors": "none".`,
+          }),
       refused: `Use a cluster with HBase ${record.cluster.version}.`,
     },
   });

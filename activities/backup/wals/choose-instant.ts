@@ -11,6 +11,7 @@ import type { FileStore } from '../../hbase/cluster.ts';
 import { nameRestored } from '../../restoring/name-restored.ts';
 import { type InstantAnswer, judgeInstant } from './wal-chain.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
+import { readSchemasAt, type SchemaAtInstant } from './schema-at-instant.ts';
 import { type ReadChain, readChain } from './read-chain.ts';
 
 export interface InstantWish {
@@ -26,6 +27,8 @@ export interface InstantWish {
 export interface ChosenInstant {
   record: BackupRecord;
   instant: Omit<PlannedInstant, 'namespace'>;
+  /** By the name of a table in the backup. */
+  schemas: Map<TableName, SchemaAtInstant>;
 }
 
 /** So many intervals are named in a failure. */
@@ -38,7 +41,7 @@ const NAMED_INTERVALS = 20;
  */
 export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
   const { request } = wish;
-  const { set, chain } = await readArchiveOf(wish);
+  const { set, archive, chain } = await readArchiveOf(wish);
   if (chain.damaged.length > 0) throw toDamage(chain);
   const candidates = chain.backups
     .filter((state) => isWanted(state, request))
@@ -53,6 +56,7 @@ export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
     const expandedBytes = wals.reduce((sum, wal) => sum + (wal.gzip ? wal.bytes : 0), 0);
     return {
       record,
+      schemas: await readSchemasAt(archive, { ticks: chain.ticks, record, toMs: request.toMs }),
       instant: {
         set,
         toMs: request.toMs,
@@ -104,7 +108,7 @@ async function readArchiveOf({ request, clusterId, files, rootUri, catalogue, no
     const message = `The archived WALs of set ${set} are of another cluster, ${name}: to use them, name a backup of ${name} by its ID.`;
     throw new Failure('restore.instant', message);
   }
-  return { set, chain: await readChain(archive, { clusterId: about.clusterId, backups }) };
+  return { set, archive, chain: await readChain(archive, { clusterId: about.clusterId, backups }) };
 }
 
 function isWanted({ record }: BackupState, { backup, set, tags }: RestoreRequest): boolean {

@@ -1,9 +1,10 @@
 import type { ArchivedWal, ChainBreak } from '../../../workflows/contract/backup/archive.ts';
-import { findChange, type TableLineage } from '../../facts/table-lineage.ts';
+import { findChange, type LineageChange } from '../../facts/table-lineage.ts';
+import type { TickLineage } from './tick-lineage.ts';
 
 export interface LineageStep {
-  before: readonly TableLineage[];
-  now: readonly TableLineage[];
+  before: readonly TickLineage[];
+  now: readonly TickLineage[];
   fromMs: number;
   toMs: number;
 }
@@ -23,22 +24,70 @@ export function diffLineage({ before, now, fromMs, toMs }: LineageStep): ChainBr
     const { table } = one;
     const was = old.get(table);
     if (!was) return [{ table, kind: 'created', ...at, why: 'the table did not exist before' }];
-    const change = findChange(was, one);
+    const change = findChange(was, one) ?? findTruncatedRegions(was, one);
     return change === undefined ? [] : [{ table, ...change, ...at }];
   });
   return [...dropped, ...changed];
 }
 
+function findTruncatedRegions(was: TickLineage, now: TickLineage): LineageChange | undefined {
+  const regions = listRemade(was, now);
+  if (regions.length === 0) return undefined;
+  return { kind: 're-created', why: `the folder of region ${regions.join(', ')} is new, as after truncate_region` };
+}
+
+function listRemade({ regionsMadeMs: before = {} }: TickLineage, now: TickLineage | undefined): string[] {
+  return Object.entries(now?.regionsMadeMs ?? {}).flatMap(([region, ms]) =>
+    (before[region] ?? ms) === ms ? [] : region,
+  );
+}
+
+/** What the WALs between two ticks say about a table that has a break there. */
+export interface BrokenTable {
+  was: TickLineage;
+  now: TickLineage | undefined;
+  wals: readonly ArchivedWal[];
+  /** Every edit before it is in these WALs. */
+  closedToMs: number;
+}
+
 /**
- * What was written to a table until it was dropped is in the WALs that were closed meanwhile, and can be replayed. Unless
- * one of its regions was opened: then a snapshot was perhaps restored first, or another table had its name.
+ * A tick only knows that a break lies after the tick before. The WALs show how late it can have happened, and everything that
+ * was written until then can be replayed.
  */
-export function delayDrop(
-  lost: ChainBreak,
-  { wals, closedToMs }: { wals: readonly ArchivedWal[]; closedToMs: number },
-): ChainBreak {
-  const isReopened = wals.some(({ tables }) => tables.some((one) => one.table === lost.table && one.opened.length > 0));
-  return isReopened ? lost : { ...lost, fromMs: Math.min(Math.max(lost.fromMs, closedToMs), lost.toMs) };
+export function delayBreak(found: ChainBreak, broken: BrokenTable): ChainBreak {
+  const events = broken.wals.flatMap(({ tables }) => tables).filter(({ table }) => table === found.table);
+  // If a region was opened, a snapshot was perhaps restored first, or another table had the name.
+  const isOnlyDropped = found.kind === 'dropped' && events.every(({ opened }) => opened.length === 0);
+  const fromMs = isOnlyDropped ? broken.closedToMs : findEarliestMs(broken, events);
+  return { ...found, fromMs: Math.min(Math.max(found.fromMs, fromMs), found.toMs) };
+}
+
+/**
+ * HBase truncates, drops or restores a table only after each of its regions has closed. It changes families, or truncates one
+ * region, after the first close. A close that is not in the WALs, as after a crash, only makes the answer earlier.
+ */
+function findEarliestMs({ was, now }: BrokenTable, events: ArchivedWal['tables']): number {
+  if (was.enabled !== true || events.some(({ closedAtMs }) => closedAtMs === undefined)) return 0;
+  const regions = new Set(was.regions);
+  const closes = events.flatMap(({ closed, closedAtMs = [] }) =>
+    closed.map((region, at) => ({ region, ms: closedAtMs[at] ?? 0 })),
+  );
+  const firstCloses = [
+    ...Map.groupBy(
+      closes.filter(({ region }) => regions.has(region)),
+      ({ region }) => region,
+    ).values(),
+  ].map((ofRegion) => Math.min(...ofRegion.map(({ ms }) => ms)));
+  if (firstCloses.length === 0) return 0;
+  const isAltered = now !== undefined && now.families.join('\n') !== was.families.join('\n');
+  const isRegionEmptied =
+    listRemade(was, now).length > 0 ||
+    events.some(({ openedEmpty = [] }) => openedEmpty.some((region) => regions.has(region)));
+  // The descriptor is also written again when someone removes a family and adds it back, while the table stays enabled.
+  const wasDisabled = now === undefined || now.stateMs !== was.stateMs;
+  const ordered = firstCloses.toSorted((a, b) => a - b);
+  return (ordered.at(wasDisabled && !isAltered && !isRegionEmptied ? -1 : 0) ?? 0) + 1;
 }
 
 export interface UnloggedStep {

@@ -103,6 +103,11 @@ export function findBreaks({ ticks, wals }: Pick<ChainFacts, 'ticks' | 'wals'>, 
 
 /** How far each base of a table can be brought, oldest first. A break that ended before the base began is in it. */
 export function findReaches(facts: ChainFacts, table: TableName): BaseReach[] {
+  return listReaches(facts, table).filter(({ fromMs, toMs }) => fromMs <= toMs);
+}
+
+/** Also of the bases that reach no time, because their chain ends before they do. */
+function listReaches(facts: ChainFacts, table: TableName): BaseReach[] {
   const spans = findSpans(facts);
   const breaks = findBreaks(facts, table);
   const bases = facts.backups.filter((state) => isBase(state, { table, clusterId: facts.clusterId }));
@@ -117,7 +122,7 @@ export function findReaches(facts: ChainFacts, table: TableName): BaseReach[] {
       const fromMs = toFromMs(base.record);
       const toMs = broken ? next.fromMs - 1 : span.toMs;
       const endsBy = broken ? `${next.kind}, seen at ${toIso(next.toMs)}: ${next.why}` : span.endsBy;
-      return fromMs <= toMs ? [{ base, fromMs, toMs, walsFromMs, endsBy }] : [];
+      return [{ base, fromMs, toMs, walsFromMs, endsBy }];
     });
 }
 
@@ -177,6 +182,8 @@ function explainRefusal(
   const all = findReaches(facts, table);
   const near = all.filter(({ fromMs }) => fromMs <= toMs).at(-1);
   if (near) return `${table}: ${near.endsBy}`;
+  const cut = listReaches(facts, table).findLast(({ fromMs }) => fromMs <= toMs);
+  if (cut) return `${table}: ${cut.endsBy}`;
   const next = all.find(({ fromMs }) => fromMs > toMs);
   const first = next === undefined ? '' : `; the next time that can be restored is ${toIso(next.fromMs)}`;
   return `${table}: no undamaged backup from before ${toIso(toMs)} has all WALs since its start${first}`;

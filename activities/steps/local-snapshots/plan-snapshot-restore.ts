@@ -26,6 +26,7 @@ import { findOwned } from '../../local-snapshots/set-snapshots.ts';
 import { mintScratchName, mintSnapshotName } from '../../names/mint-names.ts';
 import { scratchNamespace } from '../../names/own-names.ts';
 import type { NamedTable } from '../../restoring/name-restored.ts';
+import { canRestoreInPlace } from '../../restoring/replaced-table.ts';
 import { chooseScopes } from '../../restoring/restored-scopes.ts';
 import { defineActivity } from '../../step/define-step.ts';
 import type { StepDeps } from '../../step/deps.ts';
@@ -54,7 +55,9 @@ export const planSnapshotRestore = defineActivity({
       operation: 'snapshot-restore' as const,
       workflowId,
       request,
-      tables: tables.map((table) => toPlanned(table, { runId, peers: facts.peers })),
+      tables: await inParallel({ items: tables, limit: 8 }, (table) =>
+        toPlanned(table, { request, cluster, runId, peers: facts.peers }),
+      ),
       claims: tables.map(({ as }) => as),
       findings,
     };
@@ -107,13 +110,22 @@ async function readFacts(
   };
 }
 
-function toPlanned(
+async function toPlanned(
   { as, info, described, files, found }: WantedSnapshot,
-  { runId, peers }: { runId: RunId; peers: readonly PeerInfo[] },
-): PlannedSnapshotRestore {
+  {
+    request,
+    cluster,
+    runId,
+    peers,
+  }: Pick<SnapshotRestoreFacts, 'request'> & { cluster: HBaseCluster; runId: RunId; peers: readonly PeerInfo[] },
+): Promise<PlannedSnapshotRestore> {
   const scopes = chooseScopes({ as, families: described.families, found }, peers);
   const isScoped = Object.keys(scopes).length > 0;
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;
+  // A clone is open at once, with the scopes of its snapshot. That does no harm if it is READONLY, and can be altered first.
+  const isOpenAtOnce = async (): Promise<boolean> =>
+    !found || !(described.readOnly || (await canRestoreInPlace(cluster, { table: as, snapshot: { name: info.name } })));
+  const byScratch = isScoped && (await isOpenAtOnce());
   return {
     table: as,
     from: info.table,
@@ -122,10 +134,9 @@ function toPlanned(
     sizeBytes: files.bytes,
     before: found ? 'exists' : 'absent',
     failsafe: mintSnapshotName(runId, { table: as, round: 'failsafe_' }),
-    // A clone is open at once, with the scopes of its snapshot; one in place is changed while it is disabled.
-    ...(isScoped && !found
-      ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } }
-      : {}),
+    ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
+    ...(request.keepDisabled && found?.enabled === false && { staysDisabled: true }),
+    ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };
 }

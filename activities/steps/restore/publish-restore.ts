@@ -1,36 +1,58 @@
 import type { SnapshotName } from '../../../workflows/contract/names.ts';
-import type { PublishRestoreInput } from '../../../workflows/contract/operation.ts';
-import { defineStep, type Observation, observeOpen, type RunSide } from '../../step/define-step.ts';
+import type { PublishRestoreInput, TablePublication } from '../../../workflows/contract/operation.ts';
+import { defineStep, type Observation, type RunSide } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import type { RestoredTableNote } from '../../run-record/note-values.ts';
+import { compactsByItself, countUnsafeReferences } from '../../restoring/cloned-references.ts';
 import { ensureNamespace } from '../../restoring/ensure-namespace.ts';
-import { hasReplaced, keepReplaced } from '../../restoring/replaced-table.ts';
-import { findLostLimits, readLimits, setLimits } from '../../restoring/table-limits.ts';
+import { judgePublished } from '../../restoring/judge-published.ts';
+import {
+  canRestoreInPlace,
+  dropKeepingLimits,
+  hasStage,
+  keepStage,
+  readDroppedLimits,
+} from '../../restoring/replaced-table.ts';
+import { findLostLimits, judgeLostLimits, readLimits, setLimits } from '../../restoring/table-limits.ts';
+import type { StepContext } from '../../step/context.ts';
+import { waitUntil } from '../../step/wait-until.ts';
+
+/** HBase takes compacted files out of a region's folder every two minutes. */
+const COMPACTED = { everyMs: 5_000, limitMs: 10 * 60_000 };
 
 /**
- * Makes the table what the backup holds. One that stands there is disabled before its failsafe snapshot is taken, so
- * that no acknowledged write is missing from it, and enabled only when it is restored. Only the run record says that it
- * is: someone else may enable what a dead worker has left disabled.
+ * Makes the table what the backup holds. One that exists is disabled before its failsafe snapshot is taken, so that no
+ * acknowledged write is missing from it. Only the run record says that it is restored: someone else may enable what a dead
+ * worker has left disabled.
+ *
+ * Clients may be writing when the result is checked. So a wrong result holds the run, and only a person undoes it.
  */
 export const publishRestore = defineStep({
   name: 'publishRestore',
   on: ({ run }) => run.source,
-  plan: ({ table: { table, snapshot, before, failsafe, instant } }) => ({
+  plan: ({ table: { table, snapshot, before, failsafe, instant, staysDisabled } }) => ({
     command:
-      before === 'absent'
+      (before === 'absent'
         ? `clone_snapshot '${snapshot}', '${table}'`
         : `disable '${table}'; snapshot '${table}', '${failsafe}'; ` +
           (instant
             ? `drop '${table}'; clone_snapshot '${instant.snapshot}', '${table}'`
-            : `restore_snapshot '${snapshot}'; enable '${table}'`),
+            : `restore_snapshot '${snapshot}'; enable '${table}' (or drop and clone_snapshot, if HBase cannot restore it in place)`)) +
+      (staysDisabled ? `; disable '${table}'` : ''),
     undo: before === 'absent' ? 'drop the table' : `restore ${failsafe} and enable the table`,
-    doneWhen: 'the table is enabled and every region is open',
+    doneWhen: 'the table has the schema and the regions of the snapshot, and every region is open',
   }),
-  observe: async (input, world) => observe(input, await open(input, world)),
+  observe: async (input, world) => observe(input.table, await open(input, world)),
   apply: async (input, world) => {
+    const { table: planned } = input;
     const opened = await open(input, world);
-    await (input.table.before === 'absent' ? bringBack(input, opened) : overwrite(input, opened));
+    if (!opened.isChecked) {
+      await (planned.before === 'absent' ? bringBack(planned, opened) : overwrite(planned, opened));
+      await waitForCompactions(planned, { ...(await open(input, world)), ctx: world.ctx });
+    }
+    if (planned.staysDisabled) await disableWhenRight(planned, await open(input, world));
   },
 });
 
@@ -40,32 +62,43 @@ interface PublishState extends RunSide {
   found: TableDescription | undefined;
   /** What it was before has gone. */
   isReplaced: boolean;
+  isChecked: boolean;
 }
 
 async function open({ table: { table } }: PublishRestoreInput, { cluster, record }: RunSide): Promise<PublishState> {
-  const [notes, found, isReplaced] = await Promise.all([
+  const [notes, found, isReplaced, isChecked] = await Promise.all([
     record.readNotes('restored-table'),
     cluster.readTable(table),
-    hasReplaced(record, table),
+    hasStage(record, table, 'replaced'),
+    hasStage(record, table, 'checked'),
   ]);
   const note = notes.find(({ subject }) => subject === table);
-  return { cluster, record, note: note?.value as RestoredTableNote | undefined, found, isReplaced };
+  return { cluster, record, note: note?.value as RestoredTableNote | undefined, found, isReplaced, isChecked };
 }
 
-async function observe(
-  { table: { table } }: PublishRestoreInput,
-  { cluster, note, found, isReplaced }: PublishState,
-): Promise<Observation<'publishRestore'>> {
-  if (!note) return { done: false, why: `${table} is not restored` };
-  if (!found?.enabled) return { done: false, why: `${table} is ${found ? 'disabled' : 'not there'}` };
-  if (note.before === 'exists' && !isReplaced) return { done: false, why: 'it is as it was' };
-  const lost = await findLostLimits(cluster, table, note.limits);
-  if (lost.length > 0) return { done: false, why: `${lost.length} quotas or groups of ${table} are not set again` };
-  return observeOpen(cluster, table);
+async function observe(planned: TablePublication, state: PublishState): Promise<Observation<'publishRestore'>> {
+  if (state.isChecked && state.found?.enabled === false) return { done: true, result: {} };
+  const why = (await findFlaw(planned, state)) ?? (planned.staysDisabled && `${planned.table} is not disabled`);
+  return why === undefined ? { done: true, result: {} } : { done: false, why };
 }
 
-async function bringBack({ table: planned }: PublishRestoreInput, opened: PublishState): Promise<void> {
-  const { cluster, record, note, found } = opened;
+async function findFlaw(planned: TablePublication, state: PublishState): Promise<string | undefined> {
+  const { cluster, record, note, found, isReplaced } = state;
+  const { table } = planned;
+  if (!note) return `${table} is not restored`;
+  if (!found?.enabled) return `${table} is ${found ? 'disabled' : 'not there'}`;
+  if (note.before === 'exists' && !isReplaced) return 'it is as it was';
+  if (hasOtherScopes(planned, found)) return `${table} does not have its REPLICATION_SCOPE`;
+  const lost = await findLostLimits(cluster, table, await readDroppedLimits(record, note));
+  if (lost.length > 0) return `${lost.length} quotas, groups or permissions of ${table} are not set again`;
+  const [regions, snapshot] = await Promise.all([
+    cluster.listRegions(table),
+    cluster.describeSnapshot({ name: toPublished(planned) }),
+  ]);
+  return judgePublished({ found, regions, snapshot }) ?? (await findUncompacted(planned, state));
+}
+
+async function bringBack(planned: TablePublication, { cluster, record, note, found }: PublishState): Promise<void> {
   const { table, failsafe, scopes } = planned;
   if (found && !note)
     throw refuse(cluster, table, 'was created after the plan, by someone else: it is not overwritten');
@@ -81,41 +114,68 @@ async function bringBack({ table: planned }: PublishRestoreInput, opened: Publis
   else if (!found.enabled) await cluster.enableTable(table);
 }
 
-async function overwrite({ table: planned }: PublishRestoreInput, opened: PublishState): Promise<void> {
-  const { cluster, record, found } = opened;
-  const { table, snapshot, failsafe, instant, scopes } = planned;
-  // Of an attempt that had dropped it already.
-  if (!found && instant && opened.note && (await hasFailsafe(cluster, planned))) return replace(planned, opened);
-  if (!found) throw refuse(cluster, table, 'was removed after the plan; start again to restore it');
-  if (opened.isReplaced) {
-    if (!found.enabled) await cluster.enableTable(table);
-    return setLimits(cluster, table, opened.note?.limits);
-  }
+async function overwrite(planned: TablePublication, state: PublishState): Promise<void> {
+  const { cluster, record, note, found, isReplaced } = state;
+  const { table } = planned;
+  if (!found) {
+    const isDroppedByUs = note !== undefined && (await hasFailsafe(cluster, planned));
+    if (!isDroppedByUs) throw refuse(cluster, table, 'was removed after the plan; start again to restore it');
+    await requireWhole(cluster, planned);
+    await cloneInItsPlace(planned, state);
+  } else if (!isReplaced) await replace(planned, { ...state, found });
+  const now = await cluster.readTable(table);
+  if (now && planned.scopes && hasOtherScopes(planned, now))
+    await cluster.alterTable(table, { scopes: planned.scopes });
+  if (now?.enabled === false) await cluster.enableTable(table);
+  await setLimits(cluster, table, await readDroppedLimits(record, note ?? { table }));
+}
+
+async function replace(planned: TablePublication, state: RunSide & { found: TableDescription }): Promise<void> {
+  const { cluster, record, found } = state;
+  const { table, failsafe } = planned;
   await requireWhole(cluster, planned);
+  // It is asked here so that a refusal costs clients nothing, and again once no region can split or merge any more.
+  await chooseWay(cluster, planned);
   const note = await record.note('restored-table', table, {
     table,
     before: 'exists',
     enabledBefore: found.enabled,
     failsafe,
-    limits: instant && (await readLimits(cluster, table)),
   });
   if (found.enabled) await cluster.disableTable(table);
+  const way = await chooseWay(cluster, planned);
   await takeFailsafe(cluster, note);
-  if (instant) {
-    await cluster.deleteTable(table);
-    return replace(planned, { cluster, record, note });
+  if (way === 'in place') {
+    await cluster.restoreSnapshot(planned.snapshot);
+    return keepStage(record, table, 'replaced');
   }
-  await cluster.restoreSnapshot(snapshot);
-  if (scopes) await cluster.alterTable(table, { scopes });
-  await keepReplaced(record, table);
-  await cluster.enableTable(table);
+  await dropKeepingLimits(state, table);
+  await cloneInItsPlace(planned, state);
+}
+
+/** @throws Failure `preflight.failed` if a drop would lose what no one has agreed to lose. */
+async function chooseWay(cluster: HBaseCluster, planned: TablePublication): Promise<'in place' | 'drop and clone'> {
+  const { table, mayLoseLimits } = planned;
+  if (await canRestoreInPlace(cluster, { table, snapshot: { name: toPublished(planned) } })) return 'in place';
+  if (mayLoseLimits === undefined) {
+    const { unread } = await readLimits(cluster, table);
+    const refusal = `HBase cannot restore ${table} in place, and it is left as it is`;
+    requireAcceptable(judgeLostLimits([table], { cluster: cluster.name, unread }), { refusal, acceptWarnings: [] });
+  }
+  return 'drop and clone';
+}
+
+/** The clone is open at once, so the record says before that whatever has this name from now on is not the old table. */
+async function cloneInItsPlace(planned: TablePublication, { cluster, record }: RunSide): Promise<void> {
+  await keepStage(record, planned.table, 'replaced');
+  await cluster.cloneSnapshot(toPublished(planned), planned.table);
 }
 
 /**
  * First in each attempt: HBase asks for the snapshot only when the table is disabled, and reports one that has gone like an
  * error that heals (HB108). Final, so that the undo enables the table.
  */
-async function requireWhole(cluster: HBaseCluster, planned: PublishRestoreInput['table']): Promise<void> {
+async function requireWhole(cluster: HBaseCluster, planned: TablePublication): Promise<void> {
   const snapshot = toPublished(planned);
   const files = await cluster.readSnapshotFiles(snapshot);
   if (files && files.missing === 0) return;
@@ -124,20 +184,36 @@ async function requireWhole(cluster: HBaseCluster, planned: PublishRestoreInput[
   throw new Failure('hbase.not-found', message, { cluster: cluster.name, table: planned.table });
 }
 
-/**
- * HBase restores a snapshot only over the table that it was taken of, and this one was taken of a scratch table. The
- * clone is open at once, so the record says before that whatever has this name from now on is no longer the old table.
- */
-async function replace(
-  planned: PublishRestoreInput['table'],
-  { cluster, record, note }: Pick<PublishState, 'cluster' | 'record' | 'note'>,
-): Promise<void> {
-  await keepReplaced(record, planned.table);
-  await cluster.cloneSnapshot(toPublished(planned), planned.table);
-  await setLimits(cluster, planned.table, note?.limits);
+function waitForCompactions(planned: TablePublication, state: PublishState & { ctx: StepContext }): Promise<void> {
+  return waitUntil<void>({ ctx: state.ctx, ...COMPACTED }, async () => {
+    const missing = await findUncompacted(planned, state);
+    return missing === undefined ? { found: undefined } : { missing, table: planned.table };
+  });
 }
 
-function toPublished({ snapshot, instant }: PublishRestoreInput['table']): SnapshotName {
+/** Of a table that does not compact, the plan has said that its snapshot must stay. */
+async function findUncompacted(
+  planned: TablePublication,
+  { cluster, record, found }: PublishState,
+): Promise<string | undefined> {
+  const { table, before } = planned;
+  const isClone = before === 'absent' || (await readDroppedLimits(record, { table })) !== undefined;
+  if (!found || !isClone || !compactsByItself(found)) return undefined;
+  const references = await countUnsafeReferences(cluster, { table, snapshot: toPublished(planned) });
+  return references === 0 ? undefined : `${table} has not compacted ${references} references of a split or merge yet`;
+}
+
+async function disableWhenRight(planned: TablePublication, state: PublishState): Promise<void> {
+  if (!state.isChecked && (await findFlaw(planned, state)) !== undefined) return;
+  await keepStage(state.record, planned.table, 'checked');
+  await state.cluster.disableTable(planned.table);
+}
+
+function hasOtherScopes({ scopes = {}, instant }: TablePublication, { families }: TableDescription): boolean {
+  return instant === undefined && families.some(({ name, scope }) => (scopes[name] ?? scope) !== scope);
+}
+
+function toPublished({ snapshot, instant }: TablePublication): SnapshotName {
   return instant?.snapshot ?? snapshot;
 }
 

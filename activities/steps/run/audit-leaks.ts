@@ -3,6 +3,7 @@ import { type Outcome, type RunRef, type Side, sidesOf } from '../../../workflow
 import { defineActivity, type StepWorld, openSide } from '../../step/define-step.ts';
 import { toUndoneName } from '../../names/own-names.ts';
 import type { NoteValues } from '../../run-record/note-values.ts';
+import { hasStage } from '../../restoring/replaced-table.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { findByPrefix } from '../../settling/find-by-prefix.ts';
 import { findForeignChanges } from '../../settling/find-foreign-changes.ts';
@@ -51,8 +52,13 @@ async function findKeptSnapshots({ run, outcome }: AuditInput, side: Side, { dep
   const [notes, ofSet] = await Promise.all([record.readNotes('restored-table'), record.readKeptSnapshots()]);
   const values = notes.map(({ value }) => value) as Partial<NoteValues['restored-table']>[];
   const failsafes = values.flatMap(({ failsafe }) => failsafe ?? []);
-  if (outcome === 'undone') return failsafes.map(toUndoneName);
-  return [...failsafes, ...(ofSet?.snapshots.map(({ snapshot }) => snapshot) ?? [])];
+  if (outcome === 'completed') return [...failsafes, ...(ofSet?.snapshots.map(({ snapshot }) => snapshot) ?? [])];
+  const needed = await inParallel({ items: values, limit: 4 }, async ({ table, failsafe }) =>
+    table !== undefined && failsafe !== undefined && (await hasStage(record, table, 'failsafe needed'))
+      ? [failsafe]
+      : [],
+  );
+  return [...failsafes.map(toUndoneName), ...needed.flat()];
 }
 
 /** A dry run of the settling: what it would still do is a leak, what it would keep is a residue. */

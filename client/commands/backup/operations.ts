@@ -69,6 +69,9 @@ interface RestoreFlags extends OperationFlags {
   suffix?: string;
   to?: string;
   overwrite?: boolean;
+  withoutTtl?: boolean;
+  coprocessors?: string;
+  keepDisabled?: boolean;
   compare?: string;
   acceptWarnings?: string;
   yes?: boolean;
@@ -88,6 +91,12 @@ export const backupRestoreCommand = defineCommand<RestoreFlags>({
     suffix: text('Add this to the end of each table name (default: nothing)', 'suffix'),
     to: text('Point in time to restore, with a time zone (default: the time of the backup)', '2026-11-21T07:15:00Z'),
     overwrite: flag('Replace tables that exist'),
+    withoutTtl: flag('Give the tables no TTL, so that cells which have expired since come back too'),
+    coprocessors: text(
+      'Keep them, load their jars from the same paths on this cluster, or leave them out (default: keep)',
+      'keep|local|none',
+    ),
+    keepDisabled: flag('Leave tables disabled that were disabled at the backup, or are disabled now'),
     yes: flag('Do not ask before tables are replaced'),
     compare: text(
       'Compare with the backup before clients see the tables, after, or never (default: before)',
@@ -97,10 +106,33 @@ export const backupRestoreCommand = defineCommand<RestoreFlags>({
   },
   exits: { 1: 'nothing was started: the answer was no' },
   async run(call) {
-    const { backup, tables, intoNamespace, suffix, to, overwrite, compare, plan } = call.flags;
+    const {
+      backup,
+      tables,
+      intoNamespace,
+      suffix,
+      to,
+      overwrite,
+      withoutTtl,
+      coprocessors,
+      keepDisabled,
+      compare,
+      plan,
+    } = call.flags;
     const as = { namespace: intoNamespace, suffix };
     const acceptWarnings = splitList(call.flags.acceptWarnings);
-    const more = { backup, tables: splitList(tables), as, to, overwrite, compare, acceptWarnings };
+    const more = {
+      backup,
+      tables: splitList(tables),
+      as,
+      to,
+      overwrite,
+      withoutTtl,
+      coprocessors,
+      keepDisabled,
+      compare,
+      acceptWarnings,
+    };
     const request = await readOperation('restoreTables', call, more);
     if (request.overwrite === true && plan !== true && !(await isReplacingAgreed(call, request))) return 1;
     await startOperation('restoreTables', call, request);

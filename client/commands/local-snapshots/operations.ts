@@ -50,6 +50,7 @@ interface RestoreFlags extends RunFlags {
   intoNamespace?: string;
   suffix?: string;
   overwrite?: boolean;
+  keepDisabled?: boolean;
   acceptWarnings?: string;
   yes?: boolean;
 }
@@ -73,17 +74,18 @@ export const snapshotRestoreCommand = defineCommand<RestoreFlags>({
     intoNamespace: text('Restore the tables into this namespace (default: their own)', 'namespace'),
     suffix: text('Add this to the end of each table name (default: nothing)', 'suffix'),
     overwrite: flag('Replace tables that exist'),
+    keepDisabled: flag('Leave tables disabled that are disabled now'),
     acceptWarnings: text('Codes of warnings to accept, comma-separated (default: none)', 'code,code'),
     yes: flag('Do not ask before tables are replaced'),
   },
   exits: { 1: 'nothing was started: the answer was no' },
   async run(call) {
     const { input: file, cluster, set, tables, snapshots, until, intoNamespace, suffix, ...more } = call.flags;
-    const { overwrite, acceptWarnings, plan } = more;
+    const { overwrite, keepDisabled, acceptWarnings, plan } = more;
     const as = { namespace: intoNamespace, suffix };
     const [names, accepted] = [splitList(snapshots), splitList(acceptWarnings)];
     const wanted = { cluster, set, tables: splitList(tables), snapshots: names, until, as, overwrite };
-    const options = { ...wanted, acceptWarnings: accepted };
+    const options = { ...wanted, keepDisabled, acceptWarnings: accepted };
     const request = await readRequest('restoreSnapshot', { file, options });
     if (request['overwrite'] === true && plan !== true && !(await isReplacingAgreed(call, request))) return 1;
     await startOperation('restoreSnapshot', call, request);

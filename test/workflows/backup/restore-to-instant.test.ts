@@ -63,19 +63,18 @@ describe.concurrent('restoreTables to an instant', () => {
     });
   });
 
-  test('over itself, which drops the table: its quotas and its group are kept, lost permissions need consent', async () => {
+  test('over itself, which drops the table: its quotas, its group and its permissions are kept', async () => {
     await env.withWorld(async (site) => {
       const { instantMs } = await live(site);
       const { state } = site.source;
       const quotas = ['namespace shop', 'table shop:a'].map(toQuota);
       state.quotas.push(...quotas);
       state.groups.set('default', ['shop:b']).set('fast', ['shop:a']);
-      state.grants.push({ subject: 'table shop:a', user: 'bob', actions: 'R' });
+      const grant = { subject: 'table shop:a', user: 'bob', actions: 'R' };
+      state.grants.push(grant);
       const over = { as: {}, overwrite: true, tables: ['shop:a'] };
-      const refused = await readFailure(await site.launch('restoreTables', toRequest(instantMs, over)));
-      expect(refused.message).toContain('restore.settings-lost');
-      const inPlace = await restore(site, instantMs, { ...over, acceptWarnings: ['restore.settings-lost'] });
-      expect([state.quotas, state.groups.get('fast')]).toEqual([quotas, ['shop:a']]);
+      const inPlace = await restore(site, instantMs, over);
+      expect([state.quotas, state.groups.get('fast'), state.grants]).toEqual([quotas, ['shop:a'], [grant]]);
       expect(await read(site.source, 'shop:a', '10')).toBe('ff');
       expect(await read(site.source, 'shop:a', '30')).toBe('aa');
       expect(inPlace.tables[0]?.failsafe).toMatch(/^thb_/);

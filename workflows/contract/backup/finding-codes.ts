@@ -107,10 +107,20 @@ export const BACKUP_CODES = {
     'Restore to a cluster of the same line, or try a drill there first',
   ),
   ...RESTORE_CODES,
-  'restore.settings-lost': row(
+  'restore.ttl': row(
+    'info',
+    'The backup is older than half of the TTL of a family, so the restored table hides many of its cells, or all',
+    'Set `withoutTtl` to see them',
+  ),
+  'restore.schema-merged': row(
+    'info',
+    'The table was altered between the two archive runs around the point in time, so it gets the larger TTL and VERSIONS',
+    'If needed, alter it after the restore',
+  ),
+  'restore.schema-unknown': row(
     'warn',
-    'A restore to a point in time drops a table that exists, and HBase deletes its permissions',
-    'Write them down with `user_permission`, and grant them again after the restore',
+    'The table was altered after its backup, and an archive of 0.2.0 or earlier has not recorded how',
+    'Set `withoutTtl` if a TTL was raised. If VERSIONS was raised, only a later backup has the further versions',
   ),
   'import.has-data': row(
     'error',

@@ -1,5 +1,5 @@
 import type { ClusterName, SnapshotName, TableName } from '../names.ts';
-import type { FailedTable, OperationPlan, RootRef, TablePublication } from '../operation.ts';
+import type { FailedTable, OperationPlan, RootRef, SchemaChange, TablePublication } from '../operation.ts';
 import type { BackupId } from './record.ts';
 import type {
   AdoptionRequest,
@@ -104,6 +104,8 @@ export interface PlannedBringIn {
 export interface PlannedRestore extends PlannedBringIn, TablePublication {
   /** The backup has the digests of its files. */
   hasDigests: boolean;
+  /** In what the table gets another schema than the backup has. */
+  schemaChange?: SchemaChange;
 }
 
 export interface DrillPlan extends RootPlan {

@@ -2,7 +2,7 @@ import type { ClusterName, SnapshotName, TableName } from '../names.ts';
 import type { CopyInput } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { ReplayedWals } from './archive.ts';
-import type { RootRef } from '../operation.ts';
+import type { RootRef, SchemaChange } from '../operation.ts';
 import type { PlannedInstant, PlannedRestore, RestorePlan } from './plans.ts';
 import type { BackupId } from './record.ts';
 
@@ -22,6 +22,8 @@ export interface ImportFromRootInput extends CopyInput {
   backupId: BackupId;
   /** Name of the table in the backup. */
   from: TableName;
+  /** It is made in the imported snapshot, so that no table ever opens with the schema of the backup. */
+  schemaChange?: SchemaChange | undefined;
 }
 
 export interface CompareFilesInput {

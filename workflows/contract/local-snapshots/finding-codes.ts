@@ -50,6 +50,11 @@ export const OWN_SNAPSHOT_CODES = {
     'READONLY comes back as the snapshot has it: the table becomes writable, or ceases to be',
     'After a migration, restore under another name with `as`; else alter the table after the restore',
   ),
+  'restore.needs-snapshot': row(
+    'warn',
+    'The snapshot has references of a split or merge, and the table does not compact: before HBase 2.5.11 and 2.6.2 it needs the snapshot until it has',
+    'Accept it, turn compactions on and run a major compaction before the snapshot is deleted',
+  ),
   'restore.no-permissions': row(
     'info',
     'The table has permissions, which a table under another name does not get',

@@ -1,4 +1,4 @@
-import type { DrillPlan, PlannedBringIn, RestorePlan } from '../../contract/backup/plans.ts';
+import type { DrillPlan, PlannedBringIn, PlannedRestore, RestorePlan } from '../../contract/backup/plans.ts';
 import type { RestoreRequest } from '../../contract/backup/requests.ts';
 import type { CopyResult } from '../../contract/copy.ts';
 import type { Operation } from '../operation.ts';
@@ -34,7 +34,7 @@ export async function openImport(
 /** Into the cluster's own root, where neither a table nor a client sees it. */
 export async function importTable(
   { plan, ref, live }: Operation<RestorePlan | DrillPlan>,
-  { table, from, snapshot, exported, sizeBytes }: PlannedBringIn,
+  { table, from, snapshot, exported, sizeBytes, schemaChange }: PlannedBringIn & Pick<PlannedRestore, 'schemaChange'>,
   { mappers, bandwidthMb }: ImportLimits,
 ): Promise<CopyResult> {
   live.setTable(table, { phase: 'copying' });
@@ -47,6 +47,7 @@ export async function importTable(
       exported,
       backupId: plan.backupId,
       from,
+      schemaChange,
       generation: 1,
       mappers,
       bandwidthMb,

@@ -9,9 +9,9 @@ import type { NamedTick } from '../../../backup/catalogue/wal-archive.ts';
 import { readNewestClockMs } from '../../../facts/read-clocks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { countUnlogged, delayDrop, diffLineage, type LineageStep } from '../../../backup/wals/judge-lineage.ts';
+import { countUnlogged, delayBreak, diffLineage, type LineageStep } from '../../../backup/wals/judge-lineage.ts';
 import { unpackNames } from '../../../backup/wals/packed-names.ts';
-import { readLineage, type TableLineage } from '../../../facts/table-lineage.ts';
+import { readTickLineage, type TickLineage } from '../../../backup/wals/tick-lineage.ts';
 import { listStanding, openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
 
 /** An edit gets its time just before it is appended, so one that is about to be may end up in the WAL after the roll. */
@@ -127,7 +127,7 @@ async function look(
   const fromMs = Math.min(...(await cluster.readClocks()).map(({ clockMs }) => clockMs));
   const tables = [...new Set([...plan.watched, ...(before?.tables ?? [])])];
   const [lineage, unlogged, held] = [
-    await readLineage(cluster, { tables, rootDir: plan.cluster.rootDir }),
+    await readTickLineage(cluster, { ...plan.cluster, tables }),
     await cluster.readUnloggedMutations(),
     await listHeld(tick),
   ];
@@ -154,14 +154,17 @@ async function findLate(
   { input: { wals, holders }, ...step }: LineageStep & { input: RecordTickInput },
 ): Promise<ChainBreak[]> {
   const breaks = diffLineage(step);
-  if (wals.missing.length > 0 || !breaks.some(({ kind }) => kind === 'dropped')) return breaks;
+  if (wals.missing.length > 0 || breaks.every(({ kind }) => kind === 'created')) return breaks;
   const entries = await Promise.all(unpackNames(wals.archived).map((wal) => archive.readWal(wal)));
   const read = { wals: entries.flatMap((entry) => entry ?? []), closedToMs: holders.closedToMs };
-  return breaks.map((one) => (one.kind === 'dropped' ? delayDrop(one, read) : one));
+  return breaks.map((one) => {
+    const [was, now] = [step.before, step.now].map((tables) => tables.find(({ table }) => table === one.table));
+    return was === undefined ? one : delayBreak(one, { ...read, was, now });
+  });
 }
 
 /** Without it everything may have changed since. */
-async function readBefore({ archive }: TickWorld, { lineage }: ArchiveTick): Promise<TableLineage[]> {
+async function readBefore({ archive }: TickWorld, { lineage }: ArchiveTick): Promise<TickLineage[]> {
   try {
     return await archive.readLineage(lineage);
   } catch (error) {

@@ -87,9 +87,10 @@ async function describeTable(
 ): Promise<BackedUpTable> {
   const { table, snapshot, copied, read } = exported;
   const place = { name: snapshot, rootUri: plan.root.uri };
-  const [files, description] = await Promise.all([
+  const [files, description, live] = await Promise.all([
     listExported(cluster, { root: plan.root, snapshot, table }),
     cluster.describeSnapshot(place),
+    plan.adopted ? undefined : cluster.readTable(table),
   ]);
   if (!description) throw new Failure('backup.failed', `${plan.root.uri}: the export of ${table} is gone.`, { table });
   const digested = read === undefined ? [] : await catalogue.readDigests({ id: plan.backupId, table });
@@ -106,6 +107,7 @@ async function describeTable(
     snapshot,
     ...toRecordedSchema(description),
     regions: description.regions.map(({ startKey, endKey }) => ({ startKey, endKey })),
+    ...(live?.enabled === false && { disabled: true }),
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
     newBytes: copied.copiedBytes,
     files: files.length,

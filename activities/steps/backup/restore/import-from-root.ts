@@ -18,11 +18,13 @@ export const importFromRoot = defineActivity({
 });
 
 async function run(input: ImportFromRootInput, world: StepWorld): Promise<CopyResult> {
-  const { run: ref, snapshot, table, toRoot } = input;
-  const { record } = await openSide(ref, world);
+  const { run: ref, snapshot, table, toRoot, schemaChange } = input;
+  const { cluster, record } = await openSide(ref, world);
   await record.note('imported-snapshot', snapshot, { snapshot, table });
   const job = await toExportJob(input, { step: 'importFromRoot', cluster: ref.source, ...input }, world);
   const original = { ...input, table: input.from, root: { uri: input.fromRoot } };
   const findCause = (logTail: string) => explainUnreadable(original, logTail, world);
-  return runCopy({ input, world, cluster: ref.source, job, phase: 'import', toRoot, findCause });
+  const copied = await runCopy({ input, world, cluster: ref.source, job, phase: 'import', toRoot, findCause });
+  if (schemaChange !== undefined) await cluster.alterSnapshot(snapshot, schemaChange);
+  return copied;
 }

@@ -1,5 +1,5 @@
 import type { PlannedRestore, RestorePlan } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackupState, Catalogue } from '../../../../workflows/contract/backup/record.ts';
+import type { BackedUpTable, BackupState, Catalogue } from '../../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-tables.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
@@ -17,9 +17,20 @@ import { mintScratchName, mintSnapshotName } from '../../../names/mint-names.ts'
 import { inParallel } from '../../../in-parallel.ts';
 import { type ResolvedRequest, toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { judgeRestore, type RestoreFacts } from '../../../backup/preflight/judge-restore.ts';
-import { nameRestored } from '../../../restoring/name-restored.ts';
+import { type NamedTable, nameRestored } from '../../../restoring/name-restored.ts';
+import { canRestoreInPlace } from '../../../restoring/replaced-table.ts';
+import {
+  type RecordedSchema,
+  toSchemaChange,
+  withJarsOn,
+  withoutCoprocessors,
+  withoutTtl,
+} from '../../../backup/preflight/schema-change.ts';
+import type { SchemaAtInstant } from '../../../backup/wals/schema-at-instant.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
+
+type WantedTable = Omit<RestoreFacts['tables'][number], 'found'>;
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planRestore = defineActivity({
@@ -32,22 +43,27 @@ async function plan(
   { deps }: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
   const catalogue = await openUsableRoot({ cluster, root, deps });
-  const { chosen, instant } = await choose(
+  const { chosen, instant, schemas } = await choose(
     { request, root, cluster, clusterId: own.clusterId, catalogue: await catalogue.readAll() },
     deps,
   );
   const { record, lastDrill } = chosen;
-  const { tables, problems } = nameRestored(record, request);
+  const { tables: named, problems } = nameRestored(record, request);
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const facts = await addPeers(cluster, own);
+  const tables = named.map((table) =>
+    withSchema(table, { request, facts, atInstant: schemas?.get(table.backedUp.table) }),
+  );
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
   const expansion = await readExpansion({ root, cluster }, instant?.expandedBytes);
-  const findings = judgeRestore({ ...known, expansion });
+  const findings = judgeRestore({ ...known, expansion, nowMs: deps.nowMs() });
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
   return {
     backupId: record.id,
     backedUp: record.cluster.name,
-    tables: known.tables.map((table) => toPlanned({ runId, facts, isBase: instant !== undefined }, table)),
+    tables: await inParallel({ items: known.tables, limit: 8 }, (table) =>
+      toPlanned({ request, root, cluster, runId, facts }, table),
+    ),
     claims: known.tables.map(({ as }) => as),
     instant: instant && { ...instant, namespace: scratchNamespace(runId) },
     findings,
@@ -72,13 +88,31 @@ async function choose(
     catalogue,
   }: ResolvedRequest<RestoreRequest> & { cluster: HBaseCluster; clusterId: string; catalogue: Catalogue },
   deps: StepWorld['deps'],
-): Promise<{ chosen: Pick<BackupState, 'record' | 'lastDrill'>; instant?: ChosenInstant['instant'] }> {
+): Promise<{ chosen: Pick<BackupState, 'record' | 'lastDrill'> } & Partial<Omit<ChosenInstant, 'record'>>> {
   const { toMs } = request;
   if (toMs === undefined) return { chosen: requireBackup(catalogue, { ...request, clusterId }) };
   const { files } = cluster;
   const known = { request: { ...request, toMs }, clusterId, files, rootUri: root.uri, catalogue, nowMs: deps.nowMs() };
-  const { record, instant } = await chooseInstant(known);
-  return { chosen: { record }, instant };
+  const { record, ...replay } = await chooseInstant(known);
+  return { chosen: { record }, ...replay };
+}
+
+/** From here on `backedUp` has the schema that the table gets, so that every check judges that one. */
+function withSchema(
+  { as, backedUp }: NamedTable<BackedUpTable>,
+  { request, facts, atInstant }: Pick<RestoreFacts, 'request' | 'facts'> & { atInstant: SchemaAtInstant | undefined },
+): WantedTable {
+  let schema: RecordedSchema = atInstant?.schema ?? backedUp;
+  if (request.withoutTtl) schema = withoutTtl(schema);
+  if (request.coprocessors === 'none') schema = withoutCoprocessors(schema);
+  if (request.coprocessors === 'local') schema = withJarsOn(schema, facts.defaultFs);
+  const schemaChange = toSchemaChange(backedUp, schema);
+  // The scopes are chosen by those that the snapshot has.
+  const families = schema.families.map((family) => {
+    const scope = backedUp.families.find(({ name }) => name === family.name)?.attributes['REPLICATION_SCOPE'] ?? '0';
+    return { ...family, attributes: { ...family.attributes, REPLICATION_SCOPE: scope } };
+  });
+  return { as, backedUp: { ...backedUp, ...schema, families }, schemaChange, schemaDoubt: atInstant?.doubt };
 }
 
 async function readKnown(
@@ -88,10 +122,10 @@ async function readKnown(
     ...known
   }: Pick<RestoreFacts, 'request' | 'record' | 'lastDrill' | 'facts'> & {
     cluster: HBaseCluster;
-    tables: Pick<RestoreFacts['tables'][number], 'as' | 'backedUp'>[];
+    tables: WantedTable[];
   },
   { inventory }: StepWorld['deps'],
-): Promise<RestoreFacts> {
+): Promise<Omit<RestoreFacts, 'nowMs'>> {
   const [namespaces, existing] = await Promise.all([cluster.listNamespaces(), cluster.listTables()]);
   const clusters = [...inventory.clusters.values()];
   const names = tables.map(({ as }) => as);
@@ -115,15 +149,25 @@ async function readKnown(
   };
 }
 
-function toPlanned(
-  { runId, facts: { peers }, isBase }: { runId: string; facts: PeeredFacts; isBase: boolean },
-  { as, backedUp, found }: RestoreFacts['tables'][number],
-): PlannedRestore {
+async function toPlanned(
+  {
+    request,
+    root,
+    cluster,
+    runId,
+    facts: { peers },
+  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'root' | 'cluster' | 'runId'> & { facts: PeeredFacts },
+  { as, backedUp, found, schemaChange }: RestoreFacts['tables'][number],
+): Promise<PlannedRestore> {
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;
   const scopes = chooseScopes({ as, families: backedUp.families, found }, peers);
   const isScoped = Object.keys(scopes).length > 0;
   // A clone is open at once, with the scopes of its snapshot; one in place is changed while it is disabled.
-  const byScratch = isBase || (isScoped && !found);
+  const exported = { name: backedUp.snapshot, rootUri: root.uri };
+  const byScratch =
+    request.toMs !== undefined ||
+    (isScoped && !(found && (await canRestoreInPlace(cluster, { table: as, snapshot: exported }))));
+  const wasDisabled = backedUp.disabled === true || found?.enabled === false;
   return {
     table: as,
     from: backedUp.table,
@@ -135,5 +179,8 @@ function toPlanned(
     failsafe: mintSnapshotName(runId, { table: as, round: 'failsafe_' }),
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
+    ...(schemaChange && { schemaChange }),
+    ...(request.keepDisabled && wasDisabled && { staysDisabled: true }),
+    ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };
 }

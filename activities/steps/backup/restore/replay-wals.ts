@@ -17,6 +17,8 @@ import { requireInstant } from '../../../backup/wals/choose-instant.ts';
 import { openArchive } from '../../../backup/wals/open-archive.ts';
 
 const WAL_PLAYER = 'org.apache.hadoop.hbase.mapreduce.WALPlayer';
+/** WALPlayer writes as a client, and a client's own codec drops the tags of a cell, such as its TTL (HB21). */
+const CODEC_WITH_TAGS = 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
 /** The list is one argument of a process. On 1.x WALPlayer takes a single path (HB56). */
 const WALS_OF_A_JOB = 50;
 const AT_ONCE = 4;
@@ -155,6 +157,7 @@ function toJob(
     settings: {
       'wal.start.time': String(fromMs),
       'wal.end.time': String(toMs),
+      'hbase.client.rpc.codec': CODEC_WITH_TAGS,
       'mapreduce.map.speculative': 'false',
       'mapreduce.job.name': `temporal-hbase-${run.runId}-replay`,
     },

@@ -25,6 +25,7 @@ interface Given {
   lacks?: string;
   forgotten?: string[];
   defaultFs?: string;
+  references?: number;
 }
 
 function judge({ overwrite = true, ttlSeconds = -2, missing = 0, wasReadOnly = false, ...given }: Given) {
@@ -41,7 +42,7 @@ function judge({ overwrite = true, ttlSeconds = -2, missing = 0, wasReadOnly = f
     as,
     info: { name: 's', table: TABLE, createdAtMs: NOW - 7_200_000, ttlSeconds },
     described: { ...then, name: 's', createdAtMs: 0, ttlSeconds: 0, readOnly: wasReadOnly, regions: [] },
-    files: { files: 3, bytes: 1, references: 1, mobFiles: 1, missing, lost: 0 },
+    files: { files: 3, bytes: 1, references: given.references ?? 0, mobFiles: 1, missing, lost: 0 },
     found: found && { ...then, ...found },
   };
   const findings = judgeSnapshotRestore({
@@ -105,4 +106,10 @@ test('restore of a snapshot that was READONLY: says that it is writable if a pee
   const say = (isShipped: boolean) => judge({ wasReadOnly: true, isShipped }).map(({ message }) => message);
   expect(say(false)).toContain('shop:a will be READONLY, as it was when s was taken.');
   expect(say(true)).toContain('shop:a will be writable, though it was READONLY when s was taken.');
+});
+
+test('references of a split: the snapshot has to stay only for a table that does not compact', () => {
+  const say = (given: Given) => JSON.stringify(judge({ references: 2, ...given }));
+  expect(say({ wasReadOnly: true })).toContain('restore.needs-snapshot');
+  expect(say({})).not.toContain('restore.needs-snapshot');
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { keepReplaced } from '../../../../activities/restoring/replaced-table.ts';
+import { keepStage } from '../../../../activities/restoring/replaced-table.ts';
 import { auditLeaks } from '../../../../activities/steps/run/audit-leaks.ts';
 import type { RestoredTableNote } from '../../../../activities/run-record/note-values.ts';
 import { readValues, toQuota } from '../../../model/model-fixture.ts';
-import { createStepsFixture, RUN_ID, type StepsFixture, TABLE } from '../steps/steps-fixture.ts';
+import { createStepsFixture, replaceVerbs, RUN_ID, type StepsFixture, TABLE } from '../steps/steps-fixture.ts';
 import { note, notesOf, settle } from './settle-support.ts';
 
 const FAILSAFE = `thb_${RUN_ID}_failsafe_shop_orders`;
@@ -60,7 +60,7 @@ describe('settleNotes: what a restore has published', () => {
     const fixture = await createStepsFixture();
     const { cluster } = fixture.old;
     await overwrite(fixture);
-    await fixture.withRecord('old', (record) => keepReplaced(record, TABLE));
+    await fixture.withRecord('old', (record) => keepStage(record, TABLE, 'replaced'));
     const { kept } = await settle(fixture, 'restored-table');
     const undone = `thb_${RUN_ID}_failsafe_undone-shop_orders`;
     expect(kept).toMatchObject([{ command: `delete_snapshot '${undone}'` }]);
@@ -87,6 +87,33 @@ describe('settleNotes: what a restore has published', () => {
     await fixture.settle(cluster.deleteTable(TABLE));
     await settle(fixture, 'restored-table');
     expect([await isEnabled(fixture), state.quotas, state.groups.get('fast')]).toEqual([true, [quota], [TABLE]]);
+  });
+
+  test('a table that HBase cannot restore in place is cloned, and a second attempt leaves the clone alone', async () => {
+    const fixture = await createStepsFixture();
+    const { state } = fixture.old;
+    const grant = { subject: `table ${TABLE}`, user: 'bob', actions: 'R' };
+    state.grants.push(grant);
+    await overwrite(fixture);
+    state.tables.get(TABLE)!.regions[0]!.describedRegion = 'its-parent';
+    fixture.link.decide = ({ verb }) => ({ kind: ['restoreSnapshot', 'grant'].includes(verb) ? 'refused' : 'none' });
+    await expect(settle(fixture, 'restored-table')).rejects.toThrow('grant: the connection broke');
+    expect(await read(fixture)).toBe(OLD);
+    fixture.write('10', 'cc');
+    fixture.link.decide = () => ({ kind: 'none' });
+    await settle(fixture, 'restored-table');
+    expect([await read(fixture), state.grants, await snapshots(fixture)]).toEqual(['cc', [grant], []]);
+  });
+
+  test('a table whose region does not open: the undo ends with its name, and keeps the failsafe', async () => {
+    const fixture = await createStepsFixture();
+    await overwrite(fixture);
+    replaceVerbs(fixture, { readTableLocks: async () => [{ table: TABLE, waitsFor: ['region abc is OPENING'] }] });
+    await expect(settle(fixture, 'restored-table')).rejects.toMatchObject({
+      retryable: false,
+      message: expect.stringContaining(`region abc of ${TABLE} does not open`),
+    });
+    expect(await snapshots(fixture)).toEqual([FAILSAFE]);
   });
 
   test('another attempt of the undo does not take back what clients have written since', async () => {

@@ -17,6 +17,7 @@ import type { DecideFault, Link } from '../../../model/faults.ts';
 import { createModelDeps, SWITCH_COMMAND } from '../../../model/model-deps.ts';
 import { createModelFixture, put, tableSpec, type ModelFixture } from '../../../model/model-fixture.ts';
 import { createRandom } from '../../../model/random.ts';
+import type { HBaseCluster } from '../../../../activities/hbase/cluster.ts';
 import type { ClusterTraits } from '../../../model/state.ts';
 import { toldAnswer } from '../../../support/tell.ts';
 
@@ -198,4 +199,10 @@ async function replicate(
 /** Spread over both regions of the table. */
 export function toRow(i: number): string {
   return ((i * 37) % 256).toString(16).padStart(2, '0');
+}
+
+/** Lets steps get other answers from the cluster `old` than the model gives. */
+export function replaceVerbs({ deps }: StepsFixture, verbs: Partial<HBaseCluster>): void {
+  const { cluster } = deps;
+  deps.cluster = async (name) => ({ ...(await cluster(name)), ...(name === 'old' && verbs) });
 }

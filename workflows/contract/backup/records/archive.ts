@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { formatVersion, type KnownFields, ms, names, size, time } from './file.ts';
+import { backedUpFamily } from './backup.ts';
+import { formatVersion, type KnownFields, ms, names, size, texts, time } from './file.ts';
 
 const archivedWalTable = z.looseObject({
   table: z.string(),
@@ -10,6 +11,10 @@ const archivedWalTable = z.looseObject({
   /** Encoded names of regions that opened or closed while it was written. */
   opened: names,
   closed: names,
+  /** Those of `opened` that had no file. Absent up to 0.2.0. */
+  openedEmpty: names.optional(),
+  /** The server's clock at each of `closed`. Absent up to 0.2.0. */
+  closedAtMs: z.array(ms).optional(),
 });
 
 /** One WAL of the archive. WARNING: in users' backup roots; only add optional fields. */
@@ -110,6 +115,11 @@ export const tableLineage = z.looseObject({
   stateMs: ms.optional(),
   /** Encoded names, sorted. */
   regions: names,
+  /** This and the following are absent up to 0.2.0. */
+  enabled: z.boolean().optional(),
+  settings: z.looseObject({ families: z.array(backedUpFamily), attributes: texts }).optional(),
+  /** When the folder of each region was made; only from HBase 2.6 on, which can truncate a single region. */
+  regionsMadeMs: z.record(z.string(), ms).optional(),
 });
 
 export const lineageFile = z.looseObject({ formatVersion, tables: z.array(tableLineage) });

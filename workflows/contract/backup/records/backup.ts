@@ -26,6 +26,8 @@ const backedUpTable = z.looseObject({
   attributes: texts,
   schemaDigest: z.string(),
   regions: z.array(keyRange),
+  /** The table was disabled when the backup was made. */
+  disabled: z.literal(true).optional(),
   bytes: size,
   newBytes: size,
   files: size,

@@ -28,6 +28,17 @@ const requestSchema = z.strictObject({
     .optional()
     .describe('Point in time to restore to, with a time zone, e.g. "2026-11-21T07:15:00Z"; needs archived WALs.'),
   overwrite: flag.default(false).describe('Replace tables that exist; each gets a failsafe snapshot first.'),
+  withoutTtl: flag
+    .optional()
+    .describe('Give the tables no TTL, so that cells which have expired since come back too (default: false).'),
+  coprocessors: oneOf(['keep', 'local', 'none'])
+    .optional()
+    .describe(
+      'Keep the coprocessors as they were, load their jars from the same paths on this cluster, or leave them out (default: keep).',
+    ),
+  keepDisabled: flag
+    .optional()
+    .describe('Leave tables disabled that were disabled at the backup, or are disabled now (default: false).'),
   compare: oneOf(['before', 'after', 'none'])
     .default('before')
     .describe(

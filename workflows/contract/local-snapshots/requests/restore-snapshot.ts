@@ -23,6 +23,7 @@ const requestSchema = z.strictObject({
   snapshots: snapshotNames.describe('Instead of a set: names of snapshots, also of those that others have taken.'),
   as: group(asSchema).describe('New names (default: the old names).'),
   overwrite: flag.default(false).describe('Replace tables that exist; each gets a failsafe snapshot first.'),
+  keepDisabled: flag.optional().describe('Leave tables disabled that are disabled now (default: false).'),
   acceptWarnings,
   by,
 });

@@ -32,7 +32,10 @@ interface Given {
   table?: Partial<BackedUpTable>;
   as?: string;
   exists?: boolean;
-  grants?: string[];
+  /** What the gateway's user may not read. */
+  unread?: string;
+  ageMs?: number;
+  schemaDoubt?: 'merged' | 'unknown';
   isProtected?: boolean;
   version?: string;
   /** What the cluster has against the table. */
@@ -43,6 +46,7 @@ interface Given {
 function judge({ request = {}, facts = {}, table = {}, as = 'shop:a', exists = false, ...more }: Given): string[] {
   const backedUp = { ...buildTable({ table: 'shop:a', snapshot: 's', files: 1 }), families: [FAMILY], ...table };
   const cluster = { name: 'old', clusterId: 'c1', version: more.version ?? '2.6.1' };
+  const record = buildRecord({ startedAt: '2026-01-01T00:00:00Z', cluster });
   const known = {
     cluster: 'old',
     request: { overwrite: false, ...request },
@@ -57,16 +61,14 @@ function judge({ request = {}, facts = {}, table = {}, as = 'shop:a', exists = f
       ...facts,
     },
     namespaces: ['shop'],
-    surroundings: more.grants && {
-      grants: more.grants.map((subject) => ({ subject, user: 'bob', actions: 'R' })),
-      unread: [],
-    },
+    surroundings: more.unread && { unread: [{ what: more.unread, why: 'denied' }] },
+    nowMs: record.startMs + (more.ageMs ?? 0),
     protectedClusters: more.isProtected ? ['old', 'vault'] : [],
     otherClusters: ['vault', 'lab'],
     forgotten: more.forgotten ?? [],
     doubts: { missingClasses: [], refusedSchemas: [], ...more.doubts },
-    record: buildRecord({ startedAt: '2026-01-01T00:00:00Z', cluster }),
-    tables: [{ backedUp, as, found: exists ? tableDescription(as) : undefined }],
+    record,
+    tables: [{ backedUp, as, found: exists ? tableDescription(as) : undefined, schemaDoubt: more.schemaDoubt }],
   } as unknown as RestoreFacts;
   return judgeRestore(known).map(({ level, code }) => `${level} ${code}`);
 }
@@ -115,10 +117,13 @@ describe('judgeRestore', () => {
     ['an altered table', { exists: true, request: { overwrite: true } }, 'info restore.schema-differs'],
     ['a peer of everything, also a disabled one', { facts: { peers: [PEER] } }, 'warn restore.replicated'],
     [
-      'a table with permissions that is dropped for a point in time',
-      { ...OVERWRITTEN, grants: ['table shop:a'] },
+      'a table that is dropped for a point in time, with permissions that cannot be read',
+      { ...OVERWRITTEN, unread: 'permissions' },
       'warn restore.settings-lost',
     ],
+    ['a backup that is older than half of a TTL', { ageMs: 500 }, 'info restore.ttl'],
+    ['an alter between the ticks around the instant', { schemaDoubt: 'merged' }, 'info restore.schema-merged'],
+    ['an alter that no tick describes', { schemaDoubt: 'unknown' }, 'warn restore.schema-unknown'],
     ['a backup of a newer line', { version: '3.0.0' }, 'warn restore.older-line'],
     ['a missing namespace', { as: 'lab:a' }, 'info namespace.created'],
     ['a codec', { table: { families: [{ ...FAMILY, compression: 'SNAPPY' }] } }, 'info restore.codec'],

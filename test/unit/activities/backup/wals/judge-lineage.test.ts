@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { countUnlogged, delayDrop, diffLineage } from '../../../../../activities/backup/wals/judge-lineage.ts';
+import { countUnlogged, delayBreak, diffLineage } from '../../../../../activities/backup/wals/judge-lineage.ts';
 import { writtenWal } from '../catalogue/archive-fixture.ts';
 import { breakAt } from './wal-chain-fixture.ts';
 import type { TableLineage } from '../../../../../activities/facts/table-lineage.ts';
@@ -57,17 +57,51 @@ describe('findBreaks', () => {
   });
 });
 
-describe('delayDrop', () => {
-  const wal = (opened: string[]) => {
+describe('delayBreak', () => {
+  const TRUNCATED = { ...WAS, regions: ['r3', 'r4'], stateMs: 170 };
+  const CLOSED = { closed: ['r1', 'r2', 'r3'], closedAtMs: [120, 160, 175] };
+
+  function startOf(kind, { was = {}, now, events = {} }) {
     const written = writtenWal('w', { firstMs: 110, lastMs: 180 });
-    return { ...written, tables: written.tables.map((one) => ({ ...one, opened })) };
-  };
-  const startOf = (opened: string[]) =>
-    delayDrop(breakAt(100, 200, 'dropped'), { wals: [wal(opened)], closedToMs: 190 }).fromMs;
+    const wals = [{ ...written, tables: written.tables.map((one) => ({ ...one, ...events })) }];
+    return delayBreak(breakAt(100, 200, kind), { was: { ...WAS, enabled: true, ...was }, now, wals, closedToMs: 190 })
+      .fromMs;
+  }
 
   test('a table that was dropped can be brought to its end, unless something was made of it before', () => {
-    expect([startOf([]), startOf(['r1'])]).toEqual([190, 100]);
+    expect([startOf('dropped', {}), startOf('dropped', { events: { opened: ['r1'] } })]).toEqual([190, 100]);
   });
+
+  test.each([
+    ['a truncate: until the last of its old regions has closed', { now: TRUNCATED, events: CLOSED }, 161],
+    [
+      'a second close of a region does not count',
+      { now: TRUNCATED, events: { closed: ['r1', 'r1'], closedAtMs: [120, 170] } },
+      121,
+    ],
+    [
+      'other families: until the first region has closed',
+      { now: { ...TRUNCATED, families: ['e'] }, events: CLOSED },
+      121,
+    ],
+    ['a table that stayed enabled: the same', { now: WAS, events: CLOSED }, 121],
+    ['a region that was emptied first: the same', { now: TRUNCATED, events: { ...CLOSED, openedEmpty: ['r1'] } }, 121],
+    [
+      'a table that was disabled at the tick: until that tick',
+      { was: { enabled: false }, now: TRUNCATED, events: CLOSED },
+      100,
+    ],
+    ['an index without times: the same', { now: TRUNCATED, events: { closed: ['r1', 'r2'] } }, 100],
+  ])('%s', (_, given, fromMs) => {
+    expect(startOf('re-created', given)).toBe(fromMs);
+  });
+});
+
+test('a region whose folder is new is a break, and a region that is new is none', () => {
+  const was = { ...WAS, regionsMadeMs: { r1: 1, r2: 1 } };
+  expect(kindsOf([was], [{ ...was, regionsMadeMs: { r1: 1, r2: 9 } }])).toEqual(['re-created']);
+  expect(kindsOf([was], [{ ...was, regionsMadeMs: { r1: 1, r3: 9 } }])).toEqual([]);
+  expect(kindsOf([WAS], [was])).toEqual([]);
 });
 
 describe('countUnlogged', () => {

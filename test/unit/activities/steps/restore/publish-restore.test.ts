@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { publishRestore } from '../../../../../activities/steps/restore/publish-restore.ts';
-import { readValues } from '../../../../model/model-fixture.ts';
+import { Failure } from '../../../../../workflows/contract/failure.ts';
+import { readValues, toQuota } from '../../../../model/model-fixture.ts';
 import { settle as settleKind } from '../../settling/settle-support.ts';
-import { createStepsFixture, RUN_ID, type StepsFixture, TABLE } from '../steps-fixture.ts';
+import { createStepsFixture, replaceVerbs, RUN_ID, type StepsFixture, TABLE } from '../steps-fixture.ts';
 
 const SNAPSHOT = `thb_${RUN_ID}_shop_orders`;
 const RESTORE = {
@@ -64,4 +65,108 @@ describe('publishRestore: a snapshot that does not exist any more', () => {
     await settleKind(fixture, 'restored-table');
     expect([await isEnabled(fixture), await readValues(old.cluster, TABLE, '10')]).toEqual([true, ['aa']]);
   });
+});
+
+describe('publishRestore: a table that HBase cannot restore in place', () => {
+  const GRANT = { subject: `table ${TABLE}`, user: 'bob', actions: 'R' };
+
+  async function damage(change) {
+    const fixture = await createStepsFixture();
+    const { cluster, state } = fixture.old;
+    fixture.write('10', 'aa');
+    await fixture.settle(cluster.takeSnapshot(SNAPSHOT, TABLE));
+    fixture.write('10', 'bb');
+    state.grants.push(GRANT);
+    state.quotas.push(toQuota(`table ${TABLE}`));
+    change(state.tables.get(TABLE));
+    fixture.link.decide = ({ verb }) => ({ kind: verb === 'restoreSnapshot' ? 'refused' : 'none' });
+    return fixture;
+  }
+  const misdescribe = (table) => (table.regions[0].describedRegion = 'its-parent');
+
+  test.each([
+    ['a folder that describes another region', misdescribe],
+    ['one region that is not in the snapshot', (table) => (table.regions[0].encodedName = 'abcdef01')],
+    ['the file tracker FILE', (table) => (table.attributes['hbase.store.file-tracker.impl'] = 'FILE')],
+  ])('%s: is dropped and cloned, with its permissions and quotas', async (_, change) => {
+    const fixture = await damage(change);
+    const { cluster, state } = fixture.old;
+    await fixture.call(publishRestore, { run: fixture.run, ...RESTORE });
+    expect(await readValues(cluster, TABLE, '10')).toEqual(['aa']);
+    expect([state.grants, state.quotas]).toEqual([[GRANT], [toQuota(`table ${TABLE}`)]]);
+  });
+
+  test('whose permissions cannot be read: is left enabled, unless their loss was accepted', async () => {
+    const fixture = await damage(misdescribe);
+    const { cluster } = fixture.old;
+    const unread = {
+      ...(await cluster.readSurroundings([TABLE])),
+      grants: [],
+      unread: [{ what: 'permissions', why: 'denied' }],
+    };
+    replaceVerbs(fixture, {
+      readLimits: () => Promise.reject(new Failure('hbase.denied', 'denied')),
+      readSurroundings: async () => unread,
+    });
+    await expect(fixture.call(publishRestore, { run: fixture.run, ...RESTORE })).rejects.toThrow(
+      'restore.settings-lost',
+    );
+    expect([await isEnabled(fixture), await fixture.withRecord('old', (record) => record.readNotes())]).toEqual([
+      true,
+      [],
+    ]);
+    await fixture.call(publishRestore, { run: fixture.run, table: { ...RESTORE.table, mayLoseLimits: true } });
+    expect(await readValues(cluster, TABLE, '10')).toEqual(['aa']);
+  });
+});
+
+test.each([
+  ['a hole', (regions) => regions.slice(1), 'no region for the rows from ""'],
+  ['a hole at its end', (regions) => regions.slice(0, -1), 'no region for the rows from'],
+  ['an overlap', (regions) => [...regions, { ...regions[0], endKey: '' }], 'regions that overlap'],
+  ['a closed region', (regions) => regions.map((region) => ({ ...region, online: false })), 'is not open'],
+  [
+    'other regions',
+    (regions) => [{ ...regions[0], endKey: '' }],
+    `If regions were merged since: split '${TABLE}', "\\x`,
+  ],
+])('publishRestore: a result with %s is held, and what clients write to it stays', async (_, distort, why) => {
+  const fixture = await createStepsFixture();
+  const { cluster } = fixture.old;
+  await fixture.settle(cluster.takeSnapshot(SNAPSHOT, TABLE));
+  replaceVerbs(fixture, { listRegions: async (table) => distort(await cluster.listRegions(table)) });
+  const publish = () => fixture.call(publishRestore, { run: fixture.run, ...RESTORE });
+  await expect(publish()).rejects.toMatchObject({ retryable: true, message: expect.stringContaining(why) });
+  fixture.write('10', 'cc');
+  await expect(publish()).rejects.toThrow(why);
+  expect(await readValues(cluster, TABLE, '10')).toEqual(['cc']);
+});
+
+test('publishRestore: a table that stays disabled is restored once', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.settle(fixture.old.cluster.takeSnapshot(SNAPSHOT, TABLE));
+  const publish = () =>
+    fixture.call(publishRestore, { run: fixture.run, table: { ...RESTORE.table, staysDisabled: true } });
+  expect([await publish(), await publish(), await isEnabled(fixture)]).toEqual([
+    { changed: true },
+    { changed: false },
+    false,
+  ]);
+});
+
+test('publishRestore: a clone of split references is done when it has compacted them', async () => {
+  const fixture = await createStepsFixture();
+  const { cluster, state } = fixture.old;
+  state.tables.get(TABLE)!.regions[0]!.hasReferences = true;
+  await fixture.settle(cluster.takeSnapshot(SNAPSHOT, TABLE));
+  const compactedMs = fixture.clock.nowMs() + 60_000;
+  const withReferences = (folder) => ({ ...folder, references: Number(fixture.clock.nowMs() < compactedMs) });
+  replaceVerbs(fixture, {
+    listRegionFolders: async (table) => (await cluster.listRegionFolders(table)).map(withReferences),
+  });
+  await fixture.call(publishRestore, {
+    run: fixture.run,
+    table: { ...RESTORE.table, table: 'shop:copy', before: 'absent' },
+  });
+  expect(fixture.clock.nowMs()).toBeGreaterThanOrEqual(compactedMs);
 });

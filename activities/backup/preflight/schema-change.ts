@@ -1,0 +1,55 @@
+import type { BackedUpTable } from '../../../workflows/contract/backup/record.ts';
+import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
+import type { SchemaChange } from '../../../workflows/contract/operation.ts';
+import { COPROCESSOR_ATTRIBUTE } from '../../hbase/schema-digest.ts';
+import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
+
+export type RecordedSchema = Pick<BackedUpTable, 'families' | 'attributes' | 'schemaDigest'>;
+
+/** A migration sets the first two for a time. The files of the backup were written for its own file tracker. */
+const TABLE_STAYS = /^(READONLY|hbase\.hstore\.time\.to\.purge\.deletes|hbase\.store\.file-tracker\..*)$/;
+/** The first three are set in other ways. The files of the backup need their own key, MOB setting and file tracker. */
+const FAMILY_STAYS = /^(TTL|VERSIONS|REPLICATION_SCOPE|ENCRYPTION_KEY|IS_MOB|hbase\.store\.file-tracker\..*)$/;
+
+/** The change that turns one schema into another with the same families; undefined if none is needed. Pure. */
+export function toSchemaChange(from: RecordedSchema, to: RecordedSchema): SchemaChange | undefined {
+  const attributes = diff(from.attributes, to.attributes, (key) => TABLE_STAYS.test(key) || key.startsWith(OWN_PREFIX));
+  const familyAttributes: NonNullable<SchemaChange['familyAttributes']> = {};
+  const ttlSeconds: NonNullable<SchemaChange['ttlSeconds']> = {};
+  for (const wanted of to.families) {
+    const old = from.families.find(({ name }) => name === wanted.name) ?? wanted;
+    const own = diff(old.attributes, wanted.attributes, (key) => FAMILY_STAYS.test(key));
+    if (wanted.maxVersions !== old.maxVersions) own['VERSIONS'] = String(wanted.maxVersions);
+    if (Object.keys(own).length > 0) familyAttributes[wanted.name] = own;
+    if (wanted.ttlSeconds !== old.ttlSeconds) ttlSeconds[wanted.name] = wanted.ttlSeconds;
+  }
+  const change = { attributes, familyAttributes, ttlSeconds };
+  return Object.values(change).some((part) => Object.keys(part).length > 0) ? change : undefined;
+}
+
+function diff(
+  from: Record<string, string>,
+  to: Record<string, string>,
+  stays: (key: string) => boolean,
+): Record<string, string | null> {
+  const changed = Object.keys({ ...from, ...to }).filter((key) => !stays(key) && from[key] !== to[key]);
+  return Object.fromEntries(changed.map((key) => [key, to[key] ?? null]));
+}
+
+export function withoutTtl(schema: RecordedSchema): RecordedSchema {
+  return { ...schema, families: schema.families.map((family) => ({ ...family, ttlSeconds: FOREVER_SECONDS })) };
+}
+
+export function withoutCoprocessors(schema: RecordedSchema): RecordedSchema {
+  const others = Object.entries(schema.attributes).filter(([key]) => !COPROCESSOR_ATTRIBUTE.test(key));
+  return { ...schema, attributes: Object.fromEntries(others) };
+}
+
+/** Each coprocessor whose jar is on an HDFS loads it from the same path of `fileSystem`. */
+export function withJarsOn(schema: RecordedSchema, fileSystem: string): RecordedSchema {
+  const moved = Object.entries(schema.attributes).map(([key, value]): [string, string] => [
+    key,
+    COPROCESSOR_ATTRIBUTE.test(key) ? value.replace(/^\s*hdfs:\/\/[^/|]+/, () => fileSystem.replace(/\/$/, '')) : value,
+  ]);
+  return { ...schema, attributes: Object.fromEntries(moved) };
+}

@@ -1,0 +1,70 @@
+# Runs in HBase's shell, and shares no code with the product. It carries out one line of its input after another, and answers
+# each with a line that begins with ANSWER or ERROR.
+require 'digest'
+
+def plain_connection
+  @plain_connection ||= org.apache.hadoop.hbase.client.ConnectionFactory.createConnection
+end
+
+def plain_admin
+  @plain_admin ||= plain_connection.getAdmin
+end
+
+def table_name(name)
+  org.apache.hadoop.hbase.TableName.valueOf(name)
+end
+
+# Puts the rows r001 and so on, with `value` and their number in the column q.
+def fill(name, family, numbers, value = 'v', time_ms = nil)
+  puts_list = numbers.map do |number|
+    one = org.apache.hadoop.hbase.client.Put.new(format('r%03d', number).to_java_bytes)
+    one.addColumn(family.to_java_bytes, 'q'.to_java_bytes, time_ms || java.lang.Long::MAX_VALUE, "#{value}#{number}".to_java_bytes)
+  end
+  plain_connection.getTable(table_name(name)).put(java.util.ArrayList.new(puts_list))
+end
+
+# Every visible version of every cell, read one at a time.
+def cells(name)
+  scan = org.apache.hadoop.hbase.client.Scan.new.readAllVersions.setBatch(1)
+  plain_connection.getTable(table_name(name)).getScanner(scan).map do |result|
+    cell = result.rawCells.first
+    parts = %w[cloneRow cloneFamily cloneQualifier cloneValue].map { |part| String.from_java_bytes(org.apache.hadoop.hbase.CellUtil.send(part, cell)) }
+    parts[3] = Digest::MD5.hexdigest(parts[3]) if parts[3].size > 32
+    "#{parts[0]}/#{parts[1]}:#{parts[2]}/#{cell.getTimestamp}=#{parts[3]}"
+  end.join(' ')
+end
+
+def regions(name)
+  plain_admin.getRegions(table_name(name)).sort_by { |region| String.from_java_bytes(region.getStartKey) }
+end
+
+def borders(name)
+  regions(name).map { |region| [region.getStartKey, region.getEndKey].map { |key| String.from_java_bytes(key) }.join('..') }.join(' ')
+end
+
+def merge_first_regions(name)
+  names = regions(name).first(2).map { |region| region.getEncodedNameAsBytes }
+  plain_admin.mergeRegionsAsync(names[0], names[1], false).get
+end
+
+def truncate_first_region(name)
+  plain_admin.truncateRegion(regions(name).first.getRegionName)
+end
+
+def family(name, wanted)
+  found = plain_admin.getDescriptor(table_name(name)).getColumnFamily(wanted.to_java_bytes)
+  "TTL #{found.getTimeToLive}, VERSIONS #{found.getMaxVersions}, #{found.getCompressionType}"
+end
+
+def serve_lines(scope)
+  $stdin.each_line do |line|
+    $stdout.puts "\nANSWER #{scope.eval(line).to_s.tr("\n", ' ')}"
+  rescue StandardError, SyntaxError, java.lang.Throwable => e
+    $stdout.puts "\nERROR #{e.class}: #{e.message.to_s.tr("\n", ' ')}"
+  ensure
+    $stdout.flush
+  end
+end
+
+serve_lines(binding)
+exit 0
