@@ -85,13 +85,17 @@ async function readMinVersions({
 }: Pick<Comparison, 'source' | 'target' | 'table' | 'targetTable'>): Promise<Record<FamilyName, number>> {
   if (!table.families.some(hasTtl)) return {};
   const [here, there] = await Promise.all([source.readTable(table.table), target.readTable(targetTable)]);
-  const of = (found: TableDescription | undefined, wanted: FamilyName): number =>
-    found?.families.find(({ name }) => name === wanted)?.minVersions ?? 0;
   const names = table.scope?.target?.names ?? {};
   return Object.fromEntries(
-    table.families.map(({ name }) => [name, Math.max(of(here, name), of(there, names[name] ?? name))]),
+    table.families.map(({ name }) => [
+      name,
+      Math.max(getMinVersions(here, name), getMinVersions(there, names[name] ?? name)),
+    ]),
   );
 }
+
+const getMinVersions = (found: TableDescription | undefined, family: FamilyName): number =>
+  found?.families.find(({ name }) => name === family)?.minVersions ?? 0;
 
 const hasTtl = ({ ttlSeconds }: ComparedTable['families'][number]): boolean =>
   ttlSeconds > 0 && ttlSeconds < FOREVER_SECONDS;
