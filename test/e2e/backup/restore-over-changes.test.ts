@@ -18,14 +18,14 @@ test('a restore in place on 2.4: gives the backup, whatever was merged, split or
     `create_namespace '${set}'`,
     `create '${merged}', 'a', 'b', ${SPLITS}; fill '${merged}', 'a', 1..90; fill '${merged}', 'b', 1..90`,
     `create '${retired}', 'd'; fill '${retired}', 'd', 1..20`,
-    `create '${events}', { NAME => 'd', TTL => 45 }; fill '${events}', 'd', 1..50`,
+    `create '${events}', { NAME => 'd', TTL => 15 }; fill '${events}', 'd', 1..50; flush '${events}'`,
   );
-  const expiredMs = Date.now() + 45_000;
   const before = [await shell.readCells(merged), await shell.readCells(retired), await shell.readCells(events)];
   expect(before.map(({ length }) => length)).toEqual([180, 20, 50]);
   await shell.run(`disable '${retired}'`);
   const place = { cluster: 'old', root: 'backups', set };
   await runWorkflow<BackupReport>(bench, 'backUpTables', { ...place, tables: [`${set}:*`] });
+  const expiredMs = Date.now() + 15_000;
   await shell.run(
     `merge_first_regions '${merged}'; split '${merged}', 'r075'`,
     `alter '${merged}', { NAME => 'b', METHOD => 'delete' }; alter '${merged}', { NAME => 'c' }`,
@@ -35,7 +35,7 @@ test('a restore in place on 2.4: gives the backup, whatever was merged, split or
 
   const restore = ['backup', 'restore', '--cluster', 'old', '--root', 'backups', '--set', set, '--overwrite', '--yes'];
   const planned = await runCli(bench, [...restore, '--plan']);
-  expect(planned.stdout).toMatch(/restore\.ttl.*all cells of d \(TTL 45 s\) have expired.*--without-ttl/s);
+  expect(planned.stdout).toMatch(/restore\.ttl.*all cells of d \(TTL 15 s\) have expired.*--without-ttl/s);
   await runWorkflow(bench, 'restoreTables', { ...place, overwrite: true, withoutTtl: true, keepDisabled: true });
 
   expect(await shell.run(`plain_admin.isTableDisabled(table_name('${retired}'))`)).toBe('true');
