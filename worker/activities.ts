@@ -12,6 +12,7 @@ import { readInstants } from '../activities/steps/backup/catalogue/read-instants
 import { judgeBackups } from '../activities/steps/backup/health/judge-backups.ts';
 import { readAudit } from '../activities/steps/backup/catalogue/read-audit.ts';
 import { sendAlert } from '../activities/steps/alerts/send-alert.ts';
+import { retireWals } from '../activities/steps/restore/retire-wals.ts';
 import { readyScratch } from '../activities/steps/restore/ready-scratch.ts';
 import { replayWals } from '../activities/steps/backup/restore/replay-wals.ts';
 import { rotateHolder } from '../activities/steps/backup/archive/rotate-holder.ts';
@@ -233,6 +234,7 @@ const STEPS = {
   closeArchive,
   replayWals,
   readyScratch,
+  retireWals,
   readInstants,
   readAudit,
   judgeBackups,

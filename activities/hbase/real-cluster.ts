@@ -139,6 +139,8 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     readPeerQueues: (id) => call('readPeerQueues', { id }),
     readWalRoot: () => call('readWalRoot'),
     rollWals: () => call('rollWals'),
+    listLiveWals: () => call('listLiveWals'),
+    flushServer: (server) => call('flushServer', { server }),
     findBulkLoads: (tables, sinceMs) => call('findBulkLoads', { tables, sinceMs }),
   };
 }

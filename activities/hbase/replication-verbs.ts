@@ -18,6 +18,10 @@ export interface ReplicationVerbs {
   readWalRoot(): Promise<WalRoot>;
   /** Starts a roll of every live server's WALs. The call returns BEFORE the roll has happened (H2). */
   rollWals(): Promise<void>;
+  /** For each live server, the WALs that its crash would replay. */
+  listLiveWals(): Promise<LiveWals[]>;
+  /** Flushes every region of a server, so that its next roll lets go of its older WALs. */
+  flushServer(server: string): Promise<void>;
   /** Tables with bulk-load markers in WALs written since `sinceMs` (H12); empty when there is none. */
   findBulkLoads(tables: TableName[], sinceMs: number): Promise<BulkLoads[]>;
 }
@@ -109,3 +113,6 @@ export const bulkLoads = z.object({
   lastAtMs: count,
 });
 export type BulkLoads = z.output<typeof bulkLoads>;
+
+export const liveWals = z.object({ server: text, wals: texts });
+export type LiveWals = z.output<typeof liveWals>;

@@ -15,7 +15,7 @@ import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
 import { fileEntry, folderRights, measure } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
-import { bulkLoads, peer, queues, walRoot } from './replication-verbs.ts';
+import { bulkLoads, liveWals, peer, queues, walRoot } from './replication-verbs.ts';
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
@@ -114,6 +114,8 @@ export const VERBS = {
   readPeerQueues: read(queues),
   readWalRoot: read(walRoot),
   rollWals: change,
+  listLiveWals: read(z.array(liveWals)),
+  flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),
 
   // Where all rows were deleted, the whole table is scanned.

@@ -63,3 +63,10 @@ export async function keepStage(record: RunRecord, table: TableName, stage: Stag
 export async function hasStage(record: RunRecord, table: TableName, stage: Stage): Promise<boolean> {
   return (await record.readKept(`${stage} ${table}`)) !== undefined;
 }
+
+/** The servers that were live when the run published its first table. */
+export function keepServersAtRestore({ cluster, record }: RunSide): Promise<string[]> {
+  return record.keepFirst('servers at the restore', async () =>
+    (await cluster.listLiveWals()).map(({ server }) => server),
+  );
+}

@@ -45,7 +45,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   kerberos: e2e('migrate/{with-kerberos,two-realms,kerberos-from-1.7}'),
   permissions: e2e('migrate/with-permissions', 'rights/*'),
   phoenix: e2e('migrate/phoenix'),
-  'lost-servers': e2e('faults/{dead-orchestrator,dead-server-in-backup,lost-gateway}'),
+  'lost-servers': e2e('faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway}'),
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
   installs: e2e('package/{demo-from-*,pages}'),
   sandbox: e2e('sandbox/{hbase-cluster,install-temporal,sandbox,temporal}', 'ui/backup-page'),

@@ -51,6 +51,13 @@ def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end
 
+# A reference is named after its file and the region that it was split from.
+def count_references(name)
+  conf = plain_connection.getConfiguration
+  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/*/d/[0-9a-z]*.*")
+  files.getFileSystem(conf).globStatus(files).size
+end
+
 def family(name, wanted)
   found = plain_admin.getDescriptor(table_name(name)).getColumnFamily(wanted.to_java_bytes)
   "TTL #{found.getTimeToLive}, VERSIONS #{found.getMaxVersions}, #{found.getCompressionType}"

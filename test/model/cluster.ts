@@ -135,6 +135,11 @@ function createReplicationVerbs(state: ClusterState) {
     readWalRoot: async () => readWalRoot(state),
     readPeerQueues: async (id) => readPeerQueues(state, id),
     rollWals: async () => requestRoll(state),
+    listLiveWals: async () =>
+      state.servers
+        .filter(({ live }) => live)
+        .map(({ name, current }) => ({ server: name, wals: [...current.values()].map((wal) => wal.name) })),
+    flushServer: async () => {},
     findBulkLoads: async (names, sinceMs) => findBulkLoads(state, names, sinceMs),
   } satisfies Partial<HBaseCluster>;
 }

@@ -6,6 +6,7 @@ import { type ImportLimits, importTable, openImport } from '../flow/backup/bring
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import type { LiveOperation } from '../flow/live-operation.ts';
 import { requireFresh } from '../flow/require-fresh.ts';
+import { retireWals } from '../flow/retire-wals.ts';
 import { cloneToScratch, listScratchTables, readyScratch } from '../flow/scratch-tables.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, isCancelled, toCause } from '../flow/workflow-failure.ts';
@@ -30,7 +31,10 @@ export const RESTORE: OperationSpec<RestorePlan, RestoreReport> = {
   operation: 'restore',
   plan: planFresh,
   work: restore,
-  review: compareAfterwards,
+  review: async (operation, report) => {
+    await retireWals(operation, operation.plan.tables);
+    return compareAfterwards(operation, report);
+  },
 };
 
 /** Who asked for old rows hours ago may have mended the table by hand since. */

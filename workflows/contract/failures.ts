@@ -192,6 +192,10 @@ export const FAILURES = {
     [false, 'operator', 16],
     'The backup in the root is undamaged, but the copy on the cluster differs. Check the disks of the cluster, then restore again.',
   ),
+  'restore.old-wals': row(
+    [false, 'operator', 16],
+    'The restored tables stay, but writes from before the restore can be in them. When all region servers are well, restore again with "overwrite".',
+  ),
   'alert.undelivered': row(
     [true, 'operator', 16],
     'Check the target in the clusters file and the service behind it. The alert is sent again by itself.',

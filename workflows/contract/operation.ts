@@ -94,6 +94,8 @@ export interface TablePublication {
   instant?: { scratch: TableName; snapshot: SnapshotName };
   /** REPLICATION_SCOPE of the families that do not get the snapshot's. */
   scopes?: Record<FamilyName, number>;
+  /** The WALs of the cluster may have edits for regions with the names that this table gets (H58). */
+  reusesRegions?: true;
   /** The table is disabled again once it has been checked. */
   staysDisabled?: true;
   /** The table may be dropped although its quotas, group or permissions cannot be read, and so cannot be set again. */
@@ -117,6 +119,8 @@ export interface OperationSteps {
   openRun(input: { plan: OperationPlan }): Promise<StepResult>;
   /** Clones the snapshot, or replaces the table after a failsafe snapshot. Returns when its descriptor and regions are right. */
   publishRestore(input: PublishRestoreInput): Promise<StepResult>;
+  /** Returns when no crash can replay into these tables what was written before they were restored (H58). */
+  retireWals(input: { run: RunRef; tables: TableName[] }): Promise<StepResult>;
   /** Clone in the run's own namespace: no scope, writable, without TTL and compactions (H46, H50). */
   publishScratch(input: PublishScratchInput): Promise<StepResult>;
   /** Gives the scratch table the scopes and switches of its base again. */

@@ -103,6 +103,7 @@ export const PLANNED_RESULTS: { [N in StepName]: DryAnswer<N> } = {
   publishRestore: changed,
   publishScratch: changed,
   readyScratch: changed,
+  retireWals: changed,
   planSnapshots: notPlanned,
   keepSnapshots: changed,
   expireSnapshots: () => ({ removed: [], inUse: [] }),

@@ -240,6 +240,7 @@ export const KIND_OF_STEP: Record<StepName, TimeoutKind> = {
   closeArchive: 'change',
   replayWals: 'job',
   readyScratch: 'change',
+  retireWals: 'change',
   readInstants: 'change',
   planExport: 'change',
   openExport: 'change',

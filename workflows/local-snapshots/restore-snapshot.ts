@@ -7,6 +7,7 @@ import type { PlanOperationInput } from '../contract/operation.ts';
 import { forEachBounded } from '../flow/bounded.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { requireFresh } from '../flow/require-fresh.ts';
+import { retireWals } from '../flow/retire-wals.ts';
 import { cloneToScratch, listScratchTables, readyScratch } from '../flow/scratch-tables.ts';
 import { step } from '../flow/step-proxies.ts';
 
@@ -29,6 +30,10 @@ export const SNAPSHOT_RESTORE: OperationSpec<SnapshotRestorePlan, SnapshotRestor
   operation: 'snapshot-restore',
   plan: planFresh,
   work: restore,
+  review: async (operation, report) => {
+    await retireWals(operation, operation.plan.tables);
+    return report;
+  },
 };
 
 /** Who asked for old rows hours ago may have mended the table by hand since. */

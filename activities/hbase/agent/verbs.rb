@@ -68,6 +68,8 @@ module TemporalHBase
     'readPeerQueues' => [:queues, :read_peer_queues, :read],
     'readWalRoot' => [:wals, :read_wal_root, :read],
     'rollWals' => [:wals, :roll_wals, :change],
+    'listLiveWals' => [:wals, :list_live_wals, :read],
+    'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],
 
     'hasRows' => [:rows, :rows?, :read],

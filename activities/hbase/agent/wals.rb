@@ -53,6 +53,23 @@ module TemporalHBase
       nil
     end
 
+    # What would be replayed if a live server crashed now.
+    def list_live_wals(_request)
+      @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
+        names = children(HadoopFs::Path.new(root, "WALs/#{server}")).map { |status| status.getPath.getName }
+        { 'server' => server.to_s, 'wals' => names.select { |name| Wals.of_tables?(name) } }
+      end
+    end
+
+    def flush_server(request)
+      server = HB::ServerName.valueOf(request.fetch('server'))
+      @cluster.admin do |admin|
+        next request.change { admin.flushRegionServer(server) } if admin.respond_to?(:flushRegionServer)
+        request.change { admin.getOnlineRegions(server).each { |region| admin.flushRegion(region.getRegionName) } }
+      end
+      nil
+    end
+
     def find_bulk_loads(request)
       since = request.fetch('sinceMs')
       wanted = request.fetch('tables').inject({}) { |map, name| map.update(name => true) }

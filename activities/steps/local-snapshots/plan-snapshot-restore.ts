@@ -136,6 +136,7 @@ async function toPlanned(
     failsafe: mintSnapshotName(runId, { table: as, round: 'failsafe_' }),
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
+    ...(as === info.table && { reusesRegions: true }),
     ...(request.keepDisabled && found?.enabled === false && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };

@@ -12,6 +12,7 @@ import {
   canRestoreInPlace,
   dropKeepingLimits,
   hasStage,
+  keepServersAtRestore,
   keepStage,
   readDroppedLimits,
 } from '../../restoring/replaced-table.ts';
@@ -48,6 +49,7 @@ export const publishRestore = defineStep({
   apply: async (input, world) => {
     const { table: planned } = input;
     const opened = await open(input, world);
+    if (planned.reusesRegions) await keepServersAtRestore(opened);
     if (!opened.isChecked) {
       await (planned.before === 'absent' ? bringBack(planned, opened) : overwrite(planned, opened));
       await waitForCompactions(planned, { ...(await open(input, world)), ctx: world.ctx });

@@ -237,6 +237,18 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     });
   });
 
+  test('WALs: a server lets go of its old ones after a flush and a roll', async () => {
+    const cluster = open();
+    const before = await cluster.listLiveWals();
+    const old = new Set(before.flatMap(({ wals }) => wals));
+    expect(old.size).toBeGreaterThan(0);
+    for (const { server } of before) await cluster.flushServer(server);
+    await cluster.rollWals();
+    const listOld = async () =>
+      (await cluster.listLiveWals()).flatMap(({ wals }) => wals).filter((name) => old.has(name));
+    await expect.poll(listOld, { timeout: 30_000 }).toEqual([]);
+  });
+
   test('files: one of many creators wins, text survives, folders and measures are told', async () => {
     const { files } = open();
     const folder = `/tmp/files-${Date.now()}`;

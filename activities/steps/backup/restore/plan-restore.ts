@@ -55,6 +55,7 @@ async function plan(
     withSchema(table, { request, facts, atInstant: schemas?.get(table.backedUp.table) }),
   );
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
+  const isOwnBackup = record.cluster.clusterId === facts.clusterId;
   const expansion = await readExpansion({ root, cluster }, instant?.expandedBytes);
   const findings = judgeRestore({ ...known, expansion, nowMs: deps.nowMs() });
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
@@ -62,7 +63,7 @@ async function plan(
     backupId: record.id,
     backedUp: record.cluster.name,
     tables: await inParallel({ items: known.tables, limit: 8 }, (table) =>
-      toPlanned({ request, root, cluster, runId, facts }, table),
+      toPlanned({ request, root, cluster, runId, facts, isOwnBackup }, table),
     ),
     claims: known.tables.map(({ as }) => as),
     instant: instant && { ...instant, namespace: scratchNamespace(runId) },
@@ -156,7 +157,11 @@ async function toPlanned(
     cluster,
     runId,
     facts: { peers },
-  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'root' | 'cluster' | 'runId'> & { facts: PeeredFacts },
+    isOwnBackup,
+  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'root' | 'cluster' | 'runId'> & {
+    facts: PeeredFacts;
+    isOwnBackup: boolean;
+  },
   { as, backedUp, found, schemaChange }: RestoreFacts['tables'][number],
 ): Promise<PlannedRestore> {
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;
@@ -180,6 +185,7 @@ async function toPlanned(
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
     ...(schemaChange && { schemaChange }),
+    ...((found !== undefined || (isOwnBackup && as === backedUp.table)) && { reusesRegions: true }),
     ...(request.keepDisabled && wasDisabled && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };

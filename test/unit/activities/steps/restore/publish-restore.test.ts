@@ -155,7 +155,7 @@ test('publishRestore: a table that stays disabled is restored once', async () =>
 });
 
 test('publishRestore: a clone of split references is done when it has compacted them', async () => {
-  const fixture = await createStepsFixture();
+  const fixture = await createStepsFixture({ traits: { version: '2.6.1' } });
   const { cluster, state } = fixture.old;
   state.tables.get(TABLE)!.regions[0]!.hasReferences = true;
   await fixture.settle(cluster.takeSnapshot(SNAPSHOT, TABLE));

@@ -1,0 +1,22 @@
+import { patched } from '@temporalio/workflow';
+import type { OperationPlan, TablePublication } from '../contract/operation.ts';
+import type { Operation } from './operation.ts';
+import { step } from './step-proxies.ts';
+import { isCancelled } from './workflow-failure.ts';
+
+/** Ends the time in which a crash would undo a restore (H58). Clients use the tables already, so a failure undoes nothing. */
+export async function retireWals(
+  { ref, live }: Pick<Operation<OperationPlan>, 'ref' | 'live'>,
+  published: readonly TablePublication[],
+): Promise<void> {
+  const tables = published.filter(({ reusesRegions }) => reusesRegions).map(({ table }) => table);
+  if (tables.length === 0 || !patched('restore-retires-wals')) return;
+  try {
+    await step('retireWals', { run: ref, tables }, { summary: 'retire the WALs from before the restore' });
+  } catch (error) {
+    if (!isCancelled(error)) throw error;
+    live.notice(
+      'The restored tables stay. Until each region server has flushed and then rolled its WAL, its crash brings back writes from before the restore.',
+    );
+  }
+}
