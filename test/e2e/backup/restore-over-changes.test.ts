@@ -35,7 +35,7 @@ test('a restore in place on 2.4: gives the backup, whatever was merged, split or
 
   const restore = ['backup', 'restore', '--cluster', 'old', '--root', 'backups', '--set', set, '--overwrite', '--yes'];
   const planned = await runCli(bench, [...restore, '--plan']);
-  expect(planned.stdout).toMatch(/restore\.ttl.*all cells of d \(TTL 15 s\) have expired.*--without-ttl/s);
+  expect(planned.stdout).toMatch(/restore\.ttl.*all cells of d \(TTL 15\.0 s\) have expired.*--without-ttl/s);
   await runWorkflow(bench, 'restoreTables', { ...place, overwrite: true, withoutTtl: true, keepDisabled: true });
 
   expect(await shell.run(`plain_admin.isTableDisabled(table_name('${retired}'))`)).toBe('true');
