@@ -35,11 +35,16 @@ test('watch: a bulk load behind a WAL that nobody can read is not cut over, and 
   } finally {
     await run(bench, 'remove', planted);
   }
-  // The blindness has gone by itself.
-  await waitForStatus(bench, workflowId, {
+  // The blindness has gone by itself. If the run has compared the whole table since the load, it has found the loaded row too.
+  const seen = await waitForStatus(bench, workflowId, {
     what: 'the bulk load alone',
-    is: ({ blockers }) => blockers.map(({ code, table }) => `${code} ${table}`).join() === `bulk-load ${TABLE}`,
+    is: ({ blockers }) => {
+      const others = blockers.filter(({ code }) => code !== 'verification');
+      return others.map(({ code, table }) => `${code} ${table}`).join() === `bulk-load ${TABLE}`;
+    },
   });
+  const isFound = seen.blockers.some(({ code }) => code === 'verification');
+  expect([seen.cutovers, seen.tables[0]?.verification?.differentRows]).toEqual([[], isFound ? 1 : 0]);
   await bench.hbase.cancelMigration(workflowId, { by: 'test' });
   await expect(bench.hbase.waitForMigration(workflowId)).rejects.toMatchObject({ cause: { type: 'cancelled' } });
   expect(await bench.findNewLeaks()).toEqual([]);
