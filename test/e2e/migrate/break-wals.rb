@@ -1,4 +1,4 @@
-# Usage: hbase org.jruby.Main --disable-gems break-wals.rb plant | remove FILE | load TABLE FAMILY ROW
+# Usage: hbase org.jruby.Main --disable-gems break-wals.rb plant | remove FILE | load TABLE FAMILY ROW | roll
 # plant: a file that is no WAL, among those of a live server and older than its newest; prints its path.
 # load: bulk-loads one cell, older than anything else in the table.
 require 'java'
@@ -36,10 +36,16 @@ def load(conf, files, root, args)
   files.delete(folder, true)
 end
 
+def roll(conf)
+  admin = org.apache.hadoop.hbase.client.ConnectionFactory.createConnection(conf).getAdmin
+  admin.getRegionServers.each { |server| admin.rollWALWriter(server) }
+end
+
 begin
   case action
   when 'plant' then plant(files, root)
   when 'remove' then files.delete(FS::Path.new(args[0]), false)
+  when 'roll' then roll(conf)
   when 'load' then load(conf, files, root, args)
   end
 rescue java.lang.Exception => e

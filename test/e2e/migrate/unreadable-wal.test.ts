@@ -12,6 +12,8 @@ const TABLE = 'badwal:t';
 test('watch: a bulk load behind a WAL that nobody can read is not cut over, and is seen when the WAL has gone', async () => {
   await using bench = await openSharedBench();
   await loadTables(bench.sandbox.clusters.old, [{ name: TABLE, regions: 2, rows: 200 }]);
+  // The regions have opened empty. A proof that read this in a WAL would compare them, and find the load without the watch.
+  await run(bench, 'roll');
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',
     target: 'new',
