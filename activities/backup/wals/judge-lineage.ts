@@ -73,12 +73,10 @@ function findEarliestMs({ was, now }: BrokenTable, events: ArchivedWal['tables']
   const closes = events.flatMap(({ closed, closedAtMs = [] }) =>
     closed.map((region, at) => ({ region, ms: closedAtMs[at] ?? 0 })),
   );
-  const firstCloses = [
-    ...Map.groupBy(
-      closes.filter(({ region }) => regions.has(region)),
-      ({ region }) => region,
-    ).values(),
-  ].map((ofRegion) => Math.min(...ofRegion.map(({ ms }) => ms)));
+  const byRegion = Map.groupBy(closes, ({ region }) => region);
+  const firstCloses = [...byRegion]
+    .filter(([region]) => regions.has(region))
+    .map(([, ofRegion]) => Math.min(...ofRegion.map(({ ms }) => ms)));
   if (firstCloses.length === 0) return 0;
   const isAltered = now !== undefined && now.families.join('\n') !== was.families.join('\n');
   const isRegionEmptied =
