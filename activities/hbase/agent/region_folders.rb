@@ -1,6 +1,8 @@
 module TemporalHBase
   # The folders of a table's regions, by which a restore in place decides what it keeps (HB125).
   class RegionFolders
+    NO_FAMILY = /\A(\.|recovered\.edits\z)/
+
     def initialize(cluster)
       @cluster = cluster
     end
@@ -28,8 +30,9 @@ module TemporalHBase
       {}
     end
 
+    # A file such as `recovered.edits/12.seqid` has the name of a reference too.
     def count_references(root, path)
-      families = root.children(path).select { |status| status.isDirectory && status.getPath.getName !~ /\A\./ }
+      families = root.children(path).select { |status| status.isDirectory && status.getPath.getName !~ NO_FAMILY }
       names = families.map { |family| root.children(family.getPath).map { |file| file.getPath.getName } }.flatten
       names.select { |name| region_server::StoreFileInfo.isReference(name) }.size
     end
