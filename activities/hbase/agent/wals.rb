@@ -65,7 +65,9 @@ module TemporalHBase
       server = HB::ServerName.valueOf(request.fetch('server'))
       @cluster.admin do |admin|
         next request.change { admin.flushRegionServer(server) } if admin.respond_to?(:flushRegionServer)
-        request.change { admin.getOnlineRegions(server).each { |region| admin.flushRegion(region.getRegionName) } }
+        # 1.x does not find the region of hbase:meta by its name, and that region has a WAL of its own.
+        regions = admin.getOnlineRegions(server).reject { |region| region.isMetaRegion }
+        request.change { regions.each { |region| admin.flushRegion(region.getRegionName) } }
       end
       nil
     end
