@@ -155,6 +155,7 @@ export async function deleteSnapshot(world: SnapshotWorld, name: string): Promis
 }
 
 export function alterSnapshot(world: SnapshotWorld, name: string, change: TableChange): void {
+  if (!name.startsWith('thb_')) throw hbaseFailed(world.state, `${name} is left alone: it is not a snapshot of a run`);
   const manifest = requireManifest(world, name);
   const table = Object.assign(buildTable(manifest.table, manifest.families), { attributes: manifest.attributes });
   const { families, attributes } = toChanged(world.state, table, change);

@@ -10,7 +10,7 @@ export async function retireWals(
   published: readonly TablePublication[],
 ): Promise<void> {
   const tables = published.filter(({ reusesRegions }) => reusesRegions).map(({ table }) => table);
-  if (tables.length === 0 || !patched('restore-retires-wals')) return;
+  if (!patched('restore-retires-wals') || tables.length === 0) return;
   try {
     await step('retireWals', { run: ref, tables }, { summary: 'retire the WALs from before the restore' });
   } catch (error) {
