@@ -5,7 +5,9 @@ import { quote, quoteArgv, UnquotableArgument } from '../../../../activities/ssh
 
 /** What a shell makes of a command line: each argument ended by NUL. */
 function argumentsSeenBy(shell: string, line: string): string[] {
-  const output = execFileSync(shell, ['-c', `printf '%s\\0' ${line}`], { encoding: 'buffer', timeout: 10_000 });
+  // If its input is a socket, as Node's pipes are, bash may take itself for a remote shell and run the user's .bashrc each time.
+  const options = { encoding: 'buffer', timeout: 10_000, stdio: ['ignore', 'pipe', 'pipe'] };
+  const output = execFileSync(shell, ['-c', `printf '%s\\0' ${line}`], options);
   return output.toString('utf8').split('\0').slice(0, -1);
 }
 
