@@ -1,3 +1,6 @@
+/** At INFO the NameNode writes a line for each request. That is nine tenths of a cluster's log, and costs processor time. */
+const AUDIT_LOG = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem.audit';
+
 /** Daemons log to stdout, which goes to a file; commands to stderr, as a real gateway's do. */
 export function getLogging(): Record<string, string> {
   return {
@@ -18,6 +21,8 @@ appender.console.layout.type = PatternLayout
 appender.console.layout.pattern = %d{ISO8601} %-5p [%t] %c{2}: %m%n
 logger.block.name = BlockStateChange
 logger.block.level = WARN
+logger.audit.name = ${AUDIT_LOG}
+logger.audit.level = WARN
 logger.zookeeper.name = org.apache.zookeeper
 logger.zookeeper.level = ERROR
 `;
@@ -31,6 +36,7 @@ log4j.appender.console.target=${target}
 log4j.appender.console.layout=org.apache.log4j.PatternLayout
 log4j.appender.console.layout.ConversionPattern=%d{ISO8601} %-5p [%t] %c{2}: %m%n
 log4j.logger.BlockStateChange=WARN
+log4j.logger.${AUDIT_LOG}=WARN
 log4j.logger.org.apache.zookeeper=ERROR
 `;
 }
