@@ -14,6 +14,8 @@ interface Schema extends Pick<TableDescription, 'attributes'> {
 
 /** Attributes that are not copied: they belong to the old cluster, or someone has set them only for a time. */
 const TABLE_LEFT_OUT = /^(READONLY|COMPACTION_ENABLED|IS_META|IS_ROOT|hbase\.store\.file-tracker\.impl)$/;
+/** What a table has without them. Any other value is a choice of its owner. */
+const USUAL_VALUES = { READONLY: 'false', COMPACTION_ENABLED: 'true', 'hbase.store.file-tracker.impl': 'DEFAULT' };
 /** Scope: what is imported is not shipped on by itself. The key is wrapped by the other cluster's master key. */
 const FAMILY_LEFT_OUT = /^(REPLICATION_SCOPE|ENCRYPTION_KEY)$/;
 
@@ -53,6 +55,7 @@ export function findUncarried({ attributes, families }: Pick<Schema, 'attributes
   const scoped = families.filter((family) => toRecordedScope(family) > 0);
   return [
     ...Object.keys(attributes).filter((key) => COPROCESSOR_ATTRIBUTE.test(key)),
+    ...Object.entries(USUAL_VALUES).flatMap(([key, usual]) => ((attributes[key] ?? usual) === usual ? [] : [key])),
     ...scoped.map(({ name }) => `REPLICATION_SCOPE of ${name}`),
   ];
 }

@@ -5,6 +5,8 @@ describe('recreateTable', () => {
   const exported = {
     attributes: {
       READONLY: 'true',
+      COMPACTION_ENABLED: 'false',
+      'hbase.store.file-tracker.impl': 'DEFAULT',
       SPLIT_POLICY: 'x',
       coprocessor$1: '|org.example.Observer|1|',
       thb_stale: 'run1',
@@ -30,6 +32,11 @@ describe('recreateTable', () => {
   });
 
   test('says what somebody may miss', () => {
-    expect(findUncarried(exported)).toEqual(['coprocessor$1', 'REPLICATION_SCOPE of d']);
+    expect(findUncarried(exported)).toEqual([
+      'coprocessor$1',
+      'READONLY',
+      'COMPACTION_ENABLED',
+      'REPLICATION_SCOPE of d',
+    ]);
   });
 });
