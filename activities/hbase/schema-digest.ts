@@ -58,6 +58,7 @@ const TABLE_IGNORED = new Set([
   'hbase.hstore.time.to.purge.deletes',
   'hbase.store.file-tracker.impl',
 ]);
+export const GROUP_ATTRIBUTE = 'hbase.rsgroup.name';
 export const COPROCESSOR_ATTRIBUTE = /^coprocessor\$\d+$/i;
 
 type Schema = Pick<TableDescription, 'durability' | 'coprocessors' | 'attributes' | 'families'>;

@@ -1,5 +1,6 @@
 import { splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
+import { GROUP_ATTRIBUTE } from '../hbase/schema-digest.ts';
 import type { RestoreTarget } from './restored-state.ts';
 
 interface NamespaceTarget extends Omit<RestoreTarget, 'table'> {
@@ -7,9 +8,6 @@ interface NamespaceTarget extends Omit<RestoreTarget, 'table'> {
   /** Whose namespace it is made after, if it is to be. */
   like?: HBaseCluster;
 }
-
-/** A group of region servers that the other cluster may not have. */
-const GROUP = 'hbase.rsgroup.name';
 
 /** Neither a restore nor a clone makes the namespace. Tables of one namespace come at the same time: the first wins. */
 export async function ensureNamespace({ cluster, record, table, like }: NamespaceTarget): Promise<void> {
@@ -27,6 +25,7 @@ async function readProperties(table: TableName, like: HBaseCluster | undefined):
   const found = await like?.readSurroundings([table]);
   const { namespace } = splitTableName(table);
   const described = found?.namespaces.find(({ name }) => name === namespace);
-  const { [GROUP]: _group, ...properties } = described?.properties ?? {};
+  // The other cluster may not have this group of region servers.
+  const { [GROUP_ATTRIBUTE]: _group, ...properties } = described?.properties ?? {};
   return properties;
 }

@@ -59,7 +59,10 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     run,
     tables,
     seen,
-    settledOnTarget: listSeen((table) => `schema-changed:${run.target}:${table}`),
+    settledOnTarget: new Set([
+      ...listSeen((table) => `schema-changed:${run.target}:${table}`),
+      ...(input.restored ?? []),
+    ]),
     scoped: new Set([...listSeen((table) => `schema-changed:${run.source}:${table}:scope`), ...(input.scoped ?? [])]),
     standing,
     described: {},

@@ -7,7 +7,7 @@ import { withoutStatistics } from '../../facts/phoenix.ts';
 import { resolveTables } from '../../facts/resolve-tables.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import { doesPeerMatch } from '../../hbase/peer-match.ts';
-import { withoutFamilies } from '../../hbase/schema-digest.ts';
+import { getSchemaDigest, GROUP_ATTRIBUTE, withoutFamilies } from '../../hbase/schema-digest.ts';
 import { inParallel } from '../../in-parallel.ts';
 
 export interface SchemaWatch {
@@ -15,7 +15,7 @@ export interface SchemaWatch {
   tables: readonly PlannedTable[];
   /** Keys that were told and not taken back. */
   seen: readonly string[];
-  /** Target tables that were seen as planned: before their restore they may be absent or differ. */
+  /** Target tables that are restored, or were seen as planned: before their restore they may be absent or differ. */
   settledOnTarget: Set<TableName>;
   /** Source tables that were seen with the scope that the run sets: the watch begins before that. */
   scoped: Set<TableName>;
@@ -40,12 +40,21 @@ export async function watchTargetSchemas(watch: SchemaWatch, target: HBaseCluste
 }
 
 async function describeAll(watch: SchemaWatch, side: Side, cluster: HBaseCluster): Promise<Descriptions> {
-  const rows = await inParallel({ items: watch.tables, limit: 8 }, async ({ table }) => {
-    return [table, await cluster.readTable(table)] as const;
+  const rows = await inParallel({ items: watch.tables, limit: 8 }, async (planned) => {
+    const now = await cluster.readTable(planned.table);
+    return [planned.table, now && side === 'target' ? withoutOwnGroup(watch, planned, now) : now] as const;
   });
   const found = new Map(rows);
   watch.described[side] = found;
   return found;
+}
+
+/** HBase 2.6 writes the region server group into the descriptor, also where the source keeps it elsewhere or has none. */
+function withoutOwnGroup(watch: SchemaWatch, planned: PlannedTable, onTarget: TableDescription): TableDescription {
+  const { [GROUP_ATTRIBUTE]: group, ...attributes } = onTarget.attributes;
+  const isOfSource = watch.described.source?.get(planned.table)?.attributes[GROUP_ATTRIBUTE] !== undefined;
+  if (group === undefined || isOfSource || onTarget.schemaDigest === planned.schemaDigest) return onTarget;
+  return { ...onTarget, attributes, schemaDigest: getSchemaDigest({ ...onTarget, attributes }) };
 }
 
 /** On a bad day no one wants to learn which tables came later. A peer counts, no matter who set it up. */

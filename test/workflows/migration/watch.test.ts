@@ -249,10 +249,13 @@ test('watch: a schema that is set back costs one whole compare of that table, an
   await env.withMigration(stubs, async (handle) => {
     const { blockers } = await until(handle, ({ phase }) => phase === 'awaiting-approval');
     expect(blockers).toMatchObject([{ code: 'schema-changed', table: 'shop:a' }]);
+    expect(blockers[0]?.fix).not.toContain('retryTable');
     isBack = true;
     await handle.result();
   });
   expect(stubs.names().filter((name) => name === 'takeSnapshot')).toHaveLength(2);
+  const looks = stubs.calls.filter(({ name }) => name === 'watchRun').map(({ input }) => input['restored']);
+  expect([looks[0], looks.at(-1)]).toEqual([[], ['shop:a', 'shop:b']]);
   const whole = stubs.calls.filter(({ name }) => name === 'compareTable').map(({ input }) => input['table']);
   expect(whole.slice(2)).toMatchObject([{ table: 'shop:a' }]);
   const renewed = stubs.calls.filter(({ name }) => name === 'compareTouchedRows').map(({ input }) => input['tables']);

@@ -12,6 +12,8 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   sinceMs: number;
   /** Tables that have the replication scope of the run since before this watch began. */
   scoped?: TableName[];
+  /** Tables whose copy was on the target before this watch began. */
+  restored?: TableName[];
   /** Event keys that were reported already, and not taken back. */
   seen: string[];
   /** Codes of findings: what was accepted of other peers before the start. */

@@ -104,7 +104,7 @@ export function takeEventBack(run: Run, gone: SeenEvent, standing: readonly Seen
   if (kind === 'schema-changed' && table !== undefined) {
     run.recompareTables.add(table);
     live.notice(
-      `${table} is compared whole again ${toNextCompare(run)}: a column family was removed for a time, and its cells are lost`,
+      `${table} is compared whole again ${toNextCompare(run)}: cells may have been lost while its schema was another one`,
     );
   }
 }
@@ -117,6 +117,8 @@ function isDoubtful({ kind, key, atMs }: SeenEvent): boolean {
 
 const FIXES = {
   'schema-changed': 'change it back, which lifts this, or retryTable to copy it again, or cutOverWithout',
+  // Another copy would have the new schema, which no preflight has judged and no approver has seen.
+  'source-schema-changed': 'change it back, which lifts this; or cutOverWithout, and migrate the table in another run',
   'peer-changed': 'set it back, which lifts this, or cancelMigration and start again',
   'schema-differs':
     'make both sides equal again, which lifts this; if the column families are others now, cancelMigration with {"dropTargetTables": true} and start again',
@@ -130,21 +132,25 @@ const FIXES = {
   'watch-blind': 'fix the cause; this is lifted as soon as the watch can read everything again',
 };
 
-function restate({ live }: Run, standing: readonly WatchEvent[]): void {
+function restate(run: Run, standing: readonly WatchEvent[]): void {
   const [first] = standing;
   if (first === undefined) return;
   const { kind, table } = first;
-  live.block({
+  run.live.block({
     code: kind,
     table,
     message: standing.map(({ message }) => message).join(' '),
-    fix: FIXES[toFix(standing, live.status.standing)],
+    fix: FIXES[toFix(standing, run)],
   });
 }
 
-function toFix(standing: readonly WatchEvent[], isReplication = false): keyof typeof FIXES {
+function toFix(standing: readonly WatchEvent[], { live, ref }: Run): keyof typeof FIXES {
+  const isReplication = live.status.standing === true;
   const kind = standing[0]?.kind as keyof typeof FIXES;
   const hasKey = (end: string): boolean => standing.some(({ key }) => key.endsWith(end));
   if (kind === 'peer-changed' && hasKey(':removed')) return isReplication ? 'peer-lost' : 'peer-removed';
-  return kind === 'schema-changed' && isReplication && !hasKey(':scope') ? 'schema-differs' : kind;
+  if (kind !== 'schema-changed') return kind;
+  if (isReplication) return hasKey(':scope') ? kind : 'schema-differs';
+  const isOnSource = standing.some(({ key, table }) => key === `schema-changed:${ref.source}:${table}`);
+  return isOnSource ? 'source-schema-changed' : kind;
 }

@@ -8,6 +8,7 @@ import { describePlace, hasEnded, isCancelled, isStopped, toCause } from '../wor
 import type { WatchMemory } from '../../contract/migration/carried-run.ts';
 import type { MigrationPlan } from '../../contract/migration/plan.ts';
 import type { SeenEvent, StandingWatch, WatchEvent } from '../../contract/migration/run-watch.ts';
+import type { TablePhase } from '../../contract/migration/status.ts';
 
 /**
  * Watches both clusters beside the work: one heartbeating step that returns when a decision changes, so that days of
@@ -83,6 +84,7 @@ export class Watch {
       sinceMs: Date.parse(plan.createdAt),
       // A copy begins after the scope was set. If someone removes it while no watch looks, it is seen all the same.
       scoped: live.status.tables.flatMap(({ table, attempts }) => (attempts > 0 ? [table] : [])),
+      restored: live.status.tables.flatMap(({ table, phase }) => (ON_TARGET.has(phase) ? [table] : [])),
       seen: this.#memory.seen.map(({ key }) => key),
       loadedUntilMs,
       accepted: plan.findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
@@ -193,6 +195,8 @@ export class Watch {
     });
   }
 }
+
+const ON_TARGET: ReadonlySet<TablePhase> = new Set(['restored', 'verified', 'mismatch']);
 
 const AGAIN: RetryPause = { leastMs: 10_000, mostMs: 600_000 };
 const AGAIN_FIX = 'fix the cause, or start a worker; the watch starts again by itself, or at once when you send resume';

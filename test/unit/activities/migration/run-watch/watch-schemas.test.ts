@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { getSchemaDigest } from '../../../../../activities/hbase/schema-digest.ts';
 import { watchSourceSchemas, watchTargetSchemas } from '../../../../../activities/migration/run-watch/watch-schemas.ts';
 import { createStepsFixture, PEER, PEER_ID, TABLE, type StepsFixture } from '../../steps/steps-fixture.ts';
 
@@ -37,4 +38,18 @@ test('a new table that matches a standing replication: is told until a peer ship
   const peer = { ...PEER, id: `${PEER_ID}_2`, tables: [{ table: 'later', families: ['f'] }] };
   await fixture.settle(cluster.addPeer(peer));
   expect(await look(fixture, ['*', TABLE])).toEqual([]);
+});
+
+test('a region server group that only the descriptor on the target names: is no change of the schema', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  const schemaDigest = getSchemaDigest((await fixture.settle(fixture.old.cluster.readTable(TABLE)))!);
+  const seen = { settledOnTarget: new Set([TABLE]), scoped: new Set<string>(), seen: [], described: {} };
+  const watch = { run: fixture.run, tables: [{ ...fixture.table, schemaDigest }], ...seen };
+  const lookAfter = async (attributes: Record<string, string>) => {
+    await fixture.settle(fixture.new.cluster.alterTable(TABLE, { attributes }));
+    return fixture.settle(watchTargetSchemas(watch, fixture.new.cluster));
+  };
+  expect(await lookAfter({ 'hbase.rsgroup.name': 'gold' })).toEqual([]);
+  expect(await lookAfter({ MAX_FILESIZE: '12345678' })).toMatchObject([{ kind: 'schema-changed' }]);
 });

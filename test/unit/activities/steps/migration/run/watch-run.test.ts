@@ -62,6 +62,19 @@ describe('watchRun', () => {
     });
   });
 
+  test('a restored table that has another schema already when the watch begins: is reported', async () => {
+    const fixture = await createStepsFixture();
+    await fixture.replicate();
+    const look = async () => {
+      const input = { ...toInput(fixture), restored: [TABLE], once: true };
+      const { events = [] } = await fixture.settle(watchRun.run(input, fixture.stepWorld));
+      return events.map(({ key }) => key);
+    };
+    expect(await look()).toEqual([]);
+    await fixture.settle(fixture.new.cluster.alterTable(TABLE, { ttlSeconds: { d: 60 } }));
+    expect(await look()).toEqual([`schema-changed:new:${TABLE}`]);
+  });
+
   test('each look at the disk: shown as metrics of the run, with when it is full, and 0 while it does not fill', async () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
