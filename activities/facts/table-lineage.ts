@@ -108,15 +108,16 @@ export function parseDescriptorFile(file: string): { number: number; writtenMs: 
 /**
  * What has happened to a table without a trace in its WALs.
  *
- * - Every region is another one: it was truncated or created again, unless the file of the descriptor is still the same one,
- *   as it is after splits and merges.
+ * - Every region is another one: it was truncated or created again. Splits and merges do that too, but they neither write
+ *   the file of the descriptor nor disable the table.
  * - The file of the descriptor is another one, and the descriptor says the same, or the table was disabled in between:
  *   someone restored a snapshot, which may be one of an older schema (HB42).
  */
 export function findChange(was: TableLineage, now: TableLineage): LineageChange | undefined {
   const kept = new Set(was.regions);
   const isSameFile = was.descriptorFile !== undefined && was.descriptorFile === now.descriptorFile;
-  if (!isSameFile && was.regions.length > 0 && !now.regions.some((region) => kept.has(region))) {
+  const stayedEnabled = was.stateMs !== undefined && was.stateMs === now.stateMs;
+  if (!isSameFile && !stayedEnabled && was.regions.length > 0 && !now.regions.some((region) => kept.has(region))) {
     return { kind: 're-created', why: 'all its regions are new: it was truncated, or dropped and created again' };
   }
   if (was.families.join('\n') !== now.families.join('\n')) {

@@ -159,6 +159,8 @@ export const walCopy = fileCopy.extend({
       lastMs: count,
       /** Rows of bulk loads are not in a WAL (H41). */
       bulkLoadFiles: count,
+      firstLoadMs: count.optional(),
+      lastLoadMs: count.optional(),
       /** Encoded names of regions that opened or closed while it was written. */
       opened: texts,
       closed: texts,

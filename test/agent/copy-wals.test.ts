@@ -43,9 +43,10 @@ test.each(['1.7.1', '2.4.17', '2.6.1'] as const)(
       const [every, none, long, torn, header, empty] = told.map(({ first }) => first);
       const region = '0123456789abcdef0123456789abcdef';
       const silent = { bulkLoadFiles: 0, opened: [], closed: [] };
+      const loads = { firstLoadMs: 1_700_000_000_040, lastLoadMs: 1_700_000_000_040 };
       expect(every).toMatchObject({ entries: 8, firstMs: 1_700_000_000_010, lastMs: 1_700_000_000_080 });
       expect(every!.tables).toMatchObject([
-        { table: 'shop:a', edits: 2, bulkLoadFiles: 3, opened: [region], closed: [] },
+        { table: 'shop:a', edits: 2, bulkLoadFiles: 3, ...loads, opened: [region], closed: [] },
         { table: 'b', edits: 1, ...silent },
         { table: 'shop:c', edits: 0, bulkLoadFiles: 0, opened: [region], closed: [region] },
       ]);

@@ -118,12 +118,14 @@ export async function copyWal(world: SnapshotWorld, copy: FileToCopy): Promise<W
 
 function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][number] {
   const times = entries.map(({ atMs }) => atMs);
+  const loadTimes = entries.filter(({ bulkLoadFiles }) => bulkLoadFiles > 0).map(({ atMs }) => atMs);
   return {
     table,
     edits: entries.filter(({ cells }) => cells.length > 0).length,
     firstMs: Math.min(...times),
     lastMs: Math.max(...times),
     bulkLoadFiles: entries.reduce((sum, { bulkLoadFiles }) => sum + bulkLoadFiles, 0),
+    ...(loadTimes.length > 0 && { firstLoadMs: Math.min(...loadTimes), lastLoadMs: Math.max(...loadTimes) }),
     opened: [],
     closed: [],
   };

@@ -43,6 +43,7 @@ export type InstantAnswer =
   | { refused: string; choices: { table: TableName; intervals: RestorableInterval[] }[] };
 
 const NAMED = 3;
+const NAMED_TABLES = 10;
 
 /**
  * The stretches that are covered without a gap. A tick goes on from the one that it names, as long as that one is
@@ -93,9 +94,9 @@ export function findBreaks({ ticks, wals }: Pick<ChainFacts, 'ticks' | 'wals'>, 
   const loads = wals.flatMap(({ tables, name }) =>
     tables
       .filter((one) => one.table === table && one.bulkLoadFiles > 0)
-      .map(({ firstMs, lastMs, bulkLoadFiles }): ChainBreak => {
+      .map(({ firstMs, lastMs, firstLoadMs = firstMs, lastLoadMs = lastMs, bulkLoadFiles }): ChainBreak => {
         const why = `${bulkLoadFiles} files were bulk-loaded, whose rows are in no WAL (${name})`;
-        return { table, kind: 'bulk-load', fromMs: firstMs, toMs: lastMs, why };
+        return { table, kind: 'bulk-load', fromMs: firstLoadMs, toMs: lastLoadMs, why };
       }),
   );
   return [...seen, ...loads].toSorted((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
@@ -170,15 +171,20 @@ function explainRefusal(
     reaches,
   }: { tables: readonly TableName[]; toMs: number; backup: BackupId | undefined; reaches: BaseReach[][] },
 ): string {
-  const at = tables.findIndex((_, index) => reaches[index]?.length === 0);
-  const table = tables[at];
-  if (table === undefined) {
+  const unreached = tables.filter((_, index) => reaches[index]?.length === 0);
+  if (unreached.length === 0) {
     const which =
       backup === undefined
         ? 'no single backup can bring all these tables'
         : `backup ${backup} cannot bring these tables`;
     return `${which} to ${toIso(toMs)}`;
   }
+  const reasons = unreached.slice(0, NAMED_TABLES).map((table) => explainUnreached(facts, table, toMs));
+  const more = unreached.length - reasons.length;
+  return [...reasons, ...(more > 0 ? [`and ${more} more tables`] : [])].join(';\n');
+}
+
+function explainUnreached(facts: ChainFacts, table: TableName, toMs: number): string {
   const all = findReaches(facts, table);
   const near = all.filter(({ fromMs }) => fromMs <= toMs).at(-1);
   if (near) return `${table}: ${near.endsBy}`;

@@ -19,6 +19,8 @@ final class WalRange {
     private long firstMs = Long.MAX_VALUE;
     private long lastMs = Long.MIN_VALUE;
     private long bulkLoadFiles;
+    private long firstLoadMs = Long.MAX_VALUE;
+    private long lastLoadMs = Long.MIN_VALUE;
     /** Encoded names of regions, quoted. */
     private final List<String> opened = new ArrayList<>();
     private final List<String> openedEmpty = new ArrayList<>();
@@ -45,7 +47,7 @@ final class WalRange {
       firstMs = Math.min(firstMs, found.firstMs);
       lastMs = Math.max(lastMs, found.lastMs);
       told.add("{\"table\":\"" + each.getKey().getNameAsString() + "\",\"edits\":" + found.edits
-          + tellTimes(found.firstMs, found.lastMs) + ",\"bulkLoadFiles\":" + found.bulkLoadFiles
+          + tellTimes(found.firstMs, found.lastMs) + ",\"bulkLoadFiles\":" + found.bulkLoadFiles + tellLoadTimes(found)
           + ",\"opened\":" + found.opened + ",\"closed\":" + found.closed
           + ",\"openedEmpty\":" + found.openedEmpty + ",\"closedAtMs\":" + found.closedAtMs + "}");
     }
@@ -56,8 +58,17 @@ final class WalRange {
     return ",\"firstMs\":" + firstMs + ",\"lastMs\":" + lastMs;
   }
 
+  private static String tellLoadTimes(OfTable found) {
+    return found.bulkLoadFiles == 0 ? "" : ",\"firstLoadMs\":" + found.firstLoadMs + ",\"lastLoadMs\":" + found.lastLoadMs;
+  }
+
   private static void add(OfTable found, WalEntries entry, Cell marker) throws IOException {
-    found.bulkLoadFiles += entry.countLoaded(marker);
+    long loaded = entry.countLoaded(marker);
+    if (loaded > 0) {
+      found.bulkLoadFiles += loaded;
+      found.firstLoadMs = Math.min(found.firstLoadMs, entry.writtenMs);
+      found.lastLoadMs = Math.max(found.lastLoadMs, entry.writtenMs);
+    }
     Object event = entry.describe(marker, "getRegionEventDescriptor");
     if (event == null) return;
     boolean isOpened = WalEntries.isOpening(event);

@@ -8,6 +8,9 @@ const archivedWalTable = z.looseObject({
   firstMs: ms,
   lastMs: ms,
   bulkLoadFiles: size,
+  /** The server's clock at the first and the last bulk load. Absent without one, and up to 0.2.0. */
+  firstLoadMs: ms.optional(),
+  lastLoadMs: ms.optional(),
   /** Encoded names of regions that opened or closed while it was written. */
   opened: names,
   closed: names,

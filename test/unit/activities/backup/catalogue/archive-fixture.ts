@@ -20,9 +20,10 @@ export function walOf(changes: Partial<ArchivedWal> = {}): ArchivedWal {
 /** A WAL with edits of one table between two times. */
 export function writtenWal(
   name: string,
-  { firstMs, lastMs, table = 'shop:a', bulkLoadFiles = 0 }: WrittenWal,
+  { firstMs, lastMs, table = 'shop:a', bulkLoadFiles = 0, loadedMs }: WrittenWal,
 ): ArchivedWal {
-  const tables = [{ table, edits: 1, firstMs, lastMs, bulkLoadFiles, opened: [], closed: [] }];
+  const loads = { bulkLoadFiles, ...(loadedMs !== undefined && { firstLoadMs: loadedMs, lastLoadMs: loadedMs }) };
+  const tables = [{ table, edits: 1, firstMs, lastMs, ...loads, opened: [], closed: [] }];
   return walOf({ name, startedMs: firstMs, entries: 1, firstMs, lastMs, tables });
 }
 
@@ -31,6 +32,7 @@ export interface WrittenWal {
   lastMs: number;
   table?: string;
   bulkLoadFiles?: number;
+  loadedMs?: number;
 }
 
 export function tickOf(changes: Partial<ArchiveTick> = {}): ArchiveTick {

@@ -21,7 +21,12 @@ describe('findBreaks', () => {
   test.each<[string, Partial<TableLineage>, string[]]>([
     ['nothing', {}, []],
     ['a split of every region', { regions: ['r3', 'r4', 'r5'] }, []],
-    ['a truncate', { regions: ['r3'], descriptorFile: '.tableinfo.0000000001@9' }, ['re-created']],
+    ['a truncate', { regions: ['r3'], descriptorFile: '.tableinfo.0000000001@9', stateMs: 9 }, ['re-created']],
+    [
+      'an alter, and a merge of all regions',
+      { descriptor: 'y', descriptorFile: '.tableinfo.0000000002@9', regions: ['r3'] },
+      [],
+    ],
     ['an alter', { descriptor: 'y', schema: 't', descriptorFile: '.tableinfo.0000000002@9' }, []],
     ['a table that was disabled for a while', { stateMs: 9 }, []],
     [
@@ -40,7 +45,7 @@ describe('findBreaks', () => {
   });
 
   test('where the file of the descriptor cannot be seen, all new regions count as made again', () => {
-    const { descriptorFile: _unseen, ...blind } = WAS;
+    const { descriptorFile: _unseen, stateMs: _unknown, ...blind } = WAS;
     expect(kindsOf([blind], [{ ...blind, regions: ['r3'] }])).toEqual(['re-created']);
     expect(kindsOf([blind], [{ ...blind, regions: ['r1', 'r3'] }])).toEqual([]);
   });

@@ -90,6 +90,16 @@ describe('findIntervals', () => {
     ],
     ['a break within the base', { ticks: ticksAt([100, 200, 300, 400], { 1: { breaks: [breakAt(130, 140)] } }) }, []],
     ['a bulk load', { wals: [writtenWal('w1', { firstMs: 210, lastMs: 220, bulkLoadFiles: 2 })] }, [[160, 209]]],
+    [
+      'a bulk load of a known time',
+      { wals: [writtenWal('w1', { firstMs: 100, lastMs: 220, bulkLoadFiles: 2, loadedMs: 215 })] },
+      [[160, 214]],
+    ],
+    [
+      'a bulk load before the base, in a WAL that goes on after it',
+      { wals: [writtenWal('w1', { firstMs: 100, lastMs: 220, bulkLoadFiles: 2, loadedMs: 105 })] },
+      [[160, 400]],
+    ],
     ['two bases of one chain', { backups: [baseOf(1, [120, 150]), baseOf(2, [220, 230])] }, [[160, 400]]],
   ])('%s', (_, changes, expected) => {
     expect(ends(factsOf(changes))).toEqual(expected);
@@ -97,6 +107,13 @@ describe('findIntervals', () => {
 });
 
 describe('judgeInstant', () => {
+  test('names every table that does not reach the time', () => {
+    const answer = judgeInstant(factsOf({}), { tables: ['shop:x', TABLE, 'shop:y'], toMs: 300 });
+    expect(answer).toMatchObject({
+      refused: expect.stringMatching(/^shop:x: no undamaged .*;\nshop:y: no undamaged .*$/),
+    });
+  });
+
   test('takes the newest base, and the WALs from its start on', () => {
     const facts = factsOf({ backups: [baseOf(1, [120, 150]), baseOf(2, [262, 270])] });
     const answer = judgeInstant(facts, { tables: [TABLE], toMs: 300 });
