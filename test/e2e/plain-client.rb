@@ -1,5 +1,5 @@
-# Runs in HBase's shell, and shares no code with the product. It carries out one line of its input after another, and answers
-# each with a line that begins with ANSWER or ERROR.
+# Runs in HBase's shell, and shares no code with the product. Each line of its input has a number and a command, which runs in a
+# thread of its own. The answer is a line that begins with ANSWER or ERROR and that number.
 require 'digest'
 
 def plain_connection
@@ -63,15 +63,17 @@ def family(name, wanted)
   "TTL #{found.getTimeToLive}, VERSIONS #{found.getMaxVersions}, #{found.getCompressionType}"
 end
 
-def serve_lines(scope)
-  $stdin.each_line do |line|
-    $stdout.puts "\nANSWER #{scope.eval(line).to_s.tr("\n", ' ')}"
-  rescue StandardError, SyntaxError, java.lang.Throwable => e
-    $stdout.puts "\nERROR #{e.class}: #{e.message.to_s.tr("\n", ' ')}"
-  ensure
+def answer(command)
+  ['ANSWER', instance_eval(command).to_s]
+rescue StandardError, SyntaxError, java.lang.Throwable => e
+  ['ERROR', "#{e.class}: #{e.message}"]
+end
+
+$stdin.each_line do |line|
+  Thread.new(*line.split(' ', 2)) do |number, command|
+    kind, text = answer(command)
+    $stdout.write "\n#{kind} #{number} #{text.tr("\r\n", '  ')}\n"
     $stdout.flush
   end
 end
-
-serve_lines(binding)
 exit 0

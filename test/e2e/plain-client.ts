@@ -6,9 +6,15 @@ import { fileURLToPath } from 'node:url';
 
 const SCRIPT = fileURLToPath(new URL('plain-client.rb', import.meta.url));
 
+/** A command has raised an error. The shell is still open. */
+export class ShellError extends Error {}
+
 /** HBase's own shell, which stays open. It changes tables as an operator does, and judges them without the product. */
 export interface PlainClient extends AsyncDisposable {
-  /** Runs commands of the shell or of plain-client.rb, one after another, and returns the value of the last one. */
+  /**
+   * Runs commands of the shell or of plain-client.rb, one after another, and returns the value of the last one. Several calls
+   * run side by side.
+   */
   run(...lines: string[]): Promise<string>;
   /** Every visible version of every cell, as `row/family:qualifier/timestamp=value`. */
   readCells(table: string): Promise<string[]>;
@@ -19,15 +25,23 @@ export function openPlainClient({ binDir }: { binDir: string }): PlainClient {
   const closed = once(shell, 'close');
   let log = '';
   shell.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-2_000)));
-  const output = createInterface(shell.stdout)[Symbol.asyncIterator]();
+  const waiting = new Map<string, (answer: [kind: string, text: string]) => void>();
+  createInterface(shell.stdout).on('line', (line) => {
+    const [, kind = '', number = '', text = ''] = /^(ANSWER|ERROR) (\d+) (.*)$/s.exec(line) ?? [];
+    waiting.get(number)?.([kind, text]);
+    waiting.delete(number);
+  });
+  let lastNumber = 0;
 
   async function ask(line: string): Promise<string> {
-    shell.stdin.write(`${line}\n`);
-    for (let read = await output.next(); read.done !== true; read = await output.next()) {
-      if (read.value.startsWith('ANSWER ')) return read.value.slice('ANSWER '.length);
-      if (read.value.startsWith('ERROR ')) throw new Error(`${line}: ${read.value}`);
-    }
-    throw new Error(`The shell ended at "${line}": ${log}`);
+    const number = String((lastNumber += 1));
+    const answered = new Promise<[kind: string, text: string]>((resolve) => waiting.set(number, resolve));
+    shell.stdin.write(`${number} ${line}\n`);
+    const answer = await Promise.race([answered, closed.then(() => undefined)]);
+    if (answer === undefined) throw new Error(`The shell ended at "${line}": ${log}`);
+    const [kind, text] = answer;
+    if (kind === 'ERROR') throw new ShellError(`${line}: ${text}`);
+    return text;
   }
 
   async function run(...lines: string[]): Promise<string> {
