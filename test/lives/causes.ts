@@ -1,0 +1,84 @@
+/** The reasons for which the product may refuse or hold a table, and how a plain client knows that one is true. */
+import type { Subject } from './subject.ts';
+
+export interface Cause {
+  name: string;
+  /** What the product says, as `code: message`, and for a blocker also its fix. */
+  says: RegExp;
+  isTrue(subject: Subject): boolean;
+  /** What the product advises. Without it, the table is left out. */
+  advice?: Advice;
+}
+
+export interface Advice {
+  /** The owner ends the state in which the table rests. */
+  endsRest?: true;
+  /** The owner gives the table the schema that it had when the run began. */
+  changesBack?: true;
+  /** Fields that the next request gets. */
+  request?: object;
+}
+
+const hasEverSet = ({ states }: Subject, attribute: string): boolean =>
+  states.some(({ settings }) =>
+    Object.entries(settings).some(([key, value]) => key.endsWith(attribute) && value === 'true'),
+  );
+
+const wasUpset = (subject: Subject): boolean =>
+  subject.hasHad('alters', 'disables', 'changes-families', 'replaces-files', 'loads-files');
+
+const wasAltered = (subject: Subject): boolean => subject.hasHad('alters', 'changes-families', 'replaces-files');
+
+const AGAIN: Advice = {};
+
+/** The first one that fits counts. */
+const CAUSES: readonly Cause[] = [
+  { name: 'MOB', says: /MOB/, isTrue: (subject) => hasEverSet(subject, ':IS_MOB') },
+  {
+    name: 'NEW_VERSION_BEHAVIOR',
+    says: /NEW_VERSION_BEHAVIOR/,
+    isTrue: (subject) => hasEverSet(subject, ':NEW_VERSION_BEHAVIOR'),
+  },
+  { name: 'disabled', says: /is disabled/, isTrue: ({ last }) => !last.isEnabled, advice: { endsRest: true } },
+  {
+    name: 'READONLY',
+    says: /^table\.read-only/,
+    isTrue: ({ last }) => last.settings['READONLY'] === 'true',
+    advice: { endsRest: true },
+  },
+  {
+    name: 'SKIP_WAL',
+    says: /^table\.skip-wal/,
+    isTrue: ({ last }) => last.settings['DURABILITY'] === 'SKIP_WAL',
+    advice: { endsRest: true },
+  },
+  { name: 'a bulk load', says: /^restore\.instant.*bulk/s, isTrue: (subject) => subject.hasHad('loads-files') },
+  {
+    name: 'other families',
+    says: /^restore\.instant.*famil/s,
+    isTrue: (subject) => subject.hasHad('changes-families'),
+  },
+  { name: 'other files', says: /^restore\.instant/, isTrue: (subject) => subject.hasHad('replaces-files') },
+  {
+    name: 'a broken chain of exports',
+    says: /^export\.new-base/,
+    isTrue: (subject) => subject.hasHad('changes-families', 'replaces-files'),
+    advice: { request: { newBase: true } },
+  },
+  { name: 'a bulk load', says: /^bulk-load/, isTrue: (subject) => subject.hasHad('loads-files'), advice: AGAIN },
+  { name: 'another copy', says: /^schema-changed.*retryTable/, isTrue: wasAltered, advice: AGAIN },
+  { name: 'another schema', says: /^schema-changed/, isTrue: wasAltered, advice: { changesBack: true } },
+  { name: 'a dropped table', says: /^table-dropped/, isTrue: (subject) => subject.hasHad('replaces-files') },
+  { name: 'rows that differ', says: /^verification/, isTrue: wasUpset, advice: AGAIN },
+  // The table was altered, disabled or dropped just when a step needed it.
+  {
+    name: 'a change during the run',
+    says: /^(?:hbase\.|job\.failed|table-quarantined)/,
+    isTrue: wasUpset,
+    advice: AGAIN,
+  },
+];
+
+export function findTrueCause(subject: Subject, said: string): Cause | undefined {
+  return CAUSES.find((cause) => cause.says.test(said) && cause.isTrue(subject));
+}

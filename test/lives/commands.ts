@@ -1,0 +1,23 @@
+import type { Round } from './round.ts';
+import { drill, expire, restoreElsewhere, restoreInPlace, restoreInstant, restoreSnapshot } from './rounds/backups.ts';
+import { compare, copy, exportAndImport } from './rounds/copies.ts';
+import { migrate, replicate } from './rounds/migrations.ts';
+
+/** What a round can try. Each ends the lives that are not right, and leaves the others open. */
+export const COMMANDS = {
+  snapshot: restoreSnapshot,
+  migrate,
+  'restore-in-place': restoreInPlace,
+  'restore-instant': restoreInstant,
+  compare,
+  replicate,
+  'restore-elsewhere': restoreElsewhere,
+  'export-import': exportAndImport,
+  copy,
+  drill,
+  expiry: expire,
+} as const satisfies Record<string, (round: Round) => Promise<void>>;
+
+export type CommandName = keyof typeof COMMANDS;
+
+export const COMMAND_NAMES = Object.keys(COMMANDS) as CommandName[];

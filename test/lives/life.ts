@@ -1,0 +1,90 @@
+/** The story of one table as plain data: how it is drawn, how it becomes smaller, and how it reads in HBase's shell. */
+import fc from 'fast-check';
+import { DAMAGES, type EventKind, EVENTS, type Rest, RESTS } from './events.ts';
+import { APPLICATIONS, type ApplicationSchema, type Setting, SETTINGS } from './schemas.ts';
+
+export interface DrawnSetting {
+  setting: Setting;
+  /** It chooses the family and the value. */
+  n: number;
+}
+
+export interface DrawnEvent {
+  kind: EventKind;
+  n: number;
+}
+
+/** `during` happens while the first command runs, and `after` between it and the command that uses its result. */
+export const PHASES = ['before', 'during', 'after'] as const;
+export type Phase = (typeof PHASES)[number];
+
+export interface Life extends Record<Phase, DrawnEvent[]> {
+  application: ApplicationSchema | undefined;
+  settings: DrawnSetting[];
+  isPresplit: boolean;
+  rest: Rest | undefined;
+  damage: { how: (typeof DAMAGES)[number]; index: number } | undefined;
+}
+
+export type Line = '2.4' | '2.6';
+
+const NUMBER = fc.integer({ min: 1, max: 90 });
+
+const weighted = <T extends { weight?: number }>(choices: readonly T[]): fc.Arbitrary<T> =>
+  fc.oneof(...choices.map((choice) => ({ weight: choice.weight ?? 1, arbitrary: fc.constant(choice) })));
+
+const oneIn = <T>(count: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
+  fc.oneof({ weight: count - 1, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary });
+
+function anyLife(line: Line): fc.Arbitrary<Life> {
+  const event = fc.record({ kind: weighted(EVENTS.filter(({ needs = line }) => needs === line)), n: NUMBER });
+  return fc.record({
+    application: oneIn(5, fc.constantFrom(...APPLICATIONS)),
+    settings: fc.uniqueArray(fc.record({ setting: weighted(SETTINGS), n: NUMBER }), {
+      maxLength: 5,
+      selector: ({ setting }) => setting.name,
+    }),
+    isPresplit: fc.constantFrom(true, true, true, false),
+    before: fc.array(event, { maxLength: 6 }),
+    rest: oneIn(10, fc.constantFrom<Rest>(...Object.values(RESTS))),
+    during: fc.array(event, { maxLength: 4 }),
+    after: fc.array(event, { maxLength: 5 }),
+    // Half of the damage goes to the oldest cell, which a compare is most likely to leave out.
+    damage: fc.option(fc.record({ how: fc.constantFrom(...DAMAGES), index: fc.oneof(fc.constant(0), NUMBER) }), {
+      nil: undefined,
+      freq: 4,
+    }),
+  });
+}
+
+export function drawLives({ seed, count, line }: { seed: number; count: number; line: Line }): Life[] {
+  return fc.sample(anyLife(line), { seed, numRuns: count, unbiased: true });
+}
+
+const PLAIN_FAMILIES = { a: '', b: '' };
+
+/** The lines that create the table and give it its first rows. */
+export function toCreation({ application, settings, isPresplit }: Life): string[] {
+  const valuesOf = (drawn: DrawnSetting[]) => drawn.map(({ setting: { values }, n }) => values[n % values.length]);
+  const toGroup = (parts: (string | undefined)[]) => `{ ${parts.filter(Boolean).join(', ')} }`;
+  const families = Object.entries(application?.families ?? PLAIN_FAMILIES).map(([name, published], index, all) => {
+    const own = settings.filter(
+      ({ setting, n }) => setting.on === 'family' && Math.floor(n / 10) % all.length === index,
+    );
+    return toGroup([`NAME => '${name}'`, published, ...valuesOf(own)]);
+  });
+  const ofTable = valuesOf(settings.filter(({ setting }) => setting.on === 'table')).map((value) => toGroup([value]));
+  const splits = isPresplit ? ["{ SPLITS => ['r030', 'r060'] }"] : [];
+  return [`create ${['$T', ...families, ...ofTable, ...splits].join(', ')}`, "put_rows $T, 1..90, 'v'"];
+}
+
+/** The parts that a life can do without, each as a function that takes it out. */
+export function listRemovals(life: Life): ((from: Life) => Life)[] {
+  const ofLists = (['settings', ...PHASES] as const).flatMap((key) =>
+    life[key].map((part) => (from: Life) => ({ ...from, [key]: from[key].filter((other) => other !== part) })),
+  );
+  const ofOptions = (['application', 'rest', 'damage'] as const)
+    .filter((key) => life[key] !== undefined)
+    .map((key) => (from: Life) => ({ ...from, [key]: undefined }));
+  return [...ofLists, ...ofOptions];
+}

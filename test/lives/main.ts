@@ -1,0 +1,97 @@
+/** `npm run lives`: plays rounds of random table lives on real clusters. test/README.md explains it. */
+import { randomInt } from 'node:crypto';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { z } from 'zod';
+import * as today from '../../sandbox/index.ts';
+import { durationSchema } from '../../workflows/contract/requests/duration.ts';
+import { checkOutRelease, type Release, RELEASES } from '../support/releases.ts';
+import { COMMAND_NAMES } from './commands.ts';
+import { drawRound, hasFailed, playRound, shrink } from './play.ts';
+import { formatRound, formatStory, formatSummary, type Played } from './report.ts';
+import type { Stage } from './round.ts';
+import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
+
+const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--release 0.2.0] [--no-shrink]`;
+
+const count = z.coerce.number().int().min(1);
+const optionsSchema = z.object({
+  seed: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .default(() => randomInt(1_000_000_000)),
+  for: durationSchema({ least: '1s', most: '7d' }).optional(),
+  rounds: count.optional(),
+  lives: count.max(100).default(16),
+  parallel: count.default(2),
+  command: z.array(z.enum(COMMAND_NAMES)).default(COMMAND_NAMES),
+  release: z.enum(Object.keys(RELEASES) as Release[]).optional(),
+  'no-shrink': z.boolean().default(false),
+});
+type Options = z.output<typeof optionsSchema>;
+
+function parseOptions(): Options {
+  const text = { type: 'string' } as const;
+  const options = {
+    seed: text,
+    for: text,
+    rounds: text,
+    lives: text,
+    parallel: text,
+    release: text,
+    command: { ...text, multiple: true },
+    'no-shrink': { type: 'boolean' },
+  } as const;
+  const parsed = optionsSchema.safeParse(parseArgs({ options }).values);
+  if (parsed.success) return parsed.data;
+  console.error(`${z.prettifyError(parsed.error)}\n${USAGE}`);
+  return process.exit(2);
+}
+
+/** A round that has begun is played to its end, also beyond `--for`. */
+async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
+  const endMs = Date.now() + (options.for ?? Infinity);
+  const lastSeed = options.seed + (options.rounds ?? (options.for === undefined ? 1 : Infinity)) - 1;
+  const played: Played[] = [];
+  let seed = options.seed;
+  async function playOn(): Promise<void> {
+    while (seed <= lastSeed && Date.now() < endMs) {
+      const draw = drawRound(seed++, { commands: options.command, count: options.lives });
+      const startMs = Date.now();
+      const round = { draw, subjects: await playRound(stage, draw) };
+      played.push(round);
+      console.log(`${formatRound(round)} (${Math.round((Date.now() - startMs) / 1000)} s)`);
+      const failed = round.subjects.filter(hasFailed);
+      for (const subject of failed) console.log(formatStory(subject));
+      if (failed[0] && !options['no-shrink'])
+        console.log(`Shrunk, ${formatStory(await shrink(stage, draw, failed[0]))}`);
+    }
+  }
+  await Promise.all(Array.from({ length: options.parallel }, playOn));
+  return played;
+}
+
+async function openSandbox(stack: AsyncDisposableStack): Promise<today.SandboxDescription> {
+  const stateDir = process.env['SANDBOX_STATE_DIR'];
+  if (stateDir === undefined) return stack.use(await today.startSandbox(SANDBOX_OF_LIVES)).description;
+  const { state, description } = await today.readSandboxStatus({ stateDir });
+  if (state !== 'running' || description === undefined) throw new Error(`The sandbox in ${stateDir} is ${state}.`);
+  return description;
+}
+
+async function main(options: Options): Promise<number> {
+  await using stack = new AsyncDisposableStack();
+  const sandbox = await openSandbox(stack);
+  const product = options.release
+    ? ((await import(path.join(checkOutRelease(options.release), 'sandbox/index.ts'))) as typeof today)
+    : today;
+  const taskQueue = `lives-${options.seed}`;
+  const environment = { ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
+  stack.use(await product.startWorkerProcess({ stateDir: sandbox.stateDir, environment, name: taskQueue }));
+  const played = await playRounds(stack.use(await openStage(sandbox, taskQueue)), options);
+  console.log(formatSummary(played, options.command));
+  return played.some(({ subjects }) => subjects.some(hasFailed)) ? 1 : 0;
+}
+
+process.exitCode = await main(parseOptions());

@@ -1,0 +1,151 @@
+/** Many lives that share the runs of one command, in a namespace of their own. */
+import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
+import { type PlainClient, ShellError } from '../e2e/plain-client.ts';
+import { judgeTable, type Truth } from './judge.ts';
+import type { Life, Phase } from './life.ts';
+import { readState, Subject } from './subject.ts';
+
+export type ClusterName = 'old' | 'new';
+
+/** Where rounds are played. */
+export interface Stage {
+  temporal: Client;
+  taskQueue: string;
+  shells: Record<ClusterName, PlainClient>;
+}
+
+export interface RoundPlan {
+  namespace: string;
+  /** The cluster on which the tables live. */
+  home: ClusterName;
+  /** It chooses between two ordinary ways to give the command. */
+  isVariant: boolean;
+  lives: Life[];
+}
+
+/** The tables that a command has made of those of the lives. */
+export interface Copies {
+  cluster: ClusterName;
+  suffix?: string;
+  truthOf(subject: Subject): Truth;
+}
+
+/** The sandbox has a root for the backups of each cluster. */
+const ROOTS = { old: 'backups', new: 'copies' } as const;
+const TABLES_AT_ONCE = 8;
+
+export class Round {
+  readonly stage: Stage;
+  readonly namespace: string;
+  readonly home: ClusterName;
+  readonly away: ClusterName;
+  readonly isVariant: boolean;
+  readonly subjects: Subject[];
+  /** Where the backups of this round are, as requests name it. */
+  readonly place: { cluster: ClusterName; root: string };
+  /** The events that run beside a command. */
+  #events: Promise<void> = Promise.resolve();
+
+  constructor(stage: Stage, { namespace, home, isVariant, lives }: RoundPlan) {
+    this.stage = stage;
+    this.namespace = namespace;
+    this.home = home;
+    this.away = home === 'old' ? 'new' : 'old';
+    this.isVariant = isVariant;
+    this.place = { cluster: home, root: ROOTS[home] };
+    // No name is the beginning of another, so a message names one table or none.
+    const toTable = (index: number) => `${namespace}:t${String(index).padStart(3, '0')}`;
+    this.subjects = lives.map((life, index) => new Subject(life, toTable(index), stage.shells[home]));
+  }
+
+  /** The lives that have no outcome yet. */
+  get open(): Subject[] {
+    return this.subjects.filter(({ outcome }) => outcome === undefined);
+  }
+
+  get unfailed(): Subject[] {
+    return [...this.open, ...this.refused];
+  }
+
+  get refused(): Subject[] {
+    return this.subjects.filter(({ outcome }) => outcome?.verdict === 'refused');
+  }
+
+  /** A table that a plain client cannot use any more is harmed. */
+  async forEach(subjects: Subject[], work: (subject: Subject) => Promise<void>): Promise<void> {
+    await pLimit(TABLES_AT_ONCE).map(subjects, async (subject) => {
+      try {
+        await work(subject);
+      } catch (error) {
+        if (!(error instanceof ShellError)) throw error;
+        subject.end('harmed', error.message.slice(0, 500));
+      }
+    });
+  }
+
+  async create(): Promise<void> {
+    await this.stage.shells[this.home].run(`create_namespace '${this.namespace}'`);
+    await this.forEach(this.subjects, (subject) => subject.create());
+  }
+
+  live(phase: Phase): Promise<void> {
+    return this.forEach(this.open, (subject) => subject.live(phase));
+  }
+
+  /** Lets the events of `during` happen beside a command. Answers the states that each table went through meanwhile. */
+  async beside(command: () => Promise<unknown>): Promise<(subject: Subject) => Truth> {
+    const firsts = new Map(this.open.map((subject) => [subject, subject.states.length - 1]));
+    this.#events = this.live('during');
+    await Promise.all([command(), this.#events]);
+    const truths = new Map(this.subjects.map((subject) => [subject, subject.states.slice(firsts.get(subject))]));
+    return (subject) => ({ states: truths.get(subject) ?? [] });
+  }
+
+  untilEventsEnd(): Promise<void> {
+    return this.#events;
+  }
+
+  note(subjects: Subject[], text: string): void {
+    for (const { story } of subjects) story.push(`# ${text}`);
+  }
+
+  /** Judges the copies now, and again after HBase has rewritten their files and cleaned up. */
+  async judge({ cluster, suffix = '', truthOf }: Copies): Promise<void> {
+    const shell = this.stage.shells[cluster];
+    const look = async (subject: Subject, when: string) => {
+      const problems = judgeTable(await readState(shell, subject.table + suffix), truthOf(subject));
+      if (problems.length > 0)
+        subject.end('wrong', `${subject.table + suffix} on ${cluster}${when}: ${problems.join('; ')}`);
+    };
+    await this.forEach(this.open, (subject) => look(subject, ''));
+    await this.forEach(this.open, async ({ table }) => void (await shell.run(`compact_whole '${table + suffix}'`)));
+    await shell.run('catalogjanitor_run; cleaner_chore_run');
+    await this.forEach(this.open, (subject) => look(subject, ', after a major compaction'));
+  }
+
+  /** The tables at home must be as their last event has left them, whether the command has worked or refused. */
+  async judgeHarm(subjects: Subject[], mayDiffer?: RegExp): Promise<void> {
+    const shell = this.stage.shells[this.home];
+    await this.forEach(subjects, async (subject) => {
+      const { table, last } = subject;
+      const found = await readState(shell, table);
+      if (found !== undefined && found.isEnabled !== last.isEnabled) {
+        return subject.end('harmed', `${table} was left ${found.isEnabled ? 'enabled' : 'disabled'}`);
+      }
+      const readable =
+        found?.isEnabled === false ? await shell.run(`enable '${table}'`).then(() => readState(shell, table)) : found;
+      const problems = judgeTable(readable, { states: [last], ...(mayDiffer && { mayDiffer }) });
+      if (problems.length > 0) subject.end('harmed', `${table} on ${this.home}: ${problems.join('; ')}`);
+    });
+  }
+
+  /** HBase's cleaner walks all archived files each time, so a cluster that keeps tables and snapshots gets slower by the minute. */
+  async remove(): Promise<void> {
+    for (const shell of Object.values(this.stage.shells)) {
+      const tables = JSON.parse(await shell.run(`tables_of('${this.namespace}').to_json`)) as string[];
+      await pLimit(TABLES_AT_ONCE).map(tables, (table) => shell.run(`remove_table '${table}'`));
+      await shell.run(`remove_snapshots '${this.namespace}'`);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+/** Rounds of a migration and of a standing replication. Both hold a table until a person answers. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type WorkflowHandle, WorkflowUpdateFailedError } from '@temporalio/client';
+import { ApplicationFailure } from '@temporalio/common';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { answerComplaints, insist, RUN_LIMIT_MS, startRun, toHang, waitForEnd } from '../operator.ts';
+import type { Round } from '../round.ts';
+import { readState, type Subject } from '../subject.ts';
+
+const BY = 'lives';
+const POLL_MS = 2_000;
+const COMPARE_EVERY_MS = 10 * 60_000;
+/** A run sets the scope on the source, where the judge sees it after each event, and the hold of delete markers on the target. */
+const SCOPE = /:REPLICATION_SCOPE$/;
+const OF_THE_RUN = /:REPLICATION_SCOPE$|^hbase\.hstore\.time\.to\.purge\.deletes$/;
+const FENCED = /:REPLICATION_SCOPE$|^READONLY$/;
+
+/** The plan names what is refused. The run is started for the other tables, and accepts the warnings of the plan. */
+async function start(
+  round: Round,
+  types: { plan: string; run: string },
+  fields: object,
+): Promise<WorkflowHandle | undefined> {
+  const toRequest = (tables: string[]) => ({
+    source: round.home,
+    target: round.away,
+    tables,
+    name: round.namespace,
+    ...fields,
+  });
+  const { report } = await insist<{ plan: Pick<MigrationStatus, 'findings'> }>(round, { type: types.plan, toRequest });
+  if (report === undefined) return undefined;
+  const acceptWarnings = [
+    ...new Set(report.plan.findings.filter(({ level }) => level === 'warn').map(({ code }) => code)),
+  ];
+  await round.forEach(round.open, async (subject) => void (await subject.carryOut('remember_schema $T')));
+  round.note(round.open, types.run);
+  const handle = await startRun(round, types.run, {
+    ...toRequest(round.open.map(({ table }) => table)),
+    acceptWarnings,
+  });
+  // An event before the run's own preflight would only repeat what the plan has shown.
+  await attend(round, handle, { until: ({ phase }) => phase !== 'planning' });
+  return handle;
+}
+
+/** @returns the reason if the run refuses the message, as it does when its state has just changed. */
+async function send(handle: WorkflowHandle, name: string, body: object): Promise<string | undefined> {
+  try {
+    await handle.executeUpdate(name, { args: [body] });
+    return undefined;
+  } catch (error) {
+    if (error instanceof WorkflowUpdateFailedError) return error.cause?.message ?? error.message;
+    throw error;
+  }
+}
+
+interface Attendance {
+  until(status: MigrationStatus): boolean;
+  approves?: true;
+  limitMs?: number;
+}
+
+/** Watches the run as its operator does: a table that is held is copied again, or left out. */
+async function attend(
+  round: Round,
+  handle: WorkflowHandle,
+  { until, approves, limitMs = RUN_LIMIT_MS }: Attendance,
+): Promise<void> {
+  const deadlineMs = Date.now() + limitMs;
+  const answered: Look['answered'] = new Map();
+  let refusal: string | undefined;
+  for (;;) {
+    const status = await handle.query<MigrationStatus>('status');
+    if (status.phase === 'failed') throw new Error(`The run has failed: ${JSON.stringify(status.failure)}`);
+    if (until(status) || round.open.length === 0) return;
+    if (Date.now() > deadlineMs)
+      throw await toHang(handle, { phase: status.phase, blockers: status.blockers, refusal });
+    for (const subject of round.subjects)
+      refusal = (await answerBlockers({ handle, status, answered }, subject)) ?? refusal;
+    if (approves && status.canCutOver)
+      refusal = await send(handle, 'approveCutover', { by: BY, digest: status.evidenceDigest });
+    await delay(POLL_MS);
+  }
+}
+
+interface Look {
+  handle: WorkflowHandle;
+  status: MigrationStatus;
+  /** The blockers of each table that were judged last, and whether the run has yet to accept the retry that they advise. */
+  answered: Map<Subject, { blockers: string; wantsRetry: boolean }>;
+}
+
+async function answerBlockers({ handle, status, answered }: Look, subject: Subject): Promise<string | undefined> {
+  const { table } = subject;
+  const own = status.blockers.filter((one) => one.table === table && one.code !== 'held');
+  if (own.length === 0) return undefined;
+  const blockers = own.map(({ code, since }) => `${code} ${since}`).join();
+  if (subject.outcome === undefined && answered.get(subject)?.blockers !== blockers) {
+    const advice = answerComplaints(
+      subject,
+      own.map(({ code, message, fix }) => `${code}: ${message} → ${fix}`),
+    );
+    if (advice?.changesBack) await subject.carryOut('change_schema_back $T');
+    answered.set(subject, { blockers, wantsRetry: advice !== undefined && !advice.changesBack });
+  }
+  if (subject.outcome !== undefined) return send(handle, 'cutOverWithout', { by: BY, tables: [table] });
+  if (!answered.get(subject)?.wantsRetry) return undefined;
+  const refusal = await send(handle, 'retryTable', { table });
+  answered.set(subject, { blockers, wantsRetry: refusal !== undefined });
+  return refusal;
+}
+
+/** Advice that has helped once may be needed again after further events. */
+async function liveOn(round: Round): Promise<void> {
+  await round.live('after');
+  for (const { followed } of round.open) followed.length = 0;
+}
+
+async function cancel(handle: WorkflowHandle): Promise<void> {
+  const refusal = await send(handle, 'cancelMigration', { by: BY, dropTargetTables: true });
+  const end = await waitForEnd(handle);
+  if (!(end instanceof ApplicationFailure) || end.type !== 'cancelled') {
+    throw new Error(`The cancel has not ended the run: ${refusal ?? JSON.stringify(end)}`);
+  }
+}
+
+const toCopyTruth = ({ last }: Subject) => ({ states: [last], mayDiffer: OF_THE_RUN });
+
+/** `during` happens from the start on, and `after` at the gate. */
+export async function migrate(round: Round): Promise<void> {
+  const handle = await start(
+    round,
+    { plan: 'planMigration', run: 'migrateTables' },
+    {
+      cutover: { maxWritePause: '5m', switchClients: 'switch-writers' },
+      // The variant treats every table as a large one, of which the fence compares only the touched rows.
+      ...(round.isVariant && { verify: { fullInsideFenceCells: 0 } }),
+    },
+  );
+  if (handle !== undefined) {
+    await round.live('during');
+    await attend(round, handle, { until: ({ canCutOver }) => canCutOver });
+    await liveOn(round);
+    await attend(round, handle, { until: ({ phase }) => phase === 'done', approves: true });
+    if (round.open.length === 0) await cancel(handle);
+  }
+  await round.judge({ cluster: round.away, truthOf: toCopyTruth });
+  await round.judgeHarm(round.open, FENCED);
+  await round.judgeHarm(round.refused, SCOPE);
+}
+
+/** `after` happens when the copies are up to date. They count as soon as the run has proven each of them since. */
+export async function replicate(round: Round): Promise<void> {
+  const fields = { compareEvery: `${COMPARE_EVERY_MS / 60_000}m` };
+  const handle = await start(round, { plan: 'planReplication', run: 'replicateTables' }, fields);
+  if (handle !== undefined) {
+    const isCalm = ({ phase, blockers }: MigrationStatus) =>
+      phase === 'replicating' && blockers.every(({ table }) => table === undefined);
+    await round.live('during');
+    await attend(round, handle, { until: isCalm });
+    await liveOn(round);
+    const lastEventMs = Date.now();
+    const isProven = ({ tables }: MigrationStatus, { table }: Subject) => {
+      const verdict = tables.find((one) => one.table === table)?.verification;
+      return verdict?.result === 'equal' && verdict.provenUntilMs > lastEventMs;
+    };
+    const until = (status: MigrationStatus) =>
+      isCalm(status) && round.open.every((subject) => isProven(status, subject));
+    await attend(round, handle, { until, limitMs: 2 * COMPARE_EVERY_MS + RUN_LIMIT_MS });
+    await round.judge({ cluster: round.away, truthOf: toCopyTruth });
+    await cancel(handle);
+  }
+  await round.forEach(round.open, async (subject) => {
+    const left = await readState(round.stage.shells[round.away], subject.table);
+    if (left !== undefined) subject.end('wrong', 'the cancel was to drop the copy, and has left it');
+  });
+  await round.judgeHarm(round.unfailed, SCOPE);
+}

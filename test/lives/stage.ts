@@ -1,0 +1,37 @@
+import path from 'node:path';
+import { Client, Connection } from '@temporalio/client';
+import type { SandboxDescription, SandboxOptions } from '../../sandbox/index.ts';
+import { openPlainClient } from '../e2e/plain-client.ts';
+import type { Stage } from './round.ts';
+
+/**
+ * A file that nothing holds is deleted by the next run of the cleaner, so a table that needs one fails while its round looks.
+ * The rounds start the cleaner themselves. At the sandbox's pace of five seconds it would take most of a processor.
+ */
+const EAGER_CLEANERS = {
+  'hbase.master.hfilecleaner.ttl': 0,
+  'hbase.hfile.compaction.discharger.interval': 2_000,
+  'hbase.master.cleaner.interval': 60_000,
+};
+
+export const SANDBOX_OF_LIVES: SandboxOptions = {
+  pinnedTemporal: true,
+  isLarge: true,
+  hbaseSite: { old: EAGER_CLEANERS, new: EAGER_CLEANERS },
+};
+
+/** A shell on each cluster, and the way to a worker that polls `taskQueue`. */
+export async function openStage(sandbox: SandboxDescription, taskQueue: string): Promise<Stage & AsyncDisposable> {
+  const shells = { old: openPlainClient(sandbox.clusters.old), new: openPlainClient(sandbox.clusters.new) };
+  const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
+  const script = JSON.stringify(path.join(import.meta.dirname, 'lives.rb'));
+  await Promise.all(Object.values(shells).map((shell) => shell.run(`instance_eval(File.read(${script}), ${script})`)));
+  return {
+    temporal: new Client({ connection }),
+    taskQueue,
+    shells,
+    async [Symbol.asyncDispose]() {
+      await Promise.all([connection.close(), ...Object.values(shells).map((shell) => shell[Symbol.asyncDispose]())]);
+    },
+  };
+}
