@@ -38,8 +38,11 @@ const BY_THE_CLOCK = {
   'test/package/foreign-project.ts': 'is the limit of a program',
 };
 
+/** Benchmarks measure time, and the lives of tables happen at random moments and wait for the margins of the servers' clocks. */
+const PROGRAMS = /^test\/(?:bench|lives)\//;
+
 /** @returns {string[]} tests that sleep, instead of waiting until something is so */
 export const findSleeps = () =>
   listFiles(['test'], /\.ts$/)
-    .filter((file) => !file.startsWith('test/bench/') && !(file in BY_THE_CLOCK))
+    .filter((file) => !PROGRAMS.test(file) && !(file in BY_THE_CLOCK))
     .filter((file) => /\bsetTimeout\b/.test(readText(file)));

@@ -54,7 +54,7 @@ export async function waitForEnd<Report>(handle: WorkflowHandle): Promise<Report
   }) as Promise<Report | ApplicationFailure>;
   const late = Symbol('late');
   const result = await Promise.race([ended, delay(RUN_LIMIT_MS, late, { ref: false })]);
-  if (result !== late) return result as Report | ApplicationFailure;
+  if (result !== late) return result;
   const { tables, blockers } = await handle.query<OperationStatus>('status');
   throw await toHang(handle, { blockers, tables: tables.filter(({ phase }) => phase !== 'done') });
 }
