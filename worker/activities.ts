@@ -18,6 +18,7 @@ import { replayWals } from '../activities/steps/backup/restore/replay-wals.ts';
 import { rotateHolder } from '../activities/steps/backup/archive/rotate-holder.ts';
 import { rollHeldWals } from '../activities/steps/backup/archive/roll-held-wals.ts';
 import { checkBackup } from '../activities/steps/backup/restore/check-backup.ts';
+import { checkCells } from '../activities/steps/backup/restore/check-cells.ts';
 import { compareScratch } from '../activities/steps/backup/drill/compare-scratch.ts';
 import { decideExpiry } from '../activities/steps/backup/expiry/decide-expiry.ts';
 import { digestFiles } from '../activities/steps/backup/back-up/digest-files.ts';
@@ -196,6 +197,7 @@ const STEPS = {
   exportToRoot,
   digestFiles,
   compareFiles,
+  checkCells,
   digestExport,
   sealBackup,
   planBackupCopy,

@@ -44,7 +44,9 @@ export interface BackupVerbs {
    * one ended; ranges may be read side by side.
    * @throws Failure `backup.damaged` when a file is missing or does not hold what its checksums say.
    */
-  digestSnapshot(page: Omit<DigestRange, 'table' | keyof CellBounds> & { scratchUri: string }): Promise<RangeDigest>;
+  digestSnapshot(
+    page: Omit<DigestRange, 'table' | Exclude<keyof CellBounds, 'ignoreBeforeMs'>> & { scratchUri: string },
+  ): Promise<RangeDigest>;
   /** Removes the scratch folder, if it carries the mark of a reading. True when something was removed. */
   closeSnapshotReading(scratchUri: string): Promise<boolean>;
 

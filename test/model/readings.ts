@@ -33,7 +33,7 @@ function requireSnapshot(world: SnapshotWorld, place: { name: string; rootUri: s
 }
 
 /** Straight from the files: neither table nor servers are needed, and no cell expires. */
-export function digestSnapshot(world: SnapshotWorld, { scratchUri, ...page }: Page): RangeDigest {
+export function digestSnapshot(world: SnapshotWorld, { scratchUri, ignoreBeforeMs = {}, ...page }: Page): RangeDigest {
   const { state, fileSystems } = world;
   const { fileSystem, path } = fileSystems.locate(state.fileSystem.uri, scratchUri);
   const owner = fileSystem.nodes.get(`${path}/${OWNER}`);
@@ -46,7 +46,11 @@ export function digestSnapshot(world: SnapshotWorld, { scratchUri, ...page }: Pa
   });
   const rows = createRowStore(cells.toSorted((a, b) => a.sequence - b.sequence));
   const rules = new Map(manifest.families.map((family) => [family.name, { ...family, ttlSeconds: FOREVER_SECONDS }]));
-  return digestPage(rows, { ...page, read: (row) => rows.read(row, { rules, nowMs: state.clock.nowMs() }) });
+  const readRow = (row: string) =>
+    rows
+      .read(row, { rules, nowMs: state.clock.nowMs() })
+      .filter(({ family, timestampMs }) => timestampMs >= (ignoreBeforeMs[family] ?? -Infinity));
+  return digestPage(rows, { ...page, read: readRow });
 }
 
 export function closeSnapshotReading({ state, fileSystems }: SnapshotWorld, scratchUri: string): boolean {

@@ -1,6 +1,6 @@
 import type { PlanOperationInput } from '../contract/operation.ts';
 import type { PlannedRestore, RestorePlan } from '../contract/backup/plans.ts';
-import type { RestoredTable, RestoreReport } from '../contract/backup/restore.ts';
+import type { CheckedCells, RestoredTable, RestoreReport } from '../contract/backup/restore.ts';
 import { forEachBounded } from '../flow/bounded.ts';
 import { type ImportLimits, importTable, openImport } from '../flow/backup/bring-in-backup.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
@@ -11,7 +11,7 @@ import { cloneToScratch, listScratchTables, readyScratch } from '../flow/scratch
 import { step } from '../flow/step-proxies.ts';
 import { failWith, isCancelled, toCause } from '../flow/workflow-failure.ts';
 import type { ReplayedWals } from '../contract/backup/archive.ts';
-import type { TableName } from '../contract/names.ts';
+import { splitTableName, type TableName } from '../contract/names.ts';
 
 /**
  * Brings tables of a backup back: every file is looked at first, then all are imported, then all are published. A
@@ -96,14 +96,36 @@ async function importOne(
   const { table, from, sizeBytes: bytes, before, failsafe } = planned;
   const { copiedBytes } = await importTable(operation, planned, limits);
   const compared = await compareIfAsked(operation, planned);
+  const checkedCells = await tryClone(operation, planned);
   return {
     table,
     from,
     bytes,
     copiedBytes,
     ...compared,
+    ...(checkedCells && { checkedCells }),
     ...(before === 'exists' ? { failsafe } : {}),
   };
+}
+
+/** Shows that this cluster opens the table and reads its cells, while the table that clients use is still untouched. */
+async function tryClone(
+  { ref, live }: Operation<RestorePlan>,
+  { table, snapshot, trial }: PlannedRestore,
+): Promise<CheckedCells | undefined> {
+  if (trial === undefined) return undefined;
+  live.setTable(table, { phase: 'comparing' });
+  const { namespace } = splitTableName(trial.scratch);
+  const clone = { run: ref, namespace, table: { table: trial.scratch, snapshot }, keepTtl: true };
+  await step('publishScratch', clone, { summary: `clone ${snapshot} as ${trial.scratch}` });
+  const checked = await step(
+    'checkCells',
+    { run: ref, table, snapshot, ...trial },
+    { summary: `read the cells of ${table} in its clone` },
+  );
+  if (checked.whyNotCompared !== undefined)
+    live.notice(`${table}: its cells were read, but not compared: ${checked.whyNotCompared}`);
+  return checked;
 }
 
 type CompareResult = Pick<RestoredTable, 'compared' | 'why'>;

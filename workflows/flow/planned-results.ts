@@ -59,6 +59,7 @@ export const PLANNED_RESULTS: { [N in StepName]: DryAnswer<N> } = {
   checkBackup: ({ backupId }) => ({ id: backupId, files: 0, bytes: 0, damaged: [] }),
   importFromRoot: copied,
   compareFiles: () => ({ files: 0 }),
+  checkCells: () => ({ rows: 0, cells: 0 }),
   recordRestore: changed,
   digestExport: () => ({ rows: 0, cells: 0, digest: '' }),
   compareScratch: () => ({ rows: 0, cells: 0, differences: [] }),

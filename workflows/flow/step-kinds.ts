@@ -217,6 +217,7 @@ export const KIND_OF_STEP: Record<StepName, TimeoutKind> = {
   checkBackup: 'job',
   importFromRoot: 'job',
   compareFiles: 'job',
+  checkCells: 'job',
   publishRestore: 'change',
   recordRestore: 'quick',
   publishScratch: 'change',

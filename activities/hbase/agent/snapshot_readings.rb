@@ -162,10 +162,10 @@ module TemporalHBase
     end
 
     def read(request, limit, &block)
-      place = [request['startRow'] || '', request['stopRow'] || '']
-      rows = @lock.synchronize { @waiting.delete(place) } || RowsOfRegions.new(self, place[0], place[1])
+      place = [request['startRow'] || '', request['stopRow'] || '', request['ignoreBeforeMs'] || {}]
+      rows = @lock.synchronize { @waiting.delete(place) } || RowsOfRegions.new(self, place[0], place[1], place[2])
       last = rows.read(request, limit, &block)
-      rows = keep([Hex.encode(last.getRow) + '00', place[1]], rows) if last
+      rows = keep([Hex.encode(last.getRow) + '00', place[1], place[2]], rows) if last
     ensure
       rows.close if rows
     end
@@ -204,10 +204,11 @@ module TemporalHBase
   class RowsOfRegions
     LOOK_ROWS = 1000
 
-    def initialize(reading, first, stop)
+    def initialize(reading, first, stop, from_ms_by_family)
       @reading = reading
       @regions = reading.regions_between(first, stop)
       @range = [first, stop]
+      @from_ms_by_family = from_ms_by_family
       @thread = Pool.new(1)
     end
 
@@ -254,7 +255,11 @@ module TemporalHBase
     def open
       info = @regions.shift
       return false if info.nil?
-      @scanner = @reading.scanner(info, Digests.scan_of(@range[0], @range[1]))
+      scan = Digests.scan_of(@range[0], @range[1])
+      @from_ms_by_family.each do |family, from_ms|
+        scan.setColumnFamilyTimeRange(Descriptors.bytes(family), from_ms, java.lang.Long::MAX_VALUE)
+      end
+      @scanner = @reading.scanner(info, scan)
       true
     end
   end

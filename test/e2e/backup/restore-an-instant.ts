@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { checkLedger, WRITER_FAMILIES } from '../../../sandbox/index.ts';
+import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
 import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
@@ -37,7 +38,11 @@ export async function expectInstantRestored(bench: Bench, root: string): Promise
   await writer.waitForAcknowledged(150);
   await runWorkflow(bench, 'archiveWals', set);
   await writer.stop();
-  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new', to: new Date(instantMs).toISOString() });
+  const request = { ...place, cluster: 'new', to: new Date(instantMs).toISOString() };
+  const { tables } = await runWorkflow<RestoreReport>(bench, 'restoreTables', request);
+  expect(tables.map(({ checkedCells }) => checkedCells)).toEqual([
+    { rows: expect.any(Number), cells: expect.any(Number) },
+  ]);
   const check = await checkLedger({
     ledger: writer.ledgerFile,
     cluster: bench.sandbox.clusters.new,

@@ -162,6 +162,10 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
       expect(await readPages((page) => cluster.digestRange({ ...page, table: copy }))).toEqual(ofFiles);
       const region = { startRow: '40', stopRow: '80', limit: 100, scratchUri };
       expect(await cluster.digestSnapshot(region)).toMatchObject({ lastRow: '7e', done: true });
+      const bounded = { ...region, ignoreBeforeMs: { a: 2 ** 50 } };
+      const ofOneFamily = await cluster.digestSnapshot(bounded);
+      expect(ofOneFamily.cells).toBeLessThan((await cluster.digestSnapshot(region)).cells);
+      expect(await cluster.digestRange({ ...bounded, table: copy })).toEqual(ofOneFamily);
 
       expect(await cluster.closeSnapshotReading(scratchUri)).toBe(true);
       expect(await cluster.closeSnapshotReading(scratchUri)).toBe(false);

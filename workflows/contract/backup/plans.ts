@@ -106,6 +106,14 @@ export interface PlannedRestore extends PlannedBringIn, TablePublication {
   hasDigests: boolean;
   /** In what the table gets another schema than the backup has. */
   schemaChange?: SchemaChange;
+  /** The clone whose cells are checked before the table is published. */
+  trial?: PlannedTrial;
+}
+
+export interface PlannedTrial {
+  scratch: TableName;
+  /** Of a large table, so many rows from the start of each region are read. @default all */
+  rowsPerRegion?: number;
 }
 
 export interface DrillPlan extends RootPlan {

@@ -3,7 +3,7 @@ import type { CopyInput } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { ReplayedWals } from './archive.ts';
 import type { RootRef, SchemaChange } from '../operation.ts';
-import type { PlannedInstant, PlannedRestore, RestorePlan } from './plans.ts';
+import type { PlannedInstant, PlannedRestore, PlannedTrial, RestorePlan } from './plans.ts';
 import type { BackupId } from './record.ts';
 
 export interface CheckBackupInput {
@@ -31,6 +31,24 @@ export interface CompareFilesInput {
   root: RootRef;
   backupId: BackupId;
   table: PlannedRestore;
+}
+
+export interface CheckCellsInput extends PlannedTrial {
+  run: RunRef;
+  /** The name that the table will get. */
+  table: TableName;
+  /** The imported snapshot that the scratch table was cloned from. */
+  snapshot: SnapshotName;
+}
+
+/** What the region servers have returned from a clone of a table, before it was published. */
+export interface CheckedCells {
+  rows: number;
+  cells: number;
+  /** Only so many rows from the start of each region were read. */
+  rowsPerRegion?: number;
+  /** Why they were only read, and not compared with the cells in the files. */
+  whyNotCompared?: string;
 }
 
 export interface RecordRestoreInput {
@@ -64,6 +82,8 @@ export interface RestoredTable {
   compared: 'equal' | 'not-compared';
   /** Why it was not compared. */
   why?: string;
+  /** Absent unless `compare` is `before`, and for a table with coprocessors. */
+  checkedCells?: CheckedCells;
   /** With an instant: the one replay of all tables, with the `edits` of this table. */
   replayed?: Omit<ReplayedWals, 'editsByTable'>;
   /** Snapshot of the table as it was before the restore. It stays until someone deletes it. */

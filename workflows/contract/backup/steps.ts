@@ -45,7 +45,14 @@ import type {
 import type { BackedUpTable, BackupAudit, BackupDetails, BackupId } from './record.ts';
 import type { RetentionDecision } from './requests.ts';
 import type { CataloguePlace, CatalogueSummary } from './catalogue.ts';
-import type { CheckBackupInput, CompareFilesInput, ImportFromRootInput, RecordRestoreInput } from './restore.ts';
+import type {
+  CheckBackupInput,
+  CheckCellsInput,
+  CheckedCells,
+  CompareFilesInput,
+  ImportFromRootInput,
+  RecordRestoreInput,
+} from './restore.ts';
 import type { DrilledTable, CompareScratchInput, DigestExportInput, RecordProofInput } from './drill.ts';
 import type {
   DecideExpiryInput,
@@ -103,6 +110,8 @@ export interface BackupSteps {
   importFromRoot(input: ImportFromRootInput): Promise<CopyResult>;
   /** Reads what was imported, and compares it with the digests of the backup. */
   compareFiles(input: CompareFilesInput): Promise<{ files: number }>;
+  /** Reads a clone through the region servers, and compares it with the cells in the imported files. */
+  checkCells(input: CheckCellsInput): Promise<CheckedCells>;
   /** Appends the event and decides the run: from here a cleaning completes it. */
   recordRestore(input: RecordRestoreInput): Promise<StepResult>;
   /** Reads the cells of the exported files, without the cluster's servers (H46). */

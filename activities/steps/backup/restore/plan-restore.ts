@@ -1,4 +1,4 @@
-import type { PlannedRestore, RestorePlan } from '../../../../workflows/contract/backup/plans.ts';
+import type { PlannedRestore, PlannedTrial, RestorePlan } from '../../../../workflows/contract/backup/plans.ts';
 import type { BackedUpTable, BackupState, Catalogue } from '../../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-tables.ts';
@@ -14,6 +14,7 @@ import { type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-i
 import { chooseScopes } from '../../../restoring/restored-scopes.ts';
 import { scratchNamespace } from '../../../names/own-names.ts';
 import { mintScratchName, mintSnapshotName } from '../../../names/mint-names.ts';
+import { COPROCESSOR_ATTRIBUTE } from '../../../hbase/schema-digest.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { type ResolvedRequest, toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { judgeRestore, type RestoreFacts } from '../../../backup/preflight/judge-restore.ts';
@@ -172,6 +173,7 @@ async function toPlanned(
   const byScratch =
     request.toMs !== undefined ||
     (isScoped && !(found && (await canRestoreInPlace(cluster, { table: as, snapshot: exported }))));
+  const trial = request.compare === 'before' ? planTrial(runId, { as, backedUp }) : undefined;
   const wasDisabled = backedUp.disabled === true || found?.enabled === false;
   return {
     table: as,
@@ -185,8 +187,20 @@ async function toPlanned(
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
     ...(schemaChange && { schemaChange }),
+    ...(trial && { trial }),
     ...((found !== undefined || (isOwnBackup && as === backedUp.table)) && { reusesRegions: true }),
     ...(request.keepDisabled && wasDisabled && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };
+}
+
+/** One gateway reads so much twice in about a minute. Someone waits for a restore, so of a larger table it reads a sample. */
+const MOST_CHECKED_BYTES = 1_024 ** 3;
+const SAMPLE_ROWS_PER_REGION = 1_000;
+
+/** A coprocessor would run on the clone too: it may change what a scan returns, or write to other tables. */
+function planTrial(runId: string, { as, backedUp }: NamedTable<BackedUpTable>): PlannedTrial | undefined {
+  if (Object.keys(backedUp.attributes).some((key) => COPROCESSOR_ATTRIBUTE.test(key))) return undefined;
+  const scratch = `${scratchNamespace(runId)}:trial_${mintScratchName(as)}`;
+  return { scratch, ...(backedUp.bytes > MOST_CHECKED_BYTES && { rowsPerRegion: SAMPLE_ROWS_PER_REGION }) };
 }

@@ -42,7 +42,7 @@ const requestSchema = z.strictObject({
   compare: oneOf(['before', 'after', 'none'])
     .default('before')
     .describe(
-      'When the restored files are read and compared with the digests of the backup: before clients see the tables, after, or never.',
+      'When the restored files are read and compared with the digests of the backup: before clients see the tables, after, or never. With before, the cells of a clone are checked too.',
     ),
   copy: group(copySchema),
   acceptWarnings,

@@ -1,0 +1,98 @@
+import type { CheckCellsInput, CheckedCells } from '../../../../workflows/contract/backup/restore.ts';
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import { FileReading, type Page } from '../../../backup/compare/file-reading.ts';
+import { toIgnoreBefore } from '../../../comparing/comparison.ts';
+import { readNewestClockMs } from '../../../facts/read-clocks.ts';
+import type { SnapshotDescription } from '../../../hbase/backup-verbs.ts';
+import type { HBaseCluster, RangeDigest } from '../../../hbase/cluster.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
+
+const PAGE_ROWS = 5_000;
+const REGIONS_AT_ONCE = 4;
+/** A cell can expire between the two reads of a page. */
+const MOST_READS_OF_PAGE = 5;
+
+/** The region servers must return the cells that the imported files hold. */
+export const checkCells = defineActivity({
+  name: 'checkCells',
+  on: ({ run }) => run.source,
+  plan: ({ scratch, rowsPerRegion }) => ({
+    command: `scan ${rowsPerRegion === undefined ? 'all rows' : `${rowsPerRegion} rows of each region`} of ${scratch}, and read them from its files`,
+    undo: 'none needed: the links for the reading are removed',
+    doneWhen: 'both have the same cells',
+  }),
+  run: check,
+});
+
+async function check(input: CheckCellsInput, world: StepWorld): Promise<CheckedCells> {
+  const { run, table, snapshot, rowsPerRegion } = input;
+  const side = await openSide(run, world);
+  const description = await side.cluster.describeSnapshot({ name: snapshot });
+  if (!description)
+    throw new Failure('hbase.not-found', `Snapshot ${snapshot} of ${table} does not exist any more.`, { table });
+  const files = new FileReading(side, { runId: run.runId, snapshot });
+  const ignoreBeforeMs = toIgnoreBefore(description, await readNewestClockMs(side.cluster));
+  const clone = { input, cluster: side.cluster, description, files, ignoreBeforeMs, ctx: world.ctx };
+  const pages = (
+    await inParallel({ items: description.regions, limit: REGIONS_AT_ONCE }, (region) => checkRegion(clone, region))
+  ).flat();
+  await files.close();
+  return {
+    rows: pages.reduce((sum, { rows }) => sum + rows, 0),
+    cells: pages.reduce((sum, { cells }) => sum + cells, 0),
+    ...(rowsPerRegion !== undefined && { rowsPerRegion }),
+    ...(files.whyUnread !== undefined && { whyNotCompared: files.whyUnread }),
+  };
+}
+
+interface Clone extends Pick<StepWorld, 'ctx'> {
+  input: CheckCellsInput;
+  cluster: HBaseCluster;
+  description: SnapshotDescription;
+  files: FileReading;
+  /** The clone keeps its TTL, and the files are read without one. So cells that have expired, or soon will, are left out. */
+  ignoreBeforeMs: Page['ignoreBeforeMs'];
+}
+
+async function checkRegion(
+  clone: Clone,
+  { startKey, endKey }: SnapshotDescription['regions'][number],
+): Promise<RangeDigest[]> {
+  const {
+    input: { table, rowsPerRegion },
+    ctx,
+  } = clone;
+  const pages: RangeDigest[] = [];
+  for (let startRow = startKey; ;) {
+    ctx.signal.throwIfAborted();
+    const page = await checkPage(clone, { startRow, stopRow: endKey, limit: rowsPerRegion ?? PAGE_ROWS });
+    pages.push(page);
+    ctx.progress({ phase: 'comparing', table });
+    if (page.done || page.lastRow === undefined || rowsPerRegion !== undefined) return pages;
+    startRow = `${page.lastRow}00`;
+  }
+}
+
+async function checkPage(clone: Clone, range: Page): Promise<RangeDigest> {
+  const { input, cluster, description, files } = clone;
+  for (let reads = 1; ; reads += 1) {
+    const page = { ...range, ignoreBeforeMs: clone.ignoreBeforeMs };
+    // The files come first: of a damaged block they say so at once, where a client of the servers tries again for minutes.
+    const stored = await files.read(page);
+    const served = await cluster.digestRange({ ...page, table: input.scratch });
+    if (stored === undefined || stored.digest === served.digest) return served;
+    if (reads === MOST_READS_OF_PAGE) throw toDiffers(input, { served, stored });
+    clone.ignoreBeforeMs = toIgnoreBefore(description, await readNewestClockMs(cluster));
+  }
+}
+
+function toDiffers(
+  { run, table }: CheckCellsInput,
+  { served, stored }: Record<'served' | 'stored', RangeDigest>,
+): Failure {
+  const message =
+    `A clone of ${table} on ${run.source} shows other cells than its files hold: ${served.cells} cells in ${served.rows} rows, ` +
+    `where the files have ${stored.cells} in ${stored.rows}. No table was changed. To restore it all the same, set "compare" to "after".`;
+  return new Failure('restore.differs', message, { cluster: run.source, table });
+}
