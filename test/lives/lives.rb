@@ -138,8 +138,9 @@ def wait_for_compactions(name)
   sleep 0.2 until plain_admin.getCompactionState(table_name(name)).to_s == 'NONE'
 end
 
+# On HBase 2.6 the flush of a READONLY table never ends.
 def compact_whole(name)
-  flush name
+  flush name unless plain_admin.getDescriptor(table_name(name)).isReadOnly
   major_compact name
   wait_for_compactions name
 end
