@@ -3,9 +3,10 @@ import type { ApplicationFailure } from '@temporalio/common';
 import { expect, test } from 'vitest';
 import type { FailureDetails } from '../../../workflows/contract/failures.ts';
 import type { Finding } from '../../../workflows/contract/findings.ts';
+import { makeOwnRoots } from '../backup/own-roots.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
-import { type Bench, openSharedBench, runWorkflow } from '../support.ts';
+import { type Bench, openBench, openSharedBench, runWorkflow, sharedSandbox } from '../support.ts';
 import { TRIED_FIXES } from './tried-fixes.ts';
 
 type Said = Pick<Finding, 'code' | 'message' | 'fix'>;
@@ -34,14 +35,14 @@ const PLANS = {
   migration: (tables: string[]) => ['planMigration', { ...PAIR, tables }] as const,
   copy: (tables: string[]) => ['planOperation', { type: 'copyTables', request: { ...PAIR, tables } }] as const,
   import: (tables: string[], chain: string) =>
-    ['planOperation', { type: 'importTables', request: { cluster: 'old', root: 'backups', chain, tables } }] as const,
+    ['planOperation', { type: 'importTables', request: { cluster: 'old', root: 'own', chain, tables } }] as const,
 };
 
 test('the fix of each finding about a table: ends the finding, and changes no cell', async () => {
-  await using bench = await openSharedBench();
+  const namespace = newNamespace();
+  await using bench = await openBench((await makeOwnRoots(sharedSandbox(), namespace)).sandbox, namespace);
   await using source = openPlainClient(bench.sandbox.clusters.new);
   await using target = openPlainClient(bench.sandbox.clusters.old);
-  const namespace = newNamespace();
   const cases = TRIED_FIXES.map((fix) => ({ ...fix, table: `${namespace}:${fix.code}` }));
   const toLine = (line: string, table: string) =>
     line.replaceAll('$T', `'${table}'`).replaceAll('$N', `'${namespace}'`);
@@ -58,7 +59,7 @@ test('the fix of each finding about a table: ends the finding, and changes no ce
   );
   await runWorkflow(bench, 'exportTables', {
     cluster: 'new',
-    root: 'backups',
+    root: 'own',
     chain: namespace,
     tables: tablesOf('import'),
   });
