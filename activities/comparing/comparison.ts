@@ -194,7 +194,8 @@ export function toIgnoreBefore(
   const finite = families.filter(hasTtl);
   const bounds = finite.map(({ name, ttlSeconds }): [FamilyName, number] => {
     const ttlMs = ttlSeconds * 1_000;
-    return [name, Math.round(newestClockMs - ttlMs + Math.min(MARGIN_MS, ttlMs / 2))];
+    // A TTL can reach back before 1970, and HBase refuses a scan with a negative time.
+    return [name, Math.max(0, Math.round(newestClockMs - ttlMs + Math.min(MARGIN_MS, ttlMs / 2)))];
   });
   return bounds.length === 0 ? undefined : Object.fromEntries(bounds);
 }

@@ -32,7 +32,10 @@ const configuration = (on: Setting['on'], name: string, ...values: string[]): Se
 /** No TTL is near the age of a cell that an event writes, so no cell expires while a round looks at it. */
 const OF_FAMILIES: Setting[] = [
   { ...attribute('family', 'VERSIONS', 1, 3, 1_000), weight: 6 },
-  { ...attribute('family', 'TTL', DAY_SECONDS, 30 * DAY_SECONDS, 365 * DAY_SECONDS), weight: 6 },
+  {
+    ...attribute('family', 'TTL', DAY_SECONDS, 30 * DAY_SECONDS, 365 * DAY_SECONDS, 60 * 365 * DAY_SECONDS),
+    weight: 6,
+  },
   {
     name: 'MIN_VERSIONS',
     on: 'family',

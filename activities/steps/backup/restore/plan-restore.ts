@@ -194,7 +194,7 @@ async function toPlanned(
   };
 }
 
-/** One gateway reads so much twice in about a minute. Someone waits for a restore, so of a larger table it reads a sample. */
+/** Someone waits for a restore, and one gateway reads each checked cell twice. So of a larger table it reads a sample. */
 const MOST_CHECKED_BYTES = 1_024 ** 3;
 const SAMPLE_ROWS_PER_REGION = 1_000;
 

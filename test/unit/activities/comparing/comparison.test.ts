@@ -17,6 +17,11 @@ describe('toIgnoreBefore', () => {
     expect(toIgnoreBefore({ families }, nowMs)).toEqual({ d: nowMs - 86_400_000 + 120_000 });
   });
 
+  test('a TTL of sixty years: every cell is compared', () => {
+    const families = [{ name: 'd', ttlSeconds: 60 * 365 * 86_400 }];
+    expect(toIgnoreBefore({ families }, Date.parse('2026-12-26T00:00:00Z'))).toEqual({ d: 0 });
+  });
+
   test('a TTL of a minute: half of it is still compared', () => {
     expect(toIgnoreBefore({ families: [{ name: 'd', ttlSeconds: 60 }] }, 1_000_000)).toEqual({ d: 1_000_000 - 30_000 });
   });
