@@ -51,6 +51,15 @@ function judgeDurability({ table, source }: TableFacts, cluster: string): Prefli
   ];
 }
 
+/** The shell has `change_sft` for this, but HBase 2.6.1 refuses it for the way from FILE to DEFAULT. */
+function formatTrackerChange(table: string, tracker: string): string {
+  const key = 'hbase.store.file-tracker';
+  const migration = `'${key}.impl' => 'MIGRATION', '${key}.migration.src.impl' => '${tracker}', '${key}.migration.dst.impl' => 'DEFAULT'`;
+  return [migration, `'${key}.impl' => 'DEFAULT'`]
+    .map((values) => `alter '${table}', CONFIGURATION => {${values}}`)
+    .join('; ');
+}
+
 /** Both are copied with the descriptor, and neither was ever tried. */
 function judgeLayout({ table, source: { attributes } }: TableFacts, cluster: string): PreflightFinding[] {
   const replicas = Number(attributes['REGION_REPLICATION'] ?? 1);
@@ -70,7 +79,7 @@ function judgeLayout({ table, source: { attributes } }: TableFacts, cluster: str
       table,
       cluster,
       message: `${table} uses the file tracker ${tracker}: a restore needs the same tracker on the target.`,
-      fix: 'Leave the table out, or migrate it to DEFAULT first (`change_sft`).',
+      fix: `Leave the table out, or change its tracker first: \`${formatTrackerChange(table, tracker)}\`.`,
     })),
   ];
 }

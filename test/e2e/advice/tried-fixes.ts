@@ -15,8 +15,6 @@ export interface TriedFix {
 
 const WITH_A_ROW = "create $T, 'd'; put $T, 'other', 'd:q', 'x'";
 const READ_ONLY = "create $T, 'd'; alter $T, READONLY => 'true'";
-/** The sandbox has the shell of HBase 2.4 on every line, so this is the call that `change_sft` makes. */
-const changeSft = (tracker: string): string => `plain_admin.modifyTableStoreFileTracker(table_name($T), '${tracker}')`;
 
 export const TRIED_FIXES: readonly TriedFix[] = [
   { code: 'table.disabled', of: 'migration', onSource: 'disable $T', at: 'source', means: 'enable $T' },
@@ -26,9 +24,8 @@ export const TRIED_FIXES: readonly TriedFix[] = [
   {
     code: 'table.file-tracker',
     of: 'migration',
-    onSource: `flush $T; ${changeSft('FILE')}`,
+    onSource: "flush $T; plain_admin.modifyTableStoreFileTracker(table_name($T), 'FILE')",
     at: 'source',
-    means: changeSft('DEFAULT'),
   },
   { code: 'target.has-data', of: 'migration', onTarget: WITH_A_ROW, at: 'target', means: 'disable $T; drop $T' },
   {

@@ -102,7 +102,7 @@ export const PREFLIGHT_CODES = {
   'table.file-tracker': row(
     'warn',
     'The table does not use the file tracker `DEFAULT`. A restore would need the same tracker on the target',
-    'Leave it out, or `change_sft` first',
+    'Leave it out, or change its tracker first, by the commands of the finding',
   ),
   'target.has-data': row(
     'error',
