@@ -32,7 +32,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: 'Phoenix 5.2.1 on 2.6.1; a standing replication of 5.1.3 on 2.4.17', files: own('migrate/phoenix') },
     {
       title: 'Tables with unusual settings, names, keys and timestamps',
-      files: [...shared('migrate/unusual-tables'), ...own('migrate/unusual-tables-2.6')],
+      files: [
+        ...shared('migrate/unusual-settings', 'migrate/unusual-contents'),
+        ...own('migrate/unusual-settings-2.6', 'migrate/unusual-contents-2.6'),
+      ],
     },
   ],
   Security: [

@@ -117,7 +117,8 @@ const NAMES: UnusualTable[] = [
   named('the default namespace', 'plain'),
   named('dots, dashes and digits in the name', '0-a.b_C'),
   named('one letter', 'x'),
-  named('capital letters only', 'shop:A-PLAIN-TABLE'),
+  // The case "one region" has the same name in small letters.
+  named('capital letters only', 'shop:ONE-REGION'),
   named('a name in other scripts', 'shop:заказы_3_日本'),
   named('a name with a digit of another script', 'shop:t_٣', ['error table.name-digits']),
   named('a namespace in another script', 'größe:t'),
@@ -154,12 +155,9 @@ const FILES: UnusualTable[] = (['flush', 'split', 'load'] as const).map((finish)
   targetHolds: PLAIN_CELLS.length + (finish === 'load' ? 1 : 0),
 }));
 
-/** The model moves each by itself in `npm test`, one migration of real clusters all of them in `npm run verify`. */
-export const UNUSUAL_TABLES: UnusualTable[] = [
-  ...ATTRIBUTES,
-  ...FAMILIES,
-  ...NAMES,
-  ...UNUSUAL_CELLS,
-  ...STATES,
-  ...FILES,
-];
+export const UNUSUAL_SETTINGS: UnusualTable[] = [...ATTRIBUTES, ...FAMILIES];
+
+export const UNUSUAL_CONTENTS: UnusualTable[] = [...NAMES, ...UNUSUAL_CELLS, ...STATES, ...FILES];
+
+/** The model moves each table by itself. Real clusters move each of the two lists in one migration. */
+export const UNUSUAL_TABLES: UnusualTable[] = [...UNUSUAL_SETTINGS, ...UNUSUAL_CONTENTS];

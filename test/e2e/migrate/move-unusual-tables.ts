@@ -16,11 +16,9 @@ import {
   type UnusualCell,
   type UnusualTable,
 } from '../../support/unusual-table.ts';
-import { UNUSUAL_TABLES } from '../../support/unusual-tables.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { ACCEPTED, approveWhenReady, type Bench, readFailure, waitForStatus } from '../support.ts';
 
-const NAMESPACE = 'shop';
 const SCRIPT = path.join(import.meta.dirname, 'unusual-cells.rb');
 const LATE_CELL: UnusualCell = { row: '55', value: '77' };
 const atOnce = pLimit(6);
@@ -29,37 +27,34 @@ interface Case extends UnusualTable {
   table: string;
 }
 
-const CASES: Case[] = UNUSUAL_TABLES.filter(({ only }) => only !== 'model').map((one) => ({
-  ...one,
-  table: one.table?.replace('shop:', `${NAMESPACE}:`) ?? `${NAMESPACE}:${one.name.replaceAll(/[^A-Za-z0-9]+/g, '-')}`,
-}));
+function toCase(one: UnusualTable): Case {
+  return { ...one, table: one.table ?? `shop:${one.name.replaceAll(/[^A-Za-z0-9]+/g, '-')}` };
+}
 
-/**
- * All of them on one pair of clusters: what `plan` refuses is left out, and one migration moves the others. Answers how many
- * these are.
- */
-export async function moveUnusualTables(bench: Bench): Promise<number> {
+/** Creates the tables, and moves those that `plan` does not refuse in one migration. Returns how many were moved. */
+export async function moveUnusualTables(bench: Bench, runName: string, tables: UnusualTable[]): Promise<number> {
+  const cases = tables.filter(({ only }) => only !== 'model').map(toCase);
   const { clusters, clustersFile } = bench.sandbox;
   await using opened = openClusters(clustersFile);
   const [source, target] = [opened.cluster('old'), opened.cluster('new')];
   await makeTables(
     source,
     clusters.old,
-    CASES.map(({ table, make }) => ({ table, make })),
+    cases.map(({ table, make }) => ({ table, make })),
   );
-  const existing = CASES.flatMap(({ table, onTarget }) => (onTarget ? [{ table, make: onTarget }] : []));
+  const existing = cases.flatMap(({ table, onTarget }) => (onTarget ? [{ table, make: onTarget }] : []));
   await makeTables(target, clusters.new, existing);
 
   const isRefused = ({ targetHolds }: Case): boolean => targetHolds === 'untouched';
-  const [refused, moved] = [CASES.filter(isRefused), CASES.filter((one) => !isRefused(one))];
+  const [refused, moved] = [cases.filter(isRefused), cases.filter((one) => !isRefused(one))];
   const findings = await plan(bench, refused, moved);
-  expect(CASES.map((one) => sayOf(one, findings))).toEqual(
-    CASES.map(({ name, planSays }) => [name, planSays.toSorted()]),
+  expect(cases.map((one) => sayOf(one, findings))).toEqual(
+    cases.map(({ name, planSays }) => [name, planSays.toSorted()]),
   );
 
-  await migrate(bench, moved);
+  await migrate(bench, runName, moved);
   const held = { old: await readCells(clusters.old, moved), new: await readCells(clusters.new, moved) };
-  // A run takes a quarter of an hour, so it reports every table that is wrong.
+  // A run takes minutes, so the test reports every table that is wrong.
   for (const one of moved) {
     const cells = held.new.get(one.table) ?? [];
     expect.soft([one.name, cells]).toEqual([one.name, held.old.get(one.table) ?? []]);
@@ -160,19 +155,19 @@ function sayOf({ name, table }: Case, findings: Pick<Finding, 'level' | 'code' |
   return [name, own.map(({ level, code }) => `${level} ${code}`).toSorted()];
 }
 
-async function migrate(bench: Bench, moved: Case[]): Promise<void> {
+async function migrate(bench: Bench, runName: string, moved: Case[]): Promise<void> {
   const warnings = moved.flatMap(({ planSays }) => planSays.filter((said) => said.startsWith('warn ')));
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',
     target: 'new',
     tables: moved.map(({ table }) => table),
-    name: NAMESPACE,
+    name: runName,
     cutover: { maxWritePause: '10m', switchClients: 'switch-writers' },
     acceptWarnings: [...ACCEPTED, ...new Set(warnings.map((said) => said.slice('warn '.length)))],
   });
   await waitForStatus(bench, workflowId, {
     what: 'the gate',
-    timeoutMs: 1_500_000,
+    timeoutMs: 780_000,
     is: ({ canCutOver, tables, blockers }) => {
       expect(tables.filter(({ phase }) => phase === 'quarantined')).toEqual([]);
       expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
