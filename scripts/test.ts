@@ -4,11 +4,13 @@ import { readCheckout } from './testing/git.ts';
 import { recordOutcome } from './testing/results.ts';
 import { afterSeconds, exitOnSignals, runVitest, type VitestOptions } from './testing/run-vitest.ts';
 import {
-  CHEAP_SELECTION,
+  CODE_SELECTION,
   listTestFiles,
+  PACKAGE_SELECTION,
   PAIR_SELECTION,
   SEED_SELECTION,
   selectFiles,
+  SERVER_SELECTION,
   type TestFile,
 } from './testing/suites.ts';
 import { formatSeconds, Tally } from './testing/tally.ts';
@@ -47,8 +49,12 @@ async function run(title: string, files: readonly TestFile[], options: Partial<V
 }
 
 if (named.length === 0) {
-  await tally.runChecks();
-  await run('cheap layers', selectFiles(CHEAP_SELECTION));
+  await Promise.all([
+    run('servers', selectFiles(SERVER_SELECTION), { holdsOutput: true }),
+    run('package', selectFiles(PACKAGE_SELECTION), { holdsOutput: true }),
+    tally.runChecks(),
+  ]);
+  await run('code', selectFiles(CODE_SELECTION));
   await Promise.all([
     run('real clusters', selectFiles(PAIR_SELECTION)),
     // The clusters leave part of the machine idle. Seeds run on a virtual clock, so it does no harm if they wait.

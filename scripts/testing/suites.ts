@@ -89,14 +89,20 @@ export const SUITES: readonly Suite[] = [
   ),
 ];
 
-/** What `npm test` runs first, on both cores. */
-export const CHEAP_SELECTION: Partial<Record<Project, string[]>> = {
+/** What `npm test` runs first, beside the static checks: these tests spend much of their time waiting for a server. */
+export const SERVER_SELECTION: Partial<Record<Project, string[]>> = {
+  ssh: ['test/**'],
+  workflows: ['test/workflows/migration/gate.test.ts', 'test/workflows/{bundle,small-workflows}.test.ts'],
+};
+
+/** What `npm test` runs beside them. It needs a run of its own, since vitest runs nothing beside this project. */
+export const PACKAGE_SELECTION: Partial<Record<Project, string[]>> = { package: ['test/package/tarball.test.ts'] };
+
+/** What `npm test` runs next, alone: these tests keep both cores busy. */
+export const CODE_SELECTION: Partial<Record<Project, string[]>> = {
   unit: ['test/**'],
   replay: ['test/**'],
-  ssh: ['test/**'],
   agent: ['test/**'],
-  package: ['test/package/tarball.test.ts'],
-  workflows: ['test/workflows/migration/gate.test.ts', 'test/workflows/{bundle,small-workflows}.test.ts'],
 };
 
 /** What `npm test` runs on one real pair of clusters. */

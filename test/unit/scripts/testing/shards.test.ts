@@ -17,9 +17,10 @@ describe('the suites', () => {
   });
 
   test('have no pattern that matches nothing, and neither has a selection of npm test', () => {
-    const { CHEAP_SELECTION, PAIR_SELECTION, SEED_SELECTION, SUITES } = suites;
+    const { CODE_SELECTION, PACKAGE_SELECTION, PAIR_SELECTION, SEED_SELECTION, SERVER_SELECTION, SUITES } = suites;
+    const ofNpmTest = [SERVER_SELECTION, PACKAGE_SELECTION, CODE_SELECTION, PAIR_SELECTION, SEED_SELECTION];
     const ofSuites = SUITES.map(({ project, patterns }) => ({ [project]: patterns }));
-    for (const selection of [CHEAP_SELECTION, PAIR_SELECTION, SEED_SELECTION, ...ofSuites]) {
+    for (const selection of [...ofNpmTest, ...ofSuites]) {
       expect(selectFiles(selection)).not.toEqual([]);
     }
     expect(() => selectFiles({ unit: ['test/unit/renamed.test.ts'] })).toThrow('No test of the project unit matches');
