@@ -34,3 +34,4 @@ export { testRestore } from './backup/test-restore.ts';
 export { testAlert, watchBackups } from './backup/watch-backups.ts';
 export { copyRoot } from './root-copy/copy-root.ts';
 export { openRootCopy } from './root-copy/open-root-copy.ts';
+export { workOnTables } from './work-on-tables.ts';

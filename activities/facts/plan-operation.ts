@@ -9,6 +9,7 @@ import type { ClusterFacts, HBaseCluster } from '../hbase/cluster.ts';
 import { digestUse } from '../inventory/digest.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { StepDeps } from '../step/deps.ts';
+import { requireFittingPlan } from './plan-size.ts';
 import { findWrongRoot, readSeenRoot, ROOT_FIX } from './seen-root.ts';
 
 /** What is known of every operation before it is planned. */
@@ -44,7 +45,7 @@ export async function proveOperationCluster(cluster: HBaseCluster, facts: Cluste
 /** What `sealPlan` adds. */
 export type FrameField = 'formatVersion' | 'runId' | 'createdAt' | 'cluster' | 'inventoryDigest' | 'digest';
 
-/** Adds what every plan has, and seals it by its digests. */
+/** Adds what every plan has, and seals it by its digests. @throws Failure `request.invalid` if it has too many tables. */
 export async function sealPlan<P extends OperationPlan>(
   own: Omit<P, FrameField>,
   { place: cluster, runId, createdAt }: OperationPlace,
@@ -61,7 +62,9 @@ export async function sealPlan<P extends OperationPlan>(
   const frame = { formatVersion: 1, runId, createdAt, cluster };
   const unsealed = { ...frame, ...own, inventoryDigest: await digestUse(deps, use) };
   // Just what `Omit` leaves out; the compiler cannot see that of a plan that it does not know.
-  return { ...unsealed, digest: digestOf(unsealed) } as unknown as P;
+  const plan = { ...unsealed, digest: digestOf(unsealed) } as unknown as P;
+  requireFittingPlan(plan);
+  return plan;
 }
 
 /** A name that the clusters file does not define. */

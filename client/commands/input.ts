@@ -1,10 +1,10 @@
 import type { RequestKind } from '../../workflows/contract/requests/parse-request.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { CHILD_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { defineCommand } from '../terminal/define-command.ts';
 
 /** A child that no one starts by hand has no input to show. */
-const TYPES = Object.values(WORKFLOW_TYPES).filter((type) => type !== WORKFLOW_TYPES.bootstrapTable);
+const TYPES = Object.values(WORKFLOW_TYPES).filter((type) => !CHILD_TYPES.some((child) => child === type));
 
 export const inputCommand = defineCommand<object>({
   brief: 'Print an example input and the JSON Schema of a workflow type',

@@ -1,8 +1,8 @@
 import type { Client } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
-import { CHILD_MESSAGES } from '../../workflows/contract/migration/messages.ts';
-import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { CHILD_MESSAGES } from '../../workflows/contract/children.ts';
+import { CHILD_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { lookAgain, toStatus } from '../temporal/look-again.ts';
 import { readFirst, toIsoTime } from '../temporal/raw-values.ts';
 
@@ -28,7 +28,7 @@ type AuditedRequest = Pick<RunAuditEntry, 'action' | 'via'> & {
 const ONLY_READS = /^(?:list|plan|find|check|show|audit|watch)/;
 /** They are part of another run, or run on schedules. Every other type that writes is audited, also a new one. */
 const LEFT_OUT: readonly (keyof typeof WORKFLOW_TYPES)[] = [
-  'bootstrapTable',
+  ...CHILD_TYPES,
   'snapshotTables',
   'backUpTables',
   'copyBackups',

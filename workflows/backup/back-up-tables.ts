@@ -4,7 +4,8 @@ import { readNominalTime } from '../flow/nominal-time.ts';
 import { makeBackup } from '../flow/backup/make-backup.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
-import { formatFailed, tryEachTable } from '../flow/try-each-table.ts';
+import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
+import { formatFailed, splitTried, type TriedTable, tryTable } from '../flow/try-each-table.ts';
 import { failWith } from '../flow/workflow-failure.ts';
 
 /**
@@ -33,12 +34,19 @@ export const BACKUP: OperationSpec<BackupPlan, BackupReport> = {
 };
 
 function backUp(operation: Operation<BackupPlan>): Promise<BackupReport> {
-  const { plan, live } = operation;
+  const { plan } = operation;
+  const {
+    root,
+    backupId,
+    cluster,
+    tables,
+    request: { copy, digests },
+  } = plan;
+  const settings = { root, backupId, rootDir: cluster.rootDir, copy, digests };
   return makeBackup(operation, async () => {
     const before = await readClocks(operation);
-    const { done: exported, failed: unexported } = await tryEachTable(
-      { live, tables: plan.tables, atOnce: plan.request.copy.parallelTables },
-      (table) => exportTable(operation, table),
+    const { done: exported, failed: unexported } = splitTried(
+      await forEachTable(operation, BACK_UP_TABLE, { tables, atOnce: copy.parallelTables, settings }),
     );
     const failed = [...(plan.missing ?? []), ...unexported];
     if (exported.length === 0) throw allFailed(failed);
@@ -46,12 +54,22 @@ function backUp(operation: Operation<BackupPlan>): Promise<BackupReport> {
   });
 }
 
-async function exportTable(
-  { plan, ref, live }: Operation<BackupPlan>,
-  planned: PlannedBackupTable,
-): Promise<ExportedTable> {
+interface BackupSettings
+  extends Pick<BackupPlan, 'root' | 'backupId'>, Pick<BackupPlan['request'], 'copy' | 'digests'> {
+  /** `hbase.rootdir` of the cluster. */
+  rootDir: string;
+}
+
+export const BACK_UP_TABLE: TableTask<BackupSettings, PlannedBackupTable, TriedTable<ExportedTable>> = {
+  name: 'back-up',
+  phase: 'copying',
+  work: (run, planned) => tryTable(run.live, planned.table, () => exportTable(run, planned)),
+};
+
+async function exportTable(run: TableRun<BackupSettings>, planned: PlannedBackupTable): Promise<ExportedTable> {
+  const { ref, live, settings } = run;
+  const { root, backupId, rootDir, copy, digests } = settings;
   const { table, snapshot } = planned;
-  const { copy, digests } = plan.request;
   live.setTable(table, { phase: 'snapshot' });
   const taken = await step('takeSnapshot', { run: ref, table, snapshot }, { summary: `snapshot ${table}` });
   live.setTable(table, { phase: 'copying', sizeBytes: taken.bytes });
@@ -65,22 +83,22 @@ async function exportTable(
       mappers: copy.mappers,
       bandwidthMb: copy.bandwidthMb,
       totalBytes: taken.bytes,
-      fromRoot: plan.cluster.rootDir,
-      toRoot: plan.root.uri,
-      backupId: plan.backupId,
+      fromRoot: rootDir,
+      toRoot: root.uri,
+      backupId,
     },
-    { summary: `export ${table} to ${plan.root.name}` },
+    { summary: `export ${table} to ${root.name}` },
   );
   live.setTable(table, { copiedBytes: copied.copiedBytes });
   // Where lengths alone were compared, reading is the only proof (H43).
   const isUnproven = copied.checksum === 'length-only';
-  const read = digests || isUnproven ? await digest({ plan, ref, live }, { planned, isUnproven }) : undefined;
+  const read = digests || isUnproven ? await digest(run, { planned, isUnproven }) : undefined;
   live.setTable(table, { phase: 'done' });
   return { table, snapshot, copied, read };
 }
 
 function digest(
-  { plan: { root, backupId }, ref, live }: Operation<BackupPlan>,
+  { settings: { root, backupId }, ref, live }: TableRun<BackupSettings>,
   { planned: { table, snapshot, knownBy }, isUnproven }: { planned: PlannedBackupTable; isUnproven: boolean },
 ) {
   live.setTable(table, { phase: 'digesting' });

@@ -12,9 +12,10 @@ import type { CopyBackupsInput } from '../contract/backup/requests/copy-backups.
 import { isFailureCode } from '../contract/failures.ts';
 import type { RootRef } from '../contract/operation.ts';
 import { WORKFLOW_TYPES } from '../contract/workflow-types.ts';
+import { mapBounded } from '../flow/bounded.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
-import { formatFailed, tryEachTable } from '../flow/try-each-table.ts';
+import { formatFailed, splitTried, tryTable } from '../flow/try-each-table.ts';
 import { failWith, isCancelled, toCause, toEndOfWorkflow } from '../flow/workflow-failure.ts';
 
 /**
@@ -132,10 +133,10 @@ async function copyBackup(operation: Operation<BackupCopyPlan>, copying: Copying
   const { backupId, isRepair } = backup;
   live.update({ backupId });
   live.setTables(backup.tables);
-  const { done: tables, failed } = await tryEachTable(
-    { live, tables: backup.tables, atOnce: plan.request.copy.parallelTables },
-    (table) => copyTable(operation, copying, table),
+  const tried = await mapBounded(backup.tables, plan.request.copy.parallelTables, (one) =>
+    tryTable(live, one.table, () => copyTable(operation, copying, one)),
   );
+  const { done: tables, failed } = splitTried(tried);
   const [first] = failed;
   if (first !== undefined) throw failWith(isFailureCode(first.code) ? first.code : 'internal', formatFailed(failed));
   const summary = `check every file of the copy, then write the record of ${backupId} in ${place.root.name}`;

@@ -1,17 +1,24 @@
 import type { PlanOperationInput } from '../contract/operation.ts';
 import type { PlannedRestore, RestorePlan } from '../contract/backup/plans.ts';
-import type { CheckedCells, RestoredTable, RestoreReport } from '../contract/backup/restore.ts';
-import { forEachBounded } from '../flow/bounded.ts';
-import { type ImportLimits, importTable, openImport } from '../flow/backup/bring-in-backup.ts';
+import type { RestoredTable, RestoreReport } from '../contract/backup/restore.ts';
+import { openImport, toImportSettings } from '../flow/backup/bring-in-backup.ts';
+import {
+  COMPARE_RESTORED,
+  type CompareResult,
+  IMPORT_TABLE,
+  PUBLISH_TABLE,
+  type RestoreSettings,
+} from '../flow/backup/restore-table.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import type { LiveOperation } from '../flow/live-operation.ts';
 import { requireFresh } from '../flow/require-fresh.ts';
 import { retireWals } from '../flow/retire-wals.ts';
-import { cloneToScratch, listScratchTables, readyScratch } from '../flow/scratch-tables.ts';
+import { CLONE_TO_SCRATCH, listScratchTables, READY_SCRATCH } from '../flow/scratch-tables.ts';
 import { step } from '../flow/step-proxies.ts';
+import { forEachTable } from '../flow/table-task.ts';
 import { failWith, isCancelled, toCause } from '../flow/workflow-failure.ts';
 import type { ReplayedWals } from '../contract/backup/archive.ts';
-import { splitTableName, type TableName } from '../contract/names.ts';
+import type { TableName } from '../contract/names.ts';
 
 /**
  * Brings tables of a backup back: every file is looked at first, then all are imported, then all are published. A
@@ -50,13 +57,15 @@ const ABOUT_CELLS: ReadonlySet<string> = new Set(['restore.ttl', 'restore.schema
 
 async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport> {
   const { plan, ref, live } = operation;
-  const { backupId, backedUp, root, request, tables } = plan;
+  const { backupId, backedUp, root, request } = plan;
   const startedMs = Date.now();
   await openImport(operation, `restore of ${backupId}`);
   for (const { code, message, fix } of plan.findings) if (ABOUT_CELLS.has(code)) live.notice(`${message} ${fix ?? ''}`);
-  const restored = await importAll(operation);
+  const all = toTaskOptions(plan);
+  // Nothing is published before every table is imported, and compared unless the request says otherwise.
+  const restored = await forEachTable(operation, IMPORT_TABLE, all);
   const replayed = await bringByScratch(operation);
-  await forEachBounded(tables, request.copy.parallelTables, (table) => publish(operation, table));
+  await forEachTable(operation, PUBLISH_TABLE, all);
   const at = new Date(Date.now()).toISOString();
   await decideRun(() =>
     step('recordRestore', { run: ref, plan, at }, { summary: `record the restore of ${backupId}` }),
@@ -74,66 +83,13 @@ async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport
   };
 }
 
+function toTaskOptions(plan: RestorePlan): { tables: PlannedRestore[]; atOnce: number; settings: RestoreSettings } {
+  const { copy, compare } = plan.request;
+  return { tables: plan.tables, atOnce: copy.parallelTables, settings: { ...toImportSettings(plan, copy), compare } };
+}
+
 function tellUncompared(live: LiveOperation, tables: readonly RestoredTable[]): void {
   for (const { table, why } of tables) if (why !== undefined) live.notice(`${table}: not compared, ${why}`);
-}
-
-/** Nothing is published before everything is there, and compared unless the request says otherwise. */
-async function importAll(operation: Operation<RestorePlan>): Promise<RestoredTable[]> {
-  const { tables, request } = operation.plan;
-  const done = new Map<string, RestoredTable>();
-  await forEachBounded(tables, request.copy.parallelTables, async (table) => {
-    done.set(table.table, await importOne(operation, table, request.copy));
-  });
-  return tables.flatMap(({ table }) => done.get(table) ?? []);
-}
-
-async function importOne(
-  operation: Operation<RestorePlan>,
-  planned: PlannedRestore,
-  limits: ImportLimits,
-): Promise<RestoredTable> {
-  const { table, from, sizeBytes: bytes, before, failsafe } = planned;
-  const { copiedBytes } = await importTable(operation, planned, limits);
-  const compared = await compareIfAsked(operation, planned);
-  const checkedCells = await tryClone(operation, planned);
-  return {
-    table,
-    from,
-    bytes,
-    copiedBytes,
-    ...compared,
-    ...(checkedCells && { checkedCells }),
-    ...(before === 'exists' ? { failsafe } : {}),
-  };
-}
-
-/** Shows that this cluster opens the table and reads its cells, while the table that clients use is still untouched. */
-async function tryClone(
-  { ref, live }: Operation<RestorePlan>,
-  { table, snapshot, trial }: PlannedRestore,
-): Promise<CheckedCells | undefined> {
-  if (trial === undefined) return undefined;
-  live.setTable(table, { phase: 'comparing' });
-  const { namespace } = splitTableName(trial.scratch);
-  const clone = { run: ref, namespace, table: { table: trial.scratch, snapshot }, keepTtl: true };
-  await step('publishScratch', clone, { summary: `clone ${snapshot} as ${trial.scratch}` });
-  const checked = await step(
-    'checkCells',
-    { run: ref, table, snapshot, ...trial },
-    { summary: `read the cells of ${table} in its clone` },
-  );
-  if (checked.whyNotCompared !== undefined)
-    live.notice(`${table}: its cells were read, but not compared: ${checked.whyNotCompared}`);
-  return checked;
-}
-
-type CompareResult = Pick<RestoredTable, 'compared' | 'why'>;
-
-async function compareIfAsked(operation: Operation<RestorePlan>, planned: PlannedRestore): Promise<CompareResult> {
-  const { compare } = operation.plan.request;
-  if (compare !== 'after' && compare !== 'none') return compareImported(operation, planned);
-  return { compared: 'not-compared', why: `the request says "compare": "${compare}"` };
 }
 
 /** Clients may use the tables already, so nothing is taken back: a difference fails the run, which says so. */
@@ -142,9 +98,9 @@ async function compareAfterwards(operation: Operation<RestorePlan>, report: Rest
   if (plan.request.compare !== 'after') return report;
   const found = new Map<TableName, CompareResult>();
   try {
-    await forEachBounded(plan.tables, plan.request.copy.parallelTables, async (planned) => {
-      found.set(planned.table, await compareImported(operation, planned));
-      live.setTable(planned.table, { phase: 'done' });
+    await forEachTable(operation, COMPARE_RESTORED, {
+      ...toTaskOptions(plan),
+      onResult: (result) => found.set(result.table, result),
     });
   } catch (error) {
     if (!isCancelled(error)) throw toPublished(operation, error);
@@ -168,32 +124,12 @@ function toPublished({ plan }: Operation<RestorePlan>, error: unknown): Error {
   );
 }
 
-/** Compares files, not rows: what clients write after the restore goes into new files. */
-async function compareImported(
-  { plan: { backupId, root }, ref, live }: Operation<RestorePlan>,
-  planned: PlannedRestore,
-): Promise<CompareResult> {
-  const { table, hasDigests } = planned;
-  if (!hasDigests) return { compared: 'not-compared', why: 'the backup has no digests' };
-  live.setTable(table, { phase: 'comparing' });
-  const what = { run: ref, root, backupId, table: planned };
-  await step('compareFiles', what, { summary: `read the imported files of ${table}` });
-  return { compared: 'equal' };
-}
-
 /** A step that a worker of 0.2.0 ran has no counts by table. */
 function withReplayed(table: RestoredTable, replayed: ReplayedWals | undefined): RestoredTable {
   const edits = replayed?.editsByTable?.[table.from];
   if (replayed === undefined || edits === undefined) return table;
   const { wals, bytes, entries } = replayed;
   return { ...table, replayed: { wals, bytes, entries, edits } };
-}
-
-async function publish({ plan, ref, live }: Operation<RestorePlan>, table: PlannedRestore): Promise<void> {
-  const verb = table.before === 'absent' ? 'clone' : 'restore in place';
-  const summary = `${verb} ${table.table} from ${plan.backupId}`;
-  await step('publishRestore', { run: ref, table }, { summary });
-  live.setTable(table.table, { phase: 'done' });
 }
 
 /**
@@ -203,9 +139,8 @@ async function publish({ plan, ref, live }: Operation<RestorePlan>, table: Plann
 async function bringByScratch(operation: Operation<RestorePlan>): Promise<ReplayedWals | undefined> {
   const { plan, ref } = operation;
   const { backupId, root, instant, request } = plan;
-  const tables = listScratchTables(plan.tables);
-  const { parallelTables } = request.copy;
-  await cloneToScratch(operation, tables, parallelTables);
+  const scratch = { tables: listScratchTables(plan.tables), atOnce: request.copy.parallelTables, settings: undefined };
+  await forEachTable(operation, CLONE_TO_SCRATCH, scratch);
   const replayed =
     instant &&
     (await step(
@@ -219,6 +154,6 @@ async function bringByScratch(operation: Operation<RestorePlan>): Promise<Replay
       },
       { summary: `replay what was written up to ${new Date(instant.toMs).toISOString()}` },
     ));
-  await readyScratch(operation, tables, parallelTables);
+  await forEachTable(operation, READY_SCRATCH, scratch);
   return replayed;
 }

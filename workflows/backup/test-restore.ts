@@ -1,9 +1,9 @@
 import type { DrillPlan, PlannedBringIn, PlannedDrillTable } from '../contract/backup/plans.ts';
-import type { DrilledTable, DrillReport } from '../contract/backup/drill.ts';
-import { forEachBounded } from '../flow/bounded.ts';
-import { importTable, openImport } from '../flow/backup/bring-in-backup.ts';
+import type { DrillReport } from '../contract/backup/drill.ts';
+import { type ImportSettings, importTable, openImport, toImportSettings } from '../flow/backup/bring-in-backup.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
+import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
 import { failWith } from '../flow/workflow-failure.ts';
 
 /** The defaults of a restore, so that a drill takes as long as a restore. */
@@ -33,46 +33,56 @@ async function drill(operation: Operation<DrillPlan>): Promise<DrillReport> {
   const { plan } = operation;
   await openImport(operation, `drill of ${plan.backupId}`);
   const startedMs = Date.now();
-  await forEachBounded(plan.tables, LIMITS.parallelTables, (table) => restoreScratch(operation, table));
+  const settings = { ...toImportSettings(plan, LIMITS), namespace: plan.namespace };
+  const all = { tables: plan.tables, atOnce: LIMITS.parallelTables, settings };
+  await forEachTable(operation, RESTORE_FOR_DRILL, all);
   const restoreMs = Date.now() - startedMs;
-  const compared = new Map<string, DrilledTable>();
-  await forEachBounded(plan.tables, LIMITS.parallelTables, async (table) => {
-    compared.set(table.from, await compare(operation, table));
-  });
-  const tables = plan.tables.flatMap(({ from }) => {
-    const found = compared.get(from);
-    return found === undefined ? [] : [{ table: from, ...found }];
-  });
+  const tables = await forEachTable(operation, COMPARE_DRILLED, all);
   const report = await record(operation, { startedMs, restoreMs, tables });
   if (report.result === 'equal') return report;
   const message = `Backup ${plan.backupId} differs from its record: ${report.differences.join('; ')}`;
   throw failWith('backup.damaged', message, report);
 }
 
-async function restoreScratch(operation: Operation<DrillPlan>, table: PlannedBringIn): Promise<void> {
-  const { plan, ref, live } = operation;
-  await importTable(operation, table, LIMITS);
+type DrillSettings = ImportSettings & Pick<DrillPlan, 'namespace'>;
+type DrillRow = DrillReport['tables'][number];
+
+export const RESTORE_FOR_DRILL: TableTask<DrillSettings, PlannedBringIn, void> = {
+  name: 'restore-for-drill',
+  phase: 'copying',
+  work: restoreScratch,
+};
+
+export const COMPARE_DRILLED: TableTask<DrillSettings, PlannedDrillTable, DrillRow> = {
+  name: 'compare-drilled',
+  phase: 'comparing',
+  work: compare,
+};
+
+async function restoreScratch(run: TableRun<DrillSettings>, table: PlannedBringIn): Promise<void> {
+  const { settings, ref, live } = run;
+  await importTable(run, table);
   live.setTable(table.table, { phase: 'restoring' });
-  const { namespace } = plan;
+  const { namespace } = settings;
   await step('publishScratch', { run: ref, namespace, table }, { summary: `clone ${table.from} as ${table.table}` });
 }
 
-async function compare(operation: Operation<DrillPlan>, table: PlannedDrillTable): Promise<DrilledTable> {
-  const { plan, ref, live } = operation;
+async function compare({ settings, ref, live }: TableRun<DrillSettings>, table: PlannedDrillTable): Promise<DrillRow> {
+  const { root, backupId } = settings;
   live.setTable(table.table, { phase: 'comparing' });
   const { from, exported, everyNthRegion } = table;
   const content = await step(
     'digestExport',
-    { run: ref, table: from, snapshot: exported, root: plan.root, everyNthRegion },
-    { summary: `read the files of ${from} in ${plan.root.name}` },
+    { run: ref, table: from, snapshot: exported, root, everyNthRegion },
+    { summary: `read the files of ${from} in ${root.name}` },
   );
   const compared = await step(
     'compareScratch',
-    { run: ref, root: plan.root, backupId: plan.backupId, table, content },
+    { run: ref, root, backupId, table, content },
     { summary: `compare ${table.from} with what was recorded` },
   );
   live.setTable(table.table, { phase: 'done' });
-  return compared;
+  return { table: from, ...compared };
 }
 
 async function record(

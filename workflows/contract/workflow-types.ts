@@ -37,7 +37,11 @@ export const WORKFLOW_TYPES = {
   copyTables: 'copyTables',
   copyRoot: 'copyRoot',
   openRootCopy: 'openRootCopy',
+  workOnTables: 'workOnTables',
 } as const;
+
+/** Only another run starts these, so they have no request. */
+export const CHILD_TYPES = ['bootstrapTable', 'workOnTables'] as const;
 
 /**
  * What runs on one cluster, most of it with a backup root: what it is for, with the workflow types that do it. WARNING: the

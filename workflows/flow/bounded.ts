@@ -9,12 +9,28 @@ import { isCancelled } from './workflow-failure.ts';
 export async function forEachBounded<T>(
   items: readonly T[],
   limit: number,
-  work: (item: T) => Promise<void>,
+  work: (item: T) => Promise<unknown>,
 ): Promise<void> {
   const queue = [...items];
   await runLanes(Math.min(limit, items.length), async () => {
     for (let item = queue.shift(); item !== undefined; item = queue.shift()) await work(item);
   });
+}
+
+/** The same, with the results in the order of the items. */
+export async function mapBounded<T, R>(
+  items: readonly T[],
+  limit: number,
+  work: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const results: Promise<R>[] = [];
+  // One more `await` in a lane would change the order in which lanes start their steps, and so break replays.
+  await forEachBounded(items, limit, (item) => {
+    const result = work(item);
+    results.push(result);
+    return result;
+  });
+  return Promise.all(results);
 }
 
 /** The same for work that finds its next item by itself. A dry run shows one item after the other. */

@@ -31,6 +31,8 @@ export function setHeldStepBoard(ours: HeldStepBoard): void {
   board = ours;
 }
 
+export const getHeldStepBoard = (): HeldStepBoard | undefined => board;
+
 /** Shows them as blockers. @returns what tries all of them again at once. */
 export function showHeldSteps(publish: (blockers: Blocker[]) => void): () => void {
   const lifted = new WeakSet<HeldStep>();

@@ -1,4 +1,4 @@
-import type { OperationStatus } from '../contract/operation-status.ts';
+import type { OperationStatus, OperationTable } from '../contract/operation-status.ts';
 import { LiveStatus, toFirstStatus } from './live-status.ts';
 import { toIso } from '../contract/quantities.ts';
 import type { Blocker } from '../contract/findings.ts';
@@ -28,6 +28,12 @@ export class LiveOperation extends LiveStatus<OperationStatus> {
   /** Replaces all blockers of one code. */
   setBlockers(code: string, blockers: Blocker[]): void {
     this.update({ blockers: [...(this.status.blockers ?? []).filter((one) => one.code !== code), ...blockers] });
+  }
+
+  /** Replaces the rows of these tables in one change. */
+  replaceTables(rows: readonly OperationTable[]): void {
+    const byName = new Map(rows.map((row) => [row.table, row]));
+    this.update({ tables: this.status.tables.map((row) => byName.get(row.table) ?? row) });
   }
 
   setTables(tables: readonly { table: string; sizeBytes: number }[]): void {

@@ -79,7 +79,7 @@ const open = new Set<OpenWork>();
 /** What was given up without a word from its worker, and when no agent begins anything any more that it had asked for. */
 const lost = new Map<OpenWork, number>();
 /** An agent refuses a change that it has not begun by then (H27): `DEFAULT_VALIDITY_MS` of the activities. */
-const VALIDITY_MS = 30_000;
+export const VALIDITY_MS = 30_000;
 /** No worker is taken for lost sooner: the heartbeat time-out of every step. */
 const SOONEST_LOSS_MS = 4_000;
 /** Called after each change. `onOpenWork` sets it. */

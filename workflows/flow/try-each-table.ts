@@ -1,35 +1,37 @@
 import type { TableName } from '../contract/names.ts';
 import type { FailedTable } from '../contract/operation.ts';
-import { forEachBounded } from './bounded.ts';
 import type { LiveOperation } from './live-operation.ts';
 import { isCancelled, toCause } from './workflow-failure.ts';
 
-/** Works on every table, at most `atOnce` at a time. One that fails does not keep the others from it. */
-export async function tryEachTable<T extends { table: TableName }, R extends object>(
-  { live, tables, atOnce }: { live: LiveOperation; tables: readonly T[]; atOnce: number },
-  work: (table: T) => Promise<R>,
-): Promise<{ done: R[]; failed: FailedTable[] }> {
-  const done = new Map<TableName, R>();
-  const failed = new Map<TableName, FailedTable>();
-  await forEachBounded(tables, atOnce, async (one) => {
-    const { table } = one;
-    try {
-      done.set(table, await work(one));
-    } catch (error) {
-      if (isCancelled(error)) throw error;
-      const { code, message } = toCause(error);
-      failed.set(table, { table, code, message });
-      live.setTable(table, { phase: 'failed', failure: { code, message } });
-    }
-  });
-  // In the order of the plan, whichever ended first: what is written of it must not depend on it.
-  const names = tables.map(({ table }) => table);
+export type TriedTable<R> = { done: R } | { failed: FailedTable };
+
+/** Returns the failure of a table instead of throwing it, so that the run continues with the other tables. */
+export async function tryTable<R>(
+  live: LiveOperation,
+  table: TableName,
+  work: () => Promise<R>,
+): Promise<TriedTable<R>> {
+  try {
+    return { done: await work() };
+  } catch (error) {
+    if (isCancelled(error)) throw error;
+    const { code, message } = toCause(error);
+    live.setTable(table, { phase: 'failed', failure: { code, message } });
+    return { failed: { table, code, message } };
+  }
+}
+
+export function splitTried<R>(tried: readonly TriedTable<R>[]): { done: R[]; failed: FailedTable[] } {
   return {
-    done: names.flatMap((name) => done.get(name) ?? []),
-    failed: names.flatMap((name) => failed.get(name) ?? []),
+    done: tried.flatMap((one) => ('done' in one ? [one.done] : [])),
+    failed: tried.flatMap((one) => ('failed' in one ? [one.failed] : [])),
   };
 }
 
+/** The status has the failure of every table, so a message needs only the first ones. */
+const MOST_NAMED = 20;
+
 export function formatFailed(failed: readonly FailedTable[]): string {
-  return failed.map(({ table, code, message }) => `${table}: ${code}: ${message}`).join('; ');
+  const named = failed.slice(0, MOST_NAMED).map(({ table, code, message }) => `${table}: ${code}: ${message}`);
+  return [...named, ...(failed.length > MOST_NAMED ? [`and ${failed.length - MOST_NAMED} more`] : [])].join('; ');
 }

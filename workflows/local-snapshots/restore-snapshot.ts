@@ -4,12 +4,12 @@ import type {
   SnapshotRestoreReport,
 } from '../contract/local-snapshots/plans.ts';
 import type { PlanOperationInput } from '../contract/operation.ts';
-import { forEachBounded } from '../flow/bounded.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { requireFresh } from '../flow/require-fresh.ts';
 import { retireWals } from '../flow/retire-wals.ts';
-import { cloneToScratch, listScratchTables, readyScratch } from '../flow/scratch-tables.ts';
+import { CLONE_TO_SCRATCH, listScratchTables, READY_SCRATCH } from '../flow/scratch-tables.ts';
 import { step } from '../flow/step-proxies.ts';
+import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
 
 const TABLES_AT_ONCE = 4;
 /** A restore is decided once, when every table is published. */
@@ -51,10 +51,10 @@ async function restore(operation: Operation<SnapshotRestorePlan>): Promise<Snaps
   live.update({ set: request.set, findings });
   live.setTables(tables);
   live.enter('working');
-  const scratch = listScratchTables(tables);
-  await cloneToScratch(operation, scratch, TABLES_AT_ONCE);
-  await readyScratch(operation, scratch, TABLES_AT_ONCE);
-  await forEachBounded(tables, TABLES_AT_ONCE, (table) => publish(operation, table));
+  const scratch = { tables: listScratchTables(tables), atOnce: TABLES_AT_ONCE, settings: undefined };
+  await forEachTable(operation, CLONE_TO_SCRATCH, scratch);
+  await forEachTable(operation, READY_SCRATCH, scratch);
+  await forEachTable(operation, PUBLISH_SNAPSHOT, { tables, atOnce: TABLES_AT_ONCE, settings: undefined });
   const mark = { run: ref, epoch: EPOCH, decision: 'cut-over', by: ref.workflowId } as const;
   await decideRun(() => step('setMark', mark, { summary: 'from here on the restored tables stay' }));
   return {
@@ -70,7 +70,13 @@ async function restore(operation: Operation<SnapshotRestorePlan>): Promise<Snaps
   };
 }
 
-async function publish({ ref, live }: Operation<SnapshotRestorePlan>, table: PlannedSnapshotRestore): Promise<void> {
+export const PUBLISH_SNAPSHOT: TableTask<undefined, PlannedSnapshotRestore, void> = {
+  name: 'publish-snapshot',
+  phase: 'restoring',
+  work: publish,
+};
+
+async function publish({ ref, live }: TableRun<undefined>, table: PlannedSnapshotRestore): Promise<void> {
   live.setTable(table.table, { phase: 'restoring' });
   const verb = table.before === 'absent' ? 'clone' : 'restore in place';
   await step('publishRestore', { run: ref, table }, { summary: `${verb} ${table.table} from ${table.snapshot}` });

@@ -3,7 +3,8 @@ import type { FailedTable } from '../contract/operation.ts';
 import { readNominalTime } from '../flow/nominal-time.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
-import { formatFailed, tryEachTable } from '../flow/try-each-table.ts';
+import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
+import { formatFailed, splitTried, type TriedTable, tryTable } from '../flow/try-each-table.ts';
 import { failWith } from '../flow/workflow-failure.ts';
 
 /** Masters of 2.4 take one after the other (HB40), later ones several. */
@@ -39,9 +40,8 @@ async function takeAll(operation: Operation<SnapshotPlan>): Promise<SnapshotRepo
   live.update({ set, findings: plan.findings });
   live.setTables(plan.tables.map(({ table }) => ({ table, sizeBytes: 0 })));
   live.enter('working');
-  const { done: snapshots, failed } = await tryEachTable(
-    { live, tables: plan.tables, atOnce: TABLES_AT_ONCE },
-    (planned) => takeOne(operation, planned),
+  const { done: snapshots, failed } = splitTried(
+    await forEachTable(operation, SNAPSHOT_TABLE, { tables: plan.tables, atOnce: TABLES_AT_ONCE, settings: undefined }),
   );
   if (snapshots.length === 0)
     throw failWith('snapshot.failed', `No snapshot was taken. ${formatFailed([...plan.missing, ...failed])}`);
@@ -68,10 +68,15 @@ async function keep(
   return missing;
 }
 
-async function takeOne(
-  { ref, live }: Operation<SnapshotPlan>,
-  { table, snapshot }: SnapshotPlan['tables'][number],
-): Promise<SetSnapshot> {
+type PlannedSnapshot = SnapshotPlan['tables'][number];
+
+export const SNAPSHOT_TABLE: TableTask<undefined, PlannedSnapshot, TriedTable<SetSnapshot>> = {
+  name: 'snapshot',
+  phase: 'snapshot',
+  work: (run, planned) => tryTable(run.live, planned.table, () => takeOne(run, planned)),
+};
+
+async function takeOne({ ref, live }: TableRun<undefined>, { table, snapshot }: PlannedSnapshot): Promise<SetSnapshot> {
   live.setTable(table, { phase: 'snapshot' });
   const wanted = { run: ref, table, snapshot, isLocal: true } as const;
   // It is not held until it succeeds: the others are no rollback points before all have ended.

@@ -10,7 +10,7 @@ import type { BootstrapTableInput, BootstrapTableResult } from '../contract/migr
 import type { BootstrapStatus } from '../contract/migration/status.ts';
 import { bringTable, type EnterPhase } from '../flow/migration/bring-table.ts';
 import { CopyPace } from '../flow/migration/copy-pace.ts';
-import { createChildBoard } from '../flow/migration/held-copies.ts';
+import { createChildBoard } from '../flow/child-board.ts';
 import { setHeldStepBoard } from '../flow/held-steps.ts';
 import { mayBeginForMs } from '../flow/open-work.ts';
 import { failWith, isCancelled, rethrowable, toCancellation, toCause } from '../flow/workflow-failure.ts';
@@ -25,7 +25,12 @@ import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 export async function bootstrapTable(input: BootstrapTableInput): Promise<BootstrapTableResult> {
   requireInput(input);
   const child = createChild(input);
-  setHeldStepBoard(createChildBoard(input.table.table, (held) => child.hold(held)));
+  setHeldStepBoard(
+    createChildBoard(
+      () => input.table.table,
+      (held) => child.hold(held),
+    ),
+  );
   setHandler(defineQuery<BootstrapStatus>(STATUS_QUERY), () => child.status, {
     description: 'Phase of this table, as JSON.',
   });

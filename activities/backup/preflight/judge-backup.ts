@@ -1,8 +1,10 @@
 import type { OperationCluster, RootRef } from '../../../workflows/contract/operation.ts';
+import type { PlannedBackupTable } from '../../../workflows/contract/backup/plans.ts';
 import type { BackupRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { findingIf, isHBaseBackupOn, type SizedTable } from '../../facts/facts.ts';
+import { countMostTables } from '../../facts/plan-size.ts';
 import { isTooOld, sayTooOld } from '../../hbase/versions.ts';
 import { hasForeignDigit, judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import type { RootState } from '../roots/read-root.ts';
@@ -31,6 +33,17 @@ export function judgeBackup(known: BackupFacts): BackupFinding[] {
     ...judgeSkipped(known),
     ...known.tables.flatMap((table) => judgeTable(table, known)),
   ];
+}
+
+/** A set with a pattern grows by itself, so its owner must hear of the limit long before a backup is refused. */
+export function judgeGrowth(tables: PlannedBackupTable[]): BackupFinding[] {
+  const most = countMostTables({ operation: 'backup', tables });
+  return findingIf(tables.length > most / 2, () => ({
+    level: 'warn',
+    code: 'tables.many',
+    message: `The backup has ${tables.length} tables. One backup can have about ${most} with such names, and one restore fewer.`,
+    fix: 'Divide the tables among several sets, for example by namespace.',
+  }));
 }
 
 export interface JudgedRoot extends Pick<BackupFacts, 'root' | 'place' | 'state'> {

@@ -22,6 +22,12 @@ async function backedUp(stage: Stage): Promise<void> {
   await backUp(stage, { digests: true });
 }
 
+/** With more tables than lanes, so that the histories show in which order the lanes take them. */
+async function widelyBackedUp(stage: Stage): Promise<void> {
+  await stage.addTables(Array.from({ length: 12 }, (_, index) => `shop:t${index}`));
+  await backUp(stage, { digests: true });
+}
+
 async function twiceBackedUp(stage: Stage): Promise<void> {
   await backedUp(stage);
   write(stage.source, 'shop:a', ['10', '00']);
@@ -90,6 +96,11 @@ async function afterPauses(stage: Stage) {
 
 export const BACKUP_STORIES: Stories = {
   backUpTables: {
+    'completed-twelve-tables': launched(
+      'backUpTables',
+      { ...PLACE, tables: ['shop:*'], digests: true },
+      widelyBackedUp,
+    ),
     completed: launched('backUpTables', ARCHIVE, backedUp),
     'completed-after-pauses': afterPauses,
     'completed-in-protected-root': launched('backUpTables', ARCHIVE, withProtectedRoot),
@@ -125,12 +136,14 @@ export const BACKUP_STORIES: Stories = {
     ...cut({ type: 'copyBackups', input: COPY, at: { cluster: 'old', verb: 'digestFiles' }, prepare: backedUp }),
   },
   restoreTables: {
+    'completed-twelve-tables': launched('restoreTables', RESTORE, widelyBackedUp),
     completed: launched('restoreTables', RESTORE, backedUp),
     'completed-to-instant': toInstant,
     failed: launched('restoreTables', { ...RESTORE, tables: ['shop:none'] }, backedUp),
     ...cut({ type: 'restoreTables', input: RESTORE, at: { cluster: 'old', verb: 'cloneSnapshot' }, prepare: backedUp }),
   },
   testRestore: {
+    'completed-twelve-tables': launched('testRestore', DRILL, widelyBackedUp),
     completed: launched('testRestore', DRILL, backedUp),
     failed: launched('testRestore', DRILL, damaged),
     ...cut({ type: 'testRestore', input: DRILL, at: { cluster: 'new', verb: 'digestRange' }, prepare: backedUp }),

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { MIGRATION } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
-import { WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
+import { CHILD_TYPES, WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
 import { runCli } from './run-cli.ts';
 
-test.each(Object.values(WORKFLOW_TYPES).filter((name) => name !== 'bootstrapTable'))(
+test.each(Object.values(WORKFLOW_TYPES).filter((name) => !CHILD_TYPES.includes(name)))(
   'input %s: prints an example with every required field, and its schema',
   async (workflowType) => {
     const { stdout, exitCode } = await runCli(['input', workflowType, '--json']);

@@ -50,6 +50,11 @@ export const BACKUP_CODES = {
     'Some Phoenix tables are in the backup and others not. The catalogue, `SYSTEM.*`, is only backed up by name',
     'Add them, or exclude them: `"!SYSTEM.*"`',
   ),
+  'tables.many': row(
+    'warn',
+    'The backup has more than half of the tables that one backup can have',
+    'Divide the tables among several sets',
+  ),
   'table.read-only': row(
     'info',
     'The table is READONLY: its files are taken as they are, without a flush',

@@ -27,7 +27,7 @@ import { COMPARE } from '../requests/compare-tables.ts';
 import type { RequestKind, RequestOf } from '../requests/parse-request.ts';
 import { CHECK, CLEAN, LEAKS, LIFT } from '../requests/short-requests.ts';
 import { COPY_TABLES } from '../table-copy/requests/copy-tables.ts';
-import type { WORKFLOW_TYPES } from '../workflow-types.ts';
+import type { CHILD_TYPES, WORKFLOW_TYPES } from '../workflow-types.ts';
 import { COPY_ROOT, OPEN_ROOT_COPY } from '../root-copy/requests/copy-root.ts';
 
 /** The input of every workflow type that a person can start. A plan has the same input as what it plans. */
@@ -68,7 +68,7 @@ export const REQUESTS = {
   copyTables: COPY_TABLES,
   copyRoot: COPY_ROOT,
   openRootCopy: OPEN_ROOT_COPY,
-} satisfies Record<Exclude<keyof typeof WORKFLOW_TYPES, 'bootstrapTable'>, RequestKind<unknown>>;
+} satisfies Record<Exclude<keyof typeof WORKFLOW_TYPES, (typeof CHILD_TYPES)[number]>, RequestKind<unknown>>;
 
 export type RequestType = keyof typeof REQUESTS;
 

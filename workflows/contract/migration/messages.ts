@@ -87,18 +87,5 @@ export const MESSAGES = {
   changeCopyLimits: 'changeCopyLimits',
 } as const;
 
-/**
- * What a table's child and its migration tell each other; not for persons.
- *
- * WARNING: these names are in recorded histories; never rename one.
- */
-export const CHILD_MESSAGES = { copyHeld: 'copyHeld', tryNow: 'tryNow', setPace: 'setPace' } as const;
-
-/** A step of the child fails again and again; without a message it went on. */
-export interface CopyHeld {
-  table: string;
-  message?: string;
-}
-
 /** The messages a person may send, each as a signal and as an update of the same name. */
 export type MessageName = keyof typeof MESSAGES;

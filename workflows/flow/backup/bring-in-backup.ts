@@ -3,10 +3,22 @@ import type { RestoreRequest } from '../../contract/backup/requests.ts';
 import type { CopyResult } from '../../contract/copy.ts';
 import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
+import type { TableRun } from '../table-task.ts';
 
 /** What restores and drills do alike. */
 
-export type ImportLimits = RestoreRequest['copy'];
+export interface ImportSettings extends Pick<RestorePlan, 'root' | 'backupId'> {
+  /** `hbase.rootdir` of the cluster. */
+  rootDir: string;
+  copy: RestoreRequest['copy'];
+}
+
+export function toImportSettings(
+  { root, backupId, cluster }: RestorePlan | DrillPlan,
+  copy: ImportSettings['copy'],
+): ImportSettings {
+  return { root, backupId, rootDir: cluster.rootDir, copy };
+}
 
 /** Holds the root, so that nothing expires meanwhile, and looks at every file before anything is written. */
 export async function openImport(
@@ -33,9 +45,8 @@ export async function openImport(
 
 /** Into the cluster's own root, where neither a table nor a client sees it. */
 export async function importTable(
-  { plan, ref, live }: Operation<RestorePlan | DrillPlan>,
+  { ref, live, settings: { root, backupId, rootDir, copy } }: TableRun<ImportSettings>,
   { table, from, snapshot, exported, sizeBytes, schemaChange }: PlannedBringIn & Pick<PlannedRestore, 'schemaChange'>,
-  { mappers, bandwidthMb }: ImportLimits,
 ): Promise<CopyResult> {
   live.setTable(table, { phase: 'copying' });
   const copied = await step(
@@ -45,17 +56,17 @@ export async function importTable(
       table,
       snapshot,
       exported,
-      backupId: plan.backupId,
+      backupId,
       from,
       schemaChange,
       generation: 1,
-      mappers,
-      bandwidthMb,
+      mappers: copy.mappers,
+      bandwidthMb: copy.bandwidthMb,
       totalBytes: sizeBytes,
-      fromRoot: plan.root.uri,
-      toRoot: plan.cluster.rootDir,
+      fromRoot: root.uri,
+      toRoot: rootDir,
     },
-    { summary: `import ${exported} from ${plan.root.name}` },
+    { summary: `import ${exported} from ${root.name}` },
   );
   live.setTable(table, { copiedBytes: copied.copiedBytes });
   return copied;

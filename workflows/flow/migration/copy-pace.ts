@@ -1,6 +1,6 @@
 import { CancellationScope, condition, defineSignal, setHandler } from '@temporalio/workflow';
 import { type CopyPaceChange, type CopyPaceLimits, shareBandwidth } from '../../contract/copy.ts';
-import { CHILD_MESSAGES } from '../../contract/migration/messages.ts';
+import { CHILD_MESSAGES } from '../../contract/children.ts';
 import type { MigrationRequest } from '../../contract/migration/plan.ts';
 import { isCancelled } from '../workflow-failure.ts';
 import type { Run } from './run.ts';

@@ -1,59 +1,11 @@
-import {
-  CancellationScope,
-  type ChildWorkflowHandle,
-  condition,
-  defineSignal,
-  getExternalWorkflowHandle,
-  setHandler,
-  workflowInfo,
-} from '@temporalio/workflow';
+import { CancellationScope, type ChildWorkflowHandle, condition, setHandler } from '@temporalio/workflow';
 import type { CopyPaceLimits } from '../../contract/copy.ts';
-import { CHILD_MESSAGES, type CopyHeld } from '../../contract/migration/messages.ts';
 import type { TableName } from '../../contract/names.ts';
-import type { HeldStepBoard } from '../held-steps.ts';
+import { copyHeld, tryNow } from '../child-board.ts';
 import { passPaceOn } from './copy-pace.ts';
 import { HELD_FIX } from './until-resumed.ts';
 import type { Run } from './run.ts';
 import { ignoreCancellation } from '../workflow-failure.ts';
-
-const copyHeld = defineSignal<[CopyHeld]>(CHILD_MESSAGES.copyHeld);
-const tryNow = defineSignal(CHILD_MESSAGES.tryNow);
-
-/** Sends a step of a table's child workflow that cannot continue to the migration, which shows a blocker. */
-export function createChildBoard(table: TableName, tell: (message: string | undefined) => void): HeldStepBoard {
-  let shown = false;
-  let lifted = false;
-  setHandler(tryNow, () => {
-    lifted = true;
-  });
-  const say = (message: string | undefined): void => {
-    shown = message !== undefined;
-    tell(message);
-    void tellParent({ table, message });
-  };
-  return {
-    show: ({ message }) => {
-      lifted = false;
-      say(message);
-    },
-    clear: () => {
-      if (shown) say(undefined);
-    },
-    isLifted: () => lifted,
-  };
-}
-
-/**
- * Does nothing without a parent, or if the parent has ended. The parent is found by its workflow ID alone, since a
- * reset gives it another run ID.
- */
-async function tellParent(body: CopyHeld): Promise<void> {
-  const { parent } = workflowInfo();
-  if (parent === undefined) return;
-  await getExternalWorkflowHandle(parent.workflowId)
-    .signal(copyHeld, body)
-    .catch(() => undefined);
-}
 
 /** Listens from the start of the migration: a copy from before a reset may be held while this run is not there yet. */
 export function listenToCopies({ live, heldCopies }: Run): void {

@@ -11,7 +11,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import { readSizedTable } from '../../../facts/read-sized-table.ts';
 import { resolveTables } from '../../../facts/resolve-tables.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
-import { type BackupFacts, judgeBackup } from '../../../backup/preflight/judge-backup.ts';
+import { type BackupFacts, judgeBackup, judgeGrowth } from '../../../backup/preflight/judge-backup.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { readRootState } from '../../../backup/roots/read-root.ts';
@@ -34,16 +34,17 @@ async function plan(asked: AskedOperation<BackupRequest>, { deps }: StepWorld): 
     acceptWarnings: findings.map(({ code }) => code),
   });
   const { backups } = await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readAll();
+  const planned = tables.map(({ table, sizeBytes }) => {
+    const knownBy = findKnowing(backups, { table, clusterId: place.clusterId });
+    return { table, snapshot: mintSnapshotName(runId, { table }), sizeBytes, knownBy };
+  });
   return {
     backupId: toSortedId({ runId, createdAt }),
     ...(nominalAt === undefined ? {} : { nominalAt, request: { ...request, cause: 'schedule' } }),
-    tables: tables.map(({ table, sizeBytes }) => {
-      const knownBy = findKnowing(backups, { table, clusterId: place.clusterId });
-      return { table, snapshot: mintSnapshotName(runId, { table }), sizeBytes, knownBy };
-    }),
+    tables: planned,
     missing,
     ...(deps.inventory.storageRoots.get(root.name)?.protect && { isProtected: true }),
-    findings,
+    findings: [...findings, ...judgeGrowth(planned)],
   };
 }
 

@@ -1,0 +1,28 @@
+/** Temporal refuses a message above 2 MiB, and the plan of an operation names every table. */
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { OperationPlan } from '../../workflows/contract/operation.ts';
+import { toInvalidMessage } from '../../workflows/contract/requests/problems.ts';
+
+type SizedPlan = Pick<OperationPlan, 'operation' | 'tables'>;
+
+/** The rest is left for what goes into a message beside the plan, such as the steps of a dry run. */
+const MOST_PLAN_BYTES = 1_900_000;
+/** The step that seals a backup gets each table twice: as it was planned, and with this result of its export. */
+const RESULT_BYTES = 170;
+
+/** How many tables one such run can have, if their names are as long as in this plan. */
+export function countMostTables(plan: SizedPlan): number {
+  const count = plan.tables.length;
+  const planBytes = Buffer.byteLength(JSON.stringify(plan));
+  const bytes = plan.operation === 'backup' ? 2 * planBytes + count * RESULT_BYTES : planBytes;
+  return Math.floor((count * MOST_PLAN_BYTES) / bytes);
+}
+
+/** @throws Failure `request.invalid` if the run would exceed a limit of Temporal after it has begun to write. */
+export function requireFittingPlan(plan: SizedPlan): void {
+  const [count, most] = [plan.tables.length, countMostTables(plan)];
+  if (count <= most) return;
+  const message = `are ${count}; one run of this kind can have about ${most} tables with such names, so divide them among several runs`;
+  const problems = [{ field: 'tables', message }];
+  throw new Failure('request.invalid', toInvalidMessage(problems, 'request'), {}, { problems });
+}

@@ -1,0 +1,90 @@
+/** What a restore does with each of its tables. */
+import type { PlannedRestore, RestorePlan } from '../../contract/backup/plans.ts';
+import type { CheckedCells, RestoredTable } from '../../contract/backup/restore.ts';
+import { splitTableName } from '../../contract/names.ts';
+import { step } from '../step-proxies.ts';
+import type { TableRun, TableTask } from '../table-task.ts';
+import { type ImportSettings, importTable } from './bring-in-backup.ts';
+
+export type RestoreSettings = ImportSettings & Pick<RestorePlan['request'], 'compare'>;
+export type CompareResult = Pick<RestoredTable, 'compared' | 'why'>;
+
+type Restoring = TableRun<RestoreSettings>;
+type RestoreTask<Result> = TableTask<RestoreSettings, PlannedRestore, Result>;
+
+export const IMPORT_TABLE: RestoreTask<RestoredTable> = { name: 'import', phase: 'copying', work: importOne };
+
+export const PUBLISH_TABLE: RestoreTask<void> = { name: 'publish', phase: 'restoring', work: publish };
+
+/** For `"compare": "after"`. */
+export const COMPARE_RESTORED: RestoreTask<CompareResult & Pick<RestoredTable, 'table'>> = {
+  name: 'compare-restored',
+  phase: 'comparing',
+  async work(run, planned) {
+    const compared = await compareImported(run, planned);
+    run.live.setTable(planned.table, { phase: 'done' });
+    return { table: planned.table, ...compared };
+  },
+};
+
+async function importOne(run: Restoring, planned: PlannedRestore): Promise<RestoredTable> {
+  const { table, from, sizeBytes: bytes, before, failsafe } = planned;
+  const { copiedBytes } = await importTable(run, planned);
+  const compared = await compareIfAsked(run, planned);
+  const checkedCells = await tryClone(run, planned);
+  return {
+    table,
+    from,
+    bytes,
+    copiedBytes,
+    ...compared,
+    ...(checkedCells && { checkedCells }),
+    ...(before === 'exists' ? { failsafe } : {}),
+  };
+}
+
+/** Shows that this cluster opens the table and reads its cells, while the table that clients use is still untouched. */
+async function tryClone(
+  { ref, live }: Restoring,
+  { table, snapshot, trial }: PlannedRestore,
+): Promise<CheckedCells | undefined> {
+  if (trial === undefined) return undefined;
+  live.setTable(table, { phase: 'comparing' });
+  const { namespace } = splitTableName(trial.scratch);
+  const clone = { run: ref, namespace, table: { table: trial.scratch, snapshot }, keepTtl: true };
+  await step('publishScratch', clone, { summary: `clone ${snapshot} as ${trial.scratch}` });
+  const checked = await step(
+    'checkCells',
+    { run: ref, table, snapshot, ...trial },
+    { summary: `read the cells of ${table} in its clone` },
+  );
+  if (checked.whyNotCompared !== undefined)
+    live.notice(`${table}: its cells were read, but not compared: ${checked.whyNotCompared}`);
+  return checked;
+}
+
+async function compareIfAsked(run: Restoring, planned: PlannedRestore): Promise<CompareResult> {
+  const { compare } = run.settings;
+  if (compare !== 'after' && compare !== 'none') return compareImported(run, planned);
+  return { compared: 'not-compared', why: `the request says "compare": "${compare}"` };
+}
+
+/** Compares files, not rows: what clients write after the restore goes into new files. */
+async function compareImported(
+  { settings: { backupId, root }, ref, live }: Restoring,
+  planned: PlannedRestore,
+): Promise<CompareResult> {
+  const { table, hasDigests } = planned;
+  if (!hasDigests) return { compared: 'not-compared', why: 'the backup has no digests' };
+  live.setTable(table, { phase: 'comparing' });
+  const what = { run: ref, root, backupId, table: planned };
+  await step('compareFiles', what, { summary: `read the imported files of ${table}` });
+  return { compared: 'equal' };
+}
+
+async function publish({ settings, ref, live }: Restoring, table: PlannedRestore): Promise<void> {
+  const verb = table.before === 'absent' ? 'clone' : 'restore in place';
+  const summary = `${verb} ${table.table} from ${settings.backupId}`;
+  await step('publishRestore', { run: ref, table }, { summary });
+  live.setTable(table.table, { phase: 'done' });
+}

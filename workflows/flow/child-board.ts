@@ -1,0 +1,46 @@
+import { defineSignal, getExternalWorkflowHandle, setHandler, workflowInfo } from '@temporalio/workflow';
+import { CHILD_MESSAGES, type CopyHeld } from '../contract/children.ts';
+import type { TableName } from '../contract/names.ts';
+import type { HeldStepBoard } from './held-steps.ts';
+
+export const copyHeld = defineSignal<[CopyHeld]>(CHILD_MESSAGES.copyHeld);
+export const tryNow = defineSignal(CHILD_MESSAGES.tryNow);
+
+/** Reports a step of a child workflow that cannot continue to the parent, which shows a blocker for the table. */
+export function createChildBoard(
+  getTable: () => TableName,
+  tell: (message: string | undefined) => void,
+): HeldStepBoard {
+  let shown = false;
+  let lifted = false;
+  setHandler(tryNow, () => {
+    lifted = true;
+  });
+  const say = (message: string | undefined): void => {
+    shown = message !== undefined;
+    tell(message);
+    void tellParent({ table: getTable(), message });
+  };
+  return {
+    show: ({ message }) => {
+      lifted = false;
+      say(message);
+    },
+    clear: () => {
+      if (shown) say(undefined);
+    },
+    isLifted: () => lifted,
+  };
+}
+
+/**
+ * Does nothing without a parent, or if the parent has ended. The parent is found by its workflow ID alone, since a
+ * reset gives it another run ID.
+ */
+async function tellParent(body: CopyHeld): Promise<void> {
+  const { parent } = workflowInfo();
+  if (parent === undefined) return;
+  await getExternalWorkflowHandle(parent.workflowId)
+    .signal(copyHeld, body)
+    .catch(() => undefined);
+}

@@ -1,0 +1,180 @@
+/** The parent's side of `workOnTables`: it starts a child for a batch of tables, and shows what the child waits for. */
+import {
+  CancellationScope,
+  ChildWorkflowFailure,
+  type ChildWorkflowHandle,
+  condition,
+  defineSignal,
+  ParentClosePolicy,
+  setHandler,
+  sleep,
+  startChild,
+  TerminatedFailure,
+} from '@temporalio/workflow';
+import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
+import { type BatchResult, CHILD_MESSAGES, type CopyHeld, type TableBatch } from '../contract/children.ts';
+import { toMarkdownSummary } from '../contract/markdown.ts';
+import type { TableName } from '../contract/names.ts';
+import type { OperationTable } from '../contract/operation-status.ts';
+import { toIso } from '../contract/quantities.ts';
+import type { RunRef } from '../contract/run.ts';
+import { WORKFLOW_TYPES } from '../contract/workflow-types.ts';
+import { copyHeld, tryNow } from './child-board.ts';
+import { getHeldStepBoard, type HeldStep, untilRoundIsGood } from './held-steps.ts';
+import type { LiveOperation } from './live-operation.ts';
+import { VALIDITY_MS } from './open-work.ts';
+import { OPERATION_BLOCKERS } from './operation-messages.ts';
+import { getStepPause } from './step-proxies.ts';
+import { failWith, ignoreCancellation, isCancelled, isStopped } from './workflow-failure.ts';
+
+export const TABLES_IN_BATCH = 20;
+/** No batch of several tables gets more than this share of the bytes that one lane has to move. */
+const MOST_SHARE_OF_LANE = 0.1;
+
+export const setPaused = defineSignal<[boolean]>(CHILD_MESSAGES.setPaused);
+
+export interface Batch {
+  /** Counted from 1. */
+  number: number;
+  tables: { table: TableName }[];
+}
+
+type Child = ChildWorkflowHandle<(batch: TableBatch) => Promise<BatchResult>>;
+
+/** A child takes its tables one after another, so large tables get batches of their own and still run side by side. */
+export function divideIntoBatches(
+  tables: readonly { table: TableName }[],
+  { rows, atOnce }: { rows: readonly Pick<OperationTable, 'table' | 'sizeBytes'>[]; atOnce: number },
+): Batch[] {
+  const sizes = new Map(rows.map(({ table, sizeBytes }) => [table, sizeBytes]));
+  const mostBytes = (rows.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) / atOnce) * MOST_SHARE_OF_LANE;
+  const batches: Batch[] = [];
+  let bytes = 0;
+  for (const table of tables) {
+    const sizeBytes = sizes.get(table.table) ?? 0;
+    const last = batches.at(-1);
+    if (last !== undefined && last.tables.length < TABLES_IN_BATCH && bytes + sizeBytes <= mostBytes) {
+      last.tables.push(table);
+      bytes += sizeBytes;
+    } else {
+      batches.push({ number: batches.length + 1, tables: [table] });
+      bytes = sizeBytes;
+    }
+  }
+  return batches;
+}
+
+/** Returns the task's result for each table of the batch. */
+export async function runBatch(
+  { ref, live, settings }: { ref: RunRef; live: LiveOperation; settings: unknown },
+  { name: task, phase }: { name: string; phase: OperationTable['phase'] },
+  { number, tables }: Batch,
+): Promise<unknown[]> {
+  await getStepPause();
+  const names = new Set(tables.map(({ table }) => table));
+  const { operation, cluster, root, set, tables: allRows } = live.status;
+  const rows = allRows.filter(({ table }) => names.has(table));
+  const status = { operation, cluster, root, set, tables: rows };
+  const workflowId = `${ref.workflowId}~${task}-${number}`;
+  const child = await startBatch(workflowId, { task, run: ref, settings, tables, status });
+  live.replaceTables(rows.map((row) => ({ ...row, phase, since: toIso(Date.now()) })));
+  const ended = await followBatch(child, { live, names });
+  live.replaceTables(ended.rows);
+  for (const notice of ended.notices) live.notice(notice);
+  return ended.results;
+}
+
+const PAUSE_AFTER_RESET = { leastMs: 5_000, mostMs: 600_000 };
+
+/** A reset ends no children, so the same batch may still be running. Its steps can be repeated once it has ended. */
+function startBatch(workflowId: string, batch: TableBatch): Promise<Child> {
+  const summary = `${batch.task}: ${batch.tables.length} tables from ${batch.tables[0]?.table} on`;
+  const options = {
+    args: [batch] as [TableBatch],
+    workflowId,
+    // The steps of a terminated run must end with it, since `clean` may follow at once.
+    parentClosePolicy: ParentClosePolicy.TERMINATE,
+    staticSummary: toMarkdownSummary(summary),
+  };
+  return untilRoundIsGood({ summary, table: undefined, pause: PAUSE_AFTER_RESET, holdsOn: /^run\.active$/ }, () =>
+    startChild<(batch: TableBatch) => Promise<BatchResult>>(WORKFLOW_TYPES.workOnTables, options).catch(
+      (error: unknown) => {
+        if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
+        throw failWith('run.active', `Workflow ${workflowId}, which began before a reset, is still running`);
+      },
+    ),
+  );
+}
+
+/** By table: how to show that a step of its batch is held. */
+const listeners = new Map<TableName, (held: CopyHeld) => void>();
+
+async function followBatch(
+  child: Child,
+  { live, names }: { live: LiveOperation; names: ReadonlySet<TableName> },
+): Promise<BatchResult> {
+  const hold = new BatchHold();
+  for (const table of names) listeners.set(table, (held) => hold.show(held));
+  setHandler(copyHeld, (held) => listeners.get(held.table)?.(held));
+  const messages = new CancellationScope();
+  void messages.run(() => passPausesOn(child, live)).catch(ignoreCancellation);
+  void messages.run(() => hold.passResumesOn(child)).catch(ignoreCancellation);
+  try {
+    return await child.result();
+  } catch (error) {
+    throw await explainEnd(child, error);
+  } finally {
+    messages.cancel();
+    hold.clear();
+    for (const table of names) listeners.delete(table);
+  }
+}
+
+/** Someone may cancel or terminate a child alone. The run then fails, since it lacks the results of those tables. */
+async function explainEnd({ workflowId }: Child, error: unknown): Promise<unknown> {
+  const isTerminated = error instanceof ChildWorkflowFailure && error.cause instanceof TerminatedFailure;
+  // H27: a cluster may still begin what the child's last step had asked for, and the undo must see that.
+  if (isTerminated) await CancellationScope.nonCancellable(() => sleep(VALIDITY_MS));
+  const isEndedAlone = isTerminated || (isCancelled(error) && !isStopped(error));
+  return isEndedAlone ? failWith('cancelled', `Someone ended the child workflow ${workflowId}.`) : error;
+}
+
+async function passPausesOn(child: Child, live: LiveOperation): Promise<void> {
+  for (let isPaused = true; ; isPaused = !isPaused) {
+    await condition(() => live.isBlocked(OPERATION_BLOCKERS.paused) === isPaused);
+    await child.signal(setPaused, isPaused).catch(ignoreEndedChild);
+  }
+}
+
+/** A signal fails if its child has just ended. The result of the child then says how it ended. */
+function ignoreEndedChild(): void {}
+
+/** The held step of one child, on the board of the run. A child runs one step at a time. */
+class BatchHold {
+  readonly #board = getHeldStepBoard();
+  #held: HeldStep | undefined;
+  #isPassedOn = false;
+
+  show({ table, message }: CopyHeld): void {
+    if (message === undefined) return this.clear();
+    this.#held ??= { summary: table, table, message };
+    this.#held.message = message;
+    this.#isPassedOn = false;
+    this.#board?.show(this.#held);
+  }
+
+  clear(): void {
+    if (this.#held !== undefined) this.#board?.clear(this.#held);
+    this.#held = undefined;
+  }
+
+  async passResumesOn(child: Child): Promise<void> {
+    for (;;) {
+      await condition(
+        () => !this.#isPassedOn && this.#held !== undefined && this.#board?.isLifted(this.#held) === true,
+      );
+      this.#isPassedOn = true;
+      await child.signal(tryNow).catch(ignoreEndedChild);
+    }
+  }
+}
