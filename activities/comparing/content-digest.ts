@@ -45,7 +45,8 @@ export async function digestContent(
   };
 }
 
-async function readPages({ startKey, endKey }: DigestedRange, read: ReadPage): Promise<RangeDigest[]> {
+/** Reads a range to its end. */
+export async function readPages({ startKey, endKey }: DigestedRange, read: ReadPage): Promise<RangeDigest[]> {
   const pages: RangeDigest[] = [];
   for (let startRow = startKey; ;) {
     const page = await read({ startRow, stopRow: endKey, limit: PAGE_ROWS });

@@ -1,4 +1,4 @@
-import { Failure } from '../../workflows/contract/failure.ts';
+import { isAnswer } from '../../workflows/contract/failure.ts';
 import type { FileStore } from '../hbase/cluster.ts';
 import { isInside } from '../inventory/storage-uri.ts';
 import { HBASE_ID_FILE } from './seen-root.ts';
@@ -32,7 +32,7 @@ async function isHBaseRoot(files: FileStore, folder: string): Promise<boolean> {
   try {
     return (await files.read(`${folder}/${HBASE_ID_FILE}`)) !== undefined;
   } catch (error) {
-    if (!(error instanceof Failure) || error.code.startsWith('ssh.') || error.code.startsWith('agent.')) throw error;
+    if (!isAnswer(error)) throw error;
     return false;
   }
 }

@@ -33,3 +33,8 @@ export class Failure extends Error {
     return { code: this.code, ...this.place, ...(this.problems.length > 0 ? { problems: this.problems } : {}) };
   }
 }
+
+/** Whether HBase or a file system has answered with this failure. Otherwise the request may never have reached them. */
+export function isAnswer(error: unknown): error is Failure {
+  return error instanceof Failure && !error.code.startsWith('ssh.') && !error.code.startsWith('agent.');
+}

@@ -1,6 +1,6 @@
 import type { OperationCluster, RootRef } from '../../../workflows/contract/operation.ts';
 import { createCatalogue } from '../catalogue/create-catalogue.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
+import { isAnswer } from '../../../workflows/contract/failure.ts';
 import { findHBaseRoot } from '../../facts/find-hbase-root.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { FolderRights } from '../../hbase/file-store.ts';
@@ -49,7 +49,7 @@ async function orUnwritable(root: RootRef, read: () => Promise<RootState>): Prom
     return await read();
   } catch (error) {
     // A broken connection heals by itself and is tried again; what the file system said is told.
-    if (!(error instanceof Failure) || error.code.startsWith('ssh.') || error.code.startsWith('agent.')) throw error;
+    if (!isAnswer(error)) throw error;
     return { clusterIds: [], unwritable: [error.message, explainUnusableUri(root.uri)].filter(Boolean).join(' ') };
   }
 }

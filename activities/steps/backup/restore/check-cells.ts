@@ -2,13 +2,13 @@ import type { CheckCellsInput, CheckedCells } from '../../../../workflows/contra
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { FileReading, type Page } from '../../../backup/compare/file-reading.ts';
 import { toIgnoreBefore } from '../../../comparing/comparison.ts';
+import { type DigestedRange, type ReadPage, readPages } from '../../../comparing/content-digest.ts';
 import { readNewestClockMs } from '../../../facts/read-clocks.ts';
 import type { SnapshotDescription } from '../../../hbase/backup-verbs.ts';
 import type { HBaseCluster, RangeDigest } from '../../../hbase/cluster.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 
-const PAGE_ROWS = 5_000;
 const REGIONS_AT_ONCE = 4;
 /** A cell can expire between the two reads of a page. */
 const MOST_READS_OF_PAGE = 5;
@@ -55,23 +55,16 @@ interface Clone extends Pick<StepWorld, 'ctx'> {
   ignoreBeforeMs: Page['ignoreBeforeMs'];
 }
 
-async function checkRegion(
-  clone: Clone,
-  { startKey, endKey }: SnapshotDescription['regions'][number],
-): Promise<RangeDigest[]> {
-  const {
-    input: { table, rowsPerRegion },
-    ctx,
-  } = clone;
-  const pages: RangeDigest[] = [];
-  for (let startRow = startKey; ;) {
+async function checkRegion(clone: Clone, region: DigestedRange): Promise<RangeDigest[]> {
+  const { input, ctx } = clone;
+  const read: ReadPage = async (range) => {
     ctx.signal.throwIfAborted();
-    const page = await checkPage(clone, { startRow, stopRow: endKey, limit: rowsPerRegion ?? PAGE_ROWS });
-    pages.push(page);
-    ctx.progress({ phase: 'comparing', table });
-    if (page.done || page.lastRow === undefined || rowsPerRegion !== undefined) return pages;
-    startRow = `${page.lastRow}00`;
-  }
+    const page = await checkPage(clone, range);
+    ctx.progress({ phase: 'comparing', table: input.table });
+    return page;
+  };
+  if (input.rowsPerRegion === undefined) return readPages(region, read);
+  return [await read({ startRow: region.startKey, stopRow: region.endKey, limit: input.rowsPerRegion })];
 }
 
 async function checkPage(clone: Clone, range: Page): Promise<RangeDigest> {
