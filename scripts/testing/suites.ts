@@ -48,7 +48,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'lost-servers': e2e('faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway}'),
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
   installs: e2e('package/{demo-from-*,pages}'),
-  sandbox: e2e('sandbox/{hbase-cluster,install-temporal,sandbox,temporal}', 'ui/backup-page'),
+  sandbox: e2e('sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}', 'ui/backup-page'),
 };
 
 const SHARED_PAIR: Record<string, string[]> = {

@@ -54,7 +54,7 @@ public class Daemons {
     conf.addResource("hdfs-site.xml");
     switch (role[0]) {
       case "namenode": return startNameNode(conf);
-      case "datanode": return DataNode.createDataNode(new String[] {}, conf);
+      case "datanode": return OnlyReplica.protect(DataNode.createDataNode(new String[] {}, conf));
       case "zookeeper": return startZooKeeper();
       case "master": return startHBase("org.apache.hadoop.hbase.master.HMaster", conf);
       case "regionserver":
