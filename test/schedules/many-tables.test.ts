@@ -7,8 +7,7 @@ import { collectUnhandled, takeUnhandled } from './harness/unhandled.ts';
 beforeAll(collectUnhandled);
 afterAll(() => expect(takeUnhandled()).toEqual([]));
 
-/** `TABLES=2500` tries a run that would pass the server's limit without children. */
-const COUNT = Number(process.env['TABLES'] ?? 210);
+const COUNT = 210;
 const TABLES = Array.from({ length: COUNT }, (_, index) => `many:t${String(index).padStart(4, '0')}`);
 const BACKUP = { ...PLACE, tables: ['many:*'], set: 'many' };
 const SNAPSHOTS = { cluster: 'old', tables: ['many:*'], set: 'many' };
