@@ -8,7 +8,7 @@ import { durationSchema } from '../../workflows/contract/requests/duration.ts';
 import { checkOutRelease, type Release, RELEASES } from '../support/releases.ts';
 import { COMMAND_NAMES } from './commands.ts';
 import { drawRound, hasFailed, playRound, shrink } from './play.ts';
-import { formatRound, formatStory, formatSummary, type Played } from './report.ts';
+import { formatFailures, formatRound, formatStory, formatSummary, type Played } from './report.ts';
 import type { Stage } from './round.ts';
 import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
 
@@ -63,7 +63,7 @@ async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
       played.push(round);
       console.log(`${formatRound(round)} (${Math.round((Date.now() - startMs) / 1000)} s)`);
       const failed = round.subjects.filter(hasFailed);
-      for (const subject of failed) console.log(formatStory(subject));
+      for (const text of formatFailures(failed)) console.log(text);
       if (failed[0] && !options['no-shrink'])
         console.log(`Shrunk, ${formatStory(await shrink(stage, draw, failed[0]))}`);
     }

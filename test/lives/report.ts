@@ -33,6 +33,14 @@ export function formatStory({ outcome, story }: Subject): string {
   return [`${outcome?.verdict}: ${outcome?.why}`, ...story.map((line) => `  ${line}`)].join('\n');
 }
 
+/** A run that fails as a whole gives all its lives one reason, so one story stands for them. */
+export function formatFailures(failed: Subject[]): string[] {
+  return [...Map.groupBy(failed, ({ outcome }) => outcome?.why).values()].flatMap(([first, ...others]) => [
+    ...(first ? [formatStory(first)] : []),
+    ...(others.length > 0 ? [`  # ${others.length} more lives have ended in the same way`] : []),
+  ]);
+}
+
 export function formatSummary(played: Played[], commands: readonly CommandName[]): string {
   const subjects = played.flatMap((round) => round.subjects);
   const ofLines = Object.entries(LINES).map(([home, line]) => {

@@ -14,6 +14,8 @@ const COMPARE_EVERY_MS = 10 * 60_000;
 const SCOPE = /:REPLICATION_SCOPE$/;
 const OF_THE_RUN = /:REPLICATION_SCOPE$|^hbase\.hstore\.time\.to\.purge\.deletes$/;
 const FENCED = /:REPLICATION_SCOPE$|^READONLY$/;
+/** Rounds that share the clusters can cause these warnings between the plan and the run. */
+const OF_OTHER_ROUNDS = ['cluster.regions-in-transition', 'peer.buffers'];
 
 /** The plan names what is refused. The run is started for the other tables, and accepts the warnings of the plan. */
 async function start(
@@ -30,9 +32,8 @@ async function start(
   });
   const { report } = await insist<{ plan: Pick<MigrationStatus, 'findings'> }>(round, { type: types.plan, toRequest });
   if (report === undefined) return undefined;
-  const acceptWarnings = [
-    ...new Set(report.plan.findings.filter(({ level }) => level === 'warn').map(({ code }) => code)),
-  ];
+  const warned = report.plan.findings.filter(({ level }) => level === 'warn').map(({ code }) => code);
+  const acceptWarnings = [...new Set([...warned, ...OF_OTHER_ROUNDS])];
   await round.forEach(round.open, async (subject) => void (await subject.carryOut('remember_schema $T')));
   round.note(round.open, types.run);
   const handle = await startRun(round, types.run, {
