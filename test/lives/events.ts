@@ -50,9 +50,9 @@ const WRITES: EventKind[] = [
 
 const UPKEEP: EventKind[] = [
   event('flush', 12, () => 'flush $T'),
-  event('compact', 4, () => 'flush $T; compact $T; wait_for_compactions $T'),
+  event('compact', 4, () => 'flush_regions $T; compact $T; wait_for_compactions $T'),
   event('major_compact', 12, () => 'compact_whole $T'),
-  event('split', 14, (n) => `flush $T; split_at $T, ${n}`),
+  event('split', 14, (n) => `flush_regions $T; split_at $T, ${n}`),
   event('merge', 14, (n) => `merge_at $T, ${n}`),
   event('move', 6, (n) => `move_at $T, ${n}`),
   event('wal_roll', 3, () => 'roll_wals'),
@@ -74,7 +74,12 @@ const UPHEAVALS: EventKind[] = [
   { ...event('truncate_region', 8, (n) => `truncate_region_at $T, ${n}`, 'replaces-files'), needs: '2.6' },
   replacing('drop and create', () => 'create_again $T'),
   event('clone', 3, () => 'become_clone $T', 'replaces-files'),
-  event('restore_snapshot', 3, (n) => `restore_own_snapshot $T, ${n}`, 'replaces-files'),
+  {
+    name: 'restore_snapshot',
+    weight: 3,
+    toLines: (n) => ['snapshot_of $T', `put_rows $T, ${n}..${n + 5}, 'undone'`, 'restore_own_snapshot $T'],
+    effect: 'replaces-files',
+  },
 ];
 
 export const EVENTS: readonly EventKind[] = [...WRITES, ...UPKEEP, ...ALTERS, ...UPHEAVALS];

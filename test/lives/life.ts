@@ -21,7 +21,8 @@ export type Phase = (typeof PHASES)[number];
 export interface Life extends Record<Phase, DrawnEvent[]> {
   application: ApplicationSchema | undefined;
   settings: DrawnSetting[];
-  isPresplit: boolean;
+  /** The rows at which the table is split from the start. */
+  splits: string[];
   rest: Rest | undefined;
   damage: { how: (typeof DAMAGES)[number]; index: number } | undefined;
 }
@@ -44,7 +45,7 @@ function anyLife(line: Line): fc.Arbitrary<Life> {
       maxLength: 5,
       selector: ({ setting }) => setting.name,
     }),
-    isPresplit: fc.constantFrom(true, true, true, false),
+    splits: fc.constantFrom([], ['r045'], ['r045'], ['r030', 'r060']),
     before: fc.array(event, { maxLength: 6 }),
     rest: oneIn(10, fc.constantFrom<Rest>(...Object.values(RESTS))),
     during: fc.array(event, { maxLength: 4 }),
@@ -64,7 +65,7 @@ export function drawLives({ seed, count, line }: { seed: number; count: number; 
 const PLAIN_FAMILIES = { a: '', b: '' };
 
 /** The lines that create the table and give it its first rows. */
-export function toCreation({ application, settings, isPresplit }: Life): string[] {
+export function toCreation({ application, settings, splits }: Life): string[] {
   const valuesOf = (drawn: DrawnSetting[]) => drawn.map(({ setting: { values }, n }) => values[n % values.length]);
   const toGroup = (parts: (string | undefined)[]) => `{ ${parts.filter(Boolean).join(', ')} }`;
   const families = Object.entries(application?.families ?? PLAIN_FAMILIES).map(([name, published], index, all) => {
@@ -74,8 +75,8 @@ export function toCreation({ application, settings, isPresplit }: Life): string[
     return toGroup([`NAME => '${name}'`, published, ...valuesOf(own)]);
   });
   const ofTable = valuesOf(settings.filter(({ setting }) => setting.on === 'table')).map((value) => toGroup([value]));
-  const splits = isPresplit ? ["{ SPLITS => ['r030', 'r060'] }"] : [];
-  return [`create ${['$T', ...families, ...ofTable, ...splits].join(', ')}`, "put_rows $T, 1..90, 'v'"];
+  const regions = splits.length > 0 ? [`{ SPLITS => [${splits.map((row) => `'${row}'`).join(', ')}] }`] : [];
+  return [`create ${['$T', ...families, ...ofTable, ...regions].join(', ')}`, "put_rows $T, 1..90, 'v'"];
 }
 
 /** The parts that a life can do without, each as a function that takes it out. */

@@ -138,9 +138,13 @@ def wait_for_compactions(name)
   sleep 0.2 until plain_admin.getCompactionState(table_name(name)).to_s == 'NONE'
 end
 
-# On HBase 2.6 the flush of a READONLY table never ends.
+# A master of 2.4 refuses the flush of a table while it flushes another one.
+def flush_regions(name)
+  primary_regions(name).each { |region| plain_admin.flushRegion(region.getRegionName) }
+end
+
 def compact_whole(name)
-  flush name unless plain_admin.getDescriptor(table_name(name)).isReadOnly
+  flush_regions name unless plain_admin.getDescriptor(table_name(name)).isReadOnly
   major_compact name
   wait_for_compactions name
 end
@@ -170,8 +174,13 @@ def roll_wals
   plain_admin.getRegionServers.each { |server| plain_admin.rollWALWriter(server) }
 end
 
+OWN_SNAPSHOTS = java.util.concurrent.ConcurrentHashMap.new
+
 def snapshot_of(name)
-  "#{name.tr(':', '_')}_own_#{java.lang.System.nanoTime}".tap { |taken| snapshot name, taken }
+  taken = "#{name.tr(':', '_')}_own_#{java.lang.System.nanoTime}"
+  snapshot name, taken
+  OWN_SNAPSHOTS.put(name, taken)
+  taken
 end
 
 # This is how HBase's guide renames a table, so all files of the table are links afterwards.
@@ -183,9 +192,8 @@ def become_clone(name)
   delete_snapshot taken
 end
 
-def restore_own_snapshot(name, number)
-  taken = snapshot_of(name)
-  put_rows name, number..number + 5, 'undone'
+def restore_own_snapshot(name)
+  taken = OWN_SNAPSHOTS.get(name)
   disable name
   restore_snapshot taken
   enable name

@@ -11,7 +11,7 @@ import type { Stage } from './round.ts';
 const EAGER_CLEANERS = {
   'hbase.master.hfilecleaner.ttl': 0,
   'hbase.hfile.compaction.discharger.interval': 2_000,
-  'hbase.master.cleaner.interval': 60_000,
+  'hbase.master.cleaner.interval': 600_000,
 };
 
 export const SANDBOX_OF_LIVES: SandboxOptions = {
