@@ -108,7 +108,10 @@ export async function restoreSnapshot(round: Round): Promise<void> {
 /** An archive ends two seconds before its tick, and a backup counts from its end plus the difference of the clocks. */
 const ARCHIVE_MARGIN_MS = 5_000;
 
-/** Here `during` happens between the backup and the instant, and `after` between the instant and the next tick. */
+/**
+ * Here `during` happens between the backup and the instant, and `after` between the instant and the last tick. The variant has a
+ * tick on each side of the instant with no event between them, so its schema is known.
+ */
 export async function restoreInstant(round: Round): Promise<void> {
   const archive = { ...round.place, set: round.namespace };
   const tick = async () => {
@@ -127,8 +130,9 @@ export async function restoreInstant(round: Round): Promise<void> {
     const atBackup = new Map(round.open.map((subject) => [subject, subject.states.length - 1]));
     await delay(ARCHIVE_MARGIN_MS);
     await round.live('during');
+    if (round.isVariant) await delay(ARCHIVE_MARGIN_MS).then(tick);
     const to = new Date(Date.now() + 500).toISOString();
-    const atInstant = new Map(round.open.map((subject) => [subject, subject.states.length - 1]));
+    const atInstant = new Map(round.open.map((subject) => [subject, subject.last]));
     round.note(round.open, `the instant is ${to}`);
     await delay(1_000);
     if (round.isVariant) await delay(ARCHIVE_MARGIN_MS).then(tick);
@@ -136,10 +140,11 @@ export async function restoreInstant(round: Round): Promise<void> {
     await delay(ARCHIVE_MARGIN_MS).then(tick);
     await restore(round, { backup, to, as: { suffix: '_then' } });
     const truthOf = (subject: Subject) =>
-      toTruthAtInstant({
-        sinceBackup: subject.states.slice(atBackup.get(subject)),
-        sinceInstant: subject.states.slice(atInstant.get(subject)),
-      });
+    {
+      const sinceBackup = subject.states.slice(atBackup.get(subject));
+      const betweenTicks = round.isVariant ? [] : sinceBackup;
+      return toTruthAtInstant({ atInstant: atInstant.get(subject) ?? subject.last, sinceBackup, betweenTicks });
+    };
     await round.judge({ cluster: round.home, suffix: '_then', truthOf });
     await round.judgeHarm(round.unfailed);
   } finally {
