@@ -21,6 +21,8 @@ export interface TableLineage {
   schema?: string | undefined;
   /** When it was enabled or disabled last; absent on 1.x, which has that in ZooKeeper. */
   stateMs?: number | undefined;
+  /** What 0.2.0 has stored lacks it. */
+  enabled?: boolean | undefined;
   /** Encoded names, sorted. */
   regions: string[];
 }
@@ -54,7 +56,7 @@ export async function readDescribedLineage(
         readStateMs(cluster, table),
       ]);
       if (!description) return undefined;
-      const { enabled: _enabled, regions: _regions, ...descriptor } = description;
+      const { enabled, regions: _regions, ...descriptor } = description;
       const lineage = {
         table,
         families: description.families.map(({ name }) => name).toSorted(),
@@ -62,6 +64,7 @@ export async function readDescribedLineage(
         descriptorFile: file,
         schema: description.schemaDigest,
         stateMs,
+        enabled,
         regions: regions.map(({ encodedName }) => encodedName).toSorted(),
       };
       return { lineage, description };
@@ -110,8 +113,8 @@ export function parseDescriptorFile(file: string): { number: number; writtenMs: 
  *
  * - Every region is another one: it was truncated or created again. Splits and merges do that too, but they neither write
  *   the file of the descriptor nor disable the table.
- * - The file of the descriptor is another one, and the descriptor says the same, or the table was disabled in between:
- *   someone restored a snapshot, which may be one of an older schema (HB42).
+ * - The file of the descriptor is another one, and the table was disabled in between: someone may have restored a
+ *   snapshot (HB42).
  */
 export function findChange(was: TableLineage, now: TableLineage): LineageChange | undefined {
   const kept = new Set(was.regions);
@@ -127,15 +130,15 @@ export function findChange(was: TableLineage, now: TableLineage): LineageChange 
     };
   }
   const isRewritten = was.descriptorFile !== undefined && now.descriptorFile !== undefined && !isSameFile;
-  if (isRewritten && (was.descriptor === now.descriptor || wasDisabled(was, now))) {
+  if (isRewritten && wasDisabled(was, now)) {
     return { kind: 'restored', why: 'its descriptor was written again, as restore_snapshot does' };
   }
   return undefined;
 }
 
-/** Where no one can say it, another schema is reason enough. */
+/** HBase 1.x does not say it. There only a fence or a scope, which change the descriptor and not its schema, are taken for an alter. */
 function wasDisabled(was: TableLineage, now: TableLineage): boolean {
   return was.stateMs === undefined || now.stateMs === undefined
-    ? was.schema !== now.schema
-    : was.stateMs !== now.stateMs;
+    ? was.schema !== now.schema || was.descriptor === now.descriptor
+    : was.stateMs !== now.stateMs || now.enabled === false;
 }

@@ -11,8 +11,8 @@ type Family = RecordedSchema['families'][number];
 export interface SchemaAtInstant {
   schema: RecordedSchema;
   /**
-   * `merged`: the ticks around the instant differ in TTL or versions, and it has the larger ones. `unknown`: it was altered
-   * after the backup, and no tick says how.
+   * `merged`: the ticks around the instant differ in TTL or versions, and it has the larger ones; or it was altered several times
+   * between them. `unknown`: it was altered after the backup, and no tick says how.
    */
   doubt?: 'merged' | 'unknown';
 }
@@ -67,7 +67,18 @@ function chooseSchema(base: BackedUpTable, { before, after, toMs }: TicksAround 
     return [one, two];
   });
   const schema = { families: pairs.map(toLarger), attributes: likely.attributes, schemaDigest: likely.schemaDigest };
-  return pairs.some(([one, two]) => toRetention(one) !== toRetention(two)) ? { schema, doubt: 'merged' } : { schema };
+  const isInDoubt =
+    pairs.some(([one, two]) => toRetention(one) !== toRetention(two)) ||
+    (!isAlteredBefore && countRewrites({ before, after }) > 1);
+  return isInDoubt ? { schema, doubt: 'merged' } : { schema };
+}
+
+/** Of two alters between the ticks, one may have come before the instant and one after it. No tick has that schema. */
+function countRewrites({ before, after }: TicksAround): number {
+  const [from = 1, to = 1] = [before, after].map((tick) =>
+    tick?.descriptorFile === undefined ? undefined : parseDescriptorFile(tick.descriptorFile).number,
+  );
+  return to - from;
 }
 
 function toLarger([one, two]: [Family, Family]): Family {

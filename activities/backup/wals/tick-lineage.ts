@@ -9,7 +9,6 @@ import { toRecordedSchema } from '../compare/recorded-schema.ts';
 
 /** What a tick records of a table. Ticks of 0.2.0 and earlier have none of the optional fields. */
 export interface TickLineage extends TableLineage {
-  enabled?: boolean | undefined;
   settings?: Pick<BackedUpTable, 'families' | 'attributes'> | undefined;
   /** When the folder of each region was made. `truncate_region` makes it again, and changes nothing else (HB130). */
   regionsMadeMs?: Record<string, number> | undefined;
@@ -22,7 +21,7 @@ export async function readTickLineage(
   const found = await readDescribedLineage(cluster, { tables, rootDir });
   return inParallel({ items: found, limit: 4 }, async ({ lineage, description }) => {
     const { families, attributes } = toRecordedSchema(description);
-    const recorded = { ...lineage, enabled: description.enabled, settings: { families, attributes } };
+    const recorded = { ...lineage, settings: { families, attributes } };
     if (isBefore(version, '2.6.0')) return recorded;
     const folders = await cluster.listRegionFolders(lineage.table);
     const made = folders.flatMap(({ name, describedMs }) =>

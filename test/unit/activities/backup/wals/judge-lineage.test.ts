@@ -11,6 +11,7 @@ const WAS: TableLineage = {
   descriptorFile: '.tableinfo.0000000001@5',
   schema: 's',
   stateMs: 4,
+  enabled: true,
   regions: ['r1', 'r2'],
 };
 
@@ -34,7 +35,13 @@ describe('findBreaks', () => {
       { descriptor: 'y', families: ['d', 'e'], descriptorFile: '.tableinfo.0000000002@9' },
       ['altered'],
     ],
-    ['a restored snapshot', { descriptorFile: '.tableinfo.0000000002@9' }, ['restored']],
+    ['an alter that changes nothing', { descriptorFile: '.tableinfo.0000000002@9' }, []],
+    ['a restored snapshot', { descriptorFile: '.tableinfo.0000000002@9', stateMs: 9 }, ['restored']],
+    [
+      'a snapshot of an older schema, restored into a table that is disabled all the time',
+      { descriptor: 'y', descriptorFile: '.tableinfo.0000000002@9', enabled: false },
+      ['restored'],
+    ],
     [
       'a restored snapshot of an older schema',
       { descriptor: 'y', descriptorFile: '.tableinfo.0000000002@9', stateMs: 9 },
@@ -55,6 +62,7 @@ describe('findBreaks', () => {
     const rewritten = { ...old, descriptor: 'y', descriptorFile: '.tableinfo.0000000002@9' };
     expect(kindsOf([old], [{ ...rewritten, schema: 't' }])).toEqual(['restored']);
     expect(kindsOf([old], [rewritten])).toEqual([]);
+    expect(kindsOf([old], [{ ...rewritten, descriptor: 'x' }])).toEqual(['restored']);
   });
 
   test('tables that come and go', () => {
