@@ -139,8 +139,7 @@ export async function restoreInstant(round: Round): Promise<void> {
     await round.live('after');
     await delay(ARCHIVE_MARGIN_MS).then(tick);
     await restore(round, { backup, to, as: { suffix: '_then' } });
-    const truthOf = (subject: Subject) =>
-    {
+    const truthOf = (subject: Subject) => {
       const sinceBackup = subject.states.slice(atBackup.get(subject));
       const betweenTicks = round.isVariant ? [] : sinceBackup;
       return toTruthAtInstant({ atInstant: atInstant.get(subject) ?? subject.last, sinceBackup, betweenTicks });

@@ -52,6 +52,14 @@ test.each([
   },
 );
 
+test.each([
+  [3, undefined],
+  [4, 'merged'],
+])('equal ticks, and descriptor file %i after the instant: two alters are a doubt', async (number, doubt) => {
+  const after = { ...SAME, descriptorFile: `.tableinfo.000000000${number}@260` };
+  expect(await readAt([SAME, SAME, after])).toEqual({ change: undefined, doubt });
+});
+
 test('a table that was dropped after the instant: the schema of the tick before', async () => {
   expect(await readAt([SAME, state(family(900, 2)), undefined])).toMatchObject({
     change: { ttlSeconds: { d: 900 } },
