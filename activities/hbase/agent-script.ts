@@ -9,6 +9,7 @@ const SHARED = [
   'nameservices',
   'status',
   'verbs',
+  'site_files',
   'protocol',
   'guarded_places',
   'storages',

@@ -152,6 +152,18 @@ describe.each(JRUBY_VERSIONS)('the agent under JRuby %s', (version) => {
       expect(await readdir(folder)).toEqual([]);
     });
 
+    test('a change of hbase-site.xml reaches the next request after a short rest', async () => {
+      const site = path.join(host.folder, 'conf', 'hbase-site.xml');
+      const setting = `<property><name>hbase.wal.dir</name><value>file://${folder}</value></property>`;
+      await writeFile(site, (await readFile(site, 'utf8')).replace('</configuration>', `${setting}$&`));
+      await mkdir(`${host.folder}/hbase`, { recursive: true });
+      await writeFile(`${host.folder}/hbase/hbase.id`, 'an-id');
+      const readSettings = async () => ((await agent.call('readIdentity')) as { settings: object }).settings;
+      await expect
+        .poll(readSettings, { interval: 4_000, timeout: 40_000 })
+        .toMatchObject({ 'hbase.wal.dir': `file://${folder}` });
+    });
+
     test.each([
       ['noSuchVerb', {}, 'unknown verb noSuchVerb'],
       ['readFile', {}, 'argument path is missing'],

@@ -7,7 +7,8 @@ module TemporalHBase
     # Without `uri` this cluster's own root.
     def initialize(cluster, uri)
       @exported = !uri.nil?
-      @conf = HB::HBaseConfiguration.create(cluster.conf)
+      # HBaseConfiguration.create would parse all files of the configuration again, for each request.
+      @conf = org.apache.hadoop.conf.Configuration.new(cluster.conf)
       @conf.set('hbase.rootdir', uri) if uri
       path = HadoopFs::Path.new(@conf.get('hbase.rootdir'))
       @files = path.getFileSystem(@conf)

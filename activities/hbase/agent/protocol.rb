@@ -70,10 +70,13 @@ module TemporalHBase
   class Server
     BULK_THREADS = 8
     EXIT_GRACE_MS = 2000
+    # A cutover asks more often than this, so no write pause has to wait for the start of another agent.
+    IDLE_MS_WHEN_OUTDATED = 2000
 
-    def initialize(cluster, areas, sentinel, idle_ms)
-      @cluster = cluster
+    def initialize(areas, site_files, sentinel, idle_ms)
+      @cluster = areas[:cluster]
       @areas = areas
+      @site_files = site_files
       @sentinel = sentinel
       @idle_ms = idle_ms
       @output = java.io.FileOutputStream.new(java.io.FileDescriptor.out)
@@ -149,11 +152,13 @@ module TemporalHBase
       leave(0)
     end
 
+    # The caller starts another agent for its next request, and that one has the configuration as it is then.
     def watch_idleness
       Thread.new do
         loop do
           sleep 1
-          leave(0) if @requests.isEmpty && TemporalHBase.monotonic_ms - @last_use_ms > @idle_ms
+          limit_ms = @site_files.changed? ? [IDLE_MS_WHEN_OUTDATED, @idle_ms].min : @idle_ms
+          leave(0) if @requests.isEmpty && TemporalHBase.monotonic_ms - @last_use_ms > limit_ms
         end
       end
     end

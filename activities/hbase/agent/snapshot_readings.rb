@@ -248,8 +248,20 @@ module TemporalHBase
     end
 
     def close_scanner
-      @scanner.close if @scanner
+      return if @scanner.nil?
+      cache = block_cache
+      @scanner.close
       @scanner = nil
+    ensure
+      cache.shutdown if cache
+    end
+
+    # HBase 2.4 gives each scanner a cache with two threads, and leaves them running when the scanner is closed.
+    def block_cache
+      field = @scanner.getClass.getDeclaredField('region')
+      field.setAccessible(true)
+      region = field.get(@scanner)
+      region.respond_to?(:getBlockCache) ? region.getBlockCache : nil
     end
 
     def open

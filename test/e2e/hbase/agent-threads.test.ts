@@ -29,7 +29,8 @@ module TemporalHBase
   end
 
   cluster = Cluster.new
-  Server.new(cluster, Hash.new(Hanging.new(cluster)), ARGV[0], 60_000).run('hbaseVersion' => '2.6.1')
+  areas = Hash.new(Hanging.new(cluster)).merge(:cluster => cluster)
+  Server.new(areas, SiteFiles.new, ARGV[0], 60_000).run('hbaseVersion' => '2.6.1')
 end
 `;
 

@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import type { HBaseCluster, RangeDigest } from '../../../activities/hbase/cluster.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { exportSnapshot, putRows, split, withBackupRoot, type BackupVerbSubject } from './backup-roots.ts';
 import { newNamespace } from './open-clusters.ts';
@@ -8,6 +9,12 @@ import { defineWalHolderTest } from './wal-holder-tests.ts';
 import { defineWalRowsTest } from './wal-rows-tests.ts';
 
 const FOREVER_SECONDS = 2_147_483_647;
+
+/** The threads of block caches in all JVMs of this machine. An agent lives for weeks, so it must not keep one for each region. */
+async function countCacheThreads(): Promise<number> {
+  const names = await runProgramOrFail(['ps', '-eLo', 'comm'], { timeoutMs: 10_000 });
+  return names.split('\n').filter((name) => name.startsWith('LruBlockCache')).length;
+}
 
 /** What the verbs of backups promise, on a real cluster of any line. */
 export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
@@ -157,7 +164,9 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
         timeoutMs: 60_000,
       });
 
+      const cacheThreads = await countCacheThreads();
       const ofFiles = await readPages((page) => cluster.digestSnapshot({ ...page, scratchUri }));
+      await expect.poll(countCacheThreads).toBeLessThanOrEqual(cacheThreads);
       expect(ofFiles.map(({ rows }) => rows)).toEqual([7, 7, 7, 7, 7, 5]);
       expect(await readPages((page) => cluster.digestRange({ ...page, table: copy }))).toEqual(ofFiles);
       const region = { startRow: '40', stopRow: '80', limit: 100, scratchUri };
