@@ -29,6 +29,10 @@ const wasUpset = (subject: Subject): boolean =>
 
 const wasAltered = (subject: Subject): boolean => subject.hasHad('alters', 'changes-families', 'replaces-files');
 
+/** An alter and a disable leave the traces of a restored snapshot. */
+const seemsRestored = (subject: Subject): boolean =>
+  subject.hasHad('replaces-files') || (subject.hasHad('alters') && subject.hasHad('disables'));
+
 const AGAIN: Advice = {};
 
 /** The first one that fits counts. */
@@ -39,7 +43,12 @@ const CAUSES: readonly Cause[] = [
     says: /NEW_VERSION_BEHAVIOR/,
     isTrue: (subject) => hasEverSet(subject, ':NEW_VERSION_BEHAVIOR'),
   },
-  { name: 'disabled', says: /is disabled/, isTrue: ({ last }) => !last.isEnabled, advice: { endsRest: true } },
+  {
+    name: 'disabled',
+    says: /is disabled/,
+    isTrue: (subject) => !subject.last.isEnabled || subject.hasHad('disables', 'replaces-files'),
+    advice: { endsRest: true },
+  },
   {
     name: 'READONLY',
     says: /^table\.read-only/,
@@ -58,11 +67,11 @@ const CAUSES: readonly Cause[] = [
     says: /^restore\.instant.*famil/s,
     isTrue: (subject) => subject.hasHad('changes-families'),
   },
-  { name: 'other files', says: /^restore\.instant/, isTrue: (subject) => subject.hasHad('replaces-files') },
+  { name: 'other files', says: /^restore\.instant/, isTrue: seemsRestored },
   {
     name: 'a broken chain of exports',
     says: /^export\.new-base/,
-    isTrue: (subject) => subject.hasHad('changes-families', 'replaces-files'),
+    isTrue: (subject) => subject.hasHad('changes-families') || seemsRestored(subject),
     advice: { request: { newBase: true } },
   },
   { name: 'a bulk load', says: /^bulk-load/, isTrue: (subject) => subject.hasHad('loads-files'), advice: AGAIN },

@@ -89,16 +89,23 @@ export interface Rest {
   name: string;
   begin: string;
   end: string;
+  effect: Effect;
 }
 
 export const RESTS = {
-  disabled: { name: 'disabled', begin: 'disable $T', end: 'ensure_enabled $T' },
-  readOnly: { name: 'READONLY', begin: "alter $T, READONLY => 'true'", end: "alter $T, READONLY => 'false'" },
+  disabled: { name: 'disabled', begin: 'disable $T', end: 'ensure_enabled $T', effect: 'disables' },
+  readOnly: {
+    name: 'READONLY',
+    begin: "alter $T, READONLY => 'true'",
+    end: "alter $T, READONLY => 'false'",
+    effect: 'alters',
+  },
   // One write without WAL breaks the archive of every table on its server, so no event writes in this state.
   skipWal: {
     name: 'SKIP_WAL',
     begin: "alter $T, DURABILITY => 'SKIP_WAL'",
     end: "alter $T, DURABILITY => 'USE_DEFAULT'",
+    effect: 'alters',
   },
 } as const satisfies Record<string, Rest>;
 

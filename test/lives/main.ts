@@ -49,9 +49,10 @@ function parseOptions(): Options {
   return process.exit(2);
 }
 
-/** A round that has begun is played to its end, also beyond `--for`. */
+/** A round that has begun is played to its end, also beyond `--for` and after a first SIGTERM. */
 async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
-  const endMs = Date.now() + (options.for ?? Infinity);
+  let endMs = Date.now() + (options.for ?? Infinity);
+  process.once('SIGTERM', () => (endMs = 0));
   const lastSeed = options.seed + (options.rounds ?? (options.for === undefined ? 1 : Infinity)) - 1;
   const played: Played[] = [];
   let seed = options.seed;

@@ -90,7 +90,7 @@ export class Subject {
   async endRest(): Promise<void> {
     if (!this.#isResting || this.life.rest === undefined) return;
     this.#isResting = false;
-    this.#effects.push({ effect: 'alters', phase: 'after' });
+    this.#effects.push({ effect: this.life.rest.effect, phase: 'after' });
     await this.carryOut(this.life.rest.end);
   }
 

@@ -22,10 +22,16 @@ export async function copy(round: Round): Promise<void> {
   await round.judgeHarm(round.unfailed);
 }
 
+/** Half of the damage goes to the oldest cell, so each table gets cells that are older than most TTLs. */
+const OLD_ROW = 'put_dated $T, 1, 40 * DAY_MS';
+
 /** Damage is planted in most copies. The compare must say of each table what two plain scans say, and its repair too. */
 export async function compare(round: Round): Promise<void> {
   await round.live('after');
-  await round.forEach(round.open, (subject) => subject.endRest());
+  await round.forEach(round.open, async (subject) => {
+    await subject.endRest();
+    await subject.carryOut(OLD_ROW);
+  });
   await copyAway(round);
   await round.forEach(round.open, (subject) => plantDamage(round, subject));
   await judgeCompare(round, round.isVariant ? { agentCompareCells: 0 } : {});
