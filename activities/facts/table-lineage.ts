@@ -131,7 +131,9 @@ export function findChange(was: TableLineage, now: TableLineage): LineageChange 
   }
   const isRewritten = was.descriptorFile !== undefined && now.descriptorFile !== undefined && !isSameFile;
   if (isRewritten && wasDisabled(was, now)) {
-    return { kind: 'restored', why: 'its descriptor was written again, as restore_snapshot does' };
+    const why =
+      'its descriptor was written again, as restore_snapshot does. An alter and a disable leave the same traces';
+    return { kind: 'restored', why };
   }
   return undefined;
 }

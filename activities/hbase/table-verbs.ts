@@ -30,6 +30,9 @@ export interface TableVerbs {
 /** The TTL of a family whose cells never expire. */
 export const FOREVER_SECONDS = 2_147_483_647;
 
+/** A server refuses to read more bytes of a row at once than this setting allows (HB129). A table can have its own. */
+export const ROW_LIMIT = 'hbase.table.max.rowsize';
+
 export const family = z.object({
   name: text,
   scope: count,

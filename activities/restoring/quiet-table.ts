@@ -1,11 +1,14 @@
 import type { TableDescription, TableChange } from '../hbase/cluster.ts';
-import { FOREVER_SECONDS } from '../hbase/table-verbs.ts';
+import { FOREVER_SECONDS, ROW_LIMIT } from '../hbase/table-verbs.ts';
 
 /** No compaction purges a delete or a cell, and no split leaves references that a snapshot could not be taken of. */
-export const QUIET_ATTRIBUTES = {
+const QUIET_ATTRIBUTES = {
   COMPACTION_ENABLED: 'false',
   SPLIT_POLICY: 'org.apache.hadoop.hbase.regionserver.DisabledRegionSplitPolicy',
 } as const;
+
+/** The attributes of a table that `findUnquiet` may change. */
+export const QUIETED_ATTRIBUTES: readonly string[] = [...Object.keys(QUIET_ATTRIBUTES), ROW_LIMIT];
 
 /** What a table lacks until what is read of it is what its files hold; undefined when nothing. */
 export function findUnquiet(
@@ -14,11 +17,13 @@ export function findUnquiet(
 ): TableChange | undefined {
   const isQuiet = Object.entries(QUIET_ATTRIBUTES).every(([name, value]) => attributes[name] === value);
   const isPlain = families.every(({ scope, ttlSeconds }) => scope === 0 && (keepTtl || ttlSeconds === FOREVER_SECONDS));
-  if (isQuiet && isPlain && !readOnly) return undefined;
+  // CopyTable reads whole rows, and a table can hold rows above its own limit.
+  const isLimited = attributes[ROW_LIMIT] !== undefined;
+  if (isQuiet && isPlain && !readOnly && !isLimited) return undefined;
   return {
     readOnly: false,
     scopes: Object.fromEntries(families.map(({ name }) => [name, 0])),
     ...(keepTtl ? {} : { ttlSeconds: Object.fromEntries(families.map(({ name }) => [name, FOREVER_SECONDS])) }),
-    attributes: { ...QUIET_ATTRIBUTES },
+    attributes: { ...QUIET_ATTRIBUTES, ...(isLimited && { [ROW_LIMIT]: null }) },
   };
 }

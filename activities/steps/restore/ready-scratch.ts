@@ -3,7 +3,7 @@ import type { SnapshotDescription } from '../../hbase/backup-verbs.ts';
 import { defineStep } from '../../step/define-step.ts';
 import type { ReadyScratchInput } from '../../../workflows/contract/operation.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { QUIET_ATTRIBUTES } from '../../restoring/quiet-table.ts';
+import { QUIETED_ATTRIBUTES } from '../../restoring/quiet-table.ts';
 
 /** Gives a scratch table the descriptor that what is published from it shall have: its base's, but for some scopes. */
 export const readyScratch = defineStep({
@@ -42,7 +42,7 @@ function findChange(
 ): TableChange | undefined {
   const wanted = base.families.map(({ name, scope }) => ({ name, scope: others[name] ?? scope }));
   const scopes = wanted.filter(({ name, scope }) => scopeOf(found.families, name) !== scope);
-  const attributes = Object.keys(QUIET_ATTRIBUTES).filter((name) => found.attributes[name] !== base.attributes[name]);
+  const attributes = QUIETED_ATTRIBUTES.filter((name) => found.attributes[name] !== base.attributes[name]);
   if (scopes.length === 0 && attributes.length === 0) return undefined;
   return {
     ...(scopes.length === 0 ? {} : { scopes: Object.fromEntries(scopes.map(({ name, scope }) => [name, scope])) }),

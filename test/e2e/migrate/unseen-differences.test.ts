@@ -71,3 +71,27 @@ test('a compare: sees the versions that MIN_VERSIONS keeps beyond the TTL, and r
   expect(repaired.tables).toMatchObject([{ method: 'agents', repairedRows: 6 }]);
   expect(await shell.readCells(damaged)).toEqual(await shell.readCells(good));
 });
+
+test('a row above the limit of its table: is copied, exported and imported, and the new tables keep the limit', async () => {
+  await using bench = await openSharedBench();
+  await using shell = openPlainClient(bench.sandbox.clusters.old);
+  const chain = newNamespace();
+  const table = `${chain}:t`;
+  await shell.run(
+    `create_namespace '${chain}'`,
+    `create '${table}', 'd', CONFIGURATION => { 'hbase.table.max.rowsize' => '65536' }; fill '${table}', 'd', 1..3, 'v', 1000`,
+    `3.times { |column| put '${table}', 'wide', "d:#{column}", 'v' * 40_000, 1000 }`,
+  );
+  const place = { cluster: 'old', root: 'backups', chain, tables: [table] };
+  await Promise.all([
+    runWorkflow(bench, 'copyTables', { source: 'old', target: 'old', tables: [table], as: { suffix: '_copy' } }),
+    runWorkflow(bench, 'exportTables', place).then(() =>
+      runWorkflow(bench, 'importTables', { ...place, as: { suffix: '_import' } }),
+    ),
+  ]);
+  for (const made of [`${table}_copy`, `${table}_import`]) {
+    expect(await shell.readCells(made)).toEqual(await shell.readCells(table));
+    const limit = `plain_admin.getDescriptor(table_name('${made}')).getValue('hbase.table.max.rowsize')`;
+    expect(await shell.run(limit)).toBe('65536');
+  }
+});

@@ -7,6 +7,7 @@ import type { ExportChainStore } from '../../../backup/catalogue/export-chain.ts
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import { ROW_LIMIT } from '../../../hbase/table-verbs.ts';
 import { type FinishedJob, runJob } from '../../../step/run-job.ts';
 import { toScanFromMs } from '../../../backup/exports/chain-rules.ts';
 import { listDataFiles } from '../../../backup/exports/check-files.ts';
@@ -35,6 +36,7 @@ interface TableExport {
   world: StepWorld;
   cluster: HBaseCluster;
   store: ExportChainStore;
+  hasRowLimit: boolean;
 }
 
 async function run(input: ExportTableInput, world: StepWorld): Promise<ExportedTableRef> {
@@ -44,7 +46,7 @@ async function run(input: ExportTableInput, world: StepWorld): Promise<ExportedT
   const written = await store.readWrittenTable(plan.exportId, table);
   if (written) return toRef(written.file, written.digest);
   const kept = await readKept({ record, cluster, plan }, table);
-  const exported = await launch({ input, world, cluster, store });
+  const exported = await launch({ input, world, cluster, store, hasRowLimit: ROW_LIMIT in kept.attributes });
   const bytes = exported.files.reduce((sum, file) => sum + file.bytes, 0);
   const file: ExportedTableFile = { formatVersion: 1, id: plan.exportId, ...kept, ...exported, bytes };
   return toRef(file, await store.writeTable(file));
@@ -79,7 +81,7 @@ async function launch(opened: TableExport): Promise<Pick<ExportedTableFile, 'fol
 
 /** @throws Failure `job.failed`, also for an exit code other than 0. */
 async function runOnce(
-  { input, world, cluster }: TableExport,
+  { input, world, cluster, hasRowLimit }: TableExport,
   { uri, number }: { uri: string; number: number },
 ): Promise<FinishedJob> {
   const { run: ref, plan, table, sizeBytes } = input;
@@ -94,6 +96,7 @@ async function runOnce(
       args: toArgs(input, uri),
       settings: {
         ...(raw ? { 'hbase.mapreduce.include.deleted.rows': 'true' } : {}),
+        ...(hasRowLimit ? { 'hbase.export.scanner.batch': '1' } : {}),
         ...(families.length === 0 ? {} : { 'hbase.mapreduce.scan.column.family': families.join(',') }),
       },
     },
