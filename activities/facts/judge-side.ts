@@ -1,6 +1,6 @@
 import { formatBytes } from '../../workflows/contract/quantities.ts';
 import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
-import type { Finding } from '../../workflows/contract/findings.ts';
+import { type Finding, NOT_TRIED } from '../../workflows/contract/findings.ts';
 import { judgeDiskUse } from '../hbase/disk-use.ts';
 import { isTooOld, sayTooOld } from '../hbase/versions.ts';
 import { getStorageKind } from '../inventory/storage-uri.ts';
@@ -30,7 +30,7 @@ function judgeVersion({ name, facts: { version } }: SideFacts): PreflightFinding
     level: 'error',
     cluster: name,
     message: sayTooOld(name, version),
-    fix: `Upgrade ${name} to the newest 1.x or 2.x release first.`,
+    fix: `Upgrade ${name} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
   }));
 }
 
@@ -130,7 +130,7 @@ function judgeSnapshots({ name, facts }: SideFacts): PreflightFinding[] {
       level: 'warn',
       cluster: name,
       message: `${name} deletes snapshots after ${ttlSeconds} s and its version cannot keep a single one longer: a copy may lose its files.`,
-      fix: 'Raise hbase.master.snapshot.ttl above the time of the longest copy.',
+      fix: `Raise hbase.master.snapshot.ttl above the time of the longest copy. ${NOT_TRIED}`,
     })),
   ];
 }

@@ -140,7 +140,7 @@ function judgeReferences(
       table: as,
       code: 'restore.needs-snapshot',
       message: `${info.name} was taken soon after a split or merge, and ${as} will not compact. On HBase ${facts.version} it loses rows if the snapshot is deleted before a major compaction.`,
-      fix: `Accept it. Before the snapshot expires or is deleted: alter '${as}', COMPACTION_ENABLED => true, READONLY => false; major_compact '${as}'`,
+      fix: `Accept it. Before the snapshot expires or is deleted: alter '${as}', COMPACTION_ENABLED => 'true', READONLY => 'false'; major_compact '${as}'`,
     }),
   );
 }
@@ -214,7 +214,7 @@ function judgeLoss(
 }
 
 function toReadOnlyFix({ as, isReadOnly, wasReadOnly }: { as: TableName; isReadOnly: boolean; wasReadOnly: boolean }) {
-  if (isReadOnly) return `If clients shall write to it, afterwards: alter '${as}', READONLY => false`;
-  if (wasReadOnly) return `If clients shall not write to it, afterwards: alter '${as}', READONLY => true`;
+  if (isReadOnly) return `If clients shall write to it, afterwards: alter '${as}', READONLY => 'false'`;
+  if (wasReadOnly) return `If clients shall not write to it, afterwards: alter '${as}', READONLY => 'true'`;
   return 'If a migration has made it READONLY, its clients are elsewhere: give another name with "as".';
 }

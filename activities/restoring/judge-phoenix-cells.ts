@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../workflows/contract/findings.ts';
 import { isPhoenixTable, type TableName } from '../../workflows/contract/names.ts';
 import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { findingIf } from '../facts/facts.ts';
@@ -20,6 +21,6 @@ export function judgePhoenixCells(
     code: 'phoenix.cells-only',
     level: 'warn',
     message: `${as} gets only the cells of a Phoenix table: no definition for SQL, and nothing in its indexes.`,
-    fix: `${asOneSet}. Or create the table by SQL first, with COLUMN_ENCODED_BYTES as on the source, and build its indexes afterwards.`,
+    fix: `${asOneSet}. Or create the table by SQL first, with COLUMN_ENCODED_BYTES as on the source, and build its indexes afterwards. ${NOT_TRIED}`,
   }));
 }

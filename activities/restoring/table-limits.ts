@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../workflows/contract/findings.ts';
 import type { CarriedGrant, CarriedLimits } from '../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -46,7 +47,7 @@ export function judgeLostLimits(
     level: 'warn',
     cluster,
     message: `${dropped.join(', ')} will be dropped and created again. HBase then deletes ${lost.map(({ what, why }) => `${what}, which cannot be read (${why})`).join('; ')}.`,
-    fix: "Let the gateway's user read them. Or write them down (`user_permission`, `list_quotas`), accept it, and set them again after the restore.",
+    fix: `Let the gateway's user read them. Or write them down (\`user_permission\`, \`list_quotas\`), accept it, and set them again after the restore. ${NOT_TRIED}`,
   }));
 }
 

@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../workflows/contract/findings.ts';
 import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { formatBytes } from '../../workflows/contract/quantities.ts';
 import type { CopyTablesRequest } from '../../workflows/contract/table-copy/requests/copy-tables.ts';
@@ -73,7 +74,7 @@ function judgeClusters({ request, facts, tables }: CopyFacts): TableCopyFinding[
       level: 'error' as const,
       cluster: request[side],
       message: sayTooOld(request[side], facts[side].version),
-      fix: `Upgrade ${request[side]} to the newest 1.x or 2.x release first.`,
+      fix: `Upgrade ${request[side]} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
     })),
     ...findingIf(facts.source.settings['hbase.snapshot.enabled'] === 'false', () => ({
       code: 'copy.no-snapshots',

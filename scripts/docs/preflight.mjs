@@ -3,9 +3,7 @@ import { OWN_SNAPSHOT_CODES } from '../../workflows/contract/local-snapshots/fin
 import { PREFLIGHT_CODES } from '../../workflows/contract/migration/preflight-codes.ts';
 import { TABLE_COPY_CODES } from '../../workflows/contract/table-copy/finding-codes.ts';
 import { ROOT_COPY_CODES } from '../../workflows/contract/root-copy/finding-codes.ts';
-import { TRIED_FIXES, TRIED_STORIES } from '../../test/e2e/advice/tried-fixes.ts';
-
-const TRIED = new Set([...TRIED_FIXES.map(({ code }) => code), ...TRIED_STORIES]);
+import { TRIED_CODES } from '../../test/e2e/advice/tried-fixes.ts';
 
 /** The tables of docs/preflight.md. */
 export const formatPreflight = () => formatCodes(PREFLIGHT_CODES);
@@ -17,7 +15,7 @@ export const formatRootFindings = () => formatCodes(ROOT_COPY_CODES);
 function formatCodes(codes) {
   const rows = Object.entries(codes).map(
     ([code, { level, meaning, fix }]) =>
-      `| \`${code}\` | ${level} | ${meaning} | ${fix}${TRIED.has(code) ? ' (tested)' : ''} |`,
+      `| \`${code}\` | ${level} | ${meaning} | ${fix}${TRIED_CODES.has(code) ? ' (tested)' : ''} |`,
   );
   return ['| code | level | meaning | fix |', '| --- | --- | --- | --- |', ...rows].join('\n');
 }

@@ -51,11 +51,40 @@ def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end
 
+def count_store_files(name, pattern)
+  conf = plain_connection.getConfiguration
+  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/*/d/#{pattern}")
+  files.getFileSystem(conf).globStatus(files).size
+end
+
 # A reference is named after its file and the region that it was split from.
 def count_references(name)
-  conf = plain_connection.getConfiguration
-  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/*/d/[0-9a-z]*.*")
-  files.getFileSystem(conf).globStatus(files).size
+  count_store_files name, '[0-9a-z]*.*'
+end
+
+# A link is named after the table, the region and the file that it stands for.
+def count_links(name)
+  count_store_files name, '*=*'
+end
+
+# A region keeps its compacted files in its folder until it closes, or for two minutes.
+def close_compacted_files(name)
+  sleep 0.2 until plain_admin.getCompactionState(table_name(name)).to_s == 'NONE'
+  disable name
+  enable name
+end
+
+# As `host:port`.
+def last_server
+  plain_admin.getRegionServers.map { |server| server.getAddress.toString }.max
+end
+
+# Leaves a WAL in the folder, and dates both to 2017.
+def leave_wal(folder)
+  wal = org.apache.hadoop.fs.Path.new(folder, 'gone.1500000000000')
+  files = wal.getFileSystem(plain_connection.getConfiguration)
+  files.create(wal).close
+  [wal, wal.getParent].each { |path| files.setTimes(path, 1_500_000_000_000, -1) }
 end
 
 def family(name, wanted)

@@ -1,3 +1,5 @@
+import { NOT_TRIED } from './findings.ts';
+
 /** What a code of a failure decides. */
 export interface FailureKind {
   /** May it heal by itself? Infrastructure failures are retried without limit, others fail the step at once. */
@@ -86,7 +88,7 @@ export const FAILURES = {
   ),
   'hbase.refused': row(
     [false, 'operator', 6],
-    'The cluster cannot hold a table like this; the message says why. Install what it lacks or change the table, then retry it.',
+    `The cluster cannot hold a table like this; the message says why. Install what it lacks or change the table, then retry it. ${NOT_TRIED}`,
   ),
   'hbase.unsupported': row(
     [false, 'operator', 6],
@@ -194,7 +196,7 @@ export const FAILURES = {
   ),
   'restore.old-wals': row(
     [false, 'operator', 16],
-    'The restored tables stay, but writes from before the restore can be in them. When all region servers are well, restore again with "overwrite".',
+    `The restored tables stay, but writes from before the restore can be in them. When all region servers are well, restore again with "overwrite". ${NOT_TRIED}`,
   ),
   'alert.undelivered': row(
     [true, 'operator', 16],
@@ -207,7 +209,7 @@ export const FAILURES = {
   'verify.mismatch': row([false, 'operator', 10], 'Look at the example rows on the gateway, then retry the table.'),
   'verify.unreadable': row(
     [false, 'operator', 10],
-    'Put the WAL file back. Then resume the run if it is held. If a table is blocked, retry it: it is then compared whole.',
+    `Put the WAL file back. ${NOT_TRIED} Then resume the run if it is held. If a table is blocked, retry it: it is then compared whole.`,
   ),
   'verify.outdated': row(
     [false, 'operator', 10],

@@ -1,4 +1,4 @@
-import type { Finding } from './findings.ts';
+import { type Finding, NOT_TRIED } from './findings.ts';
 
 /** What docs/preflight.md says of a code: its tables are made of these rows, and the compiler demands one of each check. */
 export interface FindingRow {
@@ -9,6 +9,10 @@ export interface FindingRow {
 }
 
 export const row = (level: string, meaning: string, fix: string): FindingRow => ({ level, meaning, fix });
+
+/** A row whose fix changes a table or a cluster in a way that no test carries out. */
+export const untriedRow = (level: string, meaning: string, fix: string): FindingRow =>
+  row(level, meaning, `${fix}. ${NOT_TRIED.slice(0, -1)}`);
 
 /** `peer.matches-table:<peer>:<table>` is each code of that form. */
 type FilledCode<Code extends string> = Code extends `${infer Head}<${string}>${infer Tail}`

@@ -35,6 +35,9 @@ export interface Finding {
   subject?: string;
 }
 
+/** It ends each piece of advice that changes a table or a cluster, and that no test carries out. */
+export const NOT_TRIED = 'This was not tried.';
+
 /** A finding in one line. */
 export function formatFinding({ level, code, table, message, fix }: Finding): string {
   const todo = fix === undefined ? '' : ` → ${fix}`;

@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row } from './finding-codes.ts';
+import { type CodedFinding, type FindingRow, row, untriedRow } from './finding-codes.ts';
 
 /** Findings of every restore on a cluster, from a backup or from a snapshot that is there already. */
 export const RESTORE_CODES = {
@@ -28,7 +28,7 @@ export const RESTORE_CODES = {
     'The table was altered since, and gets back its old schema',
     'If needed, alter it again after the restore',
   ),
-  'restore.settings-lost': row(
+  'restore.settings-lost': untriedRow(
     'warn',
     'The table has to be dropped, which deletes its quotas, its group and its permissions, and some of them cannot be read',
     "Let the gateway's user read them; or write them down, accept it, and set them again after the restore",
@@ -48,7 +48,7 @@ export const RESTORE_CODES = {
     "A copy or an import would write into Phoenix's catalogue",
     'Move Phoenix tables as one set, by `migrate` or by a backup',
   ),
-  'phoenix.cells-only': row(
+  'phoenix.cells-only': untriedRow(
     'warn',
     'A copy or an import brings only the cells of a Phoenix table',
     'Move Phoenix tables as one set; or create the table by SQL first, and build its indexes afterwards',

@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { OperationCluster, RootRef } from '../../../workflows/contract/operation.ts';
 import type { PlannedBackupTable } from '../../../workflows/contract/backup/plans.ts';
 import type { BackupRequest } from '../../../workflows/contract/backup/requests.ts';
@@ -92,7 +93,7 @@ function judgeRights({ root, place, state: { rights } }: Omit<JudgedRoot, 'reque
       }
     : {
         message: `${root.uri} can be listed or read without a login, at least from the gateway of ${place.name}.`,
-        fix: 'Block public access to the bucket, and let its policy name the users of the clusters: see docs/security.md.',
+        fix: `Block public access to the bucket, and let its policy name the users of the clusters: see docs/security.md. ${NOT_TRIED}`,
       };
   return [{ level: 'info', cluster: place.name, code: 'root.open', ...said }];
 }
@@ -128,7 +129,7 @@ function judgeCluster({ request: { cluster }, facts }: BackupFacts): BackupFindi
       cluster,
       code: 'cluster.too-old',
       message: sayTooOld(cluster, facts.version),
-      fix: `Upgrade ${cluster} to the newest 1.x or 2.x release first.`,
+      fix: `Upgrade ${cluster} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
     })),
     ...findingIf(facts.settings['hbase.snapshot.enabled'] === 'false', () => ({
       level: 'error',

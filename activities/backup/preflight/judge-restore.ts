@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { BackedUpTable, BackupRecord, DrillResult } from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
@@ -113,7 +114,7 @@ function judgeSchemaDoubt(
       level: 'info',
       cluster,
       table: as,
-      message: `${backedUp.table} was altered between the archive runs before and after that time, so ${as} gets the larger TTL and VERSIONS (${families}).`,
+      message: `${backedUp.table} was altered between the archive runs before and after that time, so ${as} gets the larger TTL and VERSIONS of the two (${families}). A setting that only held between them is lost.`,
       fix: 'If needed, alter it after the restore.',
     })),
     ...findingIf(schemaDoubt === 'unknown', () => ({
@@ -232,7 +233,7 @@ function judgeName(table: BringInFacts['tables'][number], { cluster, facts }: Br
     cluster,
     table: table.table,
     message: `${table.table} ${sayTooLong(table.table)}. It cannot be restored on ${cluster}.`,
-    fix: 'Restore it to a cluster whose HDFS allows longer names (dfs.namenode.fs-limits.max-component-length), and copy it from there.',
+    fix: `Restore it to a cluster whose HDFS allows longer names (dfs.namenode.fs-limits.max-component-length), and copy it from there. ${NOT_TRIED}`,
   }));
 }
 
@@ -281,7 +282,7 @@ function judgeTable(
       code: 'family.prefix-tree',
       level: 'error',
       message: `${table} is encoded as PREFIX_TREE, which HBase 2 cannot read.`,
-      fix: 'Restore it to a cluster with HBase 1.x.',
+      fix: `Restore it to a cluster with HBase 1.x. ${NOT_TRIED}`,
     })),
     ...findingIf(special.length > 0, () => ({
       ...about,

@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { PreflightFacts, SideFacts } from '../../facts/facts.ts';
 import { toFixState } from '../../hbase/versions.ts';
@@ -56,7 +57,7 @@ function toFindings({ jira, effect, fixes, losesData, when }: KnownBug, side: Si
   const remedy =
     state === 'no-fix-in-line'
       ? `No release of its line has the fix (first in ${fixes.join(', ')}).`
-      : `Upgrade ${side.name} to ${state.fixedIn}.`;
+      : `Upgrade ${side.name} to ${state.fixedIn}. ${NOT_TRIED}`;
   return [
     {
       code: `bug.${jira}`,

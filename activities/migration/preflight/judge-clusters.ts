@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { findWrongRoot } from '../../facts/seen-root.ts';
@@ -67,6 +68,6 @@ function judgeReplication({ name, facts }: SideFacts): PreflightFinding[] {
     level: 'error',
     cluster: name,
     message: `${name} has hbase.replication=false: peers ship nothing, silently.`,
-    fix: 'Remove the setting and restart the region servers.',
+    fix: `Remove the setting and restart the region servers. ${NOT_TRIED}`,
   }));
 }

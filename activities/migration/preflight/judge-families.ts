@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
@@ -80,7 +81,7 @@ const RULES: Rule[] = [
     applies: ({ dataBlockEncoding }, { targetVersion }) =>
       dataBlockEncoding === 'PREFIX_TREE' && !isBefore(targetVersion, '2.0.0'),
     message: 'is encoded as PREFIX_TREE, which HBase 2 cannot read',
-    fix: 'Change DATA_BLOCK_ENCODING and run a major compaction on the source first.',
+    fix: `Change DATA_BLOCK_ENCODING and run a major compaction on the source first. ${NOT_TRIED}`,
   },
   {
     code: 'family.mob',

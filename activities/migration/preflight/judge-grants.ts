@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { CarriedGrant } from '../../../workflows/contract/migration/plan.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
@@ -83,7 +84,7 @@ function judgeRanger(sides: SideFacts[], isCarried: boolean): PreflightFinding[]
       level: isCarried ? 'error' : 'warn',
       cluster: name,
       message: `On ${name} Apache Ranger decides who may do what. Its policies are not in HBase: they are neither compared nor carried.`,
-      fix: `Define policies for these tables on the target before the cutover${isCarried ? ', and leave "acls" out of "carry"' : ''}.`,
+      fix: `Define policies for these tables on the target before the cutover${isCarried ? ', and leave "acls" out of "carry"' : ''}. ${NOT_TRIED}`,
     })),
   );
 }

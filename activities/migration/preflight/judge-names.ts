@@ -13,7 +13,7 @@ export function judgeNames({ tables, source, target }: PreflightFacts): Prefligh
         table,
         cluster: source.name,
         message: `${table} has digits in its name that are not 0 to 9: HBase cannot take a snapshot of it.`,
-        fix: 'Copy its rows into a table with another name first, by `hbase CopyTable`.',
+        fix: formatCopy(table, 'another'),
       })),
       ...findingIf(fit === 'too-long', () => ({
         code: 'table.name-too-long',
@@ -21,7 +21,7 @@ export function judgeNames({ tables, source, target }: PreflightFacts): Prefligh
         table,
         cluster: target.name,
         message: `${table} ${sayTooLong(table)}. It cannot be restored on ${target.name}.`,
-        fix: 'Copy its rows into a table with a shorter name first, by `hbase CopyTable`.',
+        fix: formatCopy(table, 'a shorter'),
       })),
       ...findingIf(fit === 'tight', () => ({
         code: 'table.name-long',
@@ -35,4 +35,10 @@ export function judgeNames({ tables, source, target }: PreflightFacts): Prefligh
       })),
     ];
   });
+}
+
+/** CopyTable creates no table, and by default it copies only the newest version of each cell. */
+function formatCopy(table: string, which: string): string {
+  const command = `hbase org.apache.hadoop.hbase.mapreduce.CopyTable --versions=2147483647 --new.name=<name> ${table}`;
+  return `Create a table with the same families and ${which} name. Copy the rows into it while no one writes, and migrate that one: \`${command}\`.`;
 }

@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
@@ -34,7 +35,7 @@ function judgeLines(
     table,
     cluster: target.name,
     message: `${table} is a Phoenix table, and ${target.name} runs HBase ${line}, not ${old}: each line has a Phoenix of its own.`,
-    fix: `Create it on ${target.name} by SQL, and load it by SQL. Nothing here moves Phoenix tables to another line.`,
+    fix: `Create it on ${target.name} by SQL, and load it by SQL. ${NOT_TRIED} Nothing here moves Phoenix tables to another line.`,
   }));
 }
 
@@ -58,7 +59,7 @@ function judgeSet({ source, target, tables, phoenixLeftOut, missingClasses }: Pr
       level: 'error',
       cluster: source.name,
       message: `${indexed.map(({ table }) => table).join(', ')} of ${source.name} has a local index. Its keys begin with those of the source's regions, and the regions of the target split by themselves.`,
-      fix: 'Drop the local index first, and create it again on the target. Global indexes are migrated.',
+      fix: `Drop the local index first, and create it again on the target. ${NOT_TRIED} Global indexes are migrated.`,
     })),
     ...findingIf(phoenixLeftOut.length > 0, () => ({
       code: 'phoenix.incomplete',
@@ -72,14 +73,14 @@ function judgeSet({ source, target, tables, phoenixLeftOut, missingClasses }: Pr
       level: 'error',
       cluster: target.name,
       message: `${target.name} has a Phoenix catalogue of its own, and two cannot be joined.`,
-      fix: 'Migrate to a cluster on which no Phoenix client has ever connected, or drop its Phoenix tables, SYSTEM.* too.',
+      fix: `Migrate to a cluster on which no Phoenix client has ever connected, or drop its Phoenix tables, SYSTEM.* too. ${NOT_TRIED}`,
     })),
     ...findingIf(unready.length > 0, () => ({
       code: 'phoenix.unready-target',
       level: 'error',
       cluster: target.name,
       message: `${target.name} cannot serve the Phoenix tables of ${source.name}: ${unready.join('; ')}.`,
-      fix: `Install the same Phoenix on every server and gateway of ${target.name}, with the same settings in hbase-site.xml.`,
+      fix: `Install the same Phoenix on every server and gateway of ${target.name}, with the same settings in hbase-site.xml. ${NOT_TRIED}`,
     })),
   ];
 }

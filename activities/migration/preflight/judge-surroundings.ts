@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { judgeGrants } from './judge-grants.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
@@ -31,7 +32,7 @@ function judgeLabels({ source, surroundings }: PreflightFacts): PreflightFinding
     level: 'warn',
     cluster: source.name,
     message: `${source.name} has visibility labels, which are tags of cells, and the compare does not see tags.${stripped}`,
-    fix: 'Leave labelled tables out; or set KeyValueCodecWithTags on both clusters, define the labels on the target, and check by hand.',
+    fix: `Leave labelled tables out; or set KeyValueCodecWithTags on both clusters, define the labels on the target, and check by hand. ${NOT_TRIED}`,
   }));
 }
 
@@ -102,7 +103,7 @@ function judgeEncryption({ source, target, surroundings }: PreflightFacts): Pref
       level: 'warn',
       cluster: name,
       message: `The root of ${name} is in the HDFS encryption zone ${zone}: checksums of its files cannot be compared with others.`,
-      fix: 'Give the copying user the zone’s key on that side; keep `verify.level: cells`, which reads every cell.',
+      fix: `Give the copying user the zone’s key on that side; keep \`verify.level: cells\`, which reads every cell. ${NOT_TRIED}`,
     })),
   );
 }
@@ -131,7 +132,7 @@ function judgeUnread({ source, target, surroundings }: PreflightFacts): Prefligh
       level: 'warn',
       cluster: name,
       message: `On ${name} these could not be read: ${unread.map(({ what, why }) => `${what} (${why})`).join('; ')}.`,
-      fix: 'Give the gateway’s user the right to read them, or check them by hand and accept the warning.',
+      fix: `Give the gateway’s user the right to read them, or check them by hand and accept the warning. ${NOT_TRIED}`,
     })),
   );
 }

@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row } from '../finding-codes.ts';
+import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 import { RESTORE_CODES } from '../restore-codes.ts';
 
 /** Findings of backups, restores, drills, exports and imports, and of the root that they use. */
@@ -33,13 +33,13 @@ export const BACKUP_CODES = {
     'The root has backups of another cluster',
     'Use a separate root, or set `allowOtherCluster`',
   ),
-  'cluster.too-old': row(
+  'cluster.too-old': untriedRow(
     'error',
     'The cluster runs HBase before 1.4, whose rows cannot be read in ranges',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
   'cluster.hbase-backup': row('info', "HBase's own backup is configured too", 'Nothing: both can be used side by side'),
-  'replication.off': row(
+  'replication.off': untriedRow(
     'error',
     '`hbase.replication=false`: no peer keeps WALs, so no archive is possible',
     'Set it to true and restart the servers',
@@ -80,7 +80,7 @@ export const BACKUP_CODES = {
     'The cluster has less free space than the tables need, with all replicas in HDFS',
     'Free space, or restore fewer tables',
   ),
-  'family.prefix-tree': row('error', 'HBase 2 cannot read PREFIX_TREE', 'Restore to a cluster with HBase 1.x'),
+  'family.prefix-tree': untriedRow('error', 'HBase 2 cannot read PREFIX_TREE', 'Restore to a cluster with HBase 1.x'),
   'family.encrypted': row(
     'warn',
     'The table is encrypted: the cluster can only read it with the same master key',

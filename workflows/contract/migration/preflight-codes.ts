@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row } from '../finding-codes.ts';
+import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 /** A part in angle brackets is filled in by the finding. */
 export const PREFLIGHT_CODES = {
@@ -23,7 +23,7 @@ export const PREFLIGHT_CODES = {
     "The source's gateway does not know the target's HA nameservice, or has one of the same name. The run adds the target's NameNodes, under a name such as `ns1-of-new`",
     'Nothing',
   ),
-  'cluster.too-old': row(
+  'cluster.too-old': untriedRow(
     'error',
     'One cluster runs HBase before 1.4, whose rows cannot be read in ranges',
     'Upgrade it to the newest 1.x or 2.x release first',
@@ -33,13 +33,13 @@ export const PREFLIGHT_CODES = {
   'cluster.no-servers': row('error', 'No live region server', 'Start them'),
   'cluster.dead-servers': row('warn', 'Dead servers are listed', 'Wait for their recovery, or `clear_deadservers`'),
   'cluster.regions-in-transition': row('warn', 'Snapshots fail while a region is not open', 'Wait'),
-  'replication.off': row(
+  'replication.off': untriedRow(
     'error',
     '`hbase.replication=false` on 1.x: peers ship nothing',
     'Remove the setting, restart the servers',
   ),
   'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Enable it, restart the master'),
-  'snapshot.expires': row(
+  'snapshot.expires': untriedRow(
     'warn',
     'Snapshots expire, and this version cannot keep a single one longer',
     'Raise `hbase.master.snapshot.ttl`',
@@ -62,12 +62,12 @@ export const PREFLIGHT_CODES = {
   'table.name-digits': row(
     'error',
     'The name has digits of another script than 0 to 9, and HBase cannot take a snapshot of such a table',
-    'Copy the rows into a table with another name first, by `CopyTable`',
+    'Copy the rows into a table with another name first, by the command of the finding',
   ),
   'table.name-too-long': row(
     'error',
     'The table name is too long: files of the restored table would have names of more than 255 bytes, the limit of HDFS',
-    'Copy the rows into a table with a shorter name first, by `CopyTable`',
+    'Copy the rows into a table with a shorter name first, by the command of the finding',
   ),
   'table.name-long': row(
     'warn',
@@ -130,7 +130,7 @@ export const PREFLIGHT_CODES = {
     'Only some column families are migrated. The others are copied with the snapshot, so the target has them until the restore has ended, and in a snapshot until the run has ended. They stay on the source, which refuses writes to the whole table after the cutover',
     'Accept it. If clients write to families that stay, `temporal-hbase unfence` lets them again after the cutover',
   ),
-  'family.prefix-tree': row('error', 'HBase 2 cannot read PREFIX_TREE', 'Change the encoding and compact first'),
+  'family.prefix-tree': untriedRow('error', 'HBase 2 cannot read PREFIX_TREE', 'Change the encoding and compact first'),
   'family.mob': row(
     'error',
     'The export of MOB files was never tested',
@@ -157,7 +157,7 @@ export const PREFLIGHT_CODES = {
     'The source accepts larger cells than the target. One such cell stops replication',
     'Set `hbase.client.keyvalue.maxsize` and `hbase.server.keyvalue.maxsize` on the target as on the source',
   ),
-  'cells.visibility-labels': row(
+  'cells.visibility-labels': untriedRow(
     'warn',
     'The source has visibility labels: they are tags, which the compare does not see',
     'Leave labelled tables out, or see [what it cannot see](blind-spots.md)',
@@ -168,7 +168,7 @@ export const PREFLIGHT_CODES = {
     "Some Phoenix tables are in the wave and others not. Phoenix's catalogue, tables and indexes only work together",
     'Name them all, `SYSTEM.*` too',
   ),
-  'phoenix.local-index': row(
+  'phoenix.local-index': untriedRow(
     'error',
     "A table has a local index, whose keys depend on the source's regions",
     'Drop it, and create it again on the target',
@@ -178,17 +178,17 @@ export const PREFLIGHT_CODES = {
     "Phoenix's statistics are not migrated, since the servers of each cluster write their own",
     'Nothing',
   ),
-  'phoenix.target-in-use': row(
+  'phoenix.target-in-use': untriedRow(
     'error',
     'The target has a Phoenix catalogue of its own, and two cannot be joined',
     'Take a cluster on which no Phoenix client has ever connected',
   ),
-  'phoenix.other-line': row(
+  'phoenix.other-line': untriedRow(
     'error',
     'A Phoenix table, and a target with another line of HBase, such as 2.6 after 2.4: each has a Phoenix of its own',
     'Create the table on the target by SQL, and load it by SQL',
   ),
-  'phoenix.unready-target': row(
+  'phoenix.unready-target': untriedRow(
     'error',
     "The target lacks Phoenix's classes, or has other settings for them",
     'Install the same Phoenix there, with the same settings',
@@ -341,7 +341,7 @@ export const PREFLIGHT_CODES = {
     'The migration is to carry permissions. HBase on the target asks no one for any, or those of a cluster cannot be read',
     'Switch authorization on, give the user of the gateway the right to read `hbase:acl`, or leave `acls` out of `carry`',
   ),
-  'acl.ranger': row(
+  'acl.ranger': untriedRow(
     'warn; error with `carry: [acls]`',
     'Apache Ranger decides who may do what on a cluster. Its policies are not in HBase, so they are neither compared nor carried',
     'Define them for the tables on the target before the cutover',
@@ -361,12 +361,12 @@ export const PREFLIGHT_CODES = {
     'The clusters are in two realms, or only one uses Kerberos (never tested). The preflight cannot see whether their servers accept each other',
     'Check [the list](security.md#kerberos); try one small table first',
   ),
-  'hdfs.encryption-zone': row(
+  'hdfs.encryption-zone': untriedRow(
     'warn',
     'A root is in an HDFS encryption zone: checksums of files cannot be compared',
     'Give the copying user the key; keep `verify.level: cells`',
   ),
-  'surroundings.unreadable': row(
+  'surroundings.unreadable': untriedRow(
     'warn',
     'Quotas, permissions, labels, encryption zone or HDFS quota could not be read',
     "Give the gateway's user the right, or check them by hand",
@@ -432,7 +432,7 @@ export const PREFLIGHT_CODES = {
     'Timestamps decide which write wins after the switch',
     'Synchronise the clocks',
   ),
-  'bug.<Jira id>': row(
+  'bug.<Jira id>': untriedRow(
     'warn when it loses data, else info',
     'This release has a known replication bug',
     'Upgrade; or accept the code: every cell is compared before the cutover',

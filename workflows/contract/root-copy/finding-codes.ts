@@ -1,4 +1,4 @@
-import { type FindingRow, row } from '../finding-codes.ts';
+import { type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 const BY_BACKUP = "Use `temporal-hbase backup now --tables '*:*'` and `backup restore`, or `migrate`";
 
@@ -50,15 +50,15 @@ export const ROOT_COPY_CODES = {
     'Name the cluster that was started on the copy',
   ),
   'rootdir.in-transition': row('error', 'Regions are being moved, opened or closed', 'Wait until all regions are open'),
-  'rootdir.peers': row(
+  'rootdir.peers': untriedRow(
     'warn',
     'Replication peers and their queues are not copied',
     'Let the peers catch up before you approve. Add them again on a cluster that starts on the copy',
   ),
-  'rootdir.groups': row(
+  'rootdir.groups': untriedRow(
     'warn',
     'Region server groups name the hosts of this cluster, and the regions of a group without a live server do not open',
-    'Start the new cluster with `hbase.rsgroup.fallback.enable=true`, and move its servers into the groups. This was not tried',
+    'Start the new cluster with `hbase.rsgroup.fallback.enable=true`, and move its servers into the groups',
   ),
   'rootdir.other-files': row(
     'warn',

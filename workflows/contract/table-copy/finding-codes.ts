@@ -1,8 +1,12 @@
-import { type CodedFinding, type FindingRow, row } from '../finding-codes.ts';
+import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 /** Findings of copies by CopyTable, beside those that every run has that brings tables to a cluster. */
 export const TABLE_COPY_CODES = {
-  'copy.too-old': row('error', 'A cluster has HBase before 1.4', 'Upgrade it to the newest 1.x or 2.x release first'),
+  'copy.too-old': untriedRow(
+    'error',
+    'A cluster has HBase before 1.4',
+    'Upgrade it to the newest 1.x or 2.x release first',
+  ),
   'copy.no-snapshots': row(
     'error',
     'Snapshots are off on the source (`hbase.snapshot.enabled=false`), and each copy reads one',

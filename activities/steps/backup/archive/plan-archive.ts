@@ -1,3 +1,4 @@
+import { NOT_TRIED } from '../../../../workflows/contract/findings.ts';
 import type {
   ArchivePlan,
   ArchiveRequest,
@@ -119,6 +120,6 @@ function judgeReplication({ settings }: ClusterFacts, cluster: string): BackupFi
     cluster,
     code: 'replication.off',
     message: `${cluster} has hbase.replication=false: no peer keeps WALs there.`,
-    fix: 'Set it to true and restart the servers.',
+    fix: `Set it to true and restart the servers. ${NOT_TRIED}`,
   }));
 }

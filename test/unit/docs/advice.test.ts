@@ -1,0 +1,65 @@
+import { existsSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { BACKUP_CODES } from '../../../workflows/contract/backup/finding-codes.ts';
+import { FAILURES } from '../../../workflows/contract/failures.ts';
+import type { FindingRow } from '../../../workflows/contract/finding-codes.ts';
+import { OWN_SNAPSHOT_CODES } from '../../../workflows/contract/local-snapshots/finding-codes.ts';
+import { PREFLIGHT_CODES } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { ROOT_COPY_CODES } from '../../../workflows/contract/root-copy/finding-codes.ts';
+import { TABLE_COPY_CODES } from '../../../workflows/contract/table-copy/finding-codes.ts';
+import { TRIED_ALIKE, TRIED_CODES, TRIED_ELSEWHERE } from '../../e2e/advice/tried-fixes.ts';
+
+const ADVICE = [
+  ...Object.entries(FAILURES).map(([code, { hint }]) => ({ code, text: hint })),
+  ...[PREFLIGHT_CODES, BACKUP_CODES, OWN_SNAPSHOT_CODES, TABLE_COPY_CODES, ROOT_COPY_CODES]
+    .flatMap(Object.entries<FindingRow>)
+    .map(([code, { fix }]) => ({ code, text: fix })),
+];
+
+/**
+ * Their advice changes no table and no setting of a cluster. It is about a request, a file of ours, a gateway, the network,
+ * clocks or free space; or it is to wait, to look, to start a server, or to use one of our commands.
+ */
+const CHANGE_NOTHING = `
+acl.carried agent.expired agent.misconfigured agent.unavailable alert.undelivered ambari.failed archive.gap
+backup.conflict backup.damaged backup.failed backup.partial backup.unknown backups.invalid bulk-loads.not-replicated
+bulk-loads.replicated cancelled clock.skew cluster.hbase-backup cluster.nameservice cluster.no-backup-master
+cluster.no-master cluster.no-servers cluster.phoenix cluster.protected cluster.regions-in-transition
+cluster.same-root cluster.state-store cluster.unknown cluster.wrong-root compare.one-process copy.disk copy.has-data
+copy.incomplete copy.increment copy.local-jobs copy.name copy.no-base copy.same-table copy.unreachable cutover.failed
+cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit disk.nearly-full disk.over-limit
+disk.staging-full disk.target-full disk.target-tight disk.wal-growth export.new-base export.unknown
+family.keep-deleted-cells family.left-out family.new-version-behavior family.unknown gate.expired gate.rejected
+gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.work-folder group.carried hbase.failed
+hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client import.has-data internal inventory.invalid
+inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left-out message.refused
+metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
+path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
+peer.slow phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried request.expired
+request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
+restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
+restore.schema-unknown restore.ttl root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
+root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different
+rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record rootdir.other-files rootdir.protected
+rootdir.too-old rootdir.wals rootdir.wals-apart run.active run.claimed run.ended run.leaks run.unknown sandbox.failed
+sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms
+snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
+ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.mob table.quarantined
+tables.many tables.phoenix-left-out target.empty-table temporal.codec temporal.no-worker temporal.unreachable
+time.forecast verify.mismatch verify.outdated wal.not-found wal.read-limit wave.too-large workflow.not-found
+workflow.stuck writes.unlogged
+`
+  .trim()
+  .split(/\s+/);
+
+test('advice that changes a table or a cluster: is carried out by a test, or says that it is not', () => {
+  const open = ADVICE.filter(({ code, text }) => !TRIED_CODES.has(code) && !text.includes('This was not tried'));
+  expect([...new Set(open.map(({ code }) => code))].toSorted()).toEqual(CHANGE_NOTHING);
+});
+
+test('each code that counts as tried: exists, and so does its test', () => {
+  const codes = new Set(ADVICE.map(({ code }) => code));
+  expect([...TRIED_CODES].filter((code) => !codes.has(code))).toEqual([]);
+  expect(Object.values(TRIED_ALIKE).filter((code) => !TRIED_CODES.has(code) || code in TRIED_ALIKE)).toEqual([]);
+  expect(Object.values(TRIED_ELSEWHERE).filter((file) => !existsSync(`test/e2e/${file}.test.ts`))).toEqual([]);
+});
