@@ -25,6 +25,8 @@ export function openPlainClient({ binDir }: { binDir: string }): PlainClient {
   const closed = once(shell, 'close');
   let log = '';
   shell.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-2_000)));
+  // A line can be sent just after the shell has ended, and its caller then hears of that end.
+  shell.stdin.on('error', (error) => (log += `\n${error.message}`));
   const waiting = new Map<string, (answer: [kind: string, text: string]) => void>();
   createInterface(shell.stdout).on('line', (line) => {
     const [, kind = '', number = '', text = ''] = /^(ANSWER|ERROR) (\d+) (.*)$/s.exec(line) ?? [];

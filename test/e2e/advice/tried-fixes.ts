@@ -75,7 +75,7 @@ export const FIXES_OF_TABLES: readonly TriedFix[] = [
   {
     code: 'table.coprocessor',
     of: 'migration',
-    onSource: withUnchecked("COPROCESSOR => '|org.example.Audit|1001|'"),
+    onSource: withUnchecked("'coprocessor' => '|org.example.Audit|1001|'"),
     at: 'source',
     means: "alter $T, METHOD => 'table_att_unset', NAME => 'coprocessor$1'; enable $T",
   },
@@ -85,13 +85,6 @@ export const FIXES_OF_TABLES: readonly TriedFix[] = [
     onSource: withUnchecked("SPLIT_POLICY => 'org.example.ByTenant'"),
     at: 'source',
     means: "alter $T, METHOD => 'table_att_unset', NAME => 'SPLIT_POLICY'; enable $T",
-  },
-  {
-    code: 'target.refuses-schema',
-    of: 'migration',
-    onSource: withUnchecked("MEMSTORE_FLUSHSIZE => '1000'"),
-    at: 'source',
-    means: "alter $T, MEMSTORE_FLUSHSIZE => '67108864'; enable $T",
   },
   copiedByHand('table.name-digits', 't\u0663', 'plain'),
   copiedByHand('table.name-too-long', 'n'.repeat(200), 'short'),
@@ -260,6 +253,14 @@ const FIXES_OF_SURROUNDINGS: readonly TriedFix[] = [
     settings: { target: { 'hbase.hregion.max.filesize': 3_000_000 } },
     fill: "fill $T, 'd', 1..50, 'x' * 100_000; flush $T",
     at: 'source',
+  },
+  {
+    code: 'target.refuses-schema',
+    of: 'migration',
+    settings: { target: { 'hbase.hregion.memstore.flush.size.limit': 4_000_000 } },
+    onSource: "alter $T, MEMSTORE_FLUSHSIZE => '2000000'",
+    at: 'source',
+    means: "alter $T, MEMSTORE_FLUSHSIZE => '67108864'",
   },
   { code: 'peer.matches-table', of: 'migration', onSource: ofPeer('same'), at: 'source', means: outOfPeer('same') },
   ...(['copy', 'import'] as const).map((of): TriedFix => ({
