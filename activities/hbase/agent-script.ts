@@ -21,6 +21,7 @@ const SHARED = [
   'tables',
   'table_work',
   'fences',
+  'looping_snapshots',
   'snapshots',
   'manifests',
   'snapshot_files',

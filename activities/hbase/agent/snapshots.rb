@@ -5,6 +5,7 @@ module TemporalHBase
 
     def initialize(cluster)
       @cluster = cluster
+      @looping = LoopingSnapshots.new(cluster)
     end
 
     def list_snapshots(_request)
@@ -16,7 +17,7 @@ module TemporalHBase
       @cluster.admin do |admin|
         arguments = [request.fetch('name'), request.table, type(request['skipFlush'] ? :SKIPFLUSH : :FLUSH)]
         arguments << properties if ttl?(admin)
-        request.change { admin.snapshot(*arguments) }
+        @looping.guard(request.fetch('name'), request.table) { request.change { admin.snapshot(*arguments) } }
       end
       nil
     end

@@ -10,6 +10,7 @@ module TemporalHBase
     PATIENCE_SECONDS = 5
     # Less than a request is valid for.
     OTHERS_MS = 20_000
+    MOST_SNAPSHOT_STEPS = 30
     DENIED = 'org.apache.hadoop.hbase.security.AccessDeniedException'
 
     def initialize(cluster, tables)
@@ -183,6 +184,12 @@ module TemporalHBase
           messages(p).any? { |m| m['snapshot'] && m['snapshot']['table'] == table && m['snapshot']['type'] != 'SKIPFLUSH' }
         end
         ours.map { |p| p['procId'].to_i }
+      end
+
+      # The procedures of this snapshot that have taken more steps than a snapshot has.
+      def looping_snapshots(name)
+        own = @procedures.select { |p| p['className'].to_s =~ /\.SnapshotProcedure\z/ && (p['stackId'] || []).size > MOST_SNAPSHOT_STEPS }
+        own.select { |p| messages(p).any? { |m| m['snapshot'] && m['snapshot']['name'] == name } }.map { |p| p['procId'].to_i }
       end
 
       private
