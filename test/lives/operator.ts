@@ -116,7 +116,7 @@ async function answerFailure(asked: Subject[], refusal: Refusal): Promise<{ agai
       own.map(({ said }) => said),
     );
     if (advice === undefined) continue;
-    if (advice.endsRest) await subject.endRest();
+    await subject.follow(advice);
     fields = { ...fields, ...advice.request };
     again.push(subject);
   }

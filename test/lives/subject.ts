@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type PlainClient, ShellError } from '../e2e/plain-client.ts';
+import type { Advice } from './causes.ts';
 import type { Effect } from './events.ts';
 import type { TableState } from './judge.ts';
 import { type DrawnEvent, type Life, type Phase, toCreation } from './life.ts';
@@ -92,6 +93,15 @@ export class Subject {
     this.#isResting = false;
     this.#effects.push({ effect: this.life.rest.effect, phase: 'after' });
     await this.carryOut(this.life.rest.end);
+  }
+
+  /** Does to the table what the product has advised. */
+  async follow({ endsRest, changesBack, compacts }: Advice): Promise<void> {
+    if (endsRest) await this.endRest();
+    if (changesBack) await this.carryOut('change_schema_back $T');
+    if (!compacts) return;
+    this.#effects.push({ effect: 'alters', phase: 'after' });
+    await this.carryOut('compact_anyway $T');
   }
 
   async #undergo({ kind, n }: DrawnEvent, phase: Phase): Promise<void> {

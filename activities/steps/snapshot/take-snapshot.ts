@@ -128,6 +128,7 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
       // Ours by name and not yet exported: a later one sees the parents compacted away.
       await cluster.deleteSnapshot(snapshot);
       if (files.mobFiles > 0 && !input.isLocal) throw toMobFailure(table, cluster);
+      if (flaw.includes('references')) await requireCompactions(input, { cluster, flaw });
       // The other tables of a backup, and the runs that need its root, do not wait for this one.
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
         throw new Failure('backup.failed', `Its snapshot ${flaw}, again and again: run major_compact '${table}'.`);
@@ -135,6 +136,26 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
     if (look < TRIES) return { missing: `snapshot ${flaw}, trying again`, table };
     throw new Failure('step.not-converged', `The snapshot of ${table} ${flaw}.`, { cluster: cluster.name, table });
   });
+}
+
+/** @throws Failure if no compaction will remove the references, so that waiting does not help (HB134). */
+async function requireCompactions(
+  { run, table }: TakeSnapshotInput,
+  { cluster, flaw }: { cluster: HBaseCluster; flaw: string },
+): Promise<void> {
+  const found = await cluster.readTable(table);
+  if (!found) return;
+  const commands = [
+    ...(found.attributes['COMPACTION_ENABLED'] === 'false' ? [`alter '${table}', COMPACTION_ENABLED => 'true'`] : []),
+    ...(found.readOnly ? [`alter '${table}', READONLY => 'false'`] : []),
+    ...(found.enabled ? [] : [`enable '${table}'`]),
+  ];
+  if (commands.length === 0) return;
+  const message =
+    `The snapshot of ${table} ${flaw}. But the table does not compact as it is. ` +
+    `Run \`${commands.join('; ')}; major_compact '${table}'\`, and set it back when the compaction has ended.`;
+  const code = run.source === run.target ? 'backup.failed' : 'hbase.unsupported';
+  throw new Failure(code, message, { cluster: cluster.name, table });
 }
 
 /** No later snapshot is without them. */

@@ -50,7 +50,7 @@ export async function readFindings(bench: Bench, type: string, request: object):
 }
 
 /** The first command in a fix. It stands in backticks, or between a colon and the end of its sentence. */
-export function toCommand({ fix = '' }: Said): string {
+export function toCommand({ fix = '' }: Pick<Said, 'fix'>): string {
   const [, command] = /(?:`|: )((?:alter\w*|\w+_\w+|hdfs|hbase)\b.*?)(?:`|\. |\.?$)/.exec(fix) ?? [];
   if (command === undefined) throw new Error(`This fix has no command: ${fix}`);
   return command;

@@ -102,7 +102,7 @@ async function answerBlockers({ handle, status, answered }: Look, subject: Subje
       subject,
       own.map(({ code, message, fix }) => `${code}: ${message} → ${fix}`),
     );
-    if (advice?.changesBack) await subject.carryOut('change_schema_back $T');
+    if (advice) await subject.follow(advice);
     answered.set(subject, { blockers, wantsRetry: advice !== undefined && !advice.changesBack });
   }
   if (subject.outcome !== undefined) return send(handle, 'cutOverWithout', { by: BY, tables: [table] });
