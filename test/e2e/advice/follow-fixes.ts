@@ -133,11 +133,12 @@ export async function followFixes(stage: Stage, fixes: readonly TriedFix[]): Pro
   await causeFindings(stage, cases);
   const found = await forAll((one) => findOwn(stage, one));
   expect(found.map((one) => one?.code)).toEqual(cases.map(({ code }) => code));
+  const lines = cases.map((one, index) => toLines(one, found[index]!));
   await runCommands(stage, cases);
   const provenBefore = await forAll(async (one) => ((await prove(one)) === 'true' ? [one.code] : []));
   expect(provenBefore.flat()).toEqual([]);
 
-  await forAll((one, index) => runLines(stage, one, one.at, toLines(one, found[index]!)));
+  await forAll((one, index) => runLines(stage, one, one.at, lines[index]));
   const changed = Map.groupBy(
     cases.filter(({ sets }) => sets !== undefined),
     ({ at }) => at,

@@ -15,7 +15,7 @@ export interface TriedFix {
   request?: object;
   /** The name of the table in its namespace, if the finding needs a certain one. */
   name?: string;
-  /** The line that gives the table its rows, if the finding needs more than a few. */
+  /** The line that gives the table its rows, if the finding needs other ones, or a setting before a snapshot. */
   fill?: string;
   /** What is done to a table with rows on the source, and on the target, before the plan. */
   onSource?: string | string[];
@@ -138,10 +138,11 @@ export const FIXES_OF_TABLES: readonly TriedFix[] = [
     code: 'restore.read-only',
     of: 'restore',
     request: { overwrite: true },
-    onSource: "flush $T; alter $T, READONLY => 'true'",
+    fill: "fill $T, 'd', 1..20; alter $T, READONLY => 'true'",
+    onSource: "alter $T, READONLY => 'false'",
     isAfterwards: true,
     at: 'source',
-    proof: `${DESCRIPTOR}.isReadOnly`,
+    proof: `!${DESCRIPTOR}.isReadOnly`,
   },
   {
     code: 'restore.schema-differs',
