@@ -85,6 +85,12 @@ const CAUSES: readonly Cause[] = [
   { name: 'a bulk load', says: /^bulk-load/, isTrue: (subject) => subject.hasHad('loads-files'), advice: AGAIN },
   { name: 'another copy', says: /^schema-changed.*retryTable/, isTrue: wasAltered, advice: AGAIN },
   { name: 'another schema', says: /^schema-changed/, isTrue: wasAltered, advice: { changesBack: true } },
+  {
+    name: 'a table that was gone for a moment',
+    says: /^(?:request\.invalid|backup\.partial).*(?:does not exist|was dropped) on/,
+    isTrue: (subject) => subject.hasHad('replaces-files'),
+    advice: AGAIN,
+  },
   { name: 'a dropped table', says: /^table-dropped/, isTrue: (subject) => subject.hasHad('replaces-files') },
   { name: 'rows that differ', says: /^verification/, isTrue: wasUpset, advice: AGAIN },
   // The table was altered, disabled or dropped just when a step needed it.

@@ -14,10 +14,15 @@ const EAGER_CLEANERS = {
   'hbase.master.cleaner.interval': 600_000,
 };
 
+/** After an hour of rounds on two cores, a garbage collection can outlast the sandbox's session of eight seconds. */
+const LONG_SESSIONS = { 'hbase.zookeeper.property.tickTime': 6_000, 'zookeeper.session.timeout': 90_000 };
+
+const SITE = { ...EAGER_CLEANERS, ...LONG_SESSIONS };
+
 export const SANDBOX_OF_LIVES: SandboxOptions = {
   pinnedTemporal: true,
   isLarge: true,
-  hbaseSite: { old: EAGER_CLEANERS, new: EAGER_CLEANERS },
+  hbaseSite: { old: SITE, new: SITE },
 };
 
 /** A shell on each cluster, and the way to a worker that polls `taskQueue`. */
