@@ -11,7 +11,7 @@ import { isOfPhoenix, listOtherPhoenixTables } from './phoenix.ts';
 import { findHBaseRoot } from './find-hbase-root.ts';
 import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
-import { readSizedTable } from './read-sized-table.ts';
+import { readListedTable } from './read-sized-table.ts';
 import { readSchemaDoubts } from './table-classes.ts';
 import { addPeers } from './add-peers.ts';
 import { findClosedPorts } from './closed-ports.ts';
@@ -148,7 +148,7 @@ async function readTables(
   const [from, to] = await Promise.all([deps.cluster(source.name), deps.cluster(target.name)]);
   const limit = pLimit(READERS);
   const onTarget = new Set(target.tableNames);
-  const found = await Promise.all(
+  return Promise.all(
     tables.map((table) =>
       limit(async () => {
         const facts = await readTable(table, { from, to, onTarget, wanted: families?.[table] });
@@ -157,7 +157,6 @@ async function readTables(
       }),
     ),
   );
-  return found.filter((facts) => facts !== undefined);
 }
 
 interface TablePlaces {
@@ -168,13 +167,8 @@ interface TablePlaces {
   wanted: readonly FamilyName[] | undefined;
 }
 
-/** undefined when it was dropped since the tables were listed. */
-async function readTable(
-  table: TableName,
-  { from, to, onTarget, wanted }: TablePlaces,
-): Promise<TableFacts | undefined> {
-  const whole = await readSizedTable(from, table);
-  if (!whole) return undefined;
+async function readTable(table: TableName, { from, to, onTarget, wanted }: TablePlaces): Promise<TableFacts> {
+  const whole = await readListedTable(from, table);
   const leftOut = whole.families.filter(({ name }) => wanted?.includes(name) === false);
   const names = leftOut.map(({ name }) => name);
   const facts = { table, source: withoutFamilies(whole, names), leftOut };

@@ -11,7 +11,7 @@ import { findMissingFamilies } from '../../facts/missing-families.ts';
 import { openPlace, sealPlan } from '../../facts/plan-operation.ts';
 import { HELD_UP_MS, readOldestClockMs } from '../../facts/read-clocks.ts';
 import { readReachableFacts } from '../../facts/read-facts.ts';
-import { readSizedTable } from '../../facts/read-sized-table.ts';
+import { readListedTable } from '../../facts/read-sized-table.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../facts/table-classes.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
@@ -89,16 +89,14 @@ async function readTables(
   refuse(problems);
   const tooMany = `are ${named.length} on ${request.source}; one run copies ${MOST_TABLES} at most, so start several`;
   refuse(named.length > MOST_TABLES ? [{ field: 'tables', message: tooMany }] : []);
-  const found = await inParallel({ items: named, limit: READERS }, async ({ backedUp: { table }, as }) => {
+  const tables = await inParallel({ items: named, limit: READERS }, async ({ backedUp: { table }, as }) => {
     const name = request.targetTable ?? as;
     const [from, to] = await Promise.all([
-      readSizedTable(source, table),
+      readListedTable(source, table),
       there.includes(name) ? readExisting(target, name) : undefined,
     ]);
-    // Dropped since the list was read.
-    return from === undefined ? [] : [{ source: from, as: name, found: to }];
+    return { source: from, as: name, found: to };
   });
-  const tables = found.flat();
   const wanted = request.families.map(({ name }) => name);
   refuse(
     findMissingFamilies(

@@ -73,9 +73,12 @@ async function readTables({
   const isScheduled = request.cause === 'schedule' || nominalAt !== undefined;
   if (problems.length > 0 && (!isScheduled || tables.length === 0)) throw toRequestFailure(problems);
   const found = await inParallel({ items: tables, limit: 8 }, (table: TableName) => readSizedTable(cluster, table));
+  const dropped = tables
+    .filter((_, index) => found[index] === undefined)
+    .map((table) => ({ table, message: `${table} was dropped on ${request.cluster} while the plan was made` }));
   return {
     tables: found.filter((description) => description !== undefined),
     skipped: await findPhoenixLeftOut(cluster, { patterns: request.tables, existing, tables }),
-    missing: missing.map((one) => ({ ...one, code: 'hbase.not-found' })),
+    missing: [...missing, ...dropped].map((one) => ({ ...one, code: 'hbase.not-found' })),
   };
 }

@@ -11,7 +11,7 @@ import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/pr
 import { readRootState } from '../../../backup/roots/read-root.ts';
 import { parseVersion } from '../../../hbase/versions.ts';
 import { findMissingFamilies } from '../../../facts/missing-families.ts';
-import { readSizedTable } from '../../../facts/read-sized-table.ts';
+import { readListedTable } from '../../../facts/read-sized-table.ts';
 import { findSkipped, resolveTables } from '../../../facts/resolve-tables.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { toSortedId } from '../../../facts/plan-operation.ts';
@@ -27,8 +27,7 @@ async function plan(asked: AskedOperation<ExportRequest>, { deps }: StepWorld): 
   const { request, root, cluster, facts, place } = asked;
   const existing = await cluster.listTables();
   const { tables: names, problems } = resolveTables(request.tables, { existing, cluster: request.cluster });
-  const found = await inParallel({ items: names, limit: 8 }, (table) => readSizedTable(cluster, table));
-  const tables = found.filter((table) => table !== undefined);
+  const tables = await inParallel({ items: names, limit: 8 }, (table) => readListedTable(cluster, table));
   const into = request.copyTo && requireNames({ ...request, root: request.copyTo }, deps.inventory);
   const unusable = into
     ? await listDestinationProblems(asked, { from: root.uri, to: into.uri, sizeBytes: 0 }, deps.inventory)
