@@ -107,7 +107,7 @@ export const CODE_SELECTION: Partial<Record<Project, string[]>> = {
 };
 
 /** What `npm test` runs on one real pair of clusters. */
-export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('core/*') };
+export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('core/*', 'lives/fixed-seeds') };
 
 /** What `npm test` runs beside the real clusters, with the processor time that they leave. */
 export const SEED_SELECTION: Partial<Record<Project, string[]>> = {

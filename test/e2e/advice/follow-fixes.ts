@@ -102,7 +102,7 @@ async function runLines(stage: Stage, { table, namespace }: Case, side: Side, li
 /** The restart takes longer than the rest after which an agent follows its changed files. */
 export async function restartWith({ bench, names, shells }: Stage, side: Side, settings: Properties): Promise<void> {
   const cluster = bench.sandbox.clusters[names[side]];
-  const site = path.join(cluster.confDir, 'hbase-site.xml');
+  const site = path.join(cluster.binDir, '../conf/hbase-site.xml');
   const lines = formatXml(settings).replace(/.*<configuration>/s, '');
   await writeFile(site, (await readFile(site, 'utf8')).replace('</configuration>\n', lines));
   await shells[side][Symbol.asyncDispose]();
