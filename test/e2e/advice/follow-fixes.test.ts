@@ -76,6 +76,6 @@ test('backup.failed: a table that keeps its references fails at once, and is bac
   const countAfterReopening = () => shell.run(`close_compacted_files '${table}'`, `count_references '${table}'`);
   await expect.poll(countAfterReopening, { timeout: 60_000 }).toBe('0');
   await shell.run(`alter '${table}', COMPACTION_ENABLED => 'false', READONLY => 'true'`);
-  expect(await backUp()).toMatchObject({ tables: [{ table }] });
+  expect(await backUp()).toMatchObject({ tables: [table] });
   expect(await shell.readCells(table)).toEqual(before);
 });
