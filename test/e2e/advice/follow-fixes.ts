@@ -91,7 +91,7 @@ async function runLines(stage: Stage, { table, namespace }: Case, side: Side, li
     const isProgram = /^(?:hdfs|hbase) /.test(line);
     const filled = line.replaceAll(/\$[A-Z]+/g, (name) => (isProgram ? values[name]! : `'${values[name]}'`));
     const [program = '', ...args] = filled.split(' ');
-    const env = { ...process.env, HADOOP_USER_NAME: program === 'hdfs' ? 'hdfs' : 'hbase', LC_ALL: 'C.UTF-8' };
+    const env = { ...process.env, HADOOP_USER_NAME: args[0] === 'dfsadmin' ? 'hdfs' : 'hbase', LC_ALL: 'C.UTF-8' };
     answer = isProgram
       ? await runProgramOrFail([path.join(binDir, program), ...args], { timeoutMs: 180_000, env })
       : await stage.shells[side].run(filled);
