@@ -79,6 +79,12 @@ export function toCreation({ application, settings, splits }: Life): string[] {
   return [`create ${['$T', ...families, ...ofTable, ...regions].join(', ')}`, "put_rows $T, 1..90, 'v'"];
 }
 
+/** Whether a line that creates the table, or one of its events, has this text. */
+export function mentions(life: Life, text: string): boolean {
+  const ofEvents = PHASES.flatMap((phase) => life[phase].flatMap(({ kind, n }) => kind.toLines(n)));
+  return [...toCreation(life), ...ofEvents].some((line) => line.includes(text));
+}
+
 /** The parts that a life can do without, each as a function that takes it out. */
 export function listRemovals(life: Life): ((from: Life) => Life)[] {
   const ofLists = (['settings', ...PHASES] as const).flatMap((key) =>

@@ -7,12 +7,13 @@ import * as today from '../../sandbox/index.ts';
 import { durationSchema } from '../../workflows/contract/requests/duration.ts';
 import { checkOutRelease, type Release, RELEASES } from '../support/releases.ts';
 import { COMMAND_NAMES } from './commands.ts';
+import { mentions } from './life.ts';
 import { drawRound, hasFailed, playRound, shrink } from './play.ts';
 import { formatFailures, formatRound, formatStory, formatSummary, type Played } from './report.ts';
 import type { Stage } from './round.ts';
 import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
 
-const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--release 0.2.0] [--no-shrink]`;
+const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.2.0] [--no-shrink]`;
 
 const count = z.coerce.number().int().min(1);
 const optionsSchema = z.object({
@@ -26,6 +27,7 @@ const optionsSchema = z.object({
   lives: count.max(100).default(16),
   parallel: count.default(2),
   command: z.array(z.enum(COMMAND_NAMES)).default(COMMAND_NAMES),
+  without: z.array(z.string().min(1)).default([]),
   release: z.enum(Object.keys(RELEASES) as Release[]).optional(),
   'no-shrink': z.boolean().default(false),
 });
@@ -41,6 +43,7 @@ function parseOptions(): Options {
     parallel: text,
     release: text,
     command: { ...text, multiple: true },
+    without: { ...text, multiple: true },
     'no-shrink': { type: 'boolean' },
   } as const;
   const parsed = optionsSchema.safeParse(parseArgs({ options }).values);
@@ -58,7 +61,11 @@ async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
   let seed = options.seed;
   async function playOn(): Promise<void> {
     while (seed <= lastSeed && Date.now() < endMs) {
-      const draw = drawRound(seed++, { commands: options.command, count: options.lives });
+      const drawn = drawRound(seed++, { commands: options.command, count: options.lives });
+      const draw = {
+        ...drawn,
+        lives: drawn.lives.filter((life) => !options.without.some((text) => mentions(life, text))),
+      };
       const startMs = Date.now();
       const round = { draw, subjects: await playRound(stage, draw) };
       played.push(round);
