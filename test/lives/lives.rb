@@ -199,8 +199,21 @@ def become_clone(name)
   delete_snapshot taken
 end
 
+# On HBase 2.4 the folder of a merged region can describe one of its parents.
+def misdescribed_region?(name)
+  conf = plain_connection.getConfiguration
+  primary_regions(name).map(&:getEncodedName).any? do |region|
+    folder = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/#{region}")
+    org.apache.hadoop.hbase.regionserver.HRegionFileSystem.loadRegionInfoFileContent(folder.getFileSystem(conf), folder).getEncodedName != region
+  end
+end
+
+# HBase's own restore breaks the tables that are refused here (HB125, HB126), so their owner would do the harm.
 def restore_own_snapshot(name)
   taken = OWN_SNAPSHOTS.get(name)
+  raise 'its file tracker is FILE' if settings_of(name)['hbase.store.file-tracker.impl'] == 'FILE'
+  raise 'a region is described as its parent' if misdescribed_region?(name)
+
   disable name
   restore_snapshot taken
   enable name
