@@ -59,7 +59,7 @@ describe('the judge of lives', () => {
     const then = { ...TABLE, cells: [NEW] };
     const earlier = { ...then, settings: { ...then.settings, 'd:VERSIONS': '1' } };
     const judge = (sinceBackup: TableState[]) =>
-      judgeTable(TABLE, toTruthAtInstant({ sinceBackup, sinceInstant: [then] }));
+      judgeTable(TABLE, toTruthAtInstant({ atInstant: then, sinceBackup, betweenTicks: [] }));
     expect([judge([earlier, then]), judge([then])]).toEqual([[], [expect.stringContaining('too many')]]);
   });
 });
