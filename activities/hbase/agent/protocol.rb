@@ -157,10 +157,18 @@ module TemporalHBase
       Thread.new do
         loop do
           sleep 1
-          limit_ms = @site_files.changed? ? [IDLE_MS_WHEN_OUTDATED, @idle_ms].min : @idle_ms
-          leave(0) if @requests.isEmpty && TemporalHBase.monotonic_ms - @last_use_ms > limit_ms
+          leave(0) if idle_for?(@idle_ms) || outdated?
         end
       end
+    end
+
+    def idle_for?(ms)
+      @requests.isEmpty && TemporalHBase.monotonic_ms - @last_use_ms > ms
+    end
+
+    # A busy agent does not look at the files. A request can arrive while an idle one does, so idleness is asked again.
+    def outdated?
+      idle_for?(IDLE_MS_WHEN_OUTDATED) && @site_files.changed? && idle_for?(IDLE_MS_WHEN_OUTDATED)
     end
 
     # Open ZooKeeper and network threads may hold the JVM (HB74): close with a limit, then halt.
