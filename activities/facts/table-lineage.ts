@@ -21,7 +21,7 @@ export interface TableLineage {
   schema?: string | undefined;
   /** When it was enabled or disabled last; absent on 1.x, which has that in ZooKeeper. */
   stateMs?: number | undefined;
-  /** What 0.2.0 has stored lacks it. */
+  /** Records of 0.2.0 and earlier lack this field. */
   enabled?: boolean | undefined;
   /** Encoded names, sorted. */
   regions: string[];
@@ -138,7 +138,7 @@ export function findChange(was: TableLineage, now: TableLineage): LineageChange 
   return undefined;
 }
 
-/** HBase 1.x does not say it. There only a fence or a scope, which change the descriptor and not its schema, are taken for an alter. */
+/** HBase 1.x has no time of a table's state. There every rewritten descriptor counts, except one that a fence or a scope explains. */
 function wasDisabled(was: TableLineage, now: TableLineage): boolean {
   return was.stateMs === undefined || now.stateMs === undefined
     ? was.schema !== now.schema || was.descriptor === now.descriptor

@@ -143,6 +143,7 @@ def flush_regions(name)
   primary_regions(name).each { |region| plain_admin.flushRegion(region.getRegionName) }
 end
 
+# On HBase 2.6 the flush of a READONLY table never ends.
 def compact_whole(name)
   flush_regions name unless plain_admin.getDescriptor(table_name(name)).isReadOnly
   major_compact name

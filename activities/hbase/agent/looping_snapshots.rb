@@ -8,10 +8,10 @@ module TemporalHBase
       @cluster = cluster
     end
 
-    # Yields the call that takes the snapshot. If that one has to be ended, its client hears that it is done.
+    # The block takes the snapshot. HBase reports a bypassed snapshot as done, so the caller has to look whether it exists.
     def guard(name, table)
       if switching?(table)
-        # An attempt whose agent was lost may have left one.
+        # An attempt whose agent was lost may have left a looping procedure.
         end_loop(name)
         raise Refusal.new('busy', "#{table} is being enabled or disabled")
       end
@@ -28,7 +28,7 @@ module TemporalHBase
       @cluster.admin { |admin| !admin.isTableEnabled(table) && !admin.isTableDisabled(table) }
     end
 
-    # The call itself reports a master that does not answer, or a table that has gone.
+    # The call that takes the snapshot reports a master that does not answer, or a table that has gone.
     def look(name, table)
       end_loop(name) if switching?(table)
     rescue Java::JavaIo::IOException => e
