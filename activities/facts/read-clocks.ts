@@ -18,8 +18,7 @@ export const HELD_UP_MS = 600_000;
  * @param markerTable makes it exact for every server that has a region of it; others get a margin of two reports.
  */
 export async function readNewestClockMs(cluster: HBaseCluster, markerTable?: TableName): Promise<number> {
-  const clocks = await cluster.readClocks(markerTable);
-  return Math.max(...clocks.map((clock) => clock.clockMs + toMarginMs(clock)));
+  return (await readClockBounds(cluster, markerTable)).newestMs;
 }
 
 export function toMarginMs({ lowerBound, reportEveryMs = REPORT_INTERVAL_MS }: ServerClock): number {
@@ -38,7 +37,21 @@ export async function readRolledClockMs(source: HBaseCluster, peerIds: readonly 
 
 /** The oldest wall clock: whatever is written from now on is stamped with this or later. */
 export async function readOldestClockMs(cluster: HBaseCluster, markerTable?: TableName): Promise<number> {
-  return Math.min(...(await cluster.readClocks(markerTable)).map(({ clockMs }) => clockMs));
+  return (await readClockBounds(cluster, markerTable)).oldestMs;
+}
+
+/** No server's clock is before `oldestMs` or after `newestMs`. */
+export interface ClockBounds {
+  oldestMs: number;
+  newestMs: number;
+}
+
+export async function readClockBounds(cluster: HBaseCluster, markerTable?: TableName): Promise<ClockBounds> {
+  const clocks = await cluster.readClocks(markerTable);
+  return {
+    oldestMs: Math.min(...clocks.map(({ clockMs }) => clockMs)),
+    newestMs: Math.max(...clocks.map((clock) => clock.clockMs + toMarginMs(clock))),
+  };
 }
 
 /** What time it is there, to be shown: nothing may be proven by it. */

@@ -27,6 +27,7 @@ const SHARED = [
   'snapshot_files',
   'snapshot_schemas',
   'region_folders',
+  'store_files',
   'peers',
   'wal_reading',
   'wals',

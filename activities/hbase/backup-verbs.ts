@@ -98,6 +98,15 @@ export interface WalRowsPage {
   limit: number;
 }
 
+/** A marker in a WAL. Flushes, bulk loads and compactions write files; compactions replace them (HB135). */
+const fileEvent = z.object({
+  region: text,
+  kind: z.enum(['written', 'replaced', 'opened', 'closed']),
+  atMs: count,
+  files: texts,
+});
+export type FileEvent = z.output<typeof fileEvent>;
+
 export const walRows = z.object({
   tables: z.array(
     z.object({
@@ -107,6 +116,7 @@ export const walRows = z.object({
       isLoaded: z.boolean(),
       /** Encoded names of regions that opened without a file, as after `truncate_region` (HB130). */
       emptyRegions: texts,
+      fileEvents: z.array(fileEvent),
     }),
   ),
   /** Read so far, of any table. */

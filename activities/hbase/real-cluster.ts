@@ -98,6 +98,7 @@ function createTableVerbs(call: Call): TableVerbs {
     readTableSize: (table) => call('readTableSize', { table }),
     listRegions: (table) => call('listRegions', { table }),
     listRegionFolders: (table) => call('listRegionFolders', { table }),
+    listStoreFiles: (table) => call('listStoreFiles', { table }),
     isEveryRegionOpen: (table) => call('isEveryRegionOpen', { table }),
     listNamespaces: () => call('listNamespaces'),
     createNamespace: (namespace, properties) => call('createNamespace', { namespace, properties }),

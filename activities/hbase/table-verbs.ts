@@ -12,6 +12,8 @@ export interface TableVerbs {
   listRegions(table: TableName): Promise<RegionInfo[]>;
   /** What the file system has of a table, whatever `hbase:meta` says. */
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
+  /** What the servers say that each region reads. undefined: the table does not exist, or this HBase cannot be asked. */
+  listStoreFiles(table: TableName): Promise<RegionFiles[] | undefined>;
   listNamespaces(): Promise<string[]>;
   createNamespace(namespace: string, properties?: Record<string, string>): Promise<void>;
   deleteNamespace(namespace: string): Promise<void>;
@@ -83,6 +85,15 @@ export const regionFolder = z.object({
   references: count,
 });
 export type RegionFolder = z.output<typeof regionFolder>;
+
+export const regionFiles = z.object({
+  region: text,
+  /** The names of its store files, of all families. They are absent if the region is not open. */
+  files: z.array(text).optional(),
+  /** The URIs of those files that the file system does not have. */
+  missing: z.array(text),
+});
+export type RegionFiles = z.output<typeof regionFiles>;
 
 export interface CreateTableSpec {
   table: TableName;

@@ -19,7 +19,7 @@ import { bulkLoads, liveWals, peer, queues, walRoot } from './replication-verbs.
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
-import { region, regionFolder, table } from './table-verbs.ts';
+import { region, regionFiles, regionFolder, table } from './table-verbs.ts';
 
 /** Kind of the verb, as in `agent/verbs.rb`, the shape of its reply, and its time limit. */
 interface VerbSpec<Reply extends z.ZodType = z.ZodType> {
@@ -70,6 +70,7 @@ export const VERBS = {
   readTableSize: read(count),
   listRegions: read(z.array(region)),
   listRegionFolders: bulk(z.array(regionFolder)),
+  listStoreFiles: bulk(z.array(regionFiles).optional()),
   isEveryRegionOpen: read(flag),
   listNamespaces: read(texts),
   createNamespace: change,

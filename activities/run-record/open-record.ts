@@ -31,6 +31,7 @@ export function openRecord(store: ClaimStore, runId: RunId): RunRecord {
     keepFirst: (name, seen) => keepFirst(store, { runId, name }, seen),
     readKept: (name) => readKept(store, { runId, name }),
     keptPath: (name) => paths.seen(runId, name),
+    storeFilesPath: (table) => paths.storeFiles(runId, table),
     digestsPath: (name) => paths.digests(runId, name),
     setMark: async (epoch, decision, by) => {
       const path = paths.mark(runId, epoch);

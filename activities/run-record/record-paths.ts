@@ -20,6 +20,7 @@ export function createRecordPaths(stateDir: string) {
     jobs: (runId: RunId) => `${run(runId)}/jobs`,
     mark: (runId: RunId, epoch: number) => `${run(runId)}/mark-${epoch}.json`,
     seen: (runId: RunId, name: string) => `${run(runId)}/seen/${encodePathName(name)}.json`,
+    storeFiles: (runId: RunId, table: TableName) => `${run(runId)}/store-files/${encodePathName(table)}`,
     digests: (runId: RunId, name: string) => `${run(runId)}/digests/${encodePathName(name)}`,
     allNotes: (runId: RunId) => `${run(runId)}/notes`,
     notes: (runId: RunId, kind: RecordNoteKind) => `${run(runId)}/notes/${kind}`,

@@ -16,6 +16,7 @@ import type { MarkDecision, Mark, AttemptMark } from '../../workflows/contract/m
  *     <stateDir>/runs/<runId>/plan.json       minted names; create-if-absent
  *     <stateDir>/runs/<runId>/notes/<kind>/<subject>.json   intent and old value, written before each change
  *     <stateDir>/runs/<runId>/seen/<name>.json              what later looks are measured by
+ *     <stateDir>/runs/<runId>/store-files/<table>/…         the files that each proof has seen
  *     <stateDir>/runs/<runId>/mark-<epoch>.json             the atomic mark, on the source only; `.settled` beside it when torn
  *     <stateDir>/runs/<runId>/jobs/…          job claims
  *     <stateDir>/runs/<runId>/closed.json     how it ended
@@ -45,6 +46,8 @@ export interface RunRecord {
   readKept(name: string): Promise<{ value: unknown } | undefined>;
   /** The path for a job that leaves it without a worker. */
   keptPath(name: string): string;
+  /** The folder for the listings of a table's store files, which goes with the record. */
+  storeFilesPath(table: TableName): string;
   /** Folder for what a job leaves of the tables it reads; goes with the record. */
   digestsPath(name: string): string;
   /**

@@ -51,10 +51,34 @@ def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end
 
-def count_store_files(name, pattern)
+def reopen_regions(name)
+  regions(name).map { |region| region.getEncodedName }.each do |region|
+    unassign region
+    assign region
+  end
+end
+
+# The paths of the files of the family d.
+def store_files(name, pattern = '*')
   conf = plain_connection.getConfiguration
   files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/*/d/#{pattern}")
-  files.getFileSystem(conf).globStatus(files).size
+  files.getFileSystem(conf).globStatus(files).map { |file| file.getPath }
+end
+
+def count_store_files(name, pattern)
+  store_files(name, pattern).size
+end
+
+def copy_store_file(from_table, to_table)
+  conf = plain_connection.getConfiguration
+  from = store_files(from_table).first
+  files = from.getFileSystem(conf)
+  org.apache.hadoop.fs.FileUtil.copy(files, from, files, store_files(to_table).first.getParent, false, conf)
+end
+
+def move_file(from, to)
+  paths = [from, to].map { |path| org.apache.hadoop.fs.Path.new(path.to_s) }
+  raise "#{from} was not moved" unless paths.first.getFileSystem(plain_connection.getConfiguration).rename(*paths)
 end
 
 # A reference is named after its file and the region that it was split from.

@@ -68,6 +68,12 @@ function createTableVerbs(state: ClusterState) {
     readTableSize: async (name) => requireTable(state, name).rows.keys().length * 100,
     listRegions: async (name) => tables.describeRegions(requireTable(state, name)),
     listRegionFolders: async (name) => tables.listRegionFolders(state, name),
+    listStoreFiles: async (name) =>
+      state.tables.get(name)?.regions.map(({ encodedName, server, storeFiles = [], missingFiles = [] }) => ({
+        region: encodedName,
+        ...(server !== undefined && { files: storeFiles }),
+        missing: missingFiles,
+      })),
     listNamespaces: async () => [...state.namespaces],
     createNamespace: async (name, properties = {}) => {
       if (state.namespaces.has(name)) throw hbaseFailed(state, `NamespaceExistException: ${name}`);

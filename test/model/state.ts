@@ -1,3 +1,4 @@
+import type { FileEvent } from '../../activities/hbase/backup-verbs.ts';
 import type { PeerInfo, PeerLag, Quota, WalRoot } from '../../activities/hbase/cluster.ts';
 import type { Grant } from '../../activities/hbase/surroundings.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -116,6 +117,7 @@ export interface WalEntry {
   bulkLoadFiles: number;
   /** A region that has opened without a file. */
   emptyRegion?: string;
+  fileEvent?: Omit<FileEvent, 'atMs'>;
   atMs: number;
 }
 
@@ -168,6 +170,10 @@ export interface RegionState {
   unlogged?: number;
   /** The region that its folder describes, where that is another one (HB125). */
   describedRegion?: string;
+  /** The store files that it reads, as a test has set them. The model's own flushes add none. */
+  storeFiles?: string[];
+  /** Those of them that someone has deleted. */
+  missingFiles?: string[];
   /** When `truncate_region` has made its folder again. */
   madeMs?: number;
   /** A daughter that still reads its parent's files. */

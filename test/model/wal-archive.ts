@@ -1,5 +1,6 @@
 import type {
   FileCopy,
+  FileEvent,
   FileToCopy,
   HeldQueue,
   HeldWal,
@@ -136,13 +137,15 @@ export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEn
   const rows = new Map(tables.map((table) => [table, new Set<string>()]));
   const loaded = new Set<string>();
   const emptied = new Map<string, string[]>();
+  const events = new Map(tables.map((table): [string, FileEvent[]] => [table, []]));
   const count = (): number => [...rows.values()].reduce((sum, { size }) => sum + size, 0);
   let entries = fromEntry;
   for (; entries < all.length && count() < limit; entries += 1) {
-    const { table, cells, atMs, bulkLoadFiles, emptyRegion } = all[entries]!;
+    const { table, cells, atMs, bulkLoadFiles, emptyRegion, fileEvent } = all[entries]!;
     if (atMs < sinceMs) continue;
     if (bulkLoadFiles > 0) loaded.add(table);
     if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
+    if (fileEvent) events.get(table)?.push({ ...fileEvent, atMs });
     for (const { row } of cells) rows.get(table)?.add(row);
   }
   return {
@@ -152,8 +155,9 @@ export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEn
         rows: [...touched],
         isLoaded: loaded.has(table),
         emptyRegions: emptied.get(table) ?? [],
+        fileEvents: events.get(table) ?? [],
       }))
-      .filter(({ rows: touched, isLoaded, emptyRegions }) => touched.length + emptyRegions.length > 0 || isLoaded),
+      .filter((one) => one.rows.length + one.emptyRegions.length + one.fileEvents.length > 0 || one.isLoaded),
     entries,
     ...(count() >= limit ? { nextEntry: entries } : {}),
   };

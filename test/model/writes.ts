@@ -5,6 +5,7 @@ import {
   type ClusterState,
   type RegionState,
   type TableState,
+  type WalEntry,
 } from './state.ts';
 import { type Cell, type CellType, createRowStore } from './rows.ts';
 
@@ -56,11 +57,12 @@ export interface Edit {
   consumedBy: string[];
   bulkLoadFiles?: number;
   emptyRegion?: string;
+  fileEvent?: WalEntry['fileEvent'];
 }
 
 export function append(
   state: ClusterState,
-  { table, region, cells, consumedBy, bulkLoadFiles = 0, emptyRegion }: Edit,
+  { table, region, cells, consumedBy, bulkLoadFiles = 0, emptyRegion, fileEvent }: Edit,
 ): void {
   const server = state.servers.find((one) => one.name === region.server)!;
   const groups = [...server.current.values()];
@@ -72,6 +74,7 @@ export function append(
     consumedBy,
     bulkLoadFiles,
     ...(emptyRegion !== undefined && { emptyRegion }),
+    ...(fileEvent && { fileEvent }),
     atMs: serverNowMs(state),
   });
   state.wakeShippers();
@@ -95,6 +98,15 @@ export function truncateRegion(state: ClusterState, tableName: string, row: stri
   table.rows = createRowStore(others.toSorted((a, b) => a.sequence - b.sequence));
   Object.assign(region, { origin: undefined, madeMs: serverNowMs(state) });
   append(state, { table, region, cells: [], consumedBy: [], emptyRegion: region.encodedName });
+}
+
+/** A flush of the region that has this row, which adds a store file and logs its marker. */
+export function flushToFile(state: ClusterState, tableName: string, { row, file }: { row: string; file: string }): void {
+  const table = requireTable(state, tableName);
+  const region = findRegion(table, row);
+  region.storeFiles = [...(region.storeFiles ?? []), file];
+  const fileEvent = { region: region.encodedName, kind: 'written' as const, files: [file] };
+  append(state, { table, region, cells: [], consumedBy: [], fileEvent });
 }
 
 export function findRegion(table: TableState, row: string): RegionState {

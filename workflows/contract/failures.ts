@@ -215,6 +215,10 @@ export const FAILURES = {
     [false, 'operator', 10],
     'The run compares the table whole again. If rows differ then, find out who changed it, and retry the table.',
   ),
+  'verify.file-missing': row(
+    [false, 'operator', 10],
+    'Put the file back, for example from the trash of HDFS, then retry the table. If the file is lost, leave the table out or cancel the run.',
+  ),
   'message.refused': row([false, 'user', 11], 'Read the status, then send what it asks for.'),
   'gate.rejected': row([false, 'user', 11], 'The cutover was rejected; approve later or cancel.'),
   'gate.expired': row(

@@ -19,7 +19,8 @@ module TemporalHBase
       :wal_rows => WalRows.new(cluster), :digests => Digests.new(cluster), :limits => limits,
       :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster),
-      :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster)
+      :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
+      :store_files => StoreFiles.new(cluster, tables)
     }
   end
 

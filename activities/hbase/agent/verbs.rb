@@ -24,6 +24,7 @@ module TemporalHBase
     'readTableSize' => [:tables, :read_table_size, :read],
     'listRegions' => [:tables, :list_regions, :read],
     'listRegionFolders' => [:region_folders, :list_region_folders, :bulk],
+    'listStoreFiles' => [:store_files, :list_store_files, :bulk],
     'isEveryRegionOpen' => [:tables, :every_region_open?, :read],
     'listNamespaces' => [:tables, :list_namespaces, :read],
     'createNamespace' => [:tables, :create_namespace, :change],

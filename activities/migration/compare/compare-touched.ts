@@ -3,10 +3,10 @@ import type { TableName } from '../../../workflows/contract/names.ts';
 import type { StepContext } from '../../step/context.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from '../../comparing/comparison.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { WalRows } from '../../hbase/backup-verbs.ts';
+import type { FileEvent, WalRows } from '../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import { compareEmptied } from './compare-emptied.ts';
 import { compareKeys } from './compare-keys.ts';
+import { compareRegions } from './compare-regions.ts';
 import { readTouched } from '../proof-window/read-touched.ts';
 import type { WindowSide } from '../proof-window/window-holders.ts';
 import type { WindowWal } from '../proof-window/window-wals.ts';
@@ -42,6 +42,8 @@ export interface TouchedLook {
   comparison: Comparison;
   /** Or why the table could not be compared; the others were, all the same. */
   outcome: { tally: Tally } | { error: unknown };
+  /** The markers of the table in the WALs that this attempt has read. */
+  fileEvents: Partial<Record<Side, FileEvent[]>>;
 }
 
 /**
@@ -78,7 +80,8 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
   };
   const takeFrom =
     ({ side, cluster }: WindowSide) =>
-    async ({ table, rows, isLoaded, emptyRegions }: WalRows['tables'][number]): Promise<void> => {
+    async ({ table, rows, isLoaded, emptyRegions, fileEvents }: WalRows['tables'][number]): Promise<void> => {
+      open.get(table)?.takeFileEvents(side, fileEvents);
       // Those of the source are found by the watch, and block the cutover.
       if (isLoaded && side === 'target') open.get(table)?.fail(toLoaded(cluster.name, table));
       await open.get(table)?.take(rows);
@@ -124,8 +127,9 @@ function toLoaded(cluster: string, table: TableName): Failure {
 interface OpenTable {
   fail(error: unknown): void;
   take(rows: string[]): Promise<void>;
-  /** Compares all rows of these regions of one cluster. */
+  /** Compares all rows of regions that have opened without a file: `truncate_region` leaves no other trace (HB130). */
   takeRegions(cluster: HBaseCluster, regions: string[]): Promise<void>;
+  takeFileEvents(side: Side, events: FileEvent[]): void;
   /** Compares what waits; undefined when something could not be compared. */
   flush(): Promise<Tally | undefined>;
   end(): Promise<TouchedLook>;
@@ -137,6 +141,7 @@ function openTable(
 ): OpenTable {
   const compared = new Set<string>();
   const spans = { tooWide: 0 };
+  const fileEvents: TouchedLook['fileEvents'] = {};
   let waiting = new Set<string>();
   let tally = seen;
   let failed: { error: unknown } | undefined;
@@ -156,17 +161,18 @@ function openTable(
     keys.left -= Math.min(keys.left, rows.length);
   }
 
-  async function compareRegions(cluster: HBaseCluster, regions: string[]): Promise<void> {
+  async function compareEmptied(cluster: HBaseCluster, regions: string[]): Promise<void> {
     if (failed) return;
     try {
-      tally = sumTallies([tally, await compareEmptied(comparison, { cluster, regions })]);
+      tally = sumTallies([tally, await compareRegions(comparison, { cluster, regions })]);
     } catch (error) {
       failed = { error };
     }
   }
 
   return {
-    takeRegions: (cluster, regions) => (work = work.then(() => compareRegions(cluster, regions))),
+    takeRegions: (cluster, regions) => (work = work.then(() => compareEmptied(cluster, regions))),
+    takeFileEvents: (side, events) => void (fileEvents[side] ??= []).push(...events),
     fail: (error) => {
       failed ??= { error };
     },
@@ -183,7 +189,7 @@ function openTable(
     end: async () => {
       await work;
       await compareWaiting();
-      return { comparison, outcome: failed ?? { tally } };
+      return { comparison, outcome: failed ?? { tally }, fileEvents };
     },
   };
 }

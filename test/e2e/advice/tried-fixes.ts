@@ -361,6 +361,7 @@ export const TRIED_ELSEWHERE: Record<string, string> = {
   'restore.needs-snapshot': 'advice/follow-fixes',
   'root.unprotected': 'backup/protected-root',
   'rootdir.in-use': 'root-copy/copy-root',
+  'verify.file-missing': 'migrate/changed-files',
 };
 
 /** These codes advise the same change as one that is tried. */

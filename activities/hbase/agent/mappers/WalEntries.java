@@ -118,7 +118,7 @@ final class WalEntries implements Closeable {
     return "REGION_OPEN".equals(get(event, "getEventType").toString());
   }
 
-  /** The encoded name of the region of an event. */
+  /** The encoded name of the region of a marker. */
   static String getRegion(Object event) throws IOException {
     return (String) get(get(event, "getEncodedRegionName"), "toStringUtf8");
   }

@@ -29,6 +29,11 @@ public final class WalRows implements Closeable {
     private boolean isLoaded;
     /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
     private final Set<String> emptyRegions = new HashSet<>();
+    private final FileEvents fileEvents = new FileEvents();
+
+    private int size() {
+      return rows.size() + fileEvents.size();
+    }
   }
 
   /** @param bytes from a listing: a WAL that has some and cannot be read is never an empty one. */
@@ -83,31 +88,40 @@ public final class WalRows implements Closeable {
   }
 
   private static int add(Touched touched, WalEntries entry) throws IOException {
-    int before = touched.rows.size();
+    int before = touched.size();
     for (Cell cell : entry.cells) {
       if (entry.isMarker) addMarker(touched, entry, cell);
       else if (!touched.rows.contains(ByteBuffer.wrap(cell.getRowArray(), cell.getRowOffset(), cell.getRowLength())))
         touched.rows.add(ByteBuffer.wrap(CellUtil.cloneRow(cell)));
     }
-    return touched.rows.size() - before;
+    return touched.size() - before;
   }
 
   private static void addMarker(Touched touched, WalEntries entry, Cell marker) throws IOException {
+    touched.fileEvents.add(entry, marker);
     touched.isLoaded |= entry.countLoaded(marker) > 0;
     Object event = entry.describe(marker, "getRegionEventDescriptor");
     if (event != null && WalEntries.isOpening(event) && WalEntries.countFiles(event) == 0)
       touched.emptyRegions.add("\"" + WalEntries.getRegion(event) + "\"");
   }
 
+  /** A JSON string in ASCII. */
+  static String quote(String text) {
+    StringBuilder quoted = new StringBuilder("\"");
+    for (char letter : text.toCharArray()) {
+      boolean isPlain = letter >= ' ' && letter < 127 && letter != '"' && letter != '\\';
+      quoted.append(isPlain ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
+    }
+    return quoted.append('"').toString();
+  }
+
   private static StringBuilder tell(Map<TableName, Touched> page) {
     StringBuilder told = new StringBuilder("[");
     for (Map.Entry<TableName, Touched> each : page.entrySet()) {
       Touched touched = each.getValue();
-      if (touched.rows.isEmpty() && !touched.isLoaded && touched.emptyRegions.isEmpty()) continue;
-      told.append(told.length() == 1 ? "{\"table\":\"" : ",{\"table\":\"");
-      for (char letter : each.getKey().getNameAsString().toCharArray())
-        told.append(letter < 127 ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
-      told.append("\",\"isLoaded\":").append(touched.isLoaded);
+      if (touched.size() == 0) continue;
+      told.append(told.length() == 1 ? "{\"table\":" : ",{\"table\":").append(quote(each.getKey().getNameAsString()));
+      told.append(",\"isLoaded\":").append(touched.isLoaded).append(",\"fileEvents\":").append(touched.fileEvents);
       told.append(",\"emptyRegions\":").append(touched.emptyRegions).append(",\"rows\":[");
       String separator = "\"";
       for (ByteBuffer row : touched.rows) {

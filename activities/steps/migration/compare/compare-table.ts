@@ -4,6 +4,7 @@ import { defineActivity, openSide, type StepWorld } from '../../../step/define-s
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import { type Comparison, startComparison } from '../../../comparing/comparison.ts';
+import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
@@ -36,11 +37,13 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const { record } = await openSide(run, world);
   const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run) } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
+  const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
   const comparison = await startComparison(input, world);
   const look = await lookOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
   const verdict = await judgeTable({ run, scope: 'table', showKeys, live, ...look, ...repair }, world.deps);
+  await keepFiles(look.comparison.provenUntilMs);
   return { ...verdict, proof, lookMs };
 }
 

@@ -5,7 +5,8 @@ import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { NO_ACCESS_OR_RIGHT } from '../../../../workflows/contract/failures.ts';
 import { compareTouched, type TouchedLook } from '../../../migration/compare/compare-touched.ts';
-import { startComparison } from '../../../comparing/comparison.ts';
+import { compareChangedRegions, listAfterWindow, type WindowFiles } from '../../../migration/compare/changed-files.ts';
+import { startComparison, sumTallies } from '../../../comparing/comparison.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
 import { HELD_UP_MS } from '../../../facts/read-clocks.ts';
 import { inParallel } from '../../../in-parallel.ts';
@@ -20,7 +21,8 @@ const TABLES_AT_ONCE = 4;
 
 /**
  * Renews the proofs of all tables at once: every row that the closed WALs of the window touch, on either cluster, is
- * compared whole. Which rows those are is told by the time of the write, not by the times of cells (H3).
+ * compared whole. Which rows those are is told by the time of the write, not by the times of cells (H3). So are the
+ * regions whose store files have changed without a marker in these WALs (H53).
  */
 export const compareTouchedRows = defineActivity({
   name: 'compareTouchedRows',
@@ -37,6 +39,8 @@ async function compareAll(input: CompareTouchedInput, world: StepWorld): Promise
   const { run, window } = input;
   const sides = await readWindow(input, world);
   const { request } = await readPlan(run, world.deps);
+  const listing = { tables: input.tables.map(({ table }) => table.table), next: window.next, world };
+  const files = await Promise.all(sides.map(({ side }) => listAfterWindow(side, listing)));
   const startedMs = world.ctx.nowMs();
   const tables = await inParallel(
     { items: input.tables, limit: TABLES_AT_ONCE },
@@ -53,7 +57,7 @@ async function compareAll(input: CompareTouchedInput, world: StepWorld): Promise
   ]);
   const lookMs = world.ctx.nowMs() - startedMs;
   const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
-    judge(input, { look: withChange(look, replaced), world }),
+    judge(input, { look: withChange(look, replaced), files, world }),
   );
   const walBytes = sides.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
   return {
@@ -80,17 +84,17 @@ type TableOutcome = { verdict: VerificationVerdict } | { failure: TouchedVerdict
 /** One table that cannot be compared does not keep the others from their proof. */
 async function judge(
   { run, level, showKeys, tables }: CompareTouchedInput,
-  { look, world }: { look: TouchedLook; world: StepWorld },
+  { look, files, world }: { look: TouchedLook; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
-  const { comparison, outcome } = look;
+  const { comparison, outcome, fileEvents } = look;
   const { table } = comparison.table;
-  const { peerId = '' } = tables.find((one) => one.table.table === table) ?? {};
+  const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
   try {
     if ('error' in outcome) throw outcome.error;
     const { markerTable } = await readPlan(run, world.deps);
     const method = level === 'rows' ? 'counts' : 'agents';
     const live = { peerId, markerTable };
-    const { tally } = outcome;
+    const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
     return {
       verdict: await judgeTable({ run, scope: 'window', showKeys, comparison, tally, method, live }, world.deps),
     };

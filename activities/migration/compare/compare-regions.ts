@@ -4,12 +4,11 @@ import type { Comparison, Tally } from '../../comparing/comparison.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 
 /**
- * Compares the whole ranges of regions that have opened without a file on one of the two clusters. `truncate_region` leaves no
- * other trace of the rows that it deletes (HB130). A region that was always empty costs one short scan.
+ * Compares the whole ranges of regions of one of the two clusters, in which rows may have changed without a WAL entry.
  *
  * @throws Failure `verify.outdated` if such a region was split or merged since, so that its range is not known.
  */
-export async function compareEmptied(
+export async function compareRegions(
   comparison: Comparison,
   { cluster, regions }: { cluster: HBaseCluster; regions: readonly string[] },
 ): Promise<Tally> {
@@ -18,7 +17,7 @@ export async function compareEmptied(
   const ranges = regions.map((name) => {
     const region = live.get(name);
     if (region) return { startRow: region.startKey, stopRow: region.endKey };
-    const message = `${cluster.name}: region ${name} of ${table} was empty at some time since the table was compared, and does not exist any more.`;
+    const message = `${cluster.name}: region ${name} of ${table} was empty or had other store files since the table was compared, and does not exist any more.`;
     throw new Failure('verify.outdated', message, { cluster: cluster.name, table });
   });
   return compareRanges(comparison, ranges);
