@@ -119,6 +119,7 @@ async function readTable(call: Call, table: string): Promise<TableDescription | 
 function createSnapshotVerbs(call: Call): SnapshotVerbs {
   return {
     listSnapshots: () => call('listSnapshots'),
+    findSnapshots: (part) => call('findSnapshots', { part }),
     takeSnapshot: (name, table, options) => call('takeSnapshot', { name, table, ...options }),
     deleteSnapshot: (name) => call('deleteSnapshot', { name }),
     cloneSnapshot: (name, table) => call('cloneSnapshot', { name, table }),

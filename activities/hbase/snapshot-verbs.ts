@@ -5,6 +5,8 @@ import { count, text } from './reply.ts';
 
 export interface SnapshotVerbs {
   listSnapshots(): Promise<SnapshotInfo[]>;
+  /** The names of the snapshots that contain `part`. For `listSnapshots` the master reads a file of each snapshot that it has. */
+  findSnapshots(part: string): Promise<SnapshotName[]>;
   /**
    * FLUSH, TTL −2. On an enabled READONLY table that hangs for ever (HB37): `skipFlush` takes the files as they are,
    * which are all there is when every region has reopened with READONLY.

@@ -85,6 +85,7 @@ export const VERBS = {
   giveBack: change,
 
   listSnapshots: read(z.array(snapshot)),
+  findSnapshots: read(texts),
   takeSnapshot: change,
   deleteSnapshot: change,
   cloneSnapshot: change,

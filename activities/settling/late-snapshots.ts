@@ -13,7 +13,7 @@ export async function withLateSnapshots(settling: Settling): Promise<Settling> {
   // The notes first: imported ones are settled at the same time, and a note goes after its snapshot.
   const known = await listKnown(record);
   if (known === undefined) return settling;
-  const names = (await cluster.listSnapshots()).map(({ name }) => name).filter((name) => isOwnName(name, run.runId));
+  const names = (await cluster.findSnapshots(run.runId)).filter((name) => isOwnName(name, run.runId));
   const late = names.filter((name) => !known.some((isMeant) => isMeant(name)));
   return { ...settling, notes: [...settling.notes, ...late.map(toNote)] };
 }

@@ -177,5 +177,5 @@ async function requireWhole(
 }
 
 async function hasSnapshot(cluster: HBaseCluster, wanted: SnapshotName): Promise<boolean> {
-  return (await cluster.listSnapshots()).some(({ name }) => name === wanted);
+  return (await cluster.findSnapshots(wanted)).includes(wanted);
 }

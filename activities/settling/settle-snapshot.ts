@@ -53,7 +53,7 @@ export const lookAtImportedSnapshot: Look<NoteValues['imported-snapshot']> = asy
 };
 
 async function listSnapshotAndFailsafes(cluster: HBaseCluster, snapshot: SnapshotName): Promise<SnapshotName[]> {
-  const names = (await cluster.listSnapshots()).map(({ name }) => name);
+  const names = await cluster.findSnapshots(snapshot);
   return names.filter((name) => name === snapshot || isFailsafeOf(name, snapshot));
 }
 

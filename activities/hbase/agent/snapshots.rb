@@ -12,6 +12,18 @@ module TemporalHBase
       @cluster.admin { |admin| admin.listSnapshots.map { |s| describe(s) } }
     end
 
+    # As for the master, a folder is a snapshot if it has the file that describes one.
+    def find_snapshots(request)
+      part = request.fetch('part')
+      folder = HadoopFs::Path.new(@cluster.root_dir, '.hbase-snapshot')
+      files = folder.getFileSystem(@cluster.conf)
+      paths = files.listStatus(folder).map { |status| status.getPath }.select { |path| path.getName.include?(part) }
+      paths.select { |path| files.exists(HadoopFs::Path.new(path, '.snapshotinfo')) }.map { |path| path.getName }
+    rescue Java::JavaIo::FileNotFoundException, Java::OrgApacheHadoopSecurity::AccessControlException
+      # A folder that this gateway cannot see proves nothing.
+      list_snapshots(request).map { |snapshot| snapshot['name'] }.select { |name| name.include?(part) }
+    end
+
     # The type is always given: without it the snapshot of an enabled table can hang (HB38).
     def take_snapshot(request)
       @cluster.admin do |admin|

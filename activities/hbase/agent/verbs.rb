@@ -39,6 +39,7 @@ module TemporalHBase
     'giveBack' => [:work, :give_back, :change],
 
     'listSnapshots' => [:snapshots, :list_snapshots, :read],
+    'findSnapshots' => [:snapshots, :find_snapshots, :read],
     'takeSnapshot' => [:snapshots, :take_snapshot, :change],
     'deleteSnapshot' => [:snapshots, :delete_snapshot, :change],
     'cloneSnapshot' => [:snapshots, :clone_snapshot, :change],

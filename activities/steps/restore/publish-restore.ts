@@ -227,7 +227,7 @@ async function takeFailsafe(cluster: HBaseCluster, { table, failsafe }: Restored
 }
 
 async function hasFailsafe(cluster: HBaseCluster, { failsafe }: Pick<RestoredTableNote, 'failsafe'>): Promise<boolean> {
-  return (await cluster.listSnapshots()).some(({ name }) => name === failsafe);
+  return (await cluster.findSnapshots(failsafe)).includes(failsafe);
 }
 
 function refuse(cluster: HBaseCluster, table: string, why: string): Failure {

@@ -5,6 +5,7 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { exportSnapshot, putRows, split, withBackupRoot, type BackupVerbSubject } from './backup-roots.ts';
 import { newNamespace } from './open-clusters.ts';
+import { defineStoreFileTest } from './store-file-tests.ts';
 import { defineWalHolderTest } from './wal-holder-tests.ts';
 import { defineWalRowsTest } from './wal-rows-tests.ts';
 
@@ -19,6 +20,7 @@ async function countCacheThreads(): Promise<number> {
 /** What the verbs of backups promise, on a real cluster of any line. */
 export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
   defineWalRowsTest(open);
+  defineStoreFileTest(open);
   definePlainBackupVerbTests(() => open().cluster);
 
   test('an exported snapshot: its files, its table, and everything else of the root', async () => {

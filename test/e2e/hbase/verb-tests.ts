@@ -173,6 +173,8 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       await cluster.putSentinels(table, 'abcd');
       const content = await digestWhole(cluster, table);
       await cluster.takeSnapshot(snapshot, table);
+      expect(await cluster.findSnapshots(snapshot.slice(1))).toEqual([snapshot]);
+      expect(await cluster.findSnapshots(`${snapshot}x`)).toEqual([]);
       const listed = (await cluster.listSnapshots()).find(({ name }) => name === snapshot);
       const { rootDir, version } = await cluster.readFacts();
       // On 1.4 no snapshot expires.
