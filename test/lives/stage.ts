@@ -17,7 +17,16 @@ const EAGER_CLEANERS = {
 /** After an hour of rounds on two cores, a garbage collection can outlast the sandbox's session of eight seconds. */
 const LONG_SESSIONS = { 'hbase.zookeeper.property.tickTime': 6_000, 'zookeeper.session.timeout': 90_000 };
 
-const SITE = { ...EAGER_CLEANERS, ...LONG_SESSIONS };
+/** A region server keeps the histograms of each table that it ever had, and reads them all whenever a region closes. */
+const NO_TABLE_METRICS = {
+  'hbase.regionserver.enable.table.latencies': false,
+  'hbase.regionserver.enable.table.query.meter': false,
+};
+
+/** At the sandbox's tenth of a second, the readers of idle peers take a tenth of a processor. */
+const CALM_PEERS = { 'replication.source.sleepforretries': 500, 'replication.source.maxretriesmultiplier': 4 };
+
+const SITE = { ...EAGER_CLEANERS, ...LONG_SESSIONS, ...NO_TABLE_METRICS, ...CALM_PEERS };
 
 export const SANDBOX_OF_LIVES: SandboxOptions = {
   pinnedTemporal: true,
