@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { REQUEST_VALIDITY_MS } from '../../workflows/contract/run.ts';
 import type { Gateway } from '../ssh/gateway.ts';
 import { AgentProcess } from './agent-process.ts';
 import { SCRIPT_MISSING } from './agent-end.ts';
 import { type AgentScript, loadAgentScript } from './agent-script.ts';
 import { JRUBY } from './jruby.ts';
-import { DEFAULT_VALIDITY_MS, getEnd, getRequestScope, whileWaiting } from './request-scope.ts';
+import { getEnd, getRequestScope, whileWaiting } from './request-scope.ts';
 import { toHBaseFailure } from './to-hbase-failure.ts';
 
 export interface AgentClientOptions {
@@ -64,7 +65,7 @@ export class AgentClient implements Agent {
     { table, limitMs = DEFAULT_LIMIT_MS, isChange = false }: CallOptions = {},
   ): Promise<unknown> {
     const askedMs = performance.now();
-    const { operation, validityMs = DEFAULT_VALIDITY_MS, endsMs = Infinity } = getRequestScope();
+    const { operation, validityMs = REQUEST_VALIDITY_MS, endsMs = Infinity } = getRequestScope();
     const signal = getEnd();
     const reply = await whileWaiting({ cluster: this.cluster, verb, isChange }, async () => {
       const connected = await this.#connect();

@@ -1,7 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-export const DEFAULT_VALIDITY_MS = 30_000;
-
 /** On whose behalf requests are sent. Set once around an attempt of a step; every verb below finds it. */
 export interface RequestScope {
   /** Operation id for the agent's refusals: `<workflow>/<run>/<activity>/<attempt>`. */

@@ -1,9 +1,9 @@
 import type { StepProgress } from '../../workflows/contract/progress.ts';
 import type { StepName } from '../../workflows/contract/both/steps.ts';
-import type { RunRef } from '../../workflows/contract/run.ts';
+import { REQUEST_VALIDITY_MS, type RunRef } from '../../workflows/contract/run.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { requireOpen } from '../run-record/require-open.ts';
-import { DEFAULT_VALIDITY_MS, type RequestScope, withRequestScope } from '../hbase/request-scope.ts';
+import { type RequestScope, withRequestScope } from '../hbase/request-scope.ts';
 import { type StepContext, withEnd, withProgress } from './context.ts';
 import type { Activity, StepInput, StepOutput, StepWorld } from './define-step.ts';
 import type { StepDeps } from './deps.ts';
@@ -84,7 +84,7 @@ async function runUnlessEnded<N extends StepName>(
  */
 async function untilNoneBegins({ ctx, waits }: Frame): Promise<void> {
   const changes = [...waits].flatMap(({ change }) => change ?? []);
-  if (changes.length > 0) await Promise.race([Promise.all(changes), ctx.sleepRegardless(DEFAULT_VALIDITY_MS)]);
+  if (changes.length > 0) await Promise.race([Promise.all(changes), ctx.sleepRegardless(REQUEST_VALIDITY_MS)]);
 }
 
 /** Time to say what did not answer, before the server ends the attempt without a word. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
-import { KIND_OF_STEP } from '../../workflows/flow/step-kinds.ts';
+import { STEP_TABLE } from '../../workflows/flow/steps/step-table.ts';
 import { IN_PROCESS } from '../workflows/in-process.ts';
 import { listHistories, readHistory, toOutcome, toPromisedOutcome, toStoryName } from './history-files.ts';
 
@@ -78,7 +78,7 @@ describe('the recorded histories', () => {
 
   test('have every step', () => {
     const scheduled = new Set(events.map((event) => event.activityTaskScheduledEventAttributes?.activityType.name));
-    const missing = Object.keys(KIND_OF_STEP).filter((step) => !scheduled.has(ACTIVITY_PREFIX + step));
+    const missing = Object.keys(STEP_TABLE).filter((step) => !scheduled.has(ACTIVITY_PREFIX + step));
     expect(missing, RECORD_IT).toEqual([]);
   });
 

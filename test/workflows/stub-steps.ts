@@ -9,7 +9,7 @@ import type { MigrationPlan, MigrationRequest, PlannedTable } from '../../workfl
 import type { VerificationVerdict } from '../../workflows/contract/migration/status.ts';
 import type { WatchEvent } from '../../workflows/contract/migration/run-watch.ts';
 import type { Steps } from '../../workflows/contract/both/steps.ts';
-import { PLANNED_RESULTS } from '../../workflows/flow/planned-results.ts';
+import { STEP_TABLE } from '../../workflows/flow/steps/step-table.ts';
 
 /** Steps that succeed at once and remember that they were called. A test replaces the ones it is about. */
 export interface StubSteps {
@@ -98,27 +98,19 @@ async function failUnstubbed(step: string): Promise<never> {
   throw failAs('internal', `The step ${step} has no stub.`);
 }
 
+/** A step answers as in a dry run, unless tests need figures of it, or a dry run never comes to it. */
 function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']>): StepStubs {
   return {
-    ...Object.fromEntries(Object.keys(PLANNED_RESULTS).map((name) => [name, () => failUnstubbed(name)])),
+    ...Object.fromEntries(
+      Object.entries(STEP_TABLE).map(([name, { dryRun }]) => [name, dryRun ?? (() => failUnstubbed(name))]),
+    ),
     planMigration: async ({ workflowId }) => stubPlan(workflowId, tables, cutover),
     describePlan: async () => [],
     checkInput: bindActivity(checkInput, { deps: {} as StepDeps, host: temporalHost }),
     checkClusters: async () => [],
-    claimRun: changed,
     listRuns: async () => [],
-    readMarks: async () => ({ marks: [], guarded: [], fenced: [], peerIds: [], isGone: false, isEmpty: false }),
     readQuietHours: async ({ atMs }) => ({ isQuiet: false, untilMs: atMs + 3_600_000 }),
-    settleNotes: async () => ({ settled: [], kept: [] }),
-    auditLeaks: async () => ({ leaks: [], foreign: [], residues: [] }),
-    closeRun: changed,
-    createMarkerTable: changed,
-    addPeer: changed,
-    waitForPeerQueues: changed,
-    setReplicationScope: changed,
     setPeerTables: changed,
-    setPeerBandwidth: changed,
-    enablePeer: changed,
     disablePeer: changed,
     waitForCatchUp: async () => ({ wals: 1, bytes: 0, oldestMs: 0, asOf: new Date().toISOString() }),
     mintRetry: async ({ attempt }) => ({ peerId: `thb_retry_${attempt}`, snapshot: `thb_again_${attempt}` }),
@@ -126,16 +118,13 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     exportSnapshot: copied,
     transferStaging: copied,
     importSnapshot: copied,
-    restoreTable: changed,
     compareTable: async ({ table }) => equalVerdict(table.table),
-    openProofWindow: async () => ({ heldFromMs: Date.now() }),
     compareTouchedRows: async ({ tables: given }) => ({
       verdicts: given.map(({ table }) => equalVerdict(table.table, 'window')),
       failures: [],
       walBytes: 1_000,
       lookMs: 5,
     }),
-    closeProofWindow: changed,
     sealEvidence: async ({ evidence }) => ({ digest: `e${JSON.stringify(evidence).length}` }),
     watchRun: ({ once }) => watchSeeing()({ seen: [], once: once === true }),
     predictCutover: async () => ({
@@ -145,19 +134,10 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
       guardDeadlineMs: 20_000,
       reason: 'fits',
     }),
-    checkClientSwitch: changed,
-    warmFenceGuard: changed,
-    startFenceGuard: changed,
-    stopFenceGuard: changed,
-    fenceTables: fenced,
-    disableTables: fenced,
     unfenceTables: fenced,
     proveDrained: async () => ({ rolled: [], passes: [], sentinels: 2, durationMs: 5 }),
     waitForClocks: async () => ({ sourceClockMs: 1, targetClockMs: 2 }),
     compareInsideFence: async ({ tables: given }) => given.map(({ table }) => equalVerdict(table.table, 'window')),
-    setMark: async ({ decision, by }) => ({ decision, by }),
-    openTarget: changed,
-    switchClients: changed,
     liftFence: changed,
   };
 }

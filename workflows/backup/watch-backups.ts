@@ -2,7 +2,7 @@ import { workflowInfo } from '@temporalio/workflow';
 import { toTestMessage, type Delivery, type OutgoingAlert } from '../contract/alerts.ts';
 import type { WatchReport } from '../contract/backup/alerts.ts';
 import { runShortWorkflow } from '../flow/check-input.ts';
-import type { TimeoutKind } from '../flow/step-kinds.ts';
+import type { TimeoutKind } from '../flow/steps/timeouts.ts';
 import { step } from '../flow/step-proxies.ts';
 import { isCancelled, toCause, toEndOfWorkflow } from '../flow/workflow-failure.ts';
 

@@ -30,3 +30,6 @@ export interface RunRef {
   target: ClusterName;
   inventoryDigest: string;
 }
+
+/** An agent refuses a change that it has not begun within this time (H27). */
+export const REQUEST_VALIDITY_MS = 30_000;

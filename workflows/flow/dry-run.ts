@@ -1,6 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow';
-import type { PlannedAct } from '../contract/both/steps.ts';
+import type { PlannedAct, StepName, Steps } from '../contract/both/steps.ts';
 import type { PlannedStep } from '../contract/planned-step.ts';
+import { STEP_TABLE } from './steps/step-table.ts';
 
 /**
  * A dry run is the recipe itself: the same functions run from end to end, but `step` only notes what it is asked for, and
@@ -35,7 +36,21 @@ export function noteWait(line: Omit<PlannedStep, 'step'>, goOn: () => void = () 
   goOn();
 }
 
-/** A step that a dry run has come to. */
-export function noteAct(act: PlannedAct): void {
+function noteAct(act: PlannedAct): void {
   recording?.acts.push(act);
+}
+
+/** Notes a step instead of running it, and answers as its row says. */
+export function noteStep<N extends StepName>(
+  name: N,
+  input: Parameters<Steps[N]>[0],
+  { summary }: { summary: string },
+): ReturnType<Steps[N]> {
+  const scope = CancellationScope.current();
+  // The compiler cannot match the answer with the step of a name that it does not know.
+  if (scope.consideredCancelled) return scope.cancelRequested as unknown as ReturnType<Steps[N]>;
+  const dryRun = STEP_TABLE[name].dryRun as ((body: typeof input) => unknown) | undefined;
+  if (dryRun === undefined) throw new TypeError(`a dry run came to ${name}, which only trouble leads to`);
+  noteAct({ step: name, input, summary });
+  return Promise.resolve(dryRun(input)) as ReturnType<Steps[N]>;
 }

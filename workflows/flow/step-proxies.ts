@@ -1,11 +1,11 @@
 import { proxyActivities, type ActivityOptions } from '@temporalio/workflow';
 import { ACTIVITY_PREFIX } from '../contract/workflow-types.ts';
 import type { StepName, Steps } from '../contract/both/steps.ts';
-import { isDryRun } from './dry-run.ts';
+import { isDryRun, noteStep } from './dry-run.ts';
 import { type Patience, untilRoundIsGood } from './held-steps.ts';
-import { stepMakes, whileOpen } from './open-work.ts';
-import { noteStep } from './planned-results.ts';
-import { KIND_OF_STEP, KINDS, PAUSES, type TimeoutKind } from './step-kinds.ts';
+import { whileOpen } from './open-work.ts';
+import { STEP_TABLE } from './steps/step-table.ts';
+import { KINDS, PAUSES, type TimeoutKind } from './steps/timeouts.ts';
 import { toMarkdownSummary } from '../contract/markdown.ts';
 
 export interface StepOptions extends Patience {
@@ -45,12 +45,13 @@ export function step<N extends StepName>(
   if (isDryRun()) return noteStep(name, input, options);
   const paused = getStepPause();
   if (paused) return paused.then((): unknown => step(name, input, options)) as ReturnType<Steps[N]>;
-  const kind = options.kind ?? KIND_OF_STEP[name];
+  const { timeout, creates = [] } = STEP_TABLE[name];
+  const kind = options.kind ?? timeout;
   const summary = toMarkdownSummary(options.summary);
   const proxied = proxyActivities<PrefixedSteps>({ ...limitsOf(kind, options), summary });
   const run = proxied[`${ACTIVITY_PREFIX}${name}`] as unknown as (body: typeof input) => ReturnType<Steps[N]>;
   const pause = PAUSES[kind];
-  const work = { what: options.summary, makes: stepMakes(name) };
+  const work = { what: options.summary, makes: creates };
   // The compiler cannot see through the generic that this is the same promise's value.
   if (pause === undefined) return whileOpen(work, run(input) as Promise<unknown>) as ReturnType<Steps[N]>;
   const about = { ...options, table: tableOf(input), pause };

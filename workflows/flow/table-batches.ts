@@ -17,12 +17,11 @@ import { toMarkdownSummary } from '../contract/markdown.ts';
 import type { TableName } from '../contract/names.ts';
 import type { OperationTable } from '../contract/operation-status.ts';
 import { toIso } from '../contract/quantities.ts';
-import type { RunRef } from '../contract/run.ts';
+import { REQUEST_VALIDITY_MS, type RunRef } from '../contract/run.ts';
 import { WORKFLOW_TYPES } from '../contract/workflow-types.ts';
 import { copyHeld, tryNow } from './child-board.ts';
 import { getHeldStepBoard, type HeldStep, untilRoundIsGood } from './held-steps.ts';
 import type { LiveOperation } from './live-operation.ts';
-import { VALIDITY_MS } from './open-work.ts';
 import { OPERATION_BLOCKERS } from './operation-messages.ts';
 import { getStepPause } from './step-proxies.ts';
 import { failWith, ignoreCancellation, isCancelled, isStopped } from './workflow-failure.ts';
@@ -134,7 +133,7 @@ async function followBatch(
 async function explainEnd({ workflowId }: Child, error: unknown): Promise<unknown> {
   const isTerminated = error instanceof ChildWorkflowFailure && error.cause instanceof TerminatedFailure;
   // H27: a cluster may still begin what the child's last step had asked for, and the undo must see that.
-  if (isTerminated) await CancellationScope.nonCancellable(() => sleep(VALIDITY_MS));
+  if (isTerminated) await CancellationScope.nonCancellable(() => sleep(REQUEST_VALIDITY_MS));
   const isEndedAlone = isTerminated || (isCancelled(error) && !isStopped(error));
   return isEndedAlone ? failWith('cancelled', `Someone ended the child workflow ${workflowId}.`) : error;
 }

@@ -3,7 +3,8 @@ import { msToNumber } from '../../model/temporal/sdk-internals.ts';
 import { VERBS } from '../../../activities/hbase/verbs.ts';
 import { ACTIVITY_PREFIX } from '../../../workflows/contract/workflow-types.ts';
 import type { StepName } from '../../../workflows/contract/both/steps.ts';
-import { KIND_OF_STEP, KINDS, type TimeoutKind } from '../../../workflows/flow/step-kinds.ts';
+import { STEP_TABLE } from '../../../workflows/flow/steps/step-table.ts';
+import { KINDS, type TimeoutKind } from '../../../workflows/flow/steps/timeouts.ts';
 
 /** Writers wait for them: an attempt that takes its time is given up for the next one. */
 const HURRIED: readonly TimeoutKind[] = ['fence', 'mark', 'urgent', 'guard'];
@@ -18,7 +19,7 @@ export function runAsStep<T>(activityType: string, run: () => T): T {
 export function judgeTimeLimit(verb: string): string[] {
   const step = current.getStore();
   const limitMs = verb in VERBS ? VERBS[verb as keyof typeof VERBS].limitMs : 0;
-  if (step === undefined || HURRIED.includes(KIND_OF_STEP[step])) return [];
-  const stepMs = msToNumber(KINDS[KIND_OF_STEP[step]].startToCloseTimeout);
+  if (step === undefined || HURRIED.includes(STEP_TABLE[step].timeout)) return [];
+  const stepMs = msToNumber(KINDS[STEP_TABLE[step].timeout].startToCloseTimeout);
   return limitMs < stepMs ? [] : [`T: ${step} ends after ${stepMs} ms, and its call ${verb} may take ${limitMs} ms`];
 }

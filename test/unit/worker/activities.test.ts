@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { StepName } from '../../../workflows/contract/both/steps.ts';
-import { notPlanned, PLANNED_RESULTS } from '../../../workflows/flow/planned-results.ts';
+import { STEP_TABLE } from '../../../workflows/flow/steps/step-table.ts';
 import { ACTIVITIES } from '../../../worker/activities.ts';
 
 const DEFINITION = /define(?:Step|Activity)(?:<'\w+'>)?\(\{\s*name: '(\w+)'/g;
@@ -19,6 +19,6 @@ describe('ACTIVITIES', () => {
   test('plan forms: are those of the steps that a dry run comes to', () => {
     const names = Object.keys(ACTIVITIES) as StepName[];
     const described = names.filter((name) => ACTIVITIES[name].plan !== undefined);
-    expect(described).toEqual(names.filter((name) => PLANNED_RESULTS[name] !== notPlanned));
+    expect(described).toEqual(names.filter((name) => STEP_TABLE[name].dryRun !== undefined));
   });
 });

@@ -50,11 +50,6 @@ export interface Steps
 }
 
 export type StepName = keyof Steps;
-/** Steps that a migration, or a workflow beside it, may run. */
-export type MigrationStepName = Exclude<
-  StepName,
-  keyof (OperationSteps & BackupSteps & SnapshotSteps & TableCopySteps & RootCopySteps)
->;
 
 /** A step that a dry run has come to, as it was called; or a line that needs no description, as a wait does. */
 export type PlannedAct = { step: StepName; input: unknown; summary: string } | PlannedStep;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { KINDS } from '../../../../workflows/flow/step-kinds.ts';
+import { KINDS } from '../../../../../workflows/flow/steps/timeouts.ts';
 import { msToNumber } from '../../../model/temporal/sdk-internals.ts';
 
 test.each(Object.entries(KINDS))(
