@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import type { ClusterFacts } from '../hbase/cluster.ts';
 import type { ProbedPort } from '../hbase/surroundings.ts';
 import type { SideFacts } from './facts.ts';
@@ -30,13 +30,10 @@ export async function judgeOwnPorts(side: SideFacts, world: StepWorld): Promise<
   const closed = [...(await findClosedPorts({ from: side, to: side }, world)), ...(await findClosedYarn(side, world))];
   if (closed.length === 0) return [];
   return [
-    {
-      code: 'network.server-unreachable',
-      level: 'warn',
+    preflightFinding('network.server-unreachable', {
       cluster: side.name,
       message: `From its gateway, ${side.name} does not answer at ${namePorts(closed)}.`,
-      fix: 'Let the gateway resolve these names and reach these ports, or start the server.',
-    },
+    }),
   ];
 }
 

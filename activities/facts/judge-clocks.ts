@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from './facts.ts';
 
 /**
@@ -16,12 +16,12 @@ export function judgeClocks({ source, target }: Pick<PreflightFacts, 'source' | 
   const first = readings.reduce((least, next) => (next.clockMs < least.clockMs ? next : least));
   const last = readings.reduce((most, next) => (next.clockMs > most.clockMs ? next : most));
   const skewMs = last.clockMs - first.clockMs;
-  return findingIf(skewMs > READING_ERROR_MS, () => ({
-    code: 'clock.skew',
-    level: skewMs > LARGEST_MS ? 'error' : 'warn',
-    message: `Clocks are ${Math.round(skewMs / 1_000)} s apart: ${first.server} is behind ${last.server}.`,
-    fix: 'Synchronise the clocks of both clusters (NTP): cell timestamps decide which write wins after the switch.',
-  }));
+  return findingIf(skewMs > READING_ERROR_MS, () =>
+    preflightFinding('clock.skew', {
+      level: skewMs > LARGEST_MS ? 'error' : 'warn',
+      message: `Clocks are ${Math.round(skewMs / 1_000)} s apart: ${first.server} is behind ${last.server}.`,
+    }),
+  );
 }
 
 function toReadings({ name, clocks }: SideFacts) {

@@ -1,6 +1,6 @@
 import { toFinalHint } from '../../workflows/contract/failures.ts';
 import type { Finding } from '../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import type { ClusterName } from '../../workflows/contract/names.ts';
 import type { Survival, Unusable } from '../jobs/survival.ts';
 import { endOf, reasonIn } from '../step/run-job.ts';
@@ -23,13 +23,11 @@ function judgeSurvival(cluster: ClusterName, { host, user, survives, endsAtLogou
     ? `last ssh session of ${user} on ${host}: KillUserProcesses=yes, and lingering is off for ${user}`
     : `ssh connection on ${host}: a fence guard there would not give writes back`;
   return [
-    {
-      code: 'gateway.ends-jobs',
-      level: 'error',
+    preflightFinding('gateway.ends-jobs', {
       cluster,
       message: `Detached jobs end with the ${why}.`,
       fix: `On ${host}: sudo loginctl enable-linger ${user}`,
-    },
+    }),
   ];
 }
 
@@ -45,12 +43,10 @@ function judgeJob(cluster: ClusterName, { host, user, failed }: Survival): Prefl
   const end = exitCode === undefined ? 'did not end' : `ended with exit code ${exitCode}`;
   const reason = reasonIn(log) || endOf(log).slice(-300);
   return [
-    {
-      code: 'gateway.job-fails',
-      level: 'error',
+    preflightFinding('gateway.job-fails', {
       cluster,
       message: `\`hbase version\`, run as a job of ${user} on ${host}, ${end}. ${reason}`.trim(),
       fix: TAKEN.test(log) ? TAKEN_FIX : `Run \`hbase version\` on ${host} as ${user}, and fix what it reports.`,
-    },
+    }),
   ];
 }

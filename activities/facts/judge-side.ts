@@ -1,5 +1,5 @@
 import { formatBytes } from '../../workflows/contract/quantities.ts';
-import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import { type Finding, NOT_TRIED } from '../../workflows/contract/findings.ts';
 import { judgeDiskUse } from '../hbase/disk-use.ts';
 import { isTooOld, sayTooOld } from '../hbase/versions.ts';
@@ -25,19 +25,19 @@ export function judgeSide(side: SideFacts): PreflightFinding[] {
 
 /** The gateway's own HBase was judged when its agent started; the cluster may be older. */
 function judgeVersion({ name, facts: { version } }: SideFacts): PreflightFinding[] {
-  return findingIf(isTooOld(version), () => ({
-    code: 'cluster.too-old',
-    level: 'error',
-    cluster: name,
-    message: sayTooOld(name, version),
-    fix: `Upgrade ${name} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
-  }));
+  return findingIf(isTooOld(version), () =>
+    preflightFinding('cluster.too-old', {
+      cluster: name,
+      message: sayTooOld(name, version),
+      fix: `Upgrade ${name} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
+    }),
+  );
 }
 
 function judgeRoot(side: SideFacts): PreflightFinding[] {
   const wrong = findWrongRoot(side.root, side);
   if (wrong === undefined) return [];
-  return [{ code: 'cluster.wrong-root', level: 'error', cluster: side.name, message: `${wrong}.`, fix: ROOT_FIX }];
+  return [preflightFinding('cluster.wrong-root', { cluster: side.name, message: `${wrong}.`, fix: ROOT_FIX })];
 }
 
 /**
@@ -49,68 +49,67 @@ export function judgeStateStore(
   // A restore in an emergency must not wait for another configuration: only two that begin at one moment are in danger.
   level: 'warn' | 'error' = 'warn',
 ): (Finding & { code: 'cluster.state-store'; fix: string })[] {
-  const about = { code: 'cluster.state-store', cluster: name } as const;
+  const about = { cluster: name };
   const where = `The gateway of ${name} keeps the records of runs on ${defaultFs}`;
   return [
-    ...findingIf(getStorageKind(defaultFs) === 'objects' && !/^abfss?:/.test(defaultFs), () => ({
-      ...about,
-      level,
-      message: `${where}, where two processes can create one file: two runs could hold one table, and after a cutover both clusters could take writes.`,
-      fix: "Give the gateway's user a core-site.xml of its own in which fs.defaultFS is an HDFS.",
-    })),
-    ...findingIf(defaultFs.startsWith('viewfs:'), () => ({
-      ...about,
-      level: 'info',
-      message: `${where}, and what is mounted there is not known.`,
-      fix: 'Make sure that the folder is mounted from an HDFS, and not from a bucket.',
-    })),
+    ...findingIf(getStorageKind(defaultFs) === 'objects' && !/^abfss?:/.test(defaultFs), () =>
+      preflightFinding('cluster.state-store', {
+        ...about,
+        level,
+        message: `${where}, where two processes can create one file: two runs could hold one table, and after a cutover both clusters could take writes.`,
+        fix: "Give the gateway's user a core-site.xml of its own in which fs.defaultFS is an HDFS.",
+      }),
+    ),
+    ...findingIf(defaultFs.startsWith('viewfs:'), () =>
+      preflightFinding('cluster.state-store', {
+        ...about,
+        level: 'info',
+        message: `${where}, and what is mounted there is not known.`,
+        fix: 'Make sure that the folder is mounted from an HDFS, and not from a bucket.',
+      }),
+    ),
   ];
 }
 
 function judgeMasters({ name, facts }: SideFacts): PreflightFinding[] {
   const { activeMaster, backupMasters } = facts;
   return [
-    ...findingIf(activeMaster === '', () => ({
-      code: 'cluster.no-master',
-      level: 'error',
-      cluster: name,
-      message: `${name} has no active master.`,
-      fix: 'Start a master and wait until it is active.',
-    })),
-    ...findingIf(activeMaster !== '' && backupMasters.length === 0, () => ({
-      code: 'cluster.no-backup-master',
-      level: 'info',
-      cluster: name,
-      message: `${name} has no backup master: the migration waits while its only master is down.`,
-      fix: 'Start a backup master.',
-    })),
+    ...findingIf(activeMaster === '', () =>
+      preflightFinding('cluster.no-master', {
+        cluster: name,
+        message: `${name} has no active master.`,
+      }),
+    ),
+    ...findingIf(activeMaster !== '' && backupMasters.length === 0, () =>
+      preflightFinding('cluster.no-backup-master', {
+        cluster: name,
+        message: `${name} has no backup master: the migration waits while its only master is down.`,
+      }),
+    ),
   ];
 }
 
 function judgeServers({ name, facts }: SideFacts): PreflightFinding[] {
   const { deadServers, regionsInTransition, liveServers } = facts;
   return [
-    ...findingIf(liveServers.length === 0, () => ({
-      code: 'cluster.no-servers',
-      level: 'error',
-      cluster: name,
-      message: `${name} has no live region server.`,
-      fix: 'Start the region servers.',
-    })),
-    ...findingIf(deadServers.length > 0, () => ({
-      code: 'cluster.dead-servers',
-      level: 'warn',
-      cluster: name,
-      message: `${name} lists ${deadServers.length} dead servers: ${deadServers.slice(0, 3).join(', ')}.`,
-      fix: 'Wait for their recovery, or clear them with `clear_deadservers`.',
-    })),
-    ...findingIf(regionsInTransition > 0, () => ({
-      code: 'cluster.regions-in-transition',
-      level: 'warn',
-      cluster: name,
-      message: `${name} has ${regionsInTransition} regions in transition: snapshots fail while a region is not open.`,
-      fix: 'Wait until they are open. If they stay, look at the page of the master.',
-    })),
+    ...findingIf(liveServers.length === 0, () =>
+      preflightFinding('cluster.no-servers', {
+        cluster: name,
+        message: `${name} has no live region server.`,
+      }),
+    ),
+    ...findingIf(deadServers.length > 0, () =>
+      preflightFinding('cluster.dead-servers', {
+        cluster: name,
+        message: `${name} lists ${deadServers.length} dead servers: ${deadServers.slice(0, 3).join(', ')}.`,
+      }),
+    ),
+    ...findingIf(regionsInTransition > 0, () =>
+      preflightFinding('cluster.regions-in-transition', {
+        cluster: name,
+        message: `${name} has ${regionsInTransition} regions in transition: snapshots fail while a region is not open.`,
+      }),
+    ),
   ];
 }
 
@@ -118,60 +117,55 @@ function judgeSnapshots({ name, facts }: SideFacts): PreflightFinding[] {
   const ttlSeconds = Number(facts.settings['hbase.master.snapshot.ttl'] ?? 0);
   const cannotOverrule = ttlSeconds > 0 && !facts.abilities.includes('snapshot-ttl');
   return [
-    ...findingIf(facts.settings['hbase.snapshot.enabled'] === 'false', () => ({
-      code: 'snapshot.disabled',
-      level: 'error',
-      cluster: name,
-      message: `${name} has hbase.snapshot.enabled=false.`,
-      fix: 'Enable snapshots on the master and restart it.',
-    })),
-    ...findingIf(cannotOverrule, () => ({
-      code: 'snapshot.expires',
-      level: 'warn',
-      cluster: name,
-      message: `${name} deletes snapshots after ${ttlSeconds} s and its version cannot keep a single one longer: a copy may lose its files.`,
-      fix: `Raise hbase.master.snapshot.ttl above the time of the longest copy. ${NOT_TRIED}`,
-    })),
+    ...findingIf(facts.settings['hbase.snapshot.enabled'] === 'false', () =>
+      preflightFinding('snapshot.disabled', {
+        cluster: name,
+        message: `${name} has hbase.snapshot.enabled=false.`,
+      }),
+    ),
+    ...findingIf(cannotOverrule, () =>
+      preflightFinding('snapshot.expires', {
+        cluster: name,
+        message: `${name} deletes snapshots after ${ttlSeconds} s and its version cannot keep a single one longer: a copy may lose its files.`,
+      }),
+    ),
   ];
 }
 
 /** H25: what this run's peer reads ahead while it is disabled is taken from all of them. */
 export function judgeLags({ name, facts, peerLags }: SideFacts): PreflightFinding[] {
   const lagging = findLagging(facts.peers, peerLags);
-  return findingIf(lagging.length > 0, () => ({
-    code: 'peer.lags',
-    level: 'warn',
-    cluster: name,
-    message: `On ${name} replication is already behind: ${lagging.map(({ message }) => message).join('; ')}.`,
-    fix: 'Find out why first: another peer makes it slower, and this migration would wait for the same servers.',
-  }));
+  return findingIf(lagging.length > 0, () =>
+    preflightFinding('peer.lags', {
+      cluster: name,
+      message: `On ${name} replication is already behind: ${lagging.map(({ message }) => message).join('; ')}.`,
+    }),
+  );
 }
 
 export function judgeMetrics({ name, unlogged }: SideFacts): PreflightFinding[] {
   const blind = unlogged.filter(({ mutations }) => mutations === undefined);
   const named = blind.slice(0, NAMED).map(({ server, why }) => `${server} (${why ?? 'no answer'})`);
   const others = blind.length > NAMED ? ` and ${blind.length - NAMED} more` : '';
-  return findingIf(blind.length > 0, () => ({
-    code: 'metrics.unreadable',
-    level: 'warn',
-    cluster: name,
-    message:
-      `The metrics of ${named.join(', ')}${others} of ${name} cannot be read ` +
-      'from the gateway: writes with SKIP_WAL, which replication does not carry, are not seen.',
-    fix: 'Open the info port to the gateway. If accepted, whole tables are compared before the cutover.',
-  }));
+  return findingIf(blind.length > 0, () =>
+    preflightFinding('metrics.unreadable', {
+      cluster: name,
+      message:
+        `The metrics of ${named.join(', ')}${others} of ${name} cannot be read ` +
+        'from the gateway: writes with SKIP_WAL, which replication does not carry, are not seen.',
+    }),
+  );
 }
 
 /** @param needBytes what is about to be written there, or kept; if omitted, a disk counts as it is. */
 export function judgeNearlyFull({ name, facts }: SideFacts, needBytes = Number.POSITIVE_INFINITY): PreflightFinding[] {
   const { percent, holds } = judgeDiskUse({ ...facts, needBytes });
-  return findingIf(holds.length > 0, () => ({
-    code: 'disk.nearly-full',
-    level: 'warn',
-    cluster: name,
-    message:
-      `${name} is ${percent} % full with ${formatBytes(facts.freeBytes ?? 0)} free: a migration keeps WALs on its source and ` +
-      'copies to its target, and holds before a disk is full.',
-    fix: 'Free space, or move fewer tables at once.',
-  }));
+  return findingIf(holds.length > 0, () =>
+    preflightFinding('disk.nearly-full', {
+      cluster: name,
+      message:
+        `${name} is ${percent} % full with ${formatBytes(facts.freeBytes ?? 0)} free: a migration keeps WALs on its source and ` +
+        'copies to its target, and holds before a disk is full.',
+    }),
+  );
 }

@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import type { WalRoot } from '../hbase/cluster.ts';
 import type { SideFacts } from './facts.ts';
 
@@ -14,13 +14,10 @@ export function judgeWals(side: SideFacts): PreflightFinding[] {
 export function judgeWalRoot({ name, facts, wals: { root, seen } }: WalFacts): PreflightFinding[] {
   if (facts.liveServers.length === 0 || seen.length > 0) return [];
   return [
-    {
-      code: 'wal.not-found',
-      level: 'error',
+    preflightFinding('wal.not-found', {
       cluster: name,
       message: `${root}/WALs has no folder of any live server of ${name}.`,
-      fix: 'Set hbase.wal.dir in the hbase-site.xml of the gateway as the region servers have it.',
-    },
+    }),
   ];
 }
 
@@ -28,21 +25,20 @@ function judgeLeft(
   { server, path, wals, goneByMs }: WalRoot['left'][number],
   { cluster, nowMs }: { cluster: string; nowMs: number },
 ): PreflightFinding {
-  const about = { code: 'wal.left-over', cluster } as const;
   const what = `${path} holds ${wals} WALs of ${server}, which is gone`;
   if (goneByMs > nowMs) {
-    return {
-      ...about,
+    return preflightFinding('wal.left-over', {
+      cluster,
       level: 'warn',
       message: `${what}: its recovery may still be running, and a cutover waits for it.`,
       fix: 'Wait for it. If the folder stays, look for that server in the log of the active master.',
-    };
+    });
   }
   const since = new Date(goneByMs).toISOString().slice(0, 10);
-  return {
-    ...about,
+  return preflightFinding('wal.left-over', {
+    cluster,
     level: 'info',
     message: `${what}. Nothing has changed there since ${since}: a recovery has ended half way.`,
     fix: 'No migration needs it. Move the folder out of WALs/, and keep it until you know that no row of that day is missing.',
-  };
+  });
 }

@@ -1,4 +1,4 @@
-import type { SnapshotFinding } from '../../workflows/contract/local-snapshots/finding-codes.ts';
+import { type SnapshotFinding, snapshotFinding } from '../../workflows/contract/local-snapshots/finding-codes.ts';
 import type { SnapshotRestoreRequest } from '../../workflows/contract/local-snapshots/requests/restore-snapshot.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
 import { formatDuration, toIso } from '../../workflows/contract/quantities.ts';
@@ -85,13 +85,10 @@ function judgeMixed({ cluster, request, mixed }: SnapshotRestoreFacts): Snapshot
   if (mixed === undefined) return [];
   const older = mixed.older.map(({ table, createdAtMs }) => `${table} (of ${toIso(createdAtMs)})`).join(', ');
   return [
-    {
-      level: 'warn',
+    snapshotFinding('restore.mixed-times', {
       cluster,
-      code: 'restore.mixed-times',
       message: `The newest run of set ${request.set}, of ${toIso(mixed.newestMs)}, has no snapshot of ${older}. Older ones would be restored.`,
-      fix: 'Restore the other tables with "tables", choose an earlier time with "until", or accept the difference.',
-    },
+    }),
   ];
 }
 
@@ -103,27 +100,24 @@ function judgeSnapshot(
   const about = { cluster, table: as };
   const leftMs = (toExpiryMs(info) ?? Infinity) - nowMs;
   return [
-    ...findingIf(files.missing > 0, () => ({
-      ...about,
-      level: 'error',
-      code: 'snapshot.damaged',
-      message: `${files.missing} of ${files.files} files of ${name} are missing on ${cluster}.`,
-      fix: 'Restore from another snapshot, or from a backup.',
-    })),
-    ...findingIf(leftMs <= 0, () => ({
-      ...about,
-      level: 'error',
-      code: 'snapshot.expired',
-      message: `${name} has reached its TTL of ${info.ttlSeconds} s: HBase restores it no more, and will delete it.`,
-      fix: 'Use another snapshot. Those of `temporal-hbase snapshot take` have no TTL.',
-    })),
-    ...findingIf(leftMs > 0 && leftMs < SOON_MS, () => ({
-      ...about,
-      level: 'warn',
-      code: 'snapshot.expires',
-      message: `${name} reaches its TTL in ${formatDuration(leftMs)}, and HBase then deletes it.`,
-      fix: 'Start at once, or use another snapshot.',
-    })),
+    ...findingIf(files.missing > 0, () =>
+      snapshotFinding('snapshot.damaged', {
+        ...about,
+        message: `${files.missing} of ${files.files} files of ${name} are missing on ${cluster}.`,
+      }),
+    ),
+    ...findingIf(leftMs <= 0, () =>
+      snapshotFinding('snapshot.expired', {
+        ...about,
+        message: `${name} has reached its TTL of ${info.ttlSeconds} s: HBase restores it no more, and will delete it.`,
+      }),
+    ),
+    ...findingIf(leftMs > 0 && leftMs < SOON_MS, () =>
+      snapshotFinding('snapshot.expires', {
+        ...about,
+        message: `${name} reaches its TTL in ${formatDuration(leftMs)}, and HBase then deletes it.`,
+      }),
+    ),
   ];
 }
 
@@ -132,13 +126,10 @@ function judgeReferences(
   { as, info, described, files }: WantedSnapshot,
   { cluster, facts }: SnapshotRestoreFacts,
 ): SnapshotFinding[] {
-  return findingIf(
-    files.references > 0 && losesClonedReferences(facts.version) && !compactsByItself(described),
-    () => ({
-      level: 'warn',
+  return findingIf(files.references > 0 && losesClonedReferences(facts.version) && !compactsByItself(described), () =>
+    snapshotFinding('restore.needs-snapshot', {
       cluster,
       table: as,
-      code: 'restore.needs-snapshot',
       message: `${info.name} was taken soon after a split or merge, and ${as} will not compact. On HBase ${facts.version} it loses rows if the snapshot is deleted before a major compaction.`,
       fix: `Accept it. Before the snapshot expires or is deleted: alter '${as}', COMPACTION_ENABLED => 'true', READONLY => 'false'; major_compact '${as}'`,
     }),
@@ -146,14 +137,15 @@ function judgeReferences(
 }
 
 function judgeName({ as, info }: WantedSnapshot, { cluster, facts }: SnapshotRestoreFacts): SnapshotFinding[] {
-  return findingIf(judgeCloneName({ table: info.table, as }, facts) === 'too-long', () => ({
-    level: 'error',
-    cluster,
-    table: as,
-    code: 'table.name-too-long',
-    message: `${info.table} ${sayTooLong(info.table)}. Its snapshot cannot be restored.`,
-    fix: 'Copy the table to one with a shorter name.',
-  }));
+  return findingIf(judgeCloneName({ table: info.table, as }, facts) === 'too-long', () =>
+    snapshotFinding('table.name-too-long', {
+      level: 'error',
+      cluster,
+      table: as,
+      message: `${info.table} ${sayTooLong(info.table)}. Its snapshot cannot be restored.`,
+      fix: 'Copy the table to one with a shorter name.',
+    }),
+  );
 }
 
 /** A claim is refused again when the run begins; a backup has none. */
@@ -164,14 +156,12 @@ function judgeUse({ as, found }: WantedSnapshot, { cluster, runs }: SnapshotRest
   return user === undefined
     ? []
     : [
-        {
-          level: 'error',
+        snapshotFinding('restore.in-use', {
           cluster,
           table: as,
-          code: 'restore.in-use',
           message: `${as} is used by workflow ${user.workflowId} (run ${user.runId}).`,
           fix: `Wait for its end, or stop it. If it has lost its workflow: \`temporal-hbase clean ${user.runId} --dry-run\`.`,
-        },
+        }),
       ];
 }
 
@@ -189,27 +179,25 @@ function judgeLoss(
   const then = isReadOnly === described.readOnly ? 'as it was' : 'though it was READONLY';
   const isGranted = as !== info.table && surroundings.grants.some(({ subject }) => subject === `table ${info.table}`);
   return [
-    ...findingIf(found !== undefined, () => ({
-      ...about,
-      level: 'info',
-      code: 'restore.loses-writes',
-      message: `${as} loses what was written since ${toIso(info.createdAtMs)}, ${age} ago; a failsafe snapshot keeps it. Clients get errors while the table is disabled.`,
-      fix: 'Give another name with "as" if you need only some rows.',
-    })),
-    ...findingIf(found === undefined ? described.readOnly : found.readOnly !== described.readOnly, () => ({
-      ...about,
-      level: 'warn',
-      code: 'restore.read-only',
-      message: `${as} will be ${state}, ${then} when ${info.name} was taken.`,
-      fix: toReadOnlyFix({ as, isReadOnly, wasReadOnly: described.readOnly }),
-    })),
-    ...findingIf(isGranted, () => ({
-      ...about,
-      level: 'info',
-      code: 'restore.no-permissions',
-      message: `${info.table} has permissions, and ${as} gets none of them.`,
-      fix: 'Grant them with `grant`, if needed.',
-    })),
+    ...findingIf(found !== undefined, () =>
+      snapshotFinding('restore.loses-writes', {
+        ...about,
+        message: `${as} loses what was written since ${toIso(info.createdAtMs)}, ${age} ago; a failsafe snapshot keeps it. Clients get errors while the table is disabled.`,
+      }),
+    ),
+    ...findingIf(found === undefined ? described.readOnly : found.readOnly !== described.readOnly, () =>
+      snapshotFinding('restore.read-only', {
+        ...about,
+        message: `${as} will be ${state}, ${then} when ${info.name} was taken.`,
+        fix: toReadOnlyFix({ as, isReadOnly, wasReadOnly: described.readOnly }),
+      }),
+    ),
+    ...findingIf(isGranted, () =>
+      snapshotFinding('restore.no-permissions', {
+        ...about,
+        message: `${info.table} has permissions, and ${as} gets none of them.`,
+      }),
+    ),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { type FamilyName, splitTableName, type TableName } from '../../workflows/contract/names.ts';
-import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
+import { type RestoreFinding, restoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { findingIf } from '../facts/facts.ts';
 import type { PeeredFacts, TableDescription } from '../hbase/cluster.ts';
 import { listShippedFamilies } from '../hbase/peer-match.ts';
@@ -39,13 +39,13 @@ export function judgeProtected({
   otherClusters: readonly string[];
 }): RestoreFinding[] {
   const open = otherClusters.filter((name) => !protectedClusters.includes(name));
-  return findingIf(protectedClusters.includes(cluster), () => ({
-    code: 'cluster.protected',
-    level: 'error',
-    cluster,
-    message: `${cluster} is protected in the clusters file, so nothing can be restored to it.`,
-    fix: open.length === 0 ? 'Add another cluster to the clusters file.' : `Use another cluster: ${open.join(', ')}.`,
-  }));
+  return findingIf(protectedClusters.includes(cluster), () =>
+    restoreFinding('cluster.protected', {
+      cluster,
+      message: `${cluster} is protected in the clusters file, so nothing can be restored to it.`,
+      fix: open.length === 0 ? 'Add another cluster to the clusters file.' : `Use another cluster: ${open.join(', ')}.`,
+    }),
+  );
 }
 
 export function judgeNamespaces({
@@ -59,13 +59,12 @@ export function judgeNamespaces({
 }): RestoreFinding[] {
   const wanted = new Set(tables.map(({ as }) => splitTableName(as).namespace));
   const missing = [...wanted].filter((namespace) => !namespaces.includes(namespace));
-  return missing.map((namespace) => ({
-    code: 'namespace.created',
-    level: 'info',
-    cluster,
-    message: `Namespace ${namespace} does not exist on ${cluster} and will be created.`,
-    fix: 'Nothing to do; create it yourself if it needs properties or quotas.',
-  }));
+  return missing.map((namespace) =>
+    restoreFinding('namespace.created', {
+      cluster,
+      message: `Namespace ${namespace} does not exist on ${cluster} and will be created.`,
+    }),
+  );
 }
 
 /** @param forgotten by Phoenix's catalogue as it comes back */
@@ -74,14 +73,13 @@ export function judgeCatalogue(
   { cluster, source }: Pick<ReturnPlace, 'cluster' | 'source'>,
 ): RestoreFinding[] {
   const names = forgotten.join(', ');
-  return findingIf(forgotten.length > 0, () => ({
-    code: 'restore.phoenix-forgotten',
-    // Which tables the catalogue knew is written nowhere.
-    level: 'warn',
-    cluster,
-    message: `Phoenix's catalogue on ${cluster} would be replaced by that of the ${source}, which may not know ${names}: then SQL would not find them any more.`,
-    fix: 'Accept it if they were there when the catalogue was kept. Or restore the other tables alone: the pattern "*" takes no catalogue.',
-  }));
+  return findingIf(forgotten.length > 0, () =>
+    restoreFinding('restore.phoenix-forgotten', {
+      // Which tables the catalogue knew is written nowhere.
+      cluster,
+      message: `Phoenix's catalogue on ${cluster} would be replaced by that of the ${source}, which may not know ${names}: then SQL would not find them any more.`,
+    }),
+  );
 }
 
 function judgeExisting(
@@ -92,29 +90,28 @@ function judgeExisting(
   const about = { cluster, table: as };
   const inPlace = as === from;
   return [
-    ...findingIf(!overwrite, () => ({
-      ...about,
-      code: 'restore.exists',
-      level: 'error',
-      message: `${as} exists on ${cluster}.`,
-      fix: inPlace
-        ? 'Set "overwrite": true, which keeps a snapshot of it, or give new names with "as".'
-        : 'Give other names with "as", or drop the table first.',
-    })),
-    ...findingIf(overwrite && !inPlace, () => ({
-      ...about,
-      code: 'restore.other-name',
-      level: 'error',
-      message: `${as} exists on ${cluster}, and the ${source} is of ${from}: HBase can replace a table only by a ${source} of the same name.`,
-      fix: `Drop ${as} first, or give other names with "as".`,
-    })),
-    ...findingIf(overwrite && inPlace && found.schemaDigest !== schemaDigest, () => ({
-      ...about,
-      code: 'restore.schema-differs',
-      level: 'info',
-      message: `${as} was altered since the ${source}; it gets back the schema it had then.`,
-      fix: 'Nothing to do; if needed, alter it again after the restore.',
-    })),
+    ...findingIf(!overwrite, () =>
+      restoreFinding('restore.exists', {
+        ...about,
+        message: `${as} exists on ${cluster}.`,
+        fix: inPlace
+          ? 'Set "overwrite": true, which keeps a snapshot of it, or give new names with "as".'
+          : 'Give other names with "as", or drop the table first.',
+      }),
+    ),
+    ...findingIf(overwrite && !inPlace, () =>
+      restoreFinding('restore.other-name', {
+        ...about,
+        message: `${as} exists on ${cluster}, and the ${source} is of ${from}: HBase can replace a table only by a ${source} of the same name.`,
+        fix: `Drop ${as} first, or give other names with "as".`,
+      }),
+    ),
+    ...findingIf(overwrite && inPlace && found.schemaDigest !== schemaDigest, () =>
+      restoreFinding('restore.schema-differs', {
+        ...about,
+        message: `${as} was altered since the ${source}; it gets back the schema it had then.`,
+      }),
+    ),
   ];
 }
 
@@ -126,18 +123,18 @@ function judgePeers({ as, found, families: kept }: ReturningTable, { facts, clus
   const families = scoped.map(({ name }) => name);
   const peers = facts.peers.filter((peer) => listShippedFamilies(peer, { table: as, families }).length > 0);
   const ids = peers.map(({ id }) => id).join(', ');
-  const about = { code: 'restore.replicated', level: 'warn', cluster, table: as } as const;
+  const about = { cluster, table: as };
   if (peers.length === 0) return [];
   if (found) {
     const message = `Peer ${ids} of ${cluster} replicates ${as}: it ships later writes, but not the restored data.`;
     const fix = 'Copy the table to the other cluster afterwards, or accept that they differ.';
-    return [{ ...about, message, fix }];
+    return [restoreFinding('restore.replicated', { ...about, message, fix })];
   }
   return [
-    {
+    restoreFinding('restore.replicated', {
       ...about,
       message: `${as} is restored with REPLICATION_SCOPE 0. With its old scope, peer ${ids} of ${cluster} would ship it, and stop for all tables if the other cluster has no ${as}.`,
       fix: `Accept it. To replicate the table again, copy it to the other cluster, then: ${formatReplicate(as, families)}`,
-    },
+    }),
   ];
 }

@@ -1,8 +1,7 @@
-import { NOT_TRIED } from '../../workflows/contract/findings.ts';
 import type { CarriedGrant, CarriedLimits } from '../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
+import { type RestoreFinding, restoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { findingIf } from '../facts/facts.ts';
 import type { HBaseCluster, Quota, Surroundings } from '../hbase/cluster.ts';
 
@@ -42,13 +41,12 @@ export function judgeLostLimits(
   { cluster, unread }: { cluster: string; unread: Surroundings['unread'] },
 ): RestoreFinding[] {
   const lost = unread.filter(({ what }) => DELETED_WITH_TABLES.includes(what));
-  return findingIf(dropped.length > 0 && lost.length > 0, () => ({
-    code: 'restore.settings-lost',
-    level: 'warn',
-    cluster,
-    message: `${dropped.join(', ')} will be dropped and created again. HBase then deletes ${lost.map(({ what, why }) => `${what}, which cannot be read (${why})`).join('; ')}.`,
-    fix: `Let the gateway's user read them. Or write them down (\`user_permission\`, \`list_quotas\`), accept it, and set them again after the restore. ${NOT_TRIED}`,
-  }));
+  return findingIf(dropped.length > 0 && lost.length > 0, () =>
+    restoreFinding('restore.settings-lost', {
+      cluster,
+      message: `${dropped.join(', ')} will be dropped and created again. HBase then deletes ${lost.map(({ what, why }) => `${what}, which cannot be read (${why})`).join('; ')}.`,
+    }),
+  );
 }
 
 /** One change for each limit that the table does not have any more. */

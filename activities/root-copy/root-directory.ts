@@ -1,5 +1,5 @@
 import type { Finding } from '../../workflows/contract/findings.ts';
-import { ROOT_COPY_CODES } from '../../workflows/contract/root-copy/finding-codes.ts';
+import { type ROOT_COPY_CODES, rootFinding } from '../../workflows/contract/root-copy/finding-codes.ts';
 import { parseServerName } from '../facts/endpoints.ts';
 import { findUnknownName, refuseProblems } from '../facts/plan-operation.ts';
 import { HBASE_ID_FILE } from '../facts/seen-root.ts';
@@ -13,8 +13,7 @@ const MASTER_STORE = 'MasterData/data/master/store';
 
 /** The finding with the level and the fix of its row, if there is a message. */
 export function toFindings(code: keyof typeof ROOT_COPY_CODES, message: string | false | undefined): Finding[] {
-  const { level, fix } = ROOT_COPY_CODES[code];
-  return message ? [{ code, level: level as Finding['level'], message, fix: `${fix}.` }] : [];
+  return message ? [rootFinding(code, { message })] : [];
 }
 
 /** URI of `<storage root>` or `<storage root>/<folder>`. @throws Failure `request.invalid` */

@@ -2,7 +2,7 @@ import { NOT_TRIED } from '../../workflows/contract/findings.ts';
 import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { formatBytes } from '../../workflows/contract/quantities.ts';
 import type { CopyTablesRequest } from '../../workflows/contract/table-copy/requests/copy-tables.ts';
-import type { TableCopyFinding } from '../../workflows/contract/table-copy/finding-codes.ts';
+import { type TableCopyFinding, copyFinding } from '../../workflows/contract/table-copy/finding-codes.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
 import { namePorts } from '../facts/closed-ports.ts';
 import { findingIf, type SizedTable } from '../facts/facts.ts';
@@ -69,68 +69,63 @@ function judgeClusters({ request, facts, tables }: CopyFacts): TableCopyFinding[
   const freeBytes = facts.target.freeBytes ?? Infinity;
   const old = (['source', 'target'] as const).filter((side) => isTooOld(facts[side].version));
   return [
-    ...old.map((side) => ({
-      code: 'copy.too-old' as const,
-      level: 'error' as const,
-      cluster: request[side],
-      message: sayTooOld(request[side], facts[side].version),
-      fix: `Upgrade ${request[side]} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
-    })),
-    ...findingIf(facts.source.settings['hbase.snapshot.enabled'] === 'false', () => ({
-      code: 'copy.no-snapshots',
-      level: 'error',
-      cluster: source,
-      message: `hbase.snapshot.enabled is false on ${source}, and each copy reads a snapshot.`,
-      fix: 'Set it to true and restart the master.',
-    })),
-    ...findingIf(freeBytes < neededBytes, () => ({
-      code: 'copy.disk',
-      level: 'warn',
-      cluster: target,
-      message: `${target} has ${formatBytes(freeBytes)} free; the whole tables need ${formatBytes(neededBytes)}.`,
-      fix: 'Free space, copy fewer tables, or accept it if only a part of each is copied.',
-    })),
+    ...old.map((side) =>
+      copyFinding('copy.too-old', {
+        cluster: request[side],
+        message: sayTooOld(request[side], facts[side].version),
+        fix: `Upgrade ${request[side]} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
+      }),
+    ),
+    ...findingIf(facts.source.settings['hbase.snapshot.enabled'] === 'false', () =>
+      copyFinding('copy.no-snapshots', {
+        cluster: source,
+        message: `hbase.snapshot.enabled is false on ${source}, and each copy reads a snapshot.`,
+      }),
+    ),
+    ...findingIf(freeBytes < neededBytes, () =>
+      copyFinding('copy.disk', {
+        cluster: target,
+        message: `${target} has ${formatBytes(freeBytes)} free; the whole tables need ${formatBytes(neededBytes)}.`,
+      }),
+    ),
   ];
 }
 
 function judgeWay({ request, facts, closedPorts }: CopyFacts): TableCopyFinding[] {
   const { source, target, fromMs, allCells } = request;
   return [
-    ...findingIf(closedPorts.length > 0, () => ({
-      code: 'copy.unreachable',
-      level: 'warn',
-      cluster: source,
-      message: `From the gateway of ${source}, ${target} does not answer at ${namePorts(closedPorts)}.`,
-      fix: `Let every server of ${source} that runs mappers resolve these names and reach these ports.`,
-    })),
-    ...findingIf(!isYarn(facts.source), () => ({
-      code: 'copy.local-jobs',
-      level: 'info',
-      cluster: source,
-      message: `MapReduce is local on ${source}: one mapper at a time copies, on the gateway, and "mappers" has no effect.`,
-      fix: 'Configure YARN there for large tables.',
-    })),
-    ...findingIf(fromMs !== undefined, () => ({
-      code: 'copy.increment',
-      level: 'info',
-      cluster: source,
-      message: `Whatever was written with timestamps before "from" is missing, and ${allCells ? 'each delete that a compaction has removed' : 'every delete'}.`,
-      fix: 'Now and then copy the whole tables under new names.',
-    })),
+    ...findingIf(closedPorts.length > 0, () =>
+      copyFinding('copy.unreachable', {
+        cluster: source,
+        message: `From the gateway of ${source}, ${target} does not answer at ${namePorts(closedPorts)}.`,
+        fix: `Let every server of ${source} that runs mappers resolve these names and reach these ports.`,
+      }),
+    ),
+    ...findingIf(!isYarn(facts.source), () =>
+      copyFinding('copy.local-jobs', {
+        cluster: source,
+        message: `MapReduce is local on ${source}: one mapper at a time copies, on the gateway, and "mappers" has no effect.`,
+      }),
+    ),
+    ...findingIf(fromMs !== undefined, () =>
+      copyFinding('copy.increment', {
+        cluster: source,
+        message: `Whatever was written with timestamps before "from" is missing, and ${allCells ? 'each delete that a compaction has removed' : 'every delete'}.`,
+      }),
+    ),
   ];
 }
 
 function judgeName({ source: { table } }: TableToCopy, { request, facts }: CopyFacts): TableCopyFinding[] {
   const isTooLong = judgeCloneName({ table }, facts.source) === 'too-long';
   const why = isTooLong ? sayTooLong(table) : 'has digits in its name that are not 0 to 9';
-  return findingIf(isTooLong || hasForeignDigit(table), () => ({
-    code: 'copy.name',
-    level: 'error',
-    cluster: request.source,
-    table,
-    message: `${table} ${why}: HBase cannot clone a snapshot of it.`,
-    fix: 'Use a chain of exports for it: `temporal-hbase backup export`.',
-  }));
+  return findingIf(isTooLong || hasForeignDigit(table), () =>
+    copyFinding('copy.name', {
+      cluster: request.source,
+      table,
+      message: `${table} ${why}: HBase cannot clone a snapshot of it.`,
+    }),
+  );
 }
 
 function judgeExisting(table: TableToCopy, known: CopyFacts): TableCopyFinding[] {
@@ -139,14 +134,11 @@ function judgeExisting(table: TableToCopy, known: CopyFacts): TableCopyFinding[]
   if (source.table !== as || facts.source.clusterId !== facts.target.clusterId)
     return [...judgeContent(table, known), ...judgePeers(table, known)];
   return [
-    {
-      code: 'copy.same-table',
-      level: 'error',
+    copyFinding('copy.same-table', {
       cluster: request.target,
       table: as,
       message: `${request.source} and ${request.target} are one cluster, so ${as} would be copied to itself.`,
-      fix: 'Give another name with "as".',
-    },
+    }),
   ];
 }
 
@@ -156,34 +148,30 @@ function judgeContent({ source, as, found }: TableToCopy, { request }: CopyFacts
   const there = new Set(found.families.map(({ name }) => name));
   const missing = listCopied(source, request).filter((family) => !there.has(family.as));
   return [
-    ...findingIf(found.hasRows && !request.intoExisting, () => ({
-      ...about,
-      code: 'copy.has-data',
-      level: 'error',
-      message: `${as} on ${request.target} holds rows.`,
-      fix: 'Give another name with "as", or set "intoExisting": true. Then the copied cells stay, even if the run fails.',
-    })),
-    ...findingIf(!found.enabled || found.readOnly, () => ({
-      ...about,
-      code: 'copy.not-writable',
-      level: 'error',
-      message: `${as} on ${request.target} is ${found.enabled ? 'READONLY' : 'disabled'}.`,
-      fix: 'Make it writable, or give another name with "as".',
-    })),
-    ...findingIf(missing.length > 0, () => ({
-      ...about,
-      code: 'copy.family',
-      level: 'error',
-      message: `${as} on ${request.target} has no family ${missing.map((family) => family.as).join(', ')}.`,
-      fix: 'Add it, or give another name with "as".',
-    })),
-    ...findingIf(found.hasRows, () => ({
-      ...about,
-      code: 'copy.exists',
-      level: 'info',
-      message: `${as} holds rows: newer cells and delete markers in it hide what is copied, since timestamps are kept.`,
-      fix: 'If it should hold exactly what is copied, drop it first or give another name with "as".',
-    })),
+    ...findingIf(found.hasRows && !request.intoExisting, () =>
+      copyFinding('copy.has-data', {
+        ...about,
+        message: `${as} on ${request.target} holds rows.`,
+      }),
+    ),
+    ...findingIf(!found.enabled || found.readOnly, () =>
+      copyFinding('copy.not-writable', {
+        ...about,
+        message: `${as} on ${request.target} is ${found.enabled ? 'READONLY' : 'disabled'}.`,
+      }),
+    ),
+    ...findingIf(missing.length > 0, () =>
+      copyFinding('copy.family', {
+        ...about,
+        message: `${as} on ${request.target} has no family ${missing.map((family) => family.as).join(', ')}.`,
+      }),
+    ),
+    ...findingIf(found.hasRows, () =>
+      copyFinding('copy.exists', {
+        ...about,
+        message: `${as} holds rows: newer cells and delete markers in it hide what is copied, since timestamps are kept.`,
+      }),
+    ),
   ];
 }
 
@@ -191,34 +179,32 @@ function judgePeers({ source, as, found }: TableToCopy, { request, facts }: Copy
   const scoped = new Set(found?.families.filter(({ scope }) => scope !== 0).map(({ name }) => name));
   const families = listCopied(source, request).flatMap((family) => (scoped.has(family.as) ? [family.as] : []));
   const peers = facts.target.peers.filter((peer) => listShippedFamilies(peer, { table: as, families }).length > 0);
-  return findingIf(peers.length > 0, () => ({
-    code: 'copy.replicated',
-    level: 'warn',
-    cluster: request.target,
-    table: as,
-    message: `Peer ${peers.map(({ id }) => id).join(', ')} of ${request.target} replicates ${as}, and ships what is copied.`,
-    fix: 'Take the table out of the peer, or accept it.',
-  }));
+  return findingIf(peers.length > 0, () =>
+    copyFinding('copy.replicated', {
+      cluster: request.target,
+      table: as,
+      message: `Peer ${peers.map(({ id }) => id).join(', ')} of ${request.target} replicates ${as}, and ships what is copied.`,
+    }),
+  );
 }
 
 function judgeAbsent({ source, as }: TableToCopy, { request }: CopyFacts): TableCopyFinding[] {
   const uncarried = findUncarried(source);
   const about = { cluster: request.target, table: as };
   return [
-    ...findingIf(request.fromMs !== undefined && request.intoExisting, () => ({
-      ...about,
-      code: 'copy.no-base',
-      level: 'warn',
-      message: `${as} does not exist on ${request.target}, so it would be created with nothing but the cells since "from".`,
-      fix: `Copy the whole of ${source.table} first, without "from". An earlier copy of it may have failed.`,
-    })),
-    ...findingIf(uncarried.length > 0, () => ({
-      ...about,
-      code: 'copy.attributes',
-      level: 'info',
-      message: `${as} is created without these settings of ${source.table}: ${uncarried.join(', ')}.`,
-      fix: 'Set them yourself afterwards if you need them.',
-    })),
+    ...findingIf(request.fromMs !== undefined && request.intoExisting, () =>
+      copyFinding('copy.no-base', {
+        ...about,
+        message: `${as} does not exist on ${request.target}, so it would be created with nothing but the cells since "from".`,
+        fix: `Copy the whole of ${source.table} first, without "from". An earlier copy of it may have failed.`,
+      }),
+    ),
+    ...findingIf(uncarried.length > 0, () =>
+      copyFinding('copy.attributes', {
+        ...about,
+        message: `${as} is created without these settings of ${source.table}: ${uncarried.join(', ')}.`,
+      }),
+    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row, untriedRow } from './finding-codes.ts';
+import { type CodedFinding, createFindingMaker, type FindingRow, row, untriedRow } from './finding-codes.ts';
 
 /** Findings of every restore on a cluster, from a backup or from a snapshot that is there already. */
 export const RESTORE_CODES = {
@@ -15,7 +15,7 @@ export const RESTORE_CODES = {
   'namespace.created': row(
     'info',
     'The namespace does not exist and is created',
-    'Create it yourself if it needs quotas',
+    'Nothing to do; create it yourself if it needs properties or quotas',
   ),
   'restore.exists': row('error', 'The table exists', 'Set `overwrite`, give other names with `as`, or drop it'),
   'restore.other-name': row(
@@ -26,12 +26,12 @@ export const RESTORE_CODES = {
   'restore.schema-differs': row(
     'info',
     'The table was altered since, and gets back its old schema',
-    'If needed, alter it again after the restore',
+    'Nothing to do; if needed, alter it again after the restore',
   ),
   'restore.settings-lost': untriedRow(
     'warn',
     'The table has to be dropped, which deletes its quotas, its group and its permissions, and some of them cannot be read',
-    "Let the gateway's user read them; or write them down, accept it, and set them again after the restore",
+    "Let the gateway's user read them. Or write them down (`user_permission`, `list_quotas`), accept it, and set them again after the restore",
   ),
   'restore.replicated': row(
     'warn',
@@ -41,7 +41,7 @@ export const RESTORE_CODES = {
   'restore.phoenix-forgotten': row(
     'warn',
     "The restore replaces Phoenix's catalogue, and the old one may not know Phoenix tables that exist now",
-    'Accept it if they existed then, or leave the catalogue out: `"!SYSTEM.*"`',
+    'Accept it if they were there when the catalogue was kept. Or restore the other tables alone: the pattern "*" takes no catalogue',
   ),
   'phoenix.catalogue': row(
     'error',
@@ -71,3 +71,5 @@ export const RESTORE_CODES = {
 } as const satisfies Record<string, FindingRow>;
 
 export type RestoreFinding = CodedFinding<typeof RESTORE_CODES>;
+
+export const restoreFinding = createFindingMaker(RESTORE_CODES);

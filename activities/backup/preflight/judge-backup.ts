@@ -9,7 +9,7 @@ import { countMostTables } from '../../facts/plan-size.ts';
 import { isTooOld, sayTooOld } from '../../hbase/versions.ts';
 import { hasForeignDigit, judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import type { RootState } from '../roots/read-root.ts';
-import type { BackupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
+import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import { judgeInside } from '../roots/usable-root.ts';
 
 export interface BackupFacts {
@@ -39,12 +39,11 @@ export function judgeBackup(known: BackupFacts): BackupFinding[] {
 /** A set with a pattern grows by itself, so its owner must hear of the limit long before a backup is refused. */
 export function judgeGrowth(tables: PlannedBackupTable[]): BackupFinding[] {
   const most = countMostTables({ operation: 'backup', tables });
-  return findingIf(tables.length > most / 2, () => ({
-    level: 'warn',
-    code: 'tables.many',
-    message: `The backup has ${tables.length} tables. One backup can have about ${most} with such names, and one restore fewer.`,
-    fix: 'Divide the tables among several sets, for example by namespace.',
-  }));
+  return findingIf(tables.length > most / 2, () =>
+    backupFinding('tables.many', {
+      message: `The backup has ${tables.length} tables. One backup can have about ${most} with such names, and one restore fewer.`,
+    }),
+  );
 }
 
 export interface JudgedRoot extends Pick<BackupFacts, 'root' | 'place' | 'state'> {
@@ -52,31 +51,29 @@ export interface JudgedRoot extends Pick<BackupFacts, 'root' | 'place' | 'state'
 }
 
 export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFinding[] {
-  const about = { level: 'error', cluster: request.cluster } as const;
+  const about = { cluster: request.cluster };
   const others = state.clusterIds.filter((id) => id !== place.clusterId);
   return [
     ...judgeInside(root, place, state.hbaseRoot),
     ...judgeRights({ root, place, state }),
-    ...findingIf(state.unwritable !== undefined, () => ({
-      ...about,
-      code: 'root.unwritable',
-      message: `${root.uri} cannot be written from ${place.name}: ${state.unwritable ?? ''}`,
-      fix: 'Check scheme, host, port and the rights of the gateway user.',
-    })),
-    ...findingIf((state.freeBytes ?? Infinity) < FULL_BYTES, () => ({
-      ...about,
-      code: 'root.full',
-      message: `${root.uri} has ${state.freeBytes} bytes left.`,
-      fix: 'Free space, or expire backups: `temporal-hbase backup expire`.',
-    })),
-    ...findingIf(
-      others.length > 0 && state.clusterIds.length > 0 && !state.clusterIds.includes(place.clusterId),
-      () => ({
+    ...findingIf(state.unwritable !== undefined, () =>
+      backupFinding('root.unwritable', {
+        ...about,
+        message: `${root.uri} cannot be written from ${place.name}: ${state.unwritable ?? ''}`,
+      }),
+    ),
+    ...findingIf((state.freeBytes ?? Infinity) < FULL_BYTES, () =>
+      backupFinding('root.full', {
+        ...about,
+        message: `${root.uri} has ${state.freeBytes} bytes left.`,
+        fix: 'Free space, or expire backups: `temporal-hbase backup expire`.',
+      }),
+    ),
+    ...findingIf(others.length > 0 && state.clusterIds.length > 0 && !state.clusterIds.includes(place.clusterId), () =>
+      backupFinding('root.other-cluster', {
         ...about,
         level: request.allowOtherCluster ? 'info' : 'error',
-        code: 'root.other-cluster',
         message: `${root.uri} holds backups of cluster ${others.join(', ')}; this one is ${place.clusterId}.`,
-        fix: 'Use a separate root, or set "allowOtherCluster": true.',
       }),
     ),
   ];
@@ -95,7 +92,7 @@ function judgeRights({ root, place, state: { rights } }: Omit<JudgedRoot, 'reque
         message: `${root.uri} can be listed or read without a login, at least from the gateway of ${place.name}.`,
         fix: `Block public access to the bucket, and let its policy name the users of the clusters: see docs/security.md. ${NOT_TRIED}`,
       };
-  return [{ level: 'info', cluster: place.name, code: 'root.open', ...said }];
+  return [backupFinding('root.open', { cluster: place.name, ...said })];
 }
 
 interface JudgedCopyRoot extends Pick<JudgedRoot, 'place' | 'state'> {
@@ -108,13 +105,12 @@ export function judgeCopyRoot({ from, into, place, state }: JudgedCopyRoot): Bac
   const request = { cluster: place.name, allowOtherCluster: true };
   return [
     ...judgeRoot({ request, root: into, place, state }).filter(({ code }) => code !== 'root.other-cluster'),
-    ...findingIf(overlaps(from.uri, into.uri), () => ({
-      code: 'root.overlaps',
-      level: 'error',
-      cluster: place.name,
-      message: `${into.uri} and ${from.uri} are one folder, or one is inside the other: what destroys one destroys both.`,
-      fix: 'Use a root on another storage.',
-    })),
+    ...findingIf(overlaps(from.uri, into.uri), () =>
+      backupFinding('root.overlaps', {
+        cluster: place.name,
+        message: `${into.uri} and ${from.uri} are one folder, or one is inside the other: what destroys one destroys both.`,
+      }),
+    ),
   ];
 }
 
@@ -124,38 +120,35 @@ function overlaps(a: string, b: string): boolean {
 
 function judgeCluster({ request: { cluster }, facts }: BackupFacts): BackupFinding[] {
   return [
-    ...findingIf(isTooOld(facts.version), () => ({
-      level: 'error',
-      cluster,
-      code: 'cluster.too-old',
-      message: sayTooOld(cluster, facts.version),
-      fix: `Upgrade ${cluster} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
-    })),
-    ...findingIf(facts.settings['hbase.snapshot.enabled'] === 'false', () => ({
-      level: 'error',
-      cluster,
-      code: 'snapshot.disabled',
-      message: `hbase.snapshot.enabled is false on ${cluster}.`,
-      fix: 'Set it to true and restart the master.',
-    })),
-    ...findingIf(isHBaseBackupOn(facts), () => ({
-      level: 'info',
-      cluster,
-      code: 'cluster.hbase-backup',
-      message: `${cluster} has HBase's own backup configured: its tables, sessions and WALs are left alone.`,
-      fix: 'Nothing to do: both can be used side by side.',
-    })),
+    ...findingIf(isTooOld(facts.version), () =>
+      backupFinding('cluster.too-old', {
+        cluster,
+        message: sayTooOld(cluster, facts.version),
+        fix: `Upgrade ${cluster} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
+      }),
+    ),
+    ...findingIf(facts.settings['hbase.snapshot.enabled'] === 'false', () =>
+      backupFinding('snapshot.disabled', {
+        cluster,
+        message: `hbase.snapshot.enabled is false on ${cluster}.`,
+      }),
+    ),
+    ...findingIf(isHBaseBackupOn(facts), () =>
+      backupFinding('cluster.hbase-backup', {
+        cluster,
+        message: `${cluster} has HBase's own backup configured: its tables, sessions and WALs are left alone.`,
+      }),
+    ),
   ];
 }
 
 function judgeSkipped({ request: { cluster }, skipped }: BackupFacts): BackupFinding[] {
-  return findingIf(skipped.length > 0, () => ({
-    level: 'warn',
-    cluster,
-    code: 'tables.phoenix-left-out',
-    message: `${skipped.join(', ')} of ${cluster} are left out: Phoenix's catalogue, tables and indexes only work together, and others come back as plain HBase tables.`,
-    fix: 'Add them to "tables"; "SYSTEM.*" (with namespace mapping "SYSTEM:*") names the catalogue. "!SYSTEM.*" leaves it out without this warning.',
-  }));
+  return findingIf(skipped.length > 0, () =>
+    backupFinding('tables.phoenix-left-out', {
+      cluster,
+      message: `${skipped.join(', ')} of ${cluster} are left out: Phoenix's catalogue, tables and indexes only work together, and others come back as plain HBase tables.`,
+    }),
+  );
 }
 
 function judgeTable(
@@ -164,36 +157,34 @@ function judgeTable(
 ): BackupFinding[] {
   const about = { cluster: request.cluster, table };
   return [
-    ...findingIf(readOnly && enabled, () => ({
-      ...about,
-      level: 'info',
-      code: 'table.read-only',
-      message: `${table} is READONLY: its files are taken as they are, without a flush. It is left out while a migration uses it.`,
-      fix: 'Nothing to do. If a finished migration made it READONLY: `temporal-hbase unfence`.',
-    })),
-    ...findingIf(
-      families.some(({ mob }) => mob),
-      () => ({
+    ...findingIf(readOnly && enabled, () =>
+      backupFinding('table.read-only', {
         ...about,
-        level: 'warn',
-        code: 'table.mob',
-        message: `${table} has a family for MOB files, whose export was never tested: its backup fails as soon as it has such files.`,
-        fix: `Leave it out with "!${table}", and back it up with another tool.`,
+        message: `${table} is READONLY: its files are taken as they are, without a flush. It is left out while a migration uses it.`,
       }),
     ),
-    ...findingIf(hasForeignDigit(table), () => ({
-      ...about,
-      level: 'warn',
-      code: 'table.name-digits',
-      message: `${table} has digits in its name that are not 0 to 9: HBase cannot take a snapshot of it, so its backup fails.`,
-      fix: 'Use a chain of exports for it: `temporal-hbase backup export`.',
-    })),
-    ...findingIf(judgeCloneName({ table }, facts) === 'too-long', () => ({
-      ...about,
-      level: 'warn',
-      code: 'table.name-too-long',
-      message: `${table} ${sayTooLong(table)}. It is backed up, but no backup of it can be restored.`,
-      fix: 'Use a chain of exports for it: `temporal-hbase backup export` brings rows back under any name.',
-    })),
+    ...findingIf(
+      families.some(({ mob }) => mob),
+      () =>
+        backupFinding('table.mob', {
+          ...about,
+          message: `${table} has a family for MOB files, whose export was never tested: its backup fails as soon as it has such files.`,
+          fix: `Leave it out with "!${table}", and back it up with another tool.`,
+        }),
+    ),
+    ...findingIf(hasForeignDigit(table), () =>
+      backupFinding('table.name-digits', {
+        ...about,
+        message: `${table} has digits in its name that are not 0 to 9: HBase cannot take a snapshot of it, so its backup fails.`,
+      }),
+    ),
+    ...findingIf(judgeCloneName({ table }, facts) === 'too-long', () =>
+      backupFinding('table.name-too-long', {
+        ...about,
+        level: 'warn',
+        message: `${table} ${sayTooLong(table)}. It is backed up, but no backup of it can be restored.`,
+        fix: 'Use a chain of exports for it: `temporal-hbase backup export` brings rows back under any name.',
+      }),
+    ),
   ];
 }

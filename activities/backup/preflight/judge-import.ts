@@ -9,7 +9,7 @@ import { findingIf } from '../../facts/facts.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
 import type { SchemaDoubts } from '../../facts/table-classes.ts';
 import { findUncarried, judgeNewSchemas, toNewSchema } from '../../restoring/recreate-table.ts';
-import type { BackupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
+import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 
 export interface ImportedTableFacts {
   as: TableName;
@@ -53,47 +53,42 @@ function judgeExisting({ as, exported, found }: ImportedTableFacts, known: Impor
   const there = new Set(found.families.map(({ name }) => name));
   const missing = namesOf(exported, known).filter((name) => !there.has(name));
   return [
-    ...findingIf(found.hasRows && !request.intoExisting, () => ({
-      ...about,
-      code: 'import.has-data',
-      level: 'error',
-      message: `${as} on ${cluster} holds data.`,
-      fix: 'Give other names with "as", or set "intoExisting": true. Then the imported cells stay, even if the run fails.',
-    })),
-    ...findingIf(!found.enabled || found.readOnly, () => ({
-      ...about,
-      code: 'import.not-writable',
-      level: 'error',
-      message: `${as} on ${cluster} is ${found.enabled ? 'READONLY' : 'disabled'}.`,
-      fix: 'Make it writable, or give other names with "as".',
-    })),
-    ...findingIf(missing.length > 0, () => ({
-      ...about,
-      code: 'import.family',
-      level: 'error',
-      message: `${as} on ${cluster} has no family ${missing.join(', ')}.`,
-      fix: 'Add it, or give other names with "as".',
-    })),
-    ...findingIf(true, () => ({
-      ...about,
-      code: 'import.exists',
-      level: 'info',
-      message: `${as} exists: newer cells and delete markers in it hide what is imported, since timestamps are kept.`,
-      fix: 'If it should hold exactly what was exported, drop it first or give other names with "as".',
-    })),
+    ...findingIf(found.hasRows && !request.intoExisting, () =>
+      backupFinding('import.has-data', {
+        ...about,
+        message: `${as} on ${cluster} holds data.`,
+      }),
+    ),
+    ...findingIf(!found.enabled || found.readOnly, () =>
+      backupFinding('import.not-writable', {
+        ...about,
+        message: `${as} on ${cluster} is ${found.enabled ? 'READONLY' : 'disabled'}.`,
+      }),
+    ),
+    ...findingIf(missing.length > 0, () =>
+      backupFinding('import.family', {
+        ...about,
+        message: `${as} on ${cluster} has no family ${missing.join(', ')}.`,
+      }),
+    ),
+    ...findingIf(true, () =>
+      backupFinding('import.exists', {
+        ...about,
+        message: `${as} exists: newer cells and delete markers in it hide what is imported, since timestamps are kept.`,
+      }),
+    ),
   ];
 }
 
 function judgeAbsent({ as, exported }: ImportedTableFacts, { cluster }: ImportJudgement): BackupFinding[] {
   const uncarried = findUncarried(exported);
-  return findingIf(uncarried.length > 0, () => ({
-    code: 'import.attributes',
-    level: 'info',
-    cluster,
-    table: as,
-    message: `${as} is created without these settings of the exported table: ${uncarried.join(', ')}.`,
-    fix: 'Set them yourself afterwards if you need them.',
-  }));
+  return findingIf(uncarried.length > 0, () =>
+    backupFinding('import.attributes', {
+      cluster,
+      table: as,
+      message: `${as} is created without these settings of the exported table: ${uncarried.join(', ')}.`,
+    }),
+  );
 }
 
 function namesOf({ families }: ExportedTableFile, { families: exported }: ImportJudgement): string[] {
@@ -103,12 +98,11 @@ function namesOf({ families }: ExportedTableFile, { families: exported }: Import
 
 function judgePeers({ as }: ImportedTableFacts, { facts, cluster }: ImportJudgement): BackupFinding[] {
   const peers = facts.peers.filter((peer) => doesPeerMatch(peer, as)).map(({ id }) => id);
-  return findingIf(peers.length > 0, () => ({
-    code: 'import.replicated',
-    level: 'warn',
-    cluster,
-    table: as,
-    message: `Peer ${peers.join(', ')} of ${cluster} replicates ${as}: it ships the imported cells of every family with REPLICATION_SCOPE 1.`,
-    fix: 'Take the table out of the peer, or accept it.',
-  }));
+  return findingIf(peers.length > 0, () =>
+    backupFinding('import.replicated', {
+      cluster,
+      table: as,
+      message: `Peer ${peers.join(', ')} of ${cluster} replicates ${as}: it ships the imported cells of every family with REPLICATION_SCOPE 1.`,
+    }),
+  );
 }

@@ -13,7 +13,7 @@ import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../../restoring/judge-return.ts';
 import type { NamedTable } from '../../restoring/name-restored.ts';
 import { judgeLostLimits } from '../../restoring/table-limits.ts';
-import type { BackupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
+import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
 import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
 import type { SchemaAtInstant } from '../wals/schema-at-instant.ts';
@@ -88,14 +88,13 @@ function judgeTtl(
     ({ name, ttlSeconds }) =>
       `${ageMs >= ttlSeconds * 1_000 ? 'all' : 'the older'} cells of ${name} (TTL ${formatDuration(ttlSeconds * 1_000)})`,
   );
-  return findingIf(expiring.length > 0, () => ({
-    code: 'restore.ttl',
-    level: 'info',
-    cluster,
-    table: as,
-    message: `${as} comes back as it was ${formatDuration(ageMs)} ago, so ${families.join(' and ')} have expired since.`,
-    fix: 'To see them, restore with "withoutTtl": true (--without-ttl).',
-  }));
+  return findingIf(expiring.length > 0, () =>
+    backupFinding('restore.ttl', {
+      cluster,
+      table: as,
+      message: `${as} comes back as it was ${formatDuration(ageMs)} ago, so ${families.join(' and ')} have expired since.`,
+    }),
+  );
 }
 
 function judgeSchemaDoubt(
@@ -109,22 +108,20 @@ function judgeSchemaDoubt(
     )
     .join('; ');
   return [
-    ...findingIf(schemaDoubt === 'merged', () => ({
-      code: 'restore.schema-merged',
-      level: 'info',
-      cluster,
-      table: as,
-      message: `${backedUp.table} was altered between the archive runs before and after that time, so ${as} gets the larger TTL and VERSIONS of the two (${families}). A setting that only held between them is lost.`,
-      fix: 'If needed, alter it after the restore.',
-    })),
-    ...findingIf(schemaDoubt === 'unknown', () => ({
-      code: 'restore.schema-unknown',
-      level: 'warn',
-      cluster,
-      table: as,
-      message: `${backedUp.table} may have been altered after its backup, and the archive does not say how. ${as} gets ${families}.`,
-      fix: 'If a TTL was raised, restore with "withoutTtl": true, and accept it. If VERSIONS was raised, only a later backup has the further versions.',
-    })),
+    ...findingIf(schemaDoubt === 'merged', () =>
+      backupFinding('restore.schema-merged', {
+        cluster,
+        table: as,
+        message: `${backedUp.table} was altered between the archive runs before and after that time, so ${as} gets the larger TTL and VERSIONS of the two (${families}). A setting that only held between them is lost.`,
+      }),
+    ),
+    ...findingIf(schemaDoubt === 'unknown', () =>
+      backupFinding('restore.schema-unknown', {
+        cluster,
+        table: as,
+        message: `${backedUp.table} may have been altered after its backup, and the archive does not say how. ${as} gets ${families}.`,
+      }),
+    ),
   ];
 }
 
@@ -132,48 +129,48 @@ function judgeSchemaDoubt(
 function judgeExpansion({ cluster, expansion }: RestoreFacts): BackupFinding[] {
   if (expansion === undefined) return [];
   const { uri, bytes, freeBytes } = expansion;
-  return findingIf(bytes > (freeBytes ?? Infinity), () => ({
-    level: 'error',
-    cluster,
-    code: 'root.full',
-    message: `The compressed WALs are expanded into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
-    fix: 'Free space, or choose a time that is nearer to a backup.',
-  }));
+  return findingIf(bytes > (freeBytes ?? Infinity), () =>
+    backupFinding('root.full', {
+      cluster,
+      message: `The compressed WALs are expanded into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
+      fix: 'Free space, or choose a time that is nearer to a backup.',
+    }),
+  );
 }
 
 /** Only a warning: after a disaster it may be the only cluster that there is. */
 function judgePhoenixLine({ cluster, facts, record, tables }: RestoreFacts): BackupFinding[] {
   const [then, now] = [toLine(record.cluster.version), toLine(facts.version)];
-  return findingIf(then !== now && tables.some(({ as }) => isPhoenixCatalogue(as)), () => ({
-    code: 'restore.phoenix-line',
-    level: 'warn',
-    cluster,
-    message: `Phoenix's catalogue comes from HBase ${then}, and ${cluster} runs ${now}: each line has a Phoenix of its own.`,
-    fix: `Restore to a cluster of HBase ${then}. Accept it only if the Phoenix of ${cluster} can upgrade that catalogue.`,
-  }));
+  return findingIf(then !== now && tables.some(({ as }) => isPhoenixCatalogue(as)), () =>
+    backupFinding('restore.phoenix-line', {
+      cluster,
+      message: `Phoenix's catalogue comes from HBase ${then}, and ${cluster} runs ${now}: each line has a Phoenix of its own.`,
+      fix: `Restore to a cluster of HBase ${then}. Accept it only if the Phoenix of ${cluster} can upgrade that catalogue.`,
+    }),
+  );
 }
 
 /** Consent is in the ID of the backup, or in nothing that is replaced. */
 function judgeSource({ cluster, facts, record, request, tables }: RestoreFacts): BackupFinding[] {
   const isReplaced = request.backup === undefined && tables.some(({ found }) => found !== undefined);
-  return findingIf(record.cluster.clusterId !== facts.clusterId, () => ({
-    code: 'restore.other-cluster',
-    level: isReplaced ? 'warn' : 'info',
-    cluster,
-    message: `${record.id} is a backup of ${record.cluster.name}, not of ${cluster}${isReplaced ? ', and would replace tables of it' : ''}.`,
-    fix: `If you want what ${cluster} had, restore from one of its own backups (\`temporal-hbase backup list\` shows them).`,
-  }));
+  return findingIf(record.cluster.clusterId !== facts.clusterId, () =>
+    backupFinding('restore.other-cluster', {
+      level: isReplaced ? 'warn' : 'info',
+      cluster,
+      message: `${record.id} is a backup of ${record.cluster.name}, not of ${cluster}${isReplaced ? ', and would replace tables of it' : ''}.`,
+      fix: `If you want what ${cluster} had, restore from one of its own backups (\`temporal-hbase backup list\` shows them).`,
+    }),
+  );
 }
 
 /** Nobody gets such a backup without naming it; whoever does may want it all the same. */
 function judgeDrill({ cluster, record, lastDrill }: RestoreFacts): BackupFinding[] {
-  return findingIf(lastDrill?.result === 'different', () => ({
-    code: 'restore.disproved',
-    level: 'warn',
-    cluster,
-    message: `The last drill of ${record.id}, at ${lastDrill?.finishedAt ?? ''}, found: ${lastDrill?.differences[0] ?? 'differences'}.`,
-    fix: 'Restore from another backup (`temporal-hbase backup list` shows them), or drill this one again.',
-  }));
+  return findingIf(lastDrill?.result === 'different', () =>
+    backupFinding('restore.disproved', {
+      cluster,
+      message: `The last drill of ${record.id}, at ${lastDrill?.finishedAt ?? ''}, found: ${lastDrill?.differences[0] ?? 'differences'}.`,
+    }),
+  );
 }
 
 /** A restore to a point in time drops each table that it replaces. */
@@ -227,14 +224,15 @@ function toLine(version: string): string {
 
 /** Only what comes from a snapshot links to files of another name. */
 function judgeName(table: BringInFacts['tables'][number], { cluster, facts }: BringInFacts): BackupFinding[] {
-  return findingIf(judgeCloneName(table, facts) === 'too-long', () => ({
-    code: 'table.name-too-long',
-    level: 'error',
-    cluster,
-    table: table.table,
-    message: `${table.table} ${sayTooLong(table.table)}. It cannot be restored on ${cluster}.`,
-    fix: `Restore it to a cluster whose HDFS allows longer names (dfs.namenode.fs-limits.max-component-length), and copy it from there. ${NOT_TRIED}`,
-  }));
+  return findingIf(judgeCloneName(table, facts) === 'too-long', () =>
+    backupFinding('table.name-too-long', {
+      level: 'error',
+      cluster,
+      table: table.table,
+      message: `${table.table} ${sayTooLong(table.table)}. It cannot be restored on ${cluster}.`,
+      fix: `Restore it to a cluster whose HDFS allows longer names (dfs.namenode.fs-limits.max-component-length), and copy it from there. ${NOT_TRIED}`,
+    }),
+  );
 }
 
 /** Whatever the tables come from. */
@@ -244,25 +242,23 @@ export function judgeArrival(known: ArrivalFacts): BackupFinding[] {
 
 function judgeLine({ cluster, record, facts }: BringInFacts): BackupFinding[] {
   const older = parseVersion(facts.version).major < parseVersion(record.cluster.version).major;
-  return findingIf(older, () => ({
-    code: 'restore.older-line',
-    level: 'warn',
-    cluster,
-    message: `The backup comes from HBase ${record.cluster.version}, and ${cluster} runs ${facts.version}, which may not be able to read the files.`,
-    fix: 'Restore to a cluster with the same major version, or try a drill there first: `temporal-hbase backup drill`.',
-  }));
+  return findingIf(older, () =>
+    backupFinding('restore.older-line', {
+      cluster,
+      message: `The backup comes from HBase ${record.cluster.version}, and ${cluster} runs ${facts.version}, which may not be able to read the files.`,
+    }),
+  );
 }
 
 function judgeSpace({ cluster, facts, tables }: ArrivalFacts): BackupFinding[] {
   const bytes = tables.reduce((sum, table) => sum + table.bytes, 0) * Number(facts.settings['dfs.replication'] ?? 3);
   const freeBytes = facts.freeBytes ?? Infinity;
-  return findingIf(freeBytes < bytes, () => ({
-    code: 'disk.target-full',
-    level: 'error',
-    cluster,
-    message: `${cluster} has ${formatBytes(freeBytes)} free; the tables need ${formatBytes(bytes)}.`,
-    fix: 'Free space, or restore fewer tables.',
-  }));
+  return findingIf(freeBytes < bytes, () =>
+    backupFinding('disk.target-full', {
+      cluster,
+      message: `${cluster} has ${formatBytes(freeBytes)} free; the tables need ${formatBytes(bytes)}.`,
+    }),
+  );
 }
 
 /** A codec that is missing shows when regions do not open: 2.2 and later refuse it before (HB32). */
@@ -277,29 +273,25 @@ function judgeTable(
   const codecs = [...new Set(families.map(({ compression }) => compression.toUpperCase()))];
   const special = codecs.filter((codec) => !EVERYWHERE.has(codec));
   return [
-    ...findingIf(!isOld && families.some(({ dataBlockEncoding }) => dataBlockEncoding === 'PREFIX_TREE'), () => ({
-      ...about,
-      code: 'family.prefix-tree',
-      level: 'error',
-      message: `${table} is encoded as PREFIX_TREE, which HBase 2 cannot read.`,
-      fix: `Restore it to a cluster with HBase 1.x. ${NOT_TRIED}`,
-    })),
-    ...findingIf(special.length > 0, () => ({
-      ...about,
-      code: 'restore.codec',
-      level: 'info',
-      message: `${table} needs the codec ${special.join(', ')} on every server of ${cluster}.`,
-      fix: 'To check that, run `hbase org.apache.hadoop.hbase.util.CompressionTest` there.',
-    })),
+    ...findingIf(!isOld && families.some(({ dataBlockEncoding }) => dataBlockEncoding === 'PREFIX_TREE'), () =>
+      backupFinding('family.prefix-tree', {
+        ...about,
+        message: `${table} is encoded as PREFIX_TREE, which HBase 2 cannot read.`,
+      }),
+    ),
+    ...findingIf(special.length > 0, () =>
+      backupFinding('restore.codec', {
+        ...about,
+        message: `${table} needs the codec ${special.join(', ')} on every server of ${cluster}.`,
+      }),
+    ),
     ...findingIf(
       families.some(({ attributes }) => attributes['ENCRYPTION'] !== undefined),
-      () => ({
-        ...about,
-        code: 'family.encrypted',
-        level: 'warn',
-        message: `${table} is encrypted: ${cluster} can only read it with the same master key.`,
-        fix: 'Give it the same key provider and master key.',
-      }),
+      () =>
+        backupFinding('family.encrypted', {
+          ...about,
+          message: `${table} is encrypted: ${cluster} can only read it with the same master key.`,
+        }),
     ),
   ];
 }

@@ -1,5 +1,5 @@
 import type { OperationCluster, RootRef } from '../../../workflows/contract/operation.ts';
-import type { BackupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
+import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import { createCatalogue, type RootCatalogue } from '../catalogue/create-catalogue.ts';
 import { findingIf } from '../../facts/facts.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
@@ -34,13 +34,12 @@ export async function openUsableRoot({
  */
 export function judgeInside(root: RootRef, { name, rootDir }: OperationCluster, found?: string): BackupFinding[] {
   const hbaseRoot = isInside(root.uri, rootDir) || isInside(rootDir, root.uri) ? rootDir : found;
-  return findingIf(hbaseRoot !== undefined, () => ({
-    level: 'error',
-    cluster: name,
-    code: 'root.inside-hbase',
-    message: `Of ${root.uri} and hbase.rootdir ${hbaseRoot}, one is inside the other.`,
-    fix: 'Use a folder outside of every hbase.rootdir: HBase deletes files there that it does not know.',
-  }));
+  return findingIf(hbaseRoot !== undefined, () =>
+    backupFinding('root.inside-hbase', {
+      cluster: name,
+      message: `Of ${root.uri} and hbase.rootdir ${hbaseRoot}, one is inside the other.`,
+    }),
+  );
 }
 
 /** @throws Failure `root.unusable` before anything of it is deleted. */

@@ -1,5 +1,5 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { PreflightFacts, SideFacts } from '../../facts/facts.ts';
 import { toFixState } from '../../hbase/versions.ts';
 
@@ -59,7 +59,7 @@ function toFindings({ jira, effect, fixes, losesData, when }: KnownBug, side: Si
       ? `No release of its line has the fix (first in ${fixes.join(', ')}).`
       : `Upgrade ${side.name} to ${state.fixedIn}. ${NOT_TRIED}`;
   return [
-    {
+    preflightFinding('bug.<Jira id>', {
       code: `bug.${jira}`,
       level: losesData ? 'warn' : 'info',
       cluster: side.name,
@@ -67,6 +67,6 @@ function toFindings({ jira, effect, fixes, losesData, when }: KnownBug, side: Si
       fix: losesData
         ? `${remedy} To continue anyway, accept "bug.${jira}": every cell is compared before the cutover.`
         : `${remedy} If replication stops, check this bug first.`,
-    },
+    }),
   ];
 }

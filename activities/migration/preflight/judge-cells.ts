@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 
 const CLIENT_LIMIT = 'hbase.client.keyvalue.maxsize';
@@ -14,16 +14,16 @@ export function judgeCells({ source, target, tables }: PreflightFacts): Prefligh
     const mayHold = toLimit(own ?? source.facts.settings[SERVER_LIMIT]);
     const takenBy = [target.facts.settings[CLIENT_LIMIT], own ?? target.facts.settings[SERVER_LIMIT]];
     const takes = Math.min(...takenBy.map(toLimit));
-    return findingIf(mayHold > takes, () => ({
-      code: 'cells.too-large',
-      level: 'warn',
-      table,
-      cluster: target.name,
-      message:
-        `${table} may hold cells of ${format(mayHold)} on ${source.name}, and ${target.name} takes ${format(takes)}: ` +
-        'one larger cell stops replication of every table, without an error in any status.',
-      fix: `Set ${CLIENT_LIMIT} and ${SERVER_LIMIT} on the region servers of ${target.name} as on ${source.name}, and restart them.`,
-    }));
+    return findingIf(mayHold > takes, () =>
+      preflightFinding('cells.too-large', {
+        table,
+        cluster: target.name,
+        message:
+          `${table} may hold cells of ${format(mayHold)} on ${source.name}, and ${target.name} takes ${format(takes)}: ` +
+          'one larger cell stops replication of every table, without an error in any status.',
+        fix: `Set ${CLIENT_LIMIT} and ${SERVER_LIMIT} on the region servers of ${target.name} as on ${source.name}, and restart them.`,
+      }),
+    );
   });
 }
 

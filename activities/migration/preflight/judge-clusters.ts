@@ -1,5 +1,4 @@
-import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { findWrongRoot } from '../../facts/seen-root.ts';
 import { describeNameservices, toSharedUri } from '../../hbase/nameservices.ts';
@@ -20,12 +19,11 @@ export function judgeClusters(facts: PreflightFacts): PreflightFinding[] {
 
 function judgeIdentity({ source, target }: PreflightFacts): PreflightFinding[] {
   const same = source.facts.clusterId === target.facts.clusterId;
-  return findingIf(same, () => ({
-    code: 'cluster.same-id',
-    level: 'error',
-    message: `${source.name} and ${target.name} both have the cluster id ${source.facts.clusterId}: replication drops every edit.`,
-    fix: 'If the target was made by copying folders, remove its hbase.id and restart it; else correct the clusters file.',
-  }));
+  return findingIf(same, () =>
+    preflightFinding('cluster.same-id', {
+      message: `${source.name} and ${target.name} both have the cluster id ${source.facts.clusterId}: replication drops every edit.`,
+    }),
+  );
 }
 
 /** A copy that goes to another folder than the target's root is not found there, or is the source's own snapshot. */
@@ -35,39 +33,39 @@ function judgeRoots({ source, target, copyRoot }: PreflightFacts): PreflightFind
   const fix =
     `Set overrides.rootDir of ${target.name} in the clusters file to a URI that means its root on both sides, ` +
     'such as "hdfs://<active NameNode>:8020/hbase".';
-  const about = { level: 'error', cluster: target.name, fix } as const;
+  const about = { cluster: target.name, fix };
   if (source.facts.rootDir === toSharedUri(target.facts.rootDir, { owner: target, reader: source })) {
     const message = `${source.name} and ${target.name} call their root directories by one name, ${source.facts.rootDir}: a copy would stay on ${source.name}.`;
-    return [{ code: 'cluster.same-root', message, ...about }];
+    return [preflightFinding('cluster.same-root', { message, ...about })];
   }
   const wrong = copyRoot && findWrongRoot(copyRoot, target);
   if (wrong === undefined) return [];
-  return [{ code: 'cluster.wrong-root', message: `From the gateway of ${source.name}, ${wrong}.`, ...about }];
+  return [
+    preflightFinding('cluster.wrong-root', { message: `From the gateway of ${source.name}, ${wrong}.`, ...about }),
+  ];
 }
 
 /** Gateways rarely know the NameNodes of the other cluster, and often have the same name for their own. */
 function judgeNameservice({ source, target }: PreflightFacts): PreflightFinding[] {
   const { rootDir, settings } = target.facts;
   const shared = toSharedUri(rootDir, { owner: target, reader: source });
-  return findingIf(shared !== rootDir, () => ({
-    code: 'cluster.nameservice',
-    level: 'info',
-    cluster: source.name,
-    message:
-      `The gateway of ${source.name} reaches ${rootDir} of ${target.name} as ${shared}, ` +
-      `by the NameNodes that the gateway of ${target.name} has: ${describeNameservices(settings)}.`,
-    fix: 'Nothing to do: every job and agent of the run gets these settings.',
-  }));
+  return findingIf(shared !== rootDir, () =>
+    preflightFinding('cluster.nameservice', {
+      cluster: source.name,
+      message:
+        `The gateway of ${source.name} reaches ${rootDir} of ${target.name} as ${shared}, ` +
+        `by the NameNodes that the gateway of ${target.name} has: ${describeNameservices(settings)}.`,
+    }),
+  );
 }
 
 /** Off by an explicit `false` only, on 1.x (HB23). */
 function judgeReplication({ name, facts }: SideFacts): PreflightFinding[] {
   const off = facts.settings['hbase.replication'] === 'false' && isBefore(facts.version, '2.0.0');
-  return findingIf(off, () => ({
-    code: 'replication.off',
-    level: 'error',
-    cluster: name,
-    message: `${name} has hbase.replication=false: peers ship nothing, silently.`,
-    fix: `Remove the setting and restart the region servers. ${NOT_TRIED}`,
-  }));
+  return findingIf(off, () =>
+    preflightFinding('replication.off', {
+      cluster: name,
+      message: `${name} has hbase.replication=false: peers ship nothing, silently.`,
+    }),
+  );
 }

@@ -1,5 +1,5 @@
 import { chooseCompareMethod } from '../../../workflows/contract/comparing/compare-tables.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
@@ -15,16 +15,15 @@ const READ_BYTES_PER_SECOND = 100 * 1_024 ** 2;
 /** WALs have the writes of all tables, and one agent reads them for bulk loads and for touched rows. */
 function judgeWalReading({ source, target }: PreflightFacts): PreflightFinding[] {
   return [source, target].flatMap(({ name, wals: { bytesPerSecond } }) =>
-    findingIf(bytesPerSecond > READ_BYTES_PER_SECOND, () => ({
-      code: 'wal.read-limit',
-      level: 'warn',
-      cluster: name,
-      message:
-        `${name} writes ${formatBytes(bytesPerSecond)} of WALs per second, and one core of its gateway reads about ` +
-        `${formatBytes(READ_BYTES_PER_SECOND)}. If the gateway falls behind, bulk loads are seen late, and the compare ` +
-        'before the cutover takes longer than `maxWritePause`.',
-      fix: 'Give the gateway several free cores and a link of more than 1 Gbit/s, and cut over when less is written.',
-    })),
+    findingIf(bytesPerSecond > READ_BYTES_PER_SECOND, () =>
+      preflightFinding('wal.read-limit', {
+        cluster: name,
+        message:
+          `${name} writes ${formatBytes(bytesPerSecond)} of WALs per second, and one core of its gateway reads about ` +
+          `${formatBytes(READ_BYTES_PER_SECOND)}. If the gateway falls behind, bulk loads are seen late, and the compare ` +
+          'before the cutover takes longer than `maxWritePause`.',
+      }),
+    ),
   );
 }
 
@@ -33,24 +32,24 @@ function judgeEngines({ request, source, target, tables }: PreflightFacts): Pref
   const large = tables.filter((table) => chooseCompareMethod(request.verify, table.source) === 'jobs');
   const bytes = large.reduce((sum, table) => sum + table.source.sizeBytes, 0);
   return [source, target].flatMap(({ name, facts }) =>
-    findingIf(large.length > 0 && !isYarn(facts), () => ({
-      code: 'compare.one-process',
-      level: 'info',
-      cluster: name,
-      message: `MapReduce of ${name} is local: one process on its gateway reads ${large.map(({ table }) => table).join(', ')} (${formatBytes(bytes)}) to prove the copy.`,
-      fix: 'If that takes too long, set mapreduce.framework.name=yarn in the mapred-site.xml of the gateway.',
-    })),
+    findingIf(large.length > 0 && !isYarn(facts), () =>
+      preflightFinding('compare.one-process', {
+        cluster: name,
+        message: `MapReduce of ${name} is local: one process on its gateway reads ${large.map(({ table }) => table).join(', ')} (${formatBytes(bytes)}) to prove the copy.`,
+        fix: 'If that takes too long, set mapreduce.framework.name=yarn in the mapred-site.xml of the gateway.',
+      }),
+    ),
   );
 }
 
 /** Jobs compare cells, so rows are always counted by the agents. */
 function judgeCounting({ request: { verify }, source, tables }: PreflightFacts): PreflightFinding[] {
   const large = tables.filter((table) => chooseCompareMethod({ ...verify, level: 'cells' }, table.source) === 'jobs');
-  return findingIf(verify.level === 'rows' && large.length > 0, () => ({
-    code: 'compare.one-process',
-    level: 'info',
-    cluster: source.name,
-    message: `With "level": "rows", one process on each gateway reads ${large.map(({ table }) => table).join(', ')}, also where there is YARN.`,
-    fix: 'Use "level": "cells": jobs read large tables then, and it proves more.',
-  }));
+  return findingIf(verify.level === 'rows' && large.length > 0, () =>
+    preflightFinding('compare.one-process', {
+      cluster: source.name,
+      message: `With "level": "rows", one process on each gateway reads ${large.map(({ table }) => table).join(', ')}, also where there is YARN.`,
+      fix: 'Use "level": "cells": jobs read large tables then, and it proves more.',
+    }),
+  );
 }

@@ -1,5 +1,8 @@
-import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import {
+  type PREFLIGHT_CODES,
+  type PreflightFinding,
+  preflightFinding,
+} from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 import { isBefore } from '../../hbase/versions.ts';
@@ -25,14 +28,14 @@ function judgeKey(
 ): PreflightFinding[] {
   const [needed] = surroundings.source.masterKeys ?? [];
   const isMissing = needed !== undefined && surroundings.target.masterKeys?.includes(needed) === false;
-  return findingIf(isMissing && [...found.families, ...leftOut].some(({ encryption }) => Boolean(encryption)), () => ({
-    code: 'family.other-key',
-    level: 'error',
-    table,
-    cluster: target.name,
-    message: `${table} is encrypted, and ${target.name} has another master key than ${source.name}: it cannot read the files.`,
-    fix: `Add the master key of ${source.name} to the keystore of ${target.name}, as hbase.crypto.master.alternate.key.name, on its servers and its gateway.`,
-  }));
+  return findingIf(isMissing && [...found.families, ...leftOut].some(({ encryption }) => Boolean(encryption)), () =>
+    preflightFinding('family.other-key', {
+      table,
+      cluster: target.name,
+      message: `${table} is encrypted, and ${target.name} has another master key than ${source.name}: it cannot read the files.`,
+      fix: `Add the master key of ${source.name} to the keystore of ${target.name}, as hbase.crypto.master.alternate.key.name, on its servers and its gateway.`,
+    }),
+  );
 }
 
 /** Judges a table of which only some families are migrated. */
@@ -42,22 +45,22 @@ function judgeChoice({ table, source: found, leftOut }: TableFacts, { request, s
   const unknown = request.families?.[table]?.filter((name) => !names.includes(name)) ?? [];
   const place = { table, cluster: source.name };
   return [
-    ...unknown.map((name): PreflightFinding => ({
-      code: 'family.unknown',
-      level: 'error',
-      message: `${table} on ${source.name} has no column family ${name}. It has ${[...names, staying].filter(Boolean).join(', ')}.`,
-      fix: `Correct "families" of ${table} in the request.`,
-      ...place,
-    })),
-    ...findingIf(leftOut.length > 0 && unknown.length === 0, () => ({
-      code: 'family.left-out',
-      level: 'warn',
-      message:
-        `Of ${table} only ${names.join(', ')} is migrated; ${staying} stays on ${source.name}. Its files are copied to ` +
-        `${target.name} too: its table has them until the restore has ended, and a snapshot until the run has ended. After the cutover ${source.name} refuses writes to all families of ${table}.`,
-      fix: `If clients still write to ${staying}, run \`temporal-hbase unfence\` after the cutover, when no one writes to ${names.join(', ')} on ${source.name} any more.`,
-      ...place,
-    })),
+    ...unknown.map((name): PreflightFinding =>
+      preflightFinding('family.unknown', {
+        message: `${table} on ${source.name} has no column family ${name}. It has ${[...names, staying].filter(Boolean).join(', ')}.`,
+        fix: `Correct "families" of ${table} in the request.`,
+        ...place,
+      }),
+    ),
+    ...findingIf(leftOut.length > 0 && unknown.length === 0, () =>
+      preflightFinding('family.left-out', {
+        message:
+          `Of ${table} only ${names.join(', ')} is migrated; ${staying} stays on ${source.name}. Its files are copied to ` +
+          `${target.name} too: its table has them until the restore has ended, and a snapshot until the run has ended. After the cutover ${source.name} refuses writes to all families of ${table}.`,
+        fix: `If clients still write to ${staying}, run \`temporal-hbase unfence\` after the cutover, when no one writes to ${names.join(', ')} on ${source.name} any more.`,
+        ...place,
+      }),
+    ),
   ];
 }
 
@@ -67,49 +70,37 @@ interface Context {
 }
 
 interface Rule {
-  code: PreflightFinding['code'];
-  level: PreflightFinding['level'];
+  code: Extract<keyof typeof PREFLIGHT_CODES, `family.${string}`>;
   applies: (family: FamilyDescription, context: Context) => boolean;
   message: string;
-  fix: string;
 }
 
 const RULES: Rule[] = [
   {
     code: 'family.prefix-tree',
-    level: 'error',
     applies: ({ dataBlockEncoding }, { targetVersion }) =>
       dataBlockEncoding === 'PREFIX_TREE' && !isBefore(targetVersion, '2.0.0'),
     message: 'is encoded as PREFIX_TREE, which HBase 2 cannot read',
-    fix: `Change DATA_BLOCK_ENCODING and run a major compaction on the source first. ${NOT_TRIED}`,
   },
   {
     code: 'family.mob',
-    level: 'error',
     applies: ({ mob }) => mob,
     message: 'is a MOB family: exporting its files was never tested',
-    fix: 'Leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values.',
   },
   {
     code: 'family.new-version-behavior',
-    level: 'error',
     applies: ({ attributes }) => attributes['NEW_VERSION_BEHAVIOR']?.toLowerCase() === 'true',
     message: 'has NEW_VERSION_BEHAVIOR: what is visible depends on sequence ids, which replication does not keep',
-    fix: 'Leave the table out. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells.',
   },
   {
     code: 'family.encrypted',
-    level: 'warn',
     applies: ({ encryption }) => encryption !== undefined && encryption !== null && encryption !== '',
     message: 'is encrypted: the target can only read its files with the same master key',
-    fix: 'Give the target the same key provider and master key.',
   },
   {
     code: 'family.keep-deleted-cells',
-    level: 'info',
     applies: ({ keepDeletedCells }) => keepDeletedCells !== 'FALSE' && keepDeletedCells !== '',
     message: 'keeps deleted cells, which the compare does not see',
-    fix: 'Nothing to do; these cells are copied too.',
   },
 ];
 
@@ -117,14 +108,13 @@ function judgeFamily(
   { table, family }: { table: string; family: FamilyDescription },
   context: Context,
 ): PreflightFinding[] {
-  return RULES.flatMap(({ code, level, applies, message, fix }) =>
-    findingIf(applies(family, context), () => ({
-      code,
-      level,
-      table,
-      cluster: context.cluster,
-      message: `${table}, family ${family.name}, ${message}.`,
-      fix,
-    })),
+  return RULES.flatMap(({ code, applies, message }) =>
+    findingIf(applies(family, context), () =>
+      preflightFinding(code, {
+        table,
+        cluster: context.cluster,
+        message: `${table}, family ${family.name}, ${message}.`,
+      }),
+    ),
   );
 }

@@ -1,6 +1,6 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { CarriedGrant } from '../../../workflows/contract/migration/plan.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { isSameGrant } from '../../restoring/table-limits.ts';
 
@@ -34,44 +34,42 @@ export function judgeGrants(facts: PreflightFacts): PreflightFinding[] {
   return [
     ...judgeRanger([source, target], isCarried),
     ...(isCarried ? judgeCarriable(facts) : []),
-    ...findingIf(carried.length > 0, () => ({
-      code: 'acl.carried',
-      level: 'info',
-      cluster: target.name,
-      message: `${target.name} gets permissions of ${source.name}: ${list(carried)}. ${CELLS}`,
-      fix: 'Nothing to do.',
-    })),
-    ...findingIf(others.length > 0, () => ({
-      code: 'acl.not-carried',
-      level: 'warn',
-      cluster: source.name,
-      message: `${source.name} has permissions that ${target.name} lacks, and does not get: ${list(others)}. ${CELLS}`,
-      fix: `${isCarried ? 'Grant' : 'Add "carry": ["acls"], or grant'} them on the target before the cutover (\`user_permission\` lists them).`,
-    })),
+    ...findingIf(carried.length > 0, () =>
+      preflightFinding('acl.carried', {
+        cluster: target.name,
+        message: `${target.name} gets permissions of ${source.name}: ${list(carried)}. ${CELLS}`,
+      }),
+    ),
+    ...findingIf(others.length > 0, () =>
+      preflightFinding('acl.not-carried', {
+        cluster: source.name,
+        message: `${source.name} has permissions that ${target.name} lacks, and does not get: ${list(others)}. ${CELLS}`,
+        fix: `${isCarried ? 'Grant' : 'Add "carry": ["acls"], or grant'} them on the target before the cutover (\`user_permission\` lists them).`,
+      }),
+    ),
   ];
 }
 
 function judgeCarriable({ source, target, surroundings }: PreflightFacts): PreflightFinding[] {
-  const fix = 'Correct it, or leave "acls" out of "carry".';
-  const about = { code: 'acl.off', level: 'error', fix } as const;
   const sides = [
     { name: source.name, unread: surroundings.source.unread },
     { name: target.name, unread: surroundings.target.unread },
   ];
   return [
-    ...findingIf(!surroundings.target.hasGrants, () => ({
-      ...about,
-      cluster: target.name,
-      message: `${target.name} asks no one for permissions (hbase.security.authorization), so none can be carried there.`,
-    })),
+    ...findingIf(!surroundings.target.hasGrants, () =>
+      preflightFinding('acl.off', {
+        cluster: target.name,
+        message: `${target.name} asks no one for permissions (hbase.security.authorization), so none can be carried there.`,
+      }),
+    ),
     ...sides.flatMap(({ name, unread }) =>
       findingIf(
         unread.some(({ what }) => what === 'permissions'),
-        () => ({
-          ...about,
-          cluster: name,
-          message: `The user of the gateway cannot read the permissions on ${name}, in the table hbase:acl.`,
-        }),
+        () =>
+          preflightFinding('acl.off', {
+            cluster: name,
+            message: `The user of the gateway cannot read the permissions on ${name}, in the table hbase:acl.`,
+          }),
       ),
     ),
   ];
@@ -79,13 +77,14 @@ function judgeCarriable({ source, target, surroundings }: PreflightFacts): Prefl
 
 function judgeRanger(sides: SideFacts[], isCarried: boolean): PreflightFinding[] {
   return sides.flatMap(({ name, facts: { settings } }) =>
-    findingIf(/ranger/i.test(settings['hbase.coprocessor.master.classes'] ?? ''), () => ({
-      code: 'acl.ranger',
-      level: isCarried ? 'error' : 'warn',
-      cluster: name,
-      message: `On ${name} Apache Ranger decides who may do what. Its policies are not in HBase: they are neither compared nor carried.`,
-      fix: `Define policies for these tables on the target before the cutover${isCarried ? ', and leave "acls" out of "carry"' : ''}. ${NOT_TRIED}`,
-    })),
+    findingIf(/ranger/i.test(settings['hbase.coprocessor.master.classes'] ?? ''), () =>
+      preflightFinding('acl.ranger', {
+        level: isCarried ? 'error' : 'warn',
+        cluster: name,
+        message: `On ${name} Apache Ranger decides who may do what. Its policies are not in HBase: they are neither compared nor carried.`,
+        fix: `Define policies for these tables on the target before the cutover${isCarried ? ', and leave "acls" out of "carry"' : ''}. ${NOT_TRIED}`,
+      }),
+    ),
   );
 }
 

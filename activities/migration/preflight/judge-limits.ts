@@ -1,5 +1,5 @@
 import type { CarriedLimits } from '../../../workflows/contract/migration/plan.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { splitTableName } from '../../../workflows/contract/names.ts';
 import { findCarriedGrants } from './judge-grants.ts';
@@ -46,34 +46,32 @@ function judgeQuotas(facts: PreflightFacts): PreflightFinding[] {
   const what = lacking.map(({ subject, text }) => `${subject}: ${text}`).join('; ');
   const onTarget = [...new Set(surroundings.target.quotas.map(({ subject }) => subject))];
   return [
-    ...findingIf(lacking.length > 0 && !isCarried, () => ({
-      code: 'quota.not-carried',
-      level: 'info',
-      cluster: source.name,
-      message: `${source.name} has quotas that ${target.name} lacks: ${what}.`,
-      fix: `Add "carry": ["quotas"], or set them by \`set_quota\` on ${target.name} after the cutover.`,
-    })),
-    ...findingIf(lacking.length > 0 && isCarried && surroundings.target.hasQuotas, () => ({
-      code: 'quota.carried',
-      level: 'info',
-      cluster: target.name,
-      message: `After the cutover ${target.name} gets the quotas of ${source.name}: ${what}.`,
-      fix: 'Nothing to do.',
-    })),
-    ...findingIf(lacking.length > 0 && isCarried && !surroundings.target.hasQuotas, () => ({
-      code: 'quota.off',
-      level: 'error',
-      cluster: target.name,
-      message: `${target.name} cannot have the quotas that this migration is to carry: hbase.quota.enabled is off.`,
-      fix: `Set hbase.quota.enabled=true on ${target.name} and restart its master and region servers, or leave "quotas" out of "carry".`,
-    })),
-    ...findingIf(onTarget.length > 0, () => ({
-      code: 'quota.on-target',
-      level: 'warn',
-      cluster: target.name,
-      message: `${target.name} has quotas on ${onTarget.join(', ')}: they can refuse the restore, or slow replication until it never catches up.`,
-      fix: 'Remove them until the migration is done, or make sure that they are large enough.',
-    })),
+    ...findingIf(lacking.length > 0 && !isCarried, () =>
+      preflightFinding('quota.not-carried', {
+        cluster: source.name,
+        message: `${source.name} has quotas that ${target.name} lacks: ${what}.`,
+        fix: `Add "carry": ["quotas"], or set them by \`set_quota\` on ${target.name} after the cutover.`,
+      }),
+    ),
+    ...findingIf(lacking.length > 0 && isCarried && surroundings.target.hasQuotas, () =>
+      preflightFinding('quota.carried', {
+        cluster: target.name,
+        message: `After the cutover ${target.name} gets the quotas of ${source.name}: ${what}.`,
+      }),
+    ),
+    ...findingIf(lacking.length > 0 && isCarried && !surroundings.target.hasQuotas, () =>
+      preflightFinding('quota.off', {
+        cluster: target.name,
+        message: `${target.name} cannot have the quotas that this migration is to carry: hbase.quota.enabled is off.`,
+        fix: `Set hbase.quota.enabled=true on ${target.name} and restart its master and region servers, or leave "quotas" out of "carry".`,
+      }),
+    ),
+    ...findingIf(onTarget.length > 0, () =>
+      preflightFinding('quota.on-target', {
+        cluster: target.name,
+        message: `${target.name} has quotas on ${onTarget.join(', ')}: they can refuse the restore, or slow replication until it never catches up.`,
+      }),
+    ),
   ];
 }
 
@@ -96,23 +94,19 @@ function judgeGroups(facts: PreflightFacts): PreflightFinding[] {
     const adding = `add_rsgroup '${group}'; move_servers_rsgroup '${group}', ['<host>:<port>']`;
     if (isCarried && !isThere)
       return [
-        {
-          code: 'group.missing',
-          level: 'error',
+        preflightFinding('group.missing', {
           cluster: target.name,
           message: `${onSource}, and ${target.name} has no such group with a server in it.`,
           fix: `On ${target.name}: ${adding}. Or leave "groups" out of "carry".`,
-        },
+        }),
       ];
     const moving = `Add "carry": ["groups"], or after the cutover on ${target.name}: move_tables_rsgroup '${group}', [${names}]`;
     return [
-      {
-        code: isCarried ? 'group.carried' : 'group.not-carried',
-        level: 'info',
+      preflightFinding(isCarried ? 'group.carried' : 'group.not-carried', {
         cluster: target.name,
         message: isCarried ? `${onSource}: they come into the same group on ${target.name}.` : `${onSource}.`,
         fix: isCarried ? 'Nothing to do.' : isThere ? `${moving}.` : `If ${target.name} is to have it too: ${adding}.`,
-      },
+      }),
     ];
   });
 }

@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { PeerInfo } from '../../hbase/cluster.ts';
 import { doesPeerMatch } from '../../hbase/peer-match.ts';
 import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
@@ -36,27 +36,25 @@ export function judgeMarker(facts: PreflightFacts): PreflightFinding[] {
 
 function judgeGrouped(facts: PreflightFacts): PreflightFinding[] {
   const grouped = listGrouped(facts);
-  return findingIf(grouped.length > 0, () => ({
-    code: 'marker.groups',
-    level: 'info',
-    cluster: grouped[0] ?? '',
-    message:
-      `${grouped.join(' and ')} ${grouped.length > 1 ? 'have' : 'has'} region server groups, so this run creates no marker table: ` +
-      'the replication queues prove that all writes have arrived, and clocks are taken from the last reports of the servers.',
-    fix: 'Nothing to do.',
-  }));
+  return findingIf(grouped.length > 0, () =>
+    preflightFinding('marker.groups', {
+      cluster: grouped[0] ?? '',
+      message:
+        `${grouped.join(' and ')} ${grouped.length > 1 ? 'have' : 'has'} region server groups, so this run creates no marker table: ` +
+        'the replication queues prove that all writes have arrived, and clocks are taken from the last reports of the servers.',
+    }),
+  );
 }
 
 function judgeTakers(facts: PreflightFacts): PreflightFinding[] {
   const takers = findMarkerTakers(facts);
   const named = takers.map(({ on, peer }) => `${peer.id} of ${on}`).join(', ');
-  return findingIf(takers.length > 0, () => ({
-    code: 'marker.left-out',
-    level: 'info',
-    cluster: facts.source.name,
-    message:
-      `Peer ${named} ships every new table of the namespace default, so this run creates no marker table: ` +
-      'the replication queues prove that all writes have arrived, and clocks are taken from the last reports of the servers.',
-    fix: 'Nothing to do. The write pause can be a few seconds longer, since the reports are up to hbase.regionserver.msginterval old.',
-  }));
+  return findingIf(takers.length > 0, () =>
+    preflightFinding('marker.left-out', {
+      cluster: facts.source.name,
+      message:
+        `Peer ${named} ships every new table of the namespace default, so this run creates no marker table: ` +
+        'the replication queues prove that all writes have arrived, and clocks are taken from the last reports of the servers.',
+    }),
+  );
 }

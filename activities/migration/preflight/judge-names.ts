@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { hasForeignDigit, judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 
@@ -7,32 +7,32 @@ export function judgeNames({ tables, source, target }: PreflightFacts): Prefligh
   return tables.flatMap(({ table }) => {
     const fit = judgeCloneName({ table }, target.facts);
     return [
-      ...findingIf(hasForeignDigit(table), () => ({
-        code: 'table.name-digits',
-        level: 'error',
-        table,
-        cluster: source.name,
-        message: `${table} has digits in its name that are not 0 to 9: HBase cannot take a snapshot of it.`,
-        fix: formatCopy(table, 'another'),
-      })),
-      ...findingIf(fit === 'too-long', () => ({
-        code: 'table.name-too-long',
-        level: 'error',
-        table,
-        cluster: target.name,
-        message: `${table} ${sayTooLong(table)}. It cannot be restored on ${target.name}.`,
-        fix: formatCopy(table, 'a shorter'),
-      })),
-      ...findingIf(fit === 'tight', () => ({
-        code: 'table.name-long',
-        level: 'warn',
-        table,
-        cluster: target.name,
-        message:
-          `${table} has a name of ${Buffer.byteLength(table)} bytes: on ${target.name} its regions cannot be split before a ` +
-          'major compaction, and files that were bulk loaded may have names too long to link to.',
-        fix: `Run \`major_compact '${table}'\` on the source first if it was bulk loaded, and on ${target.name} after the cutover.`,
-      })),
+      ...findingIf(hasForeignDigit(table), () =>
+        preflightFinding('table.name-digits', {
+          table,
+          cluster: source.name,
+          message: `${table} has digits in its name that are not 0 to 9: HBase cannot take a snapshot of it.`,
+          fix: formatCopy(table, 'another'),
+        }),
+      ),
+      ...findingIf(fit === 'too-long', () =>
+        preflightFinding('table.name-too-long', {
+          table,
+          cluster: target.name,
+          message: `${table} ${sayTooLong(table)}. It cannot be restored on ${target.name}.`,
+          fix: formatCopy(table, 'a shorter'),
+        }),
+      ),
+      ...findingIf(fit === 'tight', () =>
+        preflightFinding('table.name-long', {
+          table,
+          cluster: target.name,
+          message:
+            `${table} has a name of ${Buffer.byteLength(table)} bytes: on ${target.name} its regions cannot be split before a ` +
+            'major compaction, and files that were bulk loaded may have names too long to link to.',
+          fix: `Run \`major_compact '${table}'\` on the source first if it was bulk loaded, and on ${target.name} after the cutover.`,
+        }),
+      ),
     ];
   });
 }

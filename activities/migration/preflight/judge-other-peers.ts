@@ -1,5 +1,5 @@
 import type { FamilyName } from '../../../workflows/contract/names.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { PeerInfo } from '../../hbase/cluster.ts';
 import { listShippedFamilies, shipsNowhere } from '../../hbase/peer-match.ts';
 import { type CarriedTable, listNewlyShipped, type PeerSide, SIDES } from '../../facts/carried-tables.ts';
@@ -93,53 +93,45 @@ function toRefusal(
   about: { why: string; tables: string[]; fix: string },
 ): PreflightFinding {
   const more = about.tables.length > 5 ? ` and ${about.tables.length - 5} more` : '';
-  return {
-    code: 'peer.matches-table',
-    level: 'error',
+  return preflightFinding('peer.matches-table', {
     cluster: facts[side].name,
     message:
       `Peer ${peer.id} of ${facts[side].name} (to ${peer.clusterKey}) carries ` +
       `${about.tables.slice(0, 5).join(', ')}${more}: it ${about.why}.`,
     fix: `${about.fix} If an ended run left the peer: \`temporal-hbase clean <run>\`.`,
-  };
+  });
 }
 
 /** Accepted for this peer and this table only. */
 function toWarning({ facts, side, peer }: SidePeer, table: string): PreflightFinding {
   const to = facts.peerClusters.find(({ clusterKey }) => isSameCluster(clusterKey, peer.clusterKey))?.name ?? '';
-  return {
+  return preflightFinding('peer.matches-table:<peer>:<table>', {
     code: `peer.matches-table:${peer.id}:${table}`,
-    level: 'warn',
     cluster: facts[side].name,
     table,
     message:
       `Peer ${peer.id} of ${facts[side].name} will also ship ${table} to ${to} because of this run: ` +
       `${to} gets the new writes, but not the older rows.`,
     fix: `Accept it for this peer and table, or exclude ${table} from peer ${peer.id}.`,
-  };
+  });
 }
 
 function toAsBefore({ facts, side, peer }: SidePeer, tables: string[]): PreflightFinding {
   const { name } = facts[side];
   const what = side === 'source' ? 'continues to ship' : 'ships nothing more of';
-  return {
-    code: 'peer.ships-table',
-    level: 'info',
+  return preflightFinding('peer.ships-table', {
     cluster: name,
     message: `Peer ${peer.id} of ${name} ${what} ${tables.slice(0, 5).join(', ')}: this run changes nothing for it.`,
     fix:
       side === 'source'
         ? `Nothing to do. After the cutover the writes go to ${facts.target.name}. If they should still be shipped, add a peer there to the same cluster.`
         : 'Nothing to do.',
-  };
+  });
 }
 
 function toNowhere({ name }: SideFacts, { id, endpoint = '' }: PeerInfo): PreflightFinding {
-  return {
-    code: 'peer.ships-nowhere',
-    level: 'info',
+  return preflightFinding('peer.ships-nowhere', {
     cluster: name,
     message: `Peer ${id} of ${name} ships to no other cluster (${endpoint.split('.').at(-1) ?? ''}).`,
-    fix: 'Nothing to do.',
-  };
+  });
 }

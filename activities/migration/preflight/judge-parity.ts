@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 
@@ -14,13 +14,13 @@ function judgeNamespaces({ source, target, surroundings }: PreflightFacts): Pref
     const lacking = Object.entries(properties).filter(([key, value]) => there[key] !== value);
     const values = lacking.map(([key, value]) => `'${key}' => '${value}'`).join(', ');
     // One that the run creates gets them.
-    return findingIf(lacking.length > 0 && target.namespaces.includes(name), () => ({
-      code: 'namespace.properties',
-      level: 'warn',
-      cluster: target.name,
-      message: `Namespace ${name} has ${values} on ${source.name}, and not on ${target.name}.`,
-      fix: `On ${target.name}: alter_namespace '${name}', {METHOD => 'set', ${values}}`,
-    }));
+    return findingIf(lacking.length > 0 && target.namespaces.includes(name), () =>
+      preflightFinding('namespace.properties', {
+        cluster: target.name,
+        message: `Namespace ${name} has ${values} on ${source.name}, and not on ${target.name}.`,
+        fix: `On ${target.name}: alter_namespace '${name}', {METHOD => 'set', ${values}}`,
+      }),
+    );
   });
 }
 
@@ -34,16 +34,16 @@ function judgeRegionSizes({ source, target, tables }: PreflightFacts): Preflight
   return tables.flatMap(({ table, source: { attributes, sizeBytes, regions } }) => {
     const regionBytes = sizeBytes / Math.max(1, regions);
     const isOwn = Number(attributes['MAX_FILESIZE'] ?? 0) > 0;
-    return findingIf(!isOwn && after < before && regionBytes > after, () => ({
-      code: 'table.would-split',
-      level: 'warn',
-      table,
-      cluster: target.name,
-      message:
-        `The ${regions} regions of ${table} have ${formatBytes(regionBytes)} on average. ${target.name} splits regions above ` +
-        `${formatBytes(after)} (${source.name}: ${formatBytes(before)}), so it would split and compact all of them after the restore.`,
-      fix: `On ${source.name}: alter '${table}', MAX_FILESIZE => '${before}'. Or set ${LIMIT}=${before} on ${target.name}.`,
-    }));
+    return findingIf(!isOwn && after < before && regionBytes > after, () =>
+      preflightFinding('table.would-split', {
+        table,
+        cluster: target.name,
+        message:
+          `The ${regions} regions of ${table} have ${formatBytes(regionBytes)} on average. ${target.name} splits regions above ` +
+          `${formatBytes(after)} (${source.name}: ${formatBytes(before)}), so it would split and compact all of them after the restore.`,
+        fix: `On ${source.name}: alter '${table}', MAX_FILESIZE => '${before}'. Or set ${LIMIT}=${before} on ${target.name}.`,
+      }),
+    );
   });
 }
 
@@ -61,13 +61,13 @@ function judgeDefaults({ source, target }: PreflightFacts): PreflightFinding[] {
     (key) =>
       `${key}=${target.facts.settings[key] ?? 'default'} (${source.name}: ${source.facts.settings[key] ?? 'default'})`,
   );
-  return findingIf(differing.length > 0, () => ({
-    code: 'cluster.other-defaults',
-    level: 'info',
-    cluster: target.name,
-    message: `${target.name} has other settings for flushes and compactions than ${source.name}: ${values.join(', ')}.`,
-    fix: `If the load of ${source.name} needs its values, set them in the hbase-site.xml of ${target.name} too.`,
-  }));
+  return findingIf(differing.length > 0, () =>
+    preflightFinding('cluster.other-defaults', {
+      cluster: target.name,
+      message: `${target.name} has other settings for flushes and compactions than ${source.name}: ${values.join(', ')}.`,
+      fix: `If the load of ${source.name} needs its values, set them in the hbase-site.xml of ${target.name} too.`,
+    }),
+  );
 }
 
 function readLimit({ facts }: SideFacts): number {

@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { judgeOtherPeers } from './judge-other-peers.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
@@ -21,50 +21,43 @@ export function judgePeers(facts: PreflightFacts): PreflightFinding[] {
 function judgeBandwidth({ request, source: { name, facts, wals } }: PreflightFacts): PreflightFinding[] {
   const { peerBandwidthMb = 0 } = request.copy;
   const bytesPerSecond = peerBandwidthMb * 2 ** 20 * facts.liveServers.length;
-  return findingIf(peerBandwidthMb > 0 && bytesPerSecond < wals.bytesPerSecond, () => ({
-    code: 'peer.slow',
-    level: 'info',
-    cluster: name,
-    message:
-      `${name} writes ${formatBytes(wals.bytesPerSecond)} of WALs per second, and \`copy.peerBandwidthMb\` lets ` +
-      `${formatBytes(bytesPerSecond)} through: if most of it is for these tables, ${request.target} never catches up.`,
-    fix: 'Raise it when `status` shows that the lag grows: `temporal-hbase tune <workflow-id> --peer-bandwidth-mb <MB/s>`.',
-  }));
+  return findingIf(peerBandwidthMb > 0 && bytesPerSecond < wals.bytesPerSecond, () =>
+    preflightFinding('peer.slow', {
+      cluster: name,
+      message:
+        `${name} writes ${formatBytes(wals.bytesPerSecond)} of WALs per second, and \`copy.peerBandwidthMb\` lets ` +
+        `${formatBytes(bytesPerSecond)} through: if most of it is for these tables, ${request.target} never catches up.`,
+      fix: 'Raise it when `status` shows that the lag grows: `temporal-hbase tune <workflow-id> --peer-bandwidth-mb <MB/s>`.',
+    }),
+  );
 }
 
 function judgeWalCompression({ name, facts }: SideFacts): PreflightFinding[] {
-  return findingIf(facts.settings['hbase.regionserver.wal.enablecompression'] === 'true', () => ({
-    code: 'wal.compression',
-    level: 'warn',
-    cluster: name,
-    message: `${name} compresses its WALs: replication of compressed WALs can stop or read wrong data (HBASE-26849).`,
-    fix: 'Set hbase.regionserver.wal.enablecompression=false and restart the region servers.',
-  }));
+  return findingIf(facts.settings['hbase.regionserver.wal.enablecompression'] === 'true', () =>
+    preflightFinding('wal.compression', {
+      cluster: name,
+      message: `${name} compresses its WALs: replication of compressed WALs can stop or read wrong data (HBASE-26849).`,
+    }),
+  );
 }
 
 /** Replicated bulk loads go another way than edits: by references to files, which the sink fetches from the source. */
 function judgeBulkLoads({ source: { name, facts }, target }: PreflightFacts): PreflightFinding[] {
   if (facts.settings['hbase.replication.bulkload.enabled'] !== 'true') {
     return [
-      {
-        code: 'bulk-loads.not-replicated',
-        level: 'info',
+      preflightFinding('bulk-loads.not-replicated', {
         cluster: name,
         message: `${name} does not replicate bulk loads. One into a migrated table is noticed, and blocks its cutover.`,
-        fix: 'Do not bulk load into these tables until the migration is done.',
-      },
+      }),
     ];
   }
   return [
-    {
-      code: 'bulk-loads.replicated',
-      level: 'warn',
+    preflightFinding('bulk-loads.replicated', {
       cluster: name,
       message:
         `${name} replicates bulk loads: one into a migrated table queues its files for this run's peer, and unless ` +
         `${target.name} can fetch them (hbase.replication.conf.dir there) that peer ships nothing until the migration is cancelled.`,
-      fix: 'Do not bulk load into these tables until the migration is done, and accept the warning.',
-    },
+    }),
   ];
 }
 
@@ -80,16 +73,15 @@ function judgeBuffers({ name, facts }: SideFacts): PreflightFinding[] {
   const quota = Number(settings['replication.total.buffer.quota'] ?? ALL_BUFFERS_BYTES);
   const disabled = peers.filter(({ enabled }) => !enabled);
   const isFull = (disabled.length + 1) * groups * each >= quota;
-  return findingIf(!isBefore(facts.version, '2.0.0') && disabled.length > 0 && isFull, () => ({
-    code: 'peer.buffers',
-    level: 'warn',
-    cluster: name,
-    message:
-      `${name} has ${disabled.length} disabled peers (${disabled
-        .slice(0, 3)
-        .map(({ id }) => id)
-        .join(', ')}): with one more, ` +
-      'they can fill the buffer that all peers share (replication.total.buffer.quota), and then no peer ships.',
-    fix: 'Let the other migrations enable their peers first, remove peers that are not needed, or raise the quota.',
-  }));
+  return findingIf(!isBefore(facts.version, '2.0.0') && disabled.length > 0 && isFull, () =>
+    preflightFinding('peer.buffers', {
+      cluster: name,
+      message:
+        `${name} has ${disabled.length} disabled peers (${disabled
+          .slice(0, 3)
+          .map(({ id }) => id)
+          .join(', ')}): with one more, ` +
+        'they can fill the buffer that all peers share (replication.total.buffer.quota), and then no peer ships.',
+    }),
+  );
 }

@@ -1,5 +1,5 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 import { isOfPhoenix, isPhoenixCatalogue, isPhoenixClass, PHOENIX_STATISTICS } from '../../facts/phoenix.ts';
@@ -13,13 +13,12 @@ export function judgePhoenix(facts: PreflightFacts): PreflightFinding[] {
   const { source, tables } = facts;
   const ofPhoenix = tables.filter((table) => isOfPhoenix(table.source)).map(({ table }) => table);
   if (ofPhoenix.length > 0) return judgeLines(ofPhoenix, facts) ?? judgeSet(facts);
-  return findingIf(source.tableNames.some(isPhoenixCatalogue), () => ({
-    code: 'cluster.phoenix',
-    level: 'info',
-    cluster: source.name,
-    message: `${source.name} runs Phoenix; no Phoenix table is part of this migration.`,
-    fix: 'Nothing to do.',
-  }));
+  return findingIf(source.tableNames.some(isPhoenixCatalogue), () =>
+    preflightFinding('cluster.phoenix', {
+      cluster: source.name,
+      message: `${source.name} runs Phoenix; no Phoenix table is part of this migration.`,
+    }),
+  );
 }
 
 /** undefined on equal lines: between others nothing else matters. */
@@ -29,14 +28,14 @@ function judgeLines(
 ): PreflightFinding[] | undefined {
   const [old, line] = [toLine(source.facts.version), toLine(target.facts.version)];
   if (old === line) return undefined;
-  return tables.map((table) => ({
-    code: 'phoenix.other-line',
-    level: 'error',
-    table,
-    cluster: target.name,
-    message: `${table} is a Phoenix table, and ${target.name} runs HBase ${line}, not ${old}: each line has a Phoenix of its own.`,
-    fix: `Create it on ${target.name} by SQL, and load it by SQL. ${NOT_TRIED} Nothing here moves Phoenix tables to another line.`,
-  }));
+  return tables.map((table) =>
+    preflightFinding('phoenix.other-line', {
+      table,
+      cluster: target.name,
+      message: `${table} is a Phoenix table, and ${target.name} runs HBase ${line}, not ${old}: each line has a Phoenix of its own.`,
+      fix: `Create it on ${target.name} by SQL, and load it by SQL. ${NOT_TRIED} Nothing here moves Phoenix tables to another line.`,
+    }),
+  );
 }
 
 /** Phoenix keeps the rows of a local index in families of the table itself. */
@@ -47,41 +46,38 @@ function judgeSet({ source, target, tables, phoenixLeftOut, missingClasses }: Pr
   const unready = findUnready({ source, target, missingClasses });
   const [statistics] = source.tableNames.filter((table) => PHOENIX_STATISTICS.includes(table));
   return [
-    ...findingIf(statistics !== undefined, () => ({
-      code: 'phoenix.statistics',
-      level: 'info',
-      cluster: source.name,
-      message: `${statistics} is not migrated: the servers of each cluster write their own.`,
-      fix: 'Nothing to do. "UPDATE STATISTICS" on the target makes them at once.',
-    })),
-    ...findingIf(indexed.length > 0, () => ({
-      code: 'phoenix.local-index',
-      level: 'error',
-      cluster: source.name,
-      message: `${indexed.map(({ table }) => table).join(', ')} of ${source.name} has a local index. Its keys begin with those of the source's regions, and the regions of the target split by themselves.`,
-      fix: `Drop the local index first, and create it again on the target. ${NOT_TRIED} Global indexes are migrated.`,
-    })),
-    ...findingIf(phoenixLeftOut.length > 0, () => ({
-      code: 'phoenix.incomplete',
-      level: 'error',
-      cluster: source.name,
-      message: `${phoenixLeftOut.join(', ')} of ${source.name} are not part of this migration: Phoenix's catalogue, tables and indexes only work together.`,
-      fix: 'Add them to "tables"; "SYSTEM.*" (with namespace mapping "SYSTEM:*") names the catalogue.',
-    })),
-    ...findingIf(target.tableNames.some(isPhoenixCatalogue), () => ({
-      code: 'phoenix.target-in-use',
-      level: 'error',
-      cluster: target.name,
-      message: `${target.name} has a Phoenix catalogue of its own, and two cannot be joined.`,
-      fix: `Migrate to a cluster on which no Phoenix client has ever connected, or drop its Phoenix tables, SYSTEM.* too. ${NOT_TRIED}`,
-    })),
-    ...findingIf(unready.length > 0, () => ({
-      code: 'phoenix.unready-target',
-      level: 'error',
-      cluster: target.name,
-      message: `${target.name} cannot serve the Phoenix tables of ${source.name}: ${unready.join('; ')}.`,
-      fix: `Install the same Phoenix on every server and gateway of ${target.name}, with the same settings in hbase-site.xml. ${NOT_TRIED}`,
-    })),
+    ...findingIf(statistics !== undefined, () =>
+      preflightFinding('phoenix.statistics', {
+        cluster: source.name,
+        message: `${statistics} is not migrated: the servers of each cluster write their own.`,
+      }),
+    ),
+    ...findingIf(indexed.length > 0, () =>
+      preflightFinding('phoenix.local-index', {
+        cluster: source.name,
+        message: `${indexed.map(({ table }) => table).join(', ')} of ${source.name} has a local index. Its keys begin with those of the source's regions, and the regions of the target split by themselves.`,
+        fix: `Drop the local index first, and create it again on the target. ${NOT_TRIED} Global indexes are migrated.`,
+      }),
+    ),
+    ...findingIf(phoenixLeftOut.length > 0, () =>
+      preflightFinding('phoenix.incomplete', {
+        cluster: source.name,
+        message: `${phoenixLeftOut.join(', ')} of ${source.name} are not part of this migration: Phoenix's catalogue, tables and indexes only work together.`,
+      }),
+    ),
+    ...findingIf(target.tableNames.some(isPhoenixCatalogue), () =>
+      preflightFinding('phoenix.target-in-use', {
+        cluster: target.name,
+        message: `${target.name} has a Phoenix catalogue of its own, and two cannot be joined.`,
+      }),
+    ),
+    ...findingIf(unready.length > 0, () =>
+      preflightFinding('phoenix.unready-target', {
+        cluster: target.name,
+        message: `${target.name} cannot serve the Phoenix tables of ${source.name}: ${unready.join('; ')}.`,
+        fix: `Install the same Phoenix on every server and gateway of ${target.name}, with the same settings in hbase-site.xml. ${NOT_TRIED}`,
+      }),
+    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { judgeDiskUse } from '../../hbase/disk-use.ts';
 import { judgeNearlyFull } from '../../facts/judge-side.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
@@ -21,13 +21,12 @@ export function judgeSpace(facts: PreflightFacts): PreflightFinding[] {
 /** It would undo itself as soon as it keeps some WALs. */
 function judgeLimit({ source, request: { diskLimitPercent = Infinity } }: PreflightFacts): PreflightFinding[] {
   const { percent } = judgeDiskUse({ ...source.facts, needBytes: Infinity });
-  return findingIf(percent >= diskLimitPercent, () => ({
-    code: 'disk.over-limit',
-    level: 'error',
-    cluster: source.name,
-    message: `The disk of ${source.name} is ${percent} % full already, and \`diskLimitPercent\` is ${diskLimitPercent}.`,
-    fix: 'Free space on the source, or raise the limit.',
-  }));
+  return findingIf(percent >= diskLimitPercent, () =>
+    preflightFinding('disk.over-limit', {
+      cluster: source.name,
+      message: `The disk of ${source.name} is ${percent} % full already, and \`diskLimitPercent\` is ${diskLimitPercent}.`,
+    }),
+  );
 }
 
 /** H13: from the peer's creation to the end of the copy the source removes no WAL. */
@@ -37,16 +36,15 @@ function judgeGrowth(facts: PreflightFacts): PreflightFinding[] {
   const freeBytes = source.facts.freeBytes ?? Infinity;
   const fullInMs = (freeBytes / (bytesPerSecond * countReplicas(source))) * 1_000;
   const { copyMs, copyBytesPerSecond } = forecastTime(facts);
-  return findingIf(fullInMs < copyMs, () => ({
-    code: 'disk.wal-growth',
-    level: 'warn',
-    cluster: source.name,
-    message:
-      `${source.name} writes ${formatBytes(bytesPerSecond)} of WALs per second and keeps them until the copy has ended: ` +
-      `its disk would be full after ${formatDuration(fullInMs)}, but the copy takes ${formatDuration(copyMs)} at ` +
-      `${formatBytes(copyBytesPerSecond)} per second.`,
-    fix: 'Free space on the source, raise `copy.bandwidthMb`, or move fewer tables at once.',
-  }));
+  return findingIf(fullInMs < copyMs, () =>
+    preflightFinding('disk.wal-growth', {
+      cluster: source.name,
+      message:
+        `${source.name} writes ${formatBytes(bytesPerSecond)} of WALs per second and keeps them until the copy has ended: ` +
+        `its disk would be full after ${formatDuration(fullInMs)}, but the copy takes ${formatDuration(copyMs)} at ` +
+        `${formatBytes(copyBytesPerSecond)} per second.`,
+    }),
+  );
 }
 
 function countReplicas({ facts }: PreflightFacts['source']): number {
@@ -61,40 +59,38 @@ function judgeTarget({ target, source }: PreflightFacts, waveBytes: number): Pre
   const fix = 'Free space on the target, or move fewer tables at once.';
   const place = { cluster: target.name, fix };
   return [
-    ...findingIf(freeBytes < copyBytes, () => ({
-      code: 'disk.target-full',
-      level: 'error',
-      message: `${message}.`,
-      ...place,
-    })),
-    ...findingIf(freeBytes >= copyBytes && freeBytes < 2 * copyBytes, () => ({
-      code: 'disk.target-tight',
-      level: 'warn',
-      message: `${message}, and twice that until a major compaction.`,
-      ...place,
-    })),
+    ...findingIf(freeBytes < copyBytes, () =>
+      preflightFinding('disk.target-full', {
+        message: `${message}.`,
+        ...place,
+      }),
+    ),
+    ...findingIf(freeBytes >= copyBytes && freeBytes < 2 * copyBytes, () =>
+      preflightFinding('disk.target-tight', {
+        message: `${message}, and twice that until a major compaction.`,
+        ...place,
+      }),
+    ),
     ...(freeBytes >= 2 * copyBytes ? judgeNearlyFull(target, waveBytes) : []),
   ];
 }
 
 /** No run removes a file below a root of HBase (H21), so what is staged there would stay for ever. */
 function judgeStagingPlace({ staging, source }: PreflightFacts): PreflightFinding[] {
-  return findingIf(staging?.hbaseRoot !== undefined, () => ({
-    code: 'path.inside-hbase',
-    level: 'error',
-    cluster: source.name,
-    message: `The staging root ${staging?.uri} is inside ${staging?.hbaseRoot}, the hbase.rootdir of a cluster.`,
-    fix: 'Use a folder outside of every hbase.rootdir.',
-  }));
+  return findingIf(staging?.hbaseRoot !== undefined, () =>
+    preflightFinding('path.inside-hbase', {
+      cluster: source.name,
+      message: `The staging root ${staging?.uri} is inside ${staging?.hbaseRoot}, the hbase.rootdir of a cluster.`,
+    }),
+  );
 }
 
 function judgeStaging({ staging, source }: PreflightFacts, waveBytes: number): PreflightFinding[] {
   const freeBytes = staging?.freeBytes ?? Infinity;
-  return findingIf(freeBytes < waveBytes, () => ({
-    code: 'disk.staging-full',
-    level: 'error',
-    cluster: source.name,
-    message: `${staging?.uri} has ${formatBytes(freeBytes)} free; the copy needs ${formatBytes(waveBytes)}.`,
-    fix: 'Free space there, or name another storage root.',
-  }));
+  return findingIf(freeBytes < waveBytes, () =>
+    preflightFinding('disk.staging-full', {
+      cluster: source.name,
+      message: `${staging?.uri} has ${formatBytes(freeBytes)} free; the copy needs ${formatBytes(waveBytes)}.`,
+    }),
+  );
 }

@@ -1,5 +1,4 @@
-import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { judgeGrants } from './judge-grants.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
@@ -27,13 +26,12 @@ function judgeLabels({ source, surroundings }: PreflightFacts): PreflightFinding
     codec === '' || codec.endsWith('WithTags')
       ? ''
       : ' Replication strips them: hbase.replication.rpc.codec carries no tags.';
-  return findingIf(surroundings.source.hasLabels, () => ({
-    code: 'cells.visibility-labels',
-    level: 'warn',
-    cluster: source.name,
-    message: `${source.name} has visibility labels, which are tags of cells, and the compare does not see tags.${stripped}`,
-    fix: `Leave labelled tables out; or set KeyValueCodecWithTags on both clusters, define the labels on the target, and check by hand. ${NOT_TRIED}`,
-  }));
+  return findingIf(surroundings.source.hasLabels, () =>
+    preflightFinding('cells.visibility-labels', {
+      cluster: source.name,
+      message: `${source.name} has visibility labels, which are tags of cells, and the compare does not see tags.${stripped}`,
+    }),
+  );
 }
 
 function isSecure({ facts: { settings } }: SideFacts): boolean {
@@ -48,13 +46,12 @@ function judgeSecurity({ source, target }: PreflightFacts): PreflightFinding[] {
   if (secure.length === 2 && realms.size === 1) {
     const isOld = secure.some(({ facts }) => isBefore(facts.version, '2.0.0'));
     return [
-      {
-        code: 'security.kerberos',
+      preflightFinding('security.kerberos', {
         level: isOld ? 'warn' : 'info',
         cluster: first.name,
         message: `Both clusters use Kerberos, in the realm ${[...realms].join()}. Migrations were tested from HBase 2.4.17 and 2.6.1, never from 1.x.`,
         fix: isOld ? 'Try one small table first.' : 'Nothing.',
-      },
+      }),
     ];
   }
   const which =
@@ -62,26 +59,23 @@ function judgeSecurity({ source, target }: PreflightFacts): PreflightFinding[] {
       ? `The clusters are in the realms ${[...realms].join(' and ')}`
       : `Only ${first.name} uses Kerberos, which was never tested`;
   return [
-    {
-      code: 'security.realms',
-      level: 'warn',
+    preflightFinding('security.realms', {
       cluster: first.name,
       message: `${which}: replication and copies need each side to accept the other's principals. The preflight cannot see whether their servers do.`,
-      fix: 'Check the list "Two realms" in docs/security.md, and try one small table first.',
-    },
+    }),
   ];
 }
 
 /** Every export and compare asks HDFS for a token, and names this principal (HB110). */
 function judgeRenewer({ source, target }: PreflightFacts): PreflightFinding[] {
   return [source, target].flatMap((side) =>
-    findingIf(isSecure(side) && side.facts.settings[RENEWER] === undefined, () => ({
-      code: 'security.no-renewer',
-      level: 'warn',
-      cluster: side.name,
-      message: `The gateway of ${side.name} has no ${RENEWER}. Each export and compare would fail with "Can't get Master Kerberos principal for use as renewer".`,
-      fix: `Set it in the \`yarn-site.xml\` or \`mapred-site.xml\` of the gateway; without YARN, to any principal. Accept the warning if \`mapReduce.options\` in the clusters file names it.`,
-    })),
+    findingIf(isSecure(side) && side.facts.settings[RENEWER] === undefined, () =>
+      preflightFinding('security.no-renewer', {
+        cluster: side.name,
+        message: `The gateway of ${side.name} has no ${RENEWER}. Each export and compare would fail with "Can't get Master Kerberos principal for use as renewer".`,
+        fix: `Set it in the \`yarn-site.xml\` or \`mapred-site.xml\` of the gateway; without YARN, to any principal. Accept the warning if \`mapReduce.options\` in the clusters file names it.`,
+      }),
+    ),
   );
 }
 
@@ -98,13 +92,12 @@ function judgeEncryption({ source, target, surroundings }: PreflightFacts): Pref
     { name: target.name, zone: surroundings.target.encryptionZone },
   ];
   return sides.flatMap(({ name, zone }) =>
-    findingIf(zone !== undefined, () => ({
-      code: 'hdfs.encryption-zone',
-      level: 'warn',
-      cluster: name,
-      message: `The root of ${name} is in the HDFS encryption zone ${zone}: checksums of its files cannot be compared with others.`,
-      fix: `Give the copying user the zone’s key on that side; keep \`verify.level: cells\`, which reads every cell. ${NOT_TRIED}`,
-    })),
+    findingIf(zone !== undefined, () =>
+      preflightFinding('hdfs.encryption-zone', {
+        cluster: name,
+        message: `The root of ${name} is in the HDFS encryption zone ${zone}: checksums of its files cannot be compared with others.`,
+      }),
+    ),
   );
 }
 
@@ -112,13 +105,12 @@ function judgeSpaceQuota({ source, target, tables, surroundings }: PreflightFact
   const left = surroundings.target.spaceLeftBytes;
   const waveBytes = tables.reduce((sum, table) => sum + table.source.sizeBytes, 0);
   const needed = waveBytes * Number(target.facts.settings['dfs.replication'] ?? 3);
-  return findingIf(left !== undefined && left < needed, () => ({
-    code: 'disk.target-quota',
-    level: 'error',
-    cluster: target.name,
-    message: `An HDFS quota leaves ${formatBytes(left ?? 0)} in the root of ${target.name}; the tables of ${source.name} need ${formatBytes(needed)}.`,
-    fix: 'Raise the quota, or move fewer tables at once.',
-  }));
+  return findingIf(left !== undefined && left < needed, () =>
+    preflightFinding('disk.target-quota', {
+      cluster: target.name,
+      message: `An HDFS quota leaves ${formatBytes(left ?? 0)} in the root of ${target.name}; the tables of ${source.name} need ${formatBytes(needed)}.`,
+    }),
+  );
 }
 
 function judgeUnread({ source, target, surroundings }: PreflightFacts): PreflightFinding[] {
@@ -127,24 +119,22 @@ function judgeUnread({ source, target, surroundings }: PreflightFacts): Prefligh
     { name: target.name, unread: surroundings.target.unread },
   ];
   return sides.flatMap(({ name, unread }) =>
-    findingIf(unread.length > 0, () => ({
-      code: 'surroundings.unreadable',
-      level: 'warn',
-      cluster: name,
-      message: `On ${name} these could not be read: ${unread.map(({ what, why }) => `${what} (${why})`).join('; ')}.`,
-      fix: `Give the gateway’s user the right to read them, or check them by hand and accept the warning. ${NOT_TRIED}`,
-    })),
+    findingIf(unread.length > 0, () =>
+      preflightFinding('surroundings.unreadable', {
+        cluster: name,
+        message: `On ${name} these could not be read: ${unread.map(({ what, why }) => `${what} (${why})`).join('; ')}.`,
+      }),
+    ),
   );
 }
 
 /** Servers count them for all tables together, so only a person can know whose they are. */
 function judgeUnlogged({ name, unlogged }: SideFacts): PreflightFinding[] {
   const total = unlogged.reduce((sum, { mutations = 0 }) => sum + mutations, 0);
-  return findingIf(total > 0, () => ({
-    code: 'writes.unlogged',
-    level: 'info',
-    cluster: name,
-    message: `${name} has taken ${total} mutations without WAL (SKIP_WAL), for any table. If more come, whole tables are compared before the cutover.`,
-    fix: 'If no client of these tables skips the WAL, add "writes.unlogged" to "acceptWarnings": then nothing is compared for it.',
-  }));
+  return findingIf(total > 0, () =>
+    preflightFinding('writes.unlogged', {
+      cluster: name,
+      message: `${name} has taken ${total} mutations without WAL (SKIP_WAL), for any table. If more come, whole tables are compared before the cutover.`,
+    }),
+  );
 }

@@ -1,4 +1,4 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 
 /** The state that a snapshot and the replication need. */
@@ -11,20 +11,19 @@ function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
   const { table, source } = found;
   const place = { table, cluster };
   return [
-    ...findingIf(!source.enabled, () => ({
-      code: 'table.disabled',
-      level: 'error',
-      message: `${table} is disabled on ${cluster}.`,
-      fix: 'Enable it, or leave it out: a disabled table needs no online migration.',
-      ...place,
-    })),
-    ...findingIf(source.readOnly, () => ({
-      code: 'table.read-only',
-      level: 'error',
-      message: `${table} is READONLY on ${cluster}: a snapshot of it would hang for ever, holding the table's lock.`,
-      fix: `Turn it off with \`alter '${table}', READONLY => 'false'\`. If a finished migration set it: \`temporal-hbase unfence\`.`,
-      ...place,
-    })),
+    ...findingIf(!source.enabled, () =>
+      preflightFinding('table.disabled', {
+        message: `${table} is disabled on ${cluster}.`,
+        ...place,
+      }),
+    ),
+    ...findingIf(source.readOnly, () =>
+      preflightFinding('table.read-only', {
+        message: `${table} is READONLY on ${cluster}: a snapshot of it would hang for ever, holding the table's lock.`,
+        fix: `Turn it off with \`alter '${table}', READONLY => 'false'\`. If a finished migration set it: \`temporal-hbase unfence\`.`,
+        ...place,
+      }),
+    ),
     ...judgeDurability(found, cluster),
     ...judgeLayout(found, cluster),
   ];
@@ -32,22 +31,21 @@ function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
 
 function judgeDurability({ table, source }: TableFacts, cluster: string): PreflightFinding[] {
   return [
-    ...findingIf(source.durability === 'SKIP_WAL', () => ({
-      code: 'table.skip-wal',
-      level: 'error',
-      table,
-      cluster,
-      message: `${table} writes without WAL (DURABILITY => SKIP_WAL): replication never sees these writes.`,
-      fix: `Set \`alter '${table}', DURABILITY => 'USE_DEFAULT'\` until the migration is done.`,
-    })),
-    ...findingIf(source.durability === 'ASYNC_WAL', () => ({
-      code: 'table.async-wal',
-      level: 'info',
-      table,
-      cluster,
-      message: `${table} writes its WAL asynchronously: edits are replicated, but a crash can lose acknowledged ones.`,
-      fix: 'Nothing to do; this risk exists without a migration too.',
-    })),
+    ...findingIf(source.durability === 'SKIP_WAL', () =>
+      preflightFinding('table.skip-wal', {
+        table,
+        cluster,
+        message: `${table} writes without WAL (DURABILITY => SKIP_WAL): replication never sees these writes.`,
+        fix: `Set \`alter '${table}', DURABILITY => 'USE_DEFAULT'\` until the migration is done.`,
+      }),
+    ),
+    ...findingIf(source.durability === 'ASYNC_WAL', () =>
+      preflightFinding('table.async-wal', {
+        table,
+        cluster,
+        message: `${table} writes its WAL asynchronously: edits are replicated, but a crash can lose acknowledged ones.`,
+      }),
+    ),
   ];
 }
 
@@ -65,22 +63,22 @@ function judgeLayout({ table, source: { attributes } }: TableFacts, cluster: str
   const replicas = Number(attributes['REGION_REPLICATION'] ?? 1);
   const tracker = attributes['hbase.store.file-tracker.impl'] ?? 'DEFAULT';
   return [
-    ...findingIf(replicas > 1, () => ({
-      code: 'table.region-replicas',
-      level: 'warn',
-      table,
-      cluster,
-      message: `${table} has ${replicas} replicas of each region: they are neither checked nor compared, and this was never tested.`,
-      fix: `Set \`alter '${table}', REGION_REPLICATION => 1\` until the migration is done, then set it back on the target.`,
-    })),
-    ...findingIf(!/^DEFAULT$|\.DefaultStoreFileTracker$/i.test(tracker), () => ({
-      code: 'table.file-tracker',
-      level: 'warn',
-      table,
-      cluster,
-      message: `${table} uses the file tracker ${tracker}: a restore needs the same tracker on the target.`,
-      fix: `Leave the table out, or change its tracker first: \`${formatTrackerChange(table, tracker)}\`.`,
-    })),
+    ...findingIf(replicas > 1, () =>
+      preflightFinding('table.region-replicas', {
+        table,
+        cluster,
+        message: `${table} has ${replicas} replicas of each region: they are neither checked nor compared, and this was never tested.`,
+        fix: `Set \`alter '${table}', REGION_REPLICATION => 1\` until the migration is done, then set it back on the target.`,
+      }),
+    ),
+    ...findingIf(!/^DEFAULT$|\.DefaultStoreFileTracker$/i.test(tracker), () =>
+      preflightFinding('table.file-tracker', {
+        table,
+        cluster,
+        message: `${table} uses the file tracker ${tracker}: a restore needs the same tracker on the target.`,
+        fix: `Leave the table out, or change its tracker first: \`${formatTrackerChange(table, tracker)}\`.`,
+      }),
+    ),
   ];
 }
 
@@ -90,14 +88,14 @@ function judgeClaims({ source, target, tables }: PreflightFacts): PreflightFindi
   return [source, target].flatMap(({ name, claims }) =>
     claims
       .filter(({ table }) => wanted.has(table))
-      .map(({ table, workflowId, runId }) => ({
-        code: 'run.claimed',
-        level: 'error' as const,
-        cluster: name,
-        table,
-        message: `${table} on ${name} is used by workflow ${workflowId} (run ${runId}).`,
-        fix: `Wait for the end of that run. If it has ended already: \`temporal-hbase clean ${runId}\`.`,
-      })),
+      .map(({ table, workflowId, runId }) =>
+        preflightFinding('run.claimed', {
+          cluster: name,
+          table,
+          message: `${table} on ${name} is used by workflow ${workflowId} (run ${runId}).`,
+          fix: `Wait for the end of that run. If it has ended already: \`temporal-hbase clean ${runId}\`.`,
+        }),
+      ),
   );
 }
 
@@ -109,13 +107,12 @@ function judgeClaims({ source, target, tables }: PreflightFacts): PreflightFindi
 const MOST_TABLES = 300;
 
 export function judgeWave({ tables, source }: PreflightFacts): PreflightFinding[] {
-  return findingIf(tables.length > MOST_TABLES, () => ({
-    code: 'wave.too-large',
-    level: 'error',
-    cluster: source.name,
-    message:
-      `The wave has ${tables.length} tables of ${source.name}; one migration holds at most ${MOST_TABLES}, ` +
-      "or Temporal's limit on a workflow's history could end it.",
-    fix: 'Migrate them in several waves: list fewer tables, or narrower patterns.',
-  }));
+  return findingIf(tables.length > MOST_TABLES, () =>
+    preflightFinding('wave.too-large', {
+      cluster: source.name,
+      message:
+        `The wave has ${tables.length} tables of ${source.name}; one migration holds at most ${MOST_TABLES}, ` +
+        "or Temporal's limit on a workflow's history could end it.",
+    }),
+  );
 }

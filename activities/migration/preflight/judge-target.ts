@@ -1,5 +1,5 @@
 import { splitTableName } from '../../../workflows/contract/names.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 
@@ -13,13 +13,12 @@ export function judgeTarget(facts: PreflightFacts): PreflightFinding[] {
 function judgeNamespaces({ tables, source, target }: PreflightFacts): PreflightFinding[] {
   const wanted = new Set(tables.map(({ table }) => splitTableName(table).namespace));
   const missing = [...wanted].filter((namespace) => !target.namespaces.includes(namespace));
-  return missing.map((namespace) => ({
-    code: 'namespace.created',
-    level: 'info',
-    cluster: target.name,
-    message: `Namespace ${namespace} does not exist on ${target.name} and will be created, with its properties on ${source.name}.`,
-    fix: 'Nothing to do.',
-  }));
+  return missing.map((namespace) =>
+    preflightFinding('namespace.created', {
+      cluster: target.name,
+      message: `Namespace ${namespace} does not exist on ${target.name} and will be created, with its properties on ${source.name}.`,
+    }),
+  );
 }
 
 function judgeExisting({ table, source, target }: TableFacts, cluster: string): PreflightFinding[] {
@@ -27,33 +26,26 @@ function judgeExisting({ table, source, target }: TableFacts, cluster: string): 
   const place = { table, cluster };
   if (target.hasRows) {
     return [
-      {
-        code: 'target.has-data',
-        level: 'error',
+      preflightFinding('target.has-data', {
         message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.`,
-        fix: 'Drop or rename it there, or choose another target.',
         ...place,
-      },
+      }),
     ];
   }
   const differences = findDifferences(source.families, target.families);
   return differences.length > 0
     ? [
-        {
-          code: 'target.schema-differs',
-          level: 'error',
+        preflightFinding('target.schema-differs', {
           message: `${table} exists on ${cluster}, empty, with a different schema: ${differences.join('; ')}.`,
-          fix: "Drop it there: it is created again with the source's schema.",
           ...place,
-        },
+        }),
       ]
-    : findingIf(true, () => ({
-        code: 'target.empty-table',
-        level: 'info',
-        message: `${table} exists on ${cluster} and is empty; the copy is restored into it.`,
-        fix: 'Nothing to do.',
-        ...place,
-      }));
+    : findingIf(true, () =>
+        preflightFinding('target.empty-table', {
+          message: `${table} exists on ${cluster} and is empty; the copy is restored into it.`,
+          ...place,
+        }),
+      );
 }
 
 const COMPARED = [

@@ -1,5 +1,5 @@
 import { shareBandwidth } from '../../../workflows/contract/copy.ts';
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
@@ -51,14 +51,13 @@ export function judgeTime(facts: PreflightFacts): PreflightFinding[] {
   const { source, target } = facts;
   const { sizeBytes, copyBytesPerSecond, isAssumed, copyMs, compareMs } = forecastTime(facts);
   const walBytes = (source.wals.bytesPerSecond * copyMs) / 1_000;
-  return findingIf(copyMs + compareMs >= LEAST_MS, () => ({
-    code: 'time.forecast',
-    level: 'info',
-    cluster: source.name,
-    message:
-      `Copying ${formatBytes(sizeBytes)} to ${target.name} takes about ${formatDuration(copyMs)} at ` +
-      `${formatBytes(copyBytesPerSecond)} per second${isAssumed ? ' (assumed)' : ''}, and comparing it about ` +
-      `${formatDuration(compareMs)} (assumed). Until the copy has ended, ${source.name} keeps about ${formatBytes(walBytes)} of WALs.`,
-    fix: '`status` shows the time that is left at the real rate.',
-  }));
+  return findingIf(copyMs + compareMs >= LEAST_MS, () =>
+    preflightFinding('time.forecast', {
+      cluster: source.name,
+      message:
+        `Copying ${formatBytes(sizeBytes)} to ${target.name} takes about ${formatDuration(copyMs)} at ` +
+        `${formatBytes(copyBytesPerSecond)} per second${isAssumed ? ' (assumed)' : ''}, and comparing it about ` +
+        `${formatDuration(compareMs)} (assumed). Until the copy has ended, ${source.name} keeps about ${formatBytes(walBytes)} of WALs.`,
+    }),
+  );
 }

@@ -1,3 +1,4 @@
+import { preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { toFinalHint } from '../../../workflows/contract/failures.ts';
 import { type ClusterReport, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
@@ -78,6 +79,6 @@ async function checkStateFolder(name: ClusterName, { deps }: StepWorld): Promise
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     const fix = `Make ${folder} writable for the gateway's user, or set "stateDir" in the clusters file.`;
-    return [{ code: 'path.not-writable', level: 'error', cluster: name, message: error.message, fix }];
+    return [preflightFinding('path.not-writable', { cluster: name, message: error.message, fix })];
   }
 }

@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
+import { type CodedFinding, createFindingMaker, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 import { RESTORE_CODES } from '../restore-codes.ts';
 
 /** Findings of backups, restores, drills, exports and imports, and of the root that they use. */
@@ -21,7 +21,7 @@ export const BACKUP_CODES = {
   'root.inside-hbase': row(
     'error',
     'The root is inside of an `hbase.rootdir`, or the other way round',
-    'Use a folder outside: HBase deletes files there that it does not know',
+    'Use a folder outside of every hbase.rootdir: HBase deletes files there that it does not know',
   ),
   'root.overlaps': row(
     'error',
@@ -31,34 +31,38 @@ export const BACKUP_CODES = {
   'root.other-cluster': row(
     'error, with `allowOtherCluster` info',
     'The root has backups of another cluster',
-    'Use a separate root, or set `allowOtherCluster`',
+    'Use a separate root, or set "allowOtherCluster": true',
   ),
   'cluster.too-old': untriedRow(
     'error',
     'The cluster runs HBase before 1.4, whose rows cannot be read in ranges',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
-  'cluster.hbase-backup': row('info', "HBase's own backup is configured too", 'Nothing: both can be used side by side'),
+  'cluster.hbase-backup': row(
+    'info',
+    "HBase's own backup is configured too",
+    'Nothing to do: both can be used side by side',
+  ),
   'replication.off': untriedRow(
     'error',
     '`hbase.replication=false`: no peer keeps WALs, so no archive is possible',
     'Set it to true and restart the servers',
   ),
-  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Enable it, restart the master'),
+  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Set it to true and restart the master'),
   'tables.phoenix-left-out': row(
     'warn',
     'Some Phoenix tables are in the backup and others not. The catalogue, `SYSTEM.*`, is only backed up by name',
-    'Add them, or exclude them: `"!SYSTEM.*"`',
+    'Add them to "tables"; "SYSTEM.*" (with namespace mapping "SYSTEM:*") names the catalogue. "!SYSTEM.*" leaves it out without this warning',
   ),
   'tables.many': row(
     'warn',
     'The backup has more than half of the tables that one backup can have',
-    'Divide the tables among several sets',
+    'Divide the tables among several sets, for example by namespace',
   ),
   'table.read-only': row(
     'info',
     'The table is READONLY: its files are taken as they are, without a flush',
-    'Nothing; after a migration, `temporal-hbase unfence` makes it writable',
+    'Nothing to do. If a finished migration made it READONLY: `temporal-hbase unfence`',
   ),
   'table.mob': row(
     'warn',
@@ -68,7 +72,7 @@ export const BACKUP_CODES = {
   'table.name-digits': row(
     'warn',
     'The name has digits of another script than 0 to 9, and HBase cannot take a snapshot of such a table',
-    'Use a chain of exports for this table',
+    'Use a chain of exports for it: `temporal-hbase backup export`',
   ),
   'table.name-too-long': row(
     'error; for a backup warn',
@@ -80,7 +84,11 @@ export const BACKUP_CODES = {
     'The cluster has less free space than the tables need, with all replicas in HDFS',
     'Free space, or restore fewer tables',
   ),
-  'family.prefix-tree': untriedRow('error', 'HBase 2 cannot read PREFIX_TREE', 'Restore to a cluster with HBase 1.x'),
+  'family.prefix-tree': untriedRow(
+    'error',
+    'HBase 2 cannot read PREFIX_TREE',
+    'Restore it to a cluster with HBase 1.x',
+  ),
   'family.encrypted': row(
     'warn',
     'The table is encrypted: the cluster can only read it with the same master key',
@@ -89,12 +97,12 @@ export const BACKUP_CODES = {
   'restore.codec': row(
     'info',
     'Every server needs the codec of the table',
-    'Check it with `hbase org.apache.hadoop.hbase.util.CompressionTest`',
+    'To check that, run `hbase org.apache.hadoop.hbase.util.CompressionTest` there',
   ),
   'restore.disproved': row(
     'warn',
     'The last drill of this backup found differences',
-    'Restore from another backup, or drill this one again',
+    'Restore from another backup (`temporal-hbase backup list` shows them), or drill this one again',
   ),
   'restore.other-cluster': row(
     'info; warn if it would replace tables and was not named by its ID',
@@ -109,13 +117,13 @@ export const BACKUP_CODES = {
   'restore.older-line': row(
     'warn',
     'The backup is of a newer major version of HBase than the cluster',
-    'Restore to a cluster of the same line, or try a drill there first',
+    'Restore to a cluster with the same major version, or try a drill there first: `temporal-hbase backup drill`',
   ),
   ...RESTORE_CODES,
   'restore.ttl': row(
     'info',
     'The backup is older than half of the TTL of a family, so the restored table hides many of its cells, or all',
-    'Set `withoutTtl` to see them',
+    'To see them, restore with "withoutTtl": true (--without-ttl)',
   ),
   'restore.schema-merged': row(
     'info',
@@ -125,24 +133,28 @@ export const BACKUP_CODES = {
   'restore.schema-unknown': row(
     'warn',
     'The table was altered after its backup, and an archive of 0.2.0 or earlier has not recorded how',
-    'Set `withoutTtl` if a TTL was raised. If VERSIONS was raised, only a later backup has the further versions',
+    'If a TTL was raised, restore with "withoutTtl": true, and accept it. If VERSIONS was raised, only a later backup has the further versions',
   ),
   'import.has-data': row(
     'error',
     'The table has rows already',
-    'Give other names with `as`, or set `intoExisting`: imported cells then stay, even if the run fails',
+    'Give other names with "as", or set "intoExisting": true. Then the imported cells stay, even if the run fails',
   ),
-  'import.not-writable': row('error', 'The table is READONLY or disabled', 'Make it writable, or give other names'),
-  'import.family': row('error', 'The table lacks a family of the export', 'Add it, or give other names with `as`'),
+  'import.not-writable': row(
+    'error',
+    'The table is READONLY or disabled',
+    'Make it writable, or give other names with "as"',
+  ),
+  'import.family': row('error', 'The table lacks a family of the export', 'Add it, or give other names with "as"'),
   'import.exists': row(
     'info',
     'Newer cells and delete markers in the table hide what is imported',
-    'Drop the table first if it should have exactly what was exported',
+    'If it should hold exactly what was exported, drop it first or give other names with "as"',
   ),
   'import.attributes': row(
     'info',
     'The table is created without some of its settings',
-    'Set them afterwards, if needed',
+    'Set them yourself afterwards if you need them',
   ),
   'import.replicated': row(
     'warn',
@@ -152,3 +164,5 @@ export const BACKUP_CODES = {
 } as const satisfies Record<string, FindingRow>;
 
 export type BackupFinding = CodedFinding<typeof BACKUP_CODES>;
+
+export const backupFinding = createFindingMaker(BACKUP_CODES);

@@ -1,13 +1,13 @@
-import { type CodedFinding, type FindingRow, row } from '../finding-codes.ts';
+import { type CodedFinding, createFindingMaker, type FindingRow, row } from '../finding-codes.ts';
 import { RESTORE_CODES } from '../restore-codes.ts';
 
 /** Findings of local snapshots, beside those that every restore has. */
 export const OWN_SNAPSHOT_CODES = {
-  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Enable it, restart the master'),
+  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Set it to true and restart the master'),
   'tables.phoenix-left-out': row(
     'warn',
     'Snapshots are taken of some Phoenix tables and not of others. Those of the catalogue, `SYSTEM.*`, are only taken by name',
-    'Add them, or exclude them: `"!SYSTEM.*"`',
+    'Add them to "tables"; "SYSTEM.*" (with namespace mapping "SYSTEM:*") names the catalogue. "!SYSTEM.*" leaves it out without this warning',
   ),
   'table.name-digits': row(
     'warn',
@@ -19,11 +19,15 @@ export const OWN_SNAPSHOT_CODES = {
     'The name is too long for the files that HBase makes at a restore',
     'Copy the table to one with a shorter name',
   ),
-  'snapshot.damaged': row('error', 'Files of the snapshot are missing', 'Restore from another snapshot or a backup'),
+  'snapshot.damaged': row(
+    'error',
+    'Files of the snapshot are missing',
+    'Restore from another snapshot, or from a backup',
+  ),
   'snapshot.expired': row(
     'error',
     'The snapshot is older than its TTL: HBase restores it no more, and will delete it',
-    'Use another snapshot. Those of `snapshotTables` have no TTL',
+    'Use another snapshot. Those of `temporal-hbase snapshot take` have no TTL',
   ),
   'snapshot.expires': row(
     'warn',
@@ -38,12 +42,12 @@ export const OWN_SNAPSHOT_CODES = {
   'restore.mixed-times': row(
     'warn',
     'The newest run of the set has no snapshot of some tables, so older ones of them would be restored',
-    'Restore the other tables with `tables`, or all of an earlier time with `until`. Accept it if the tables do not belong together',
+    'Restore the other tables with "tables", choose an earlier time with "until", or accept the difference',
   ),
   'restore.loses-writes': row(
     'info',
     'What was written since the snapshot goes from the table, and stays in a failsafe snapshot',
-    'Restore under another name with `as` if you need only some rows',
+    'Give another name with "as" if you need only some rows',
   ),
   'restore.read-only': row(
     'warn',
@@ -65,3 +69,5 @@ export const OWN_SNAPSHOT_CODES = {
 const SNAPSHOT_CODES = { ...RESTORE_CODES, ...OWN_SNAPSHOT_CODES };
 
 export type SnapshotFinding = CodedFinding<typeof SNAPSHOT_CODES>;
+
+export const snapshotFinding = createFindingMaker(SNAPSHOT_CODES);

@@ -1,11 +1,11 @@
-import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
+import { type CodedFinding, createFindingMaker, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 /** A part in angle brackets is filled in by the finding. */
 export const PREFLIGHT_CODES = {
   'cluster.same-id': row(
     'error',
     'Both clusters have the same cluster ID, so replication drops every edit',
-    'Remove the copied `hbase.id` on the target and restart it, or correct the clusters file',
+    'If the target was made by copying folders, remove its hbase.id and restart it; else correct the clusters file',
   ),
   'cluster.wrong-root': row(
     'error',
@@ -21,33 +21,41 @@ export const PREFLIGHT_CODES = {
   'cluster.nameservice': row(
     'info',
     "The source's gateway does not know the target's HA nameservice, or has one of the same name. The run adds the target's NameNodes, under a name such as `ns1-of-new`",
-    'Nothing',
+    'Nothing to do: every job and agent of the run gets these settings',
   ),
   'cluster.too-old': untriedRow(
     'error',
     'One cluster runs HBase before 1.4, whose rows cannot be read in ranges',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
-  'cluster.no-master': row('error', 'No active master', 'Start one'),
+  'cluster.no-master': row('error', 'No active master', 'Start a master and wait until it is active'),
   'cluster.no-backup-master': row('info', 'The migration waits while the only master is down', 'Start a backup master'),
-  'cluster.no-servers': row('error', 'No live region server', 'Start them'),
-  'cluster.dead-servers': row('warn', 'Dead servers are listed', 'Wait for their recovery, or `clear_deadservers`'),
-  'cluster.regions-in-transition': row('warn', 'Snapshots fail while a region is not open', 'Wait'),
+  'cluster.no-servers': row('error', 'No live region server', 'Start the region servers'),
+  'cluster.dead-servers': row(
+    'warn',
+    'Dead servers are listed',
+    'Wait for their recovery, or clear them with `clear_deadservers`',
+  ),
+  'cluster.regions-in-transition': row(
+    'warn',
+    'Snapshots fail while a region is not open',
+    'Wait until they are open. If they stay, look at the page of the master',
+  ),
   'replication.off': untriedRow(
     'error',
     '`hbase.replication=false` on 1.x: peers ship nothing',
-    'Remove the setting, restart the servers',
+    'Remove the setting and restart the region servers',
   ),
-  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Enable it, restart the master'),
+  'snapshot.disabled': row('error', '`hbase.snapshot.enabled=false`', 'Enable snapshots on the master and restart it'),
   'snapshot.expires': untriedRow(
     'warn',
     'Snapshots expire, and this version cannot keep a single one longer',
-    'Raise `hbase.master.snapshot.ttl`',
+    'Raise hbase.master.snapshot.ttl above the time of the longest copy',
   ),
   'table.disabled': row(
     'error',
     'The table is disabled, so it needs no online migration',
-    'Enable it, or leave it out',
+    'Enable it, or leave it out: a disabled table needs no online migration',
   ),
   'table.read-only': row(
     'error',
@@ -77,7 +85,7 @@ export const PREFLIGHT_CODES = {
   'table.async-wal': row(
     'info',
     'A crash of the source can lose acknowledged writes, with or without a migration',
-    'Nothing',
+    'Nothing to do; this risk exists without a migration too',
   ),
   'table.coprocessor': row(
     'warn; error before target 2.2',
@@ -107,12 +115,12 @@ export const PREFLIGHT_CODES = {
   'target.has-data': row(
     'error',
     'The table exists on the target and has rows, or is disabled with stored files',
-    'Drop or rename it there',
+    'Drop or rename it there, or choose another target',
   ),
   'target.schema-differs': row(
     'error',
     'The table exists on the target, empty, with a different schema',
-    'Drop it there',
+    "Drop it there: it is created again with the source's schema",
   ),
   'target.refuses-schema': row(
     'warn',
@@ -122,7 +130,7 @@ export const PREFLIGHT_CODES = {
   'target.empty-table': row(
     'info',
     'The table exists on the target and is empty; the copy is restored into it',
-    'Nothing',
+    'Nothing to do',
   ),
   'family.unknown': row('error', 'The request names a column family that the table does not have', 'Correct the name'),
   'family.left-out': row(
@@ -130,18 +138,26 @@ export const PREFLIGHT_CODES = {
     'Only some column families are migrated. The others are copied with the snapshot, so the target has them until the restore has ended, and in a snapshot until the run has ended. They stay on the source, which refuses writes to the whole table after the cutover',
     'Accept it. If clients write to families that stay, `temporal-hbase unfence` lets them again after the cutover',
   ),
-  'family.prefix-tree': untriedRow('error', 'HBase 2 cannot read PREFIX_TREE', 'Change the encoding and compact first'),
+  'family.prefix-tree': untriedRow(
+    'error',
+    'HBase 2 cannot read PREFIX_TREE',
+    'Change DATA_BLOCK_ENCODING and run a major compaction on the source first',
+  ),
   'family.mob': row(
     'error',
     'The export of MOB files was never tested',
-    'Leave the table out, and move it with `copy`. Do not turn MOB off',
+    'Leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values',
   ),
   'family.new-version-behavior': row(
     'error',
     'What is visible depends on sequence ids, which replication does not keep',
-    'Leave the table out. Do not turn it off: clients would see other cells',
+    'Leave the table out. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells',
   ),
-  'family.encrypted': row('warn', 'The target needs the same master key', 'Give it the same key provider'),
+  'family.encrypted': row(
+    'warn',
+    'The target needs the same master key',
+    'Give the target the same key provider and master key',
+  ),
   'family.other-key': row(
     'error',
     'A family is encrypted, and the gateway of the target does not have the master key of the source',
@@ -150,7 +166,7 @@ export const PREFLIGHT_CODES = {
   'family.keep-deleted-cells': row(
     'info',
     'The family keeps deleted cells, which the compare does not see',
-    'Nothing; these cells are copied too',
+    'Nothing to do; these cells are copied too',
   ),
   'cells.too-large': row(
     'warn',
@@ -160,13 +176,13 @@ export const PREFLIGHT_CODES = {
   'cells.visibility-labels': untriedRow(
     'warn',
     'The source has visibility labels: they are tags, which the compare does not see',
-    'Leave labelled tables out, or see [what it cannot see](blind-spots.md)',
+    'Leave labelled tables out; or set KeyValueCodecWithTags on both clusters, define the labels on the target, and check by hand',
   ),
-  'cluster.phoenix': row('info', 'The source runs Phoenix', 'Nothing, if no Phoenix table is named'),
+  'cluster.phoenix': row('info', 'The source runs Phoenix', 'Nothing to do'),
   'phoenix.incomplete': row(
     'error',
     "Some Phoenix tables are in the wave and others not. Phoenix's catalogue, tables and indexes only work together",
-    'Name them all, `SYSTEM.*` too',
+    'Add them to "tables"; "SYSTEM.*" (with namespace mapping "SYSTEM:*") names the catalogue',
   ),
   'phoenix.local-index': untriedRow(
     'error',
@@ -176,12 +192,12 @@ export const PREFLIGHT_CODES = {
   'phoenix.statistics': row(
     'info',
     "Phoenix's statistics are not migrated, since the servers of each cluster write their own",
-    'Nothing',
+    'Nothing to do. "UPDATE STATISTICS" on the target makes them at once',
   ),
   'phoenix.target-in-use': untriedRow(
     'error',
     'The target has a Phoenix catalogue of its own, and two cannot be joined',
-    'Take a cluster on which no Phoenix client has ever connected',
+    'Migrate to a cluster on which no Phoenix client has ever connected, or drop its Phoenix tables, SYSTEM.* too',
   ),
   'phoenix.other-line': untriedRow(
     'error',
@@ -198,7 +214,7 @@ export const PREFLIGHT_CODES = {
     'Another run uses the table',
     'Wait for its end; if it has ended already, `temporal-hbase clean <run>`',
   ),
-  'namespace.created': row('info', 'The namespace will be created, with the properties of the source', 'Nothing'),
+  'namespace.created': row('info', 'The namespace will be created, with the properties of the source', 'Nothing to do'),
   'peer.matches-table': row(
     'error',
     "This run would make another peer ship the table, and it is not known whether that peer's cluster has the table. Or that peer ships to the same target, or back to the fenced source",
@@ -218,19 +234,23 @@ export const PREFLIGHT_CODES = {
   'marker.left-out': row(
     'info',
     'Another peer ships every new table. So this run creates no marker table, and only the replication queues prove that all writes have arrived',
-    'Nothing; the write pause can be a few seconds longer',
+    'Nothing to do. The write pause can be a few seconds longer, since the reports are up to hbase.regionserver.msginterval old',
   ),
   'marker.groups': row(
     'info',
     'A cluster has region server groups, and a marker table would be in one of them: the run has none',
-    'Nothing',
+    'Nothing to do',
   ),
   'namespace.properties': row(
     'warn',
     'A namespace has properties on the source that it lacks on the target, such as quotas',
     'Set them by the command of the finding',
   ),
-  'peer.lags': row('warn', 'Another peer of the source is ten minutes behind already', 'Find out why first'),
+  'peer.lags': row(
+    'warn',
+    'Another peer of the source is ten minutes behind already',
+    'Find out why first: another peer makes it slower, and this migration would wait for the same servers',
+  ),
   'peer.slow': row(
     'info',
     'The source writes more than `copy.peerBandwidthMb` lets through, so the target may never catch up',
@@ -239,9 +259,13 @@ export const PREFLIGHT_CODES = {
   'peer.buffers': row(
     'warn',
     'One more disabled peer can fill the buffer that all peers share. Then no peer ships',
-    'Let the others enable theirs first, remove unused peers, or raise `replication.total.buffer.quota`',
+    'Let the other migrations enable their peers first, remove peers that are not needed, or raise the quota',
   ),
-  'wal.not-found': row('error', 'A gateway finds no WAL of a live server', 'Set `hbase.wal.dir` there'),
+  'wal.not-found': row(
+    'error',
+    'A gateway finds no WAL of a live server',
+    'Set hbase.wal.dir in the hbase-site.xml of the gateway as the region servers have it',
+  ),
   'wal.left-over': row(
     'info; warn while its recovery may continue',
     'The source has WALs of a server that is gone, such as an old `…-splitting` folder',
@@ -250,17 +274,17 @@ export const PREFLIGHT_CODES = {
   'wal.compression': row(
     'warn',
     'Replication of compressed WALs can stop or read wrong data (HBASE-26849)',
-    'Switch it off and restart the servers',
+    'Set hbase.regionserver.wal.enablecompression=false and restart the region servers',
   ),
   'bulk-loads.replicated': row(
     'warn',
     'The source replicates bulk loads. A bulk load into a migrated table can stop replication until the migration is cancelled',
-    'Do not bulk load until the migration is done, and accept the warning',
+    'Do not bulk load into these tables until the migration is done, and accept the warning',
   ),
   'bulk-loads.not-replicated': row(
     'info',
     'A bulk load into a migrated table is noticed, and blocks its cutover',
-    'Do not bulk load until the migration is done',
+    'Do not bulk load into these tables until the migration is done',
   ),
   'path.not-writable': row(
     'error',
@@ -280,7 +304,7 @@ export const PREFLIGHT_CODES = {
   'path.inside-hbase': row(
     'error',
     'The staging root is inside the root directory of a cluster',
-    'Use a folder outside of every `hbase.rootdir`',
+    'Use a folder outside of every hbase.rootdir',
   ),
   'path.owner-refused': row('error', "Copied files cannot be given to the target's HBase", 'Copy by a staging root'),
   'network.target-unreachable': row(
@@ -291,24 +315,24 @@ export const PREFLIGHT_CODES = {
   'network.server-unreachable': row(
     'warn',
     'Only `check`: from the gateway, ZooKeeper, the master or a region server of its own cluster does not answer',
-    'Open the ports to the gateway, or start the server',
+    'Let the gateway resolve these names and reach these ports, or start the server',
   ),
   'metrics.unreadable': row(
     'warn',
     "A source server's `/jmx` cannot be read from the gateway, so no one sees writes without WAL",
-    'Open the info port. If you accept the warning, whole tables are compared before the cutover',
+    'Open the info port to the gateway. If accepted, whole tables are compared before the cutover',
   ),
   'writes.unlogged': row(
     'info',
     'Clients of the source skip the WAL, for tables that HBase does not name. If that continues, whole tables are compared before the cutover',
-    'If no client of these tables does so, put the code into `acceptWarnings`, and nothing is compared for it',
+    'If no client of these tables skips the WAL, add "writes.unlogged" to "acceptWarnings": then nothing is compared for it',
   ),
   'quota.not-carried': row(
     'info',
     'The source has quotas on a table or its namespace that the target lacks',
     'Add `carry: [quotas]`, or set them on the target after the cutover',
   ),
-  'quota.carried': row('info', 'The run sets these quotas on the target, after the cutover', 'Nothing'),
+  'quota.carried': row('info', 'The run sets these quotas on the target, after the cutover', 'Nothing to do'),
   'quota.off': row(
     'error',
     'The migration is to carry quotas, and `hbase.quota.enabled` is off on the target',
@@ -328,18 +352,18 @@ export const PREFLIGHT_CODES = {
   'quota.on-target': row(
     'warn',
     'Quotas on the target can refuse the restore or slow replication',
-    'Remove them until the migration is done',
+    'Remove them until the migration is done, or make sure that they are large enough',
   ),
   'acl.not-carried': row(
     'warn',
     'The source has permissions on a table or its namespace that the target lacks',
     'Add `carry: [acls]`, or grant them before the cutover. Tables and namespaces that are there already get none',
   ),
-  'acl.carried': row('info', 'The target gets these permissions of the source', 'Nothing'),
+  'acl.carried': row('info', 'The target gets these permissions of the source', 'Nothing to do'),
   'acl.off': row(
     'error',
     'The migration is to carry permissions. HBase on the target asks no one for any, or those of a cluster cannot be read',
-    'Switch authorization on, give the user of the gateway the right to read `hbase:acl`, or leave `acls` out of `carry`',
+    'Switch authorization on, let the user of the gateway read `hbase:acl`, or leave "acls" out of "carry"',
   ),
   'acl.ranger': untriedRow(
     'warn; error with `carry: [acls]`',
@@ -347,8 +371,8 @@ export const PREFLIGHT_CODES = {
     'Define them for the tables on the target before the cutover',
   ),
   'security.kerberos': row(
-    'info',
-    'Both clusters use Kerberos, in one realm. A warning if one has HBase 1.x',
+    'info; warn with HBase 1.x',
+    'Both clusters use Kerberos, in one realm',
     'Nothing; with HBase 1.x, try one small table first',
   ),
   'security.no-renewer': row(
@@ -359,22 +383,22 @@ export const PREFLIGHT_CODES = {
   'security.realms': row(
     'warn',
     'The clusters are in two realms, or only one uses Kerberos (never tested). The preflight cannot see whether their servers accept each other',
-    'Check [the list](security.md#kerberos); try one small table first',
+    'Check the list "Two realms" in docs/security.md, and try one small table first',
   ),
   'hdfs.encryption-zone': untriedRow(
     'warn',
     'A root is in an HDFS encryption zone: checksums of files cannot be compared',
-    'Give the copying user the key; keep `verify.level: cells`',
+    'Give the copying user the zone’s key on that side; keep `verify.level: cells`, which reads every cell',
   ),
   'surroundings.unreadable': untriedRow(
     'warn',
     'Quotas, permissions, labels, encryption zone or HDFS quota could not be read',
-    "Give the gateway's user the right, or check them by hand",
+    'Give the gateway’s user the right to read them, or check them by hand and accept the warning',
   ),
   'disk.nearly-full': row(
     'warn',
     'The source or the target is 85 % used, with less than 20 times the wave free: the rule of the blocker `disk`',
-    'Free space, or move fewer tables',
+    'Free space, or move fewer tables at once',
   ),
   'gateway.ends-jobs': row(
     'error',
@@ -389,7 +413,7 @@ export const PREFLIGHT_CODES = {
   'disk.target-quota': row(
     'error',
     "An HDFS quota on the target's root leaves less space than the tables need, with all replicas",
-    'Raise it, or move fewer tables',
+    'Raise the quota, or move fewer tables at once',
   ),
   'disk.target-tight': row(
     'warn',
@@ -399,14 +423,18 @@ export const PREFLIGHT_CODES = {
   'disk.over-limit': row(
     'error',
     "The source's disk is fuller than `diskLimitPercent` already",
-    'Free space, or raise the limit',
+    'Free space on the source, or raise the limit',
   ),
   'disk.wal-growth': row(
     'warn',
     'The source writes WALs so fast that its disk would be full before the copy has ended. Without `copy.bandwidthMb`, a copy of 100 MiB/s is assumed',
-    'Free space, raise `copy.bandwidthMb`, or move fewer tables at once',
+    'Free space on the source, raise `copy.bandwidthMb`, or move fewer tables at once',
   ),
-  'disk.staging-full': row('error', 'The staging root has too little room', 'Free space, or name another root'),
+  'disk.staging-full': row(
+    'error',
+    'The staging root has too little room',
+    'Free space there, or name another storage root',
+  ),
   'compare.one-process': row(
     'info',
     'MapReduce of a cluster is local, or `verify.level` is `rows`, so one process on its gateway reads all of a large table to prove it',
@@ -420,7 +448,7 @@ export const PREFLIGHT_CODES = {
   'time.forecast': row(
     'info',
     'How long the copy and the compare take, and how many WALs the source keeps meanwhile. Only shown from ten minutes on',
-    'Begin when there is time for it',
+    '`status` shows the time that is left at the real rate',
   ),
   'wal.read-limit': row(
     'warn',
@@ -430,7 +458,7 @@ export const PREFLIGHT_CODES = {
   'clock.skew': row(
     'warn over 30 s, error over 60 s',
     'Timestamps decide which write wins after the switch',
-    'Synchronise the clocks',
+    'Synchronise the clocks of both clusters (NTP): cell timestamps decide which write wins after the switch',
   ),
   'bug.<Jira id>': untriedRow(
     'warn when it loses data, else info',
@@ -440,7 +468,7 @@ export const PREFLIGHT_CODES = {
   'wave.too-large': row(
     'error',
     'More than 300 tables, which could exceed the limit of Temporal for one run',
-    'Migrate in several waves',
+    'Migrate them in several waves: list fewer tables, or narrower patterns',
   ),
   'disk.target-full': row(
     'error',
@@ -450,3 +478,5 @@ export const PREFLIGHT_CODES = {
 } as const satisfies Record<string, FindingRow>;
 
 export type PreflightFinding = CodedFinding<typeof PREFLIGHT_CODES>;
+
+export const preflightFinding = createFindingMaker(PREFLIGHT_CODES);

@@ -1,4 +1,4 @@
-import { type FindingRow, row, untriedRow } from '../finding-codes.ts';
+import { createFindingMaker, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 const BY_BACKUP = "Use `temporal-hbase backup now --tables '*:*'` and `backup restore`, or `migrate`";
 
@@ -76,3 +76,5 @@ export const ROOT_COPY_CODES = {
     'Keep the old cluster until you know why. Cells with a TTL of their own may have expired',
   ),
 } as const satisfies Record<string, FindingRow>;
+
+export const rootFinding = createFindingMaker(ROOT_COPY_CODES);

@@ -1,4 +1,4 @@
-import { type CodedFinding, type FindingRow, row, untriedRow } from '../finding-codes.ts';
+import { type CodedFinding, createFindingMaker, type FindingRow, row, untriedRow } from '../finding-codes.ts';
 
 /** Findings of copies by CopyTable, beside those that every run has that brings tables to a cluster. */
 export const TABLE_COPY_CODES = {
@@ -10,12 +10,12 @@ export const TABLE_COPY_CODES = {
   'copy.no-snapshots': row(
     'error',
     'Snapshots are off on the source (`hbase.snapshot.enabled=false`), and each copy reads one',
-    'Enable them and restart the master',
+    'Set it to true and restart the master',
   ),
   'copy.name': row(
     'error',
     'HBase cannot clone a snapshot of a table with this name',
-    'Use a chain of exports for this table: `temporal-hbase backup export`',
+    'Use a chain of exports for it: `temporal-hbase backup export`',
   ),
   'copy.unreachable': row(
     'warn',
@@ -25,29 +25,33 @@ export const TABLE_COPY_CODES = {
   'copy.disk': row(
     'warn',
     'The target has less free space than the whole tables need, with all replicas in HDFS',
-    'Free space, or accept it if only a part of each table is copied',
+    'Free space, copy fewer tables, or accept it if only a part of each is copied',
   ),
-  'copy.same-table': row('error', 'Source and target are the same table', 'Give another name with `as`'),
+  'copy.same-table': row('error', 'Source and target are the same table', 'Give another name with "as"'),
   'copy.has-data': row(
     'error',
     'The target table has rows already',
-    'Give another name with `as`, or set `intoExisting`: copied cells then stay, even if the run fails',
+    'Give another name with "as", or set "intoExisting": true. Then the copied cells stay, even if the run fails',
   ),
   'copy.not-writable': row(
     'error',
     'The target table is READONLY or disabled',
-    'Make it writable, or give another name',
+    'Make it writable, or give another name with "as"',
   ),
-  'copy.family': row('error', 'The target table lacks a family that is copied', 'Add it, or give another name'),
+  'copy.family': row(
+    'error',
+    'The target table lacks a family that is copied',
+    'Add it, or give another name with "as"',
+  ),
   'copy.exists': row(
     'info',
     'Newer cells and delete markers in the target table hide what is copied',
-    'Drop the table first if it should have exactly what is copied',
+    'If it should hold exactly what is copied, drop it first or give another name with "as"',
   ),
   'copy.attributes': row(
     'info',
     'The target table is created without some settings of the source',
-    'Set them afterwards, if needed',
+    'Set them yourself afterwards if you need them',
   ),
   'copy.replicated': row(
     'warn',
@@ -57,12 +61,12 @@ export const TABLE_COPY_CODES = {
   'copy.local-jobs': row(
     'info',
     'MapReduce is local on the source: one mapper at a time, on the gateway, and `copy.mappers` has no effect',
-    'Configure YARN for large tables',
+    'Configure YARN there for large tables',
   ),
   'copy.increment': row(
     'info',
     'A copy with `from` lacks what was written with older timestamps, and deletes: with `allCells` only those that a compaction has removed',
-    'Now and then copy the whole table under a new name',
+    'Now and then copy the whole tables under new names',
   ),
   'copy.no-base': row(
     'warn',
@@ -72,3 +76,5 @@ export const TABLE_COPY_CODES = {
 } as const satisfies Record<string, FindingRow>;
 
 export type TableCopyFinding = CodedFinding<typeof TABLE_COPY_CODES>;
+
+export const copyFinding = createFindingMaker(TABLE_COPY_CODES);

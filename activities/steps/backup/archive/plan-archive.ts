@@ -1,4 +1,3 @@
-import { NOT_TRIED } from '../../../../workflows/contract/findings.ts';
 import type {
   ArchivePlan,
   ArchiveRequest,
@@ -14,7 +13,7 @@ import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { findingIf } from '../../../facts/facts.ts';
 import type { ClusterFacts } from '../../../hbase/cluster.ts';
 import { isYarn } from '../../../hbase/map-reduce.ts';
-import type { BackupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
+import { type BackupFinding, backupFinding } from '../../../../workflows/contract/backup/finding-codes.ts';
 import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import { findHBaseRoot } from '../../../facts/find-hbase-root.ts';
 import { judgeInside } from '../../../backup/roots/usable-root.ts';
@@ -115,11 +114,10 @@ function toRun({ request: { set }, root, place }: AskedOperation<{ set: string }
 }
 
 function judgeReplication({ settings }: ClusterFacts, cluster: string): BackupFinding[] {
-  return findingIf(settings['hbase.replication'] === 'false', () => ({
-    level: 'error',
-    cluster,
-    code: 'replication.off',
-    message: `${cluster} has hbase.replication=false: no peer keeps WALs there.`,
-    fix: `Set it to true and restart the servers. ${NOT_TRIED}`,
-  }));
+  return findingIf(settings['hbase.replication'] === 'false', () =>
+    backupFinding('replication.off', {
+      cluster,
+      message: `${cluster} has hbase.replication=false: no peer keeps WALs there.`,
+    }),
+  );
 }
