@@ -13,6 +13,7 @@ import { loadInventory } from '../activities/inventory/load-inventory.ts';
 import { ACTIVITY_PREFIX } from '../workflows/contract/workflow-types.ts';
 import { WORKFLOWS_PATH } from './bundle-workflows.ts';
 import { createDeps, type ConnectedDeps } from './deps.ts';
+import { warnOfShadowed } from './find-shadowed.ts';
 import { greetClusters } from './greet-clusters.ts';
 
 /** Options of `HBasePlugin`. */
@@ -71,7 +72,9 @@ export class HBasePlugin extends SimplePlugin {
   }
 
   override configureBundler(options: BundleOptions): BundleOptions {
-    return super.configureBundler({ ...options, workflowsPath: options.workflowsPath ?? WORKFLOWS_PATH });
+    const workflowsPath = options.workflowsPath ?? WORKFLOWS_PATH;
+    const webpackConfigHook = warnOfShadowed(workflowsPath, options.webpackConfigHook);
+    return super.configureBundler({ ...options, workflowsPath, webpackConfigHook });
   }
 
   /** Connects to every cluster now, not when first used, and writes into the log of the Runtime which of them do not answer. */

@@ -38,14 +38,17 @@ interface Compare {
  */
 export async function compareTables(input?: unknown): Promise<CompareReport> {
   const live = startLiveStatus(input);
+  let mayHaveRepaired = false;
   try {
     const { workflowId } = workflowInfo();
     const plan = await step('planCompare', { request: input, workflowId }, { summary: 'look at the tables' });
+    mayHaveRepaired = plan.request.repair === true;
     const report = await compareAll(start(plan, live));
     live.enter('done');
     return report;
   } catch (error) {
-    throw live.end(error, 'It was cancelled; nothing was changed.');
+    const left = mayHaveRepaired ? 'rows that it has repaired on the target stay repaired' : 'nothing was changed';
+    throw live.end(error, `It was cancelled; ${left}.`);
   }
 }
 
@@ -58,7 +61,7 @@ function startLiveStatus(input: unknown): Compare['live'] {
     { formatVersion, phase, since, asOf, notices, durationsMs, ...about },
     (status) => setCurrentDetails(toCompareDetails(status)),
   );
-  showHeldSteps((blockers) => live.update({ blockers }));
+  showHeldSteps((blockers) => live.setBlockers('held', blockers));
   setHandler(defineQuery<CompareStatus>(STATUS_QUERY), () => live.status, {
     description: 'Where this compare is, as JSON.',
   });

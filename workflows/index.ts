@@ -35,3 +35,28 @@ export { testAlert, watchBackups } from './backup/watch-backups.ts';
 export { copyRoot } from './root-copy/copy-root.ts';
 export { openRootCopy } from './root-copy/open-root-copy.ts';
 export { workOnTables } from './work-on-tables.ts';
+
+export { hbaseQueries, hbaseSignals, hbaseUpdates } from './messages.ts';
+
+// A workflow takes `unknown` and checks it, so that a start from the Web UI gets every mistake named. These are its requests.
+export type { AdoptSnapshotsInput } from './contract/backup/requests/adopt-snapshots.ts';
+export type { ArchiveWalsInput, StopArchiveInput } from './contract/backup/requests/archive-wals.ts';
+export type { BackUpTablesInput } from './contract/backup/requests/back-up-tables.ts';
+export type { CopyBackupsInput } from './contract/backup/requests/copy-backups.ts';
+export type { ExpireBackupsInput } from './contract/backup/requests/expire-backups.ts';
+export type { ExportTablesInput } from './contract/backup/requests/export-tables.ts';
+export type { ImportTablesInput } from './contract/backup/requests/import-tables.ts';
+export type { RestoreTablesInput } from './contract/backup/requests/restore-tables.ts';
+export type { TestRestoreInput } from './contract/backup/requests/test-restore.ts';
+export type { RestoreSnapshotInput } from './contract/local-snapshots/requests/restore-snapshot.ts';
+export type { SnapshotTablesInput } from './contract/local-snapshots/requests/snapshot-tables.ts';
+export type { MigrateTablesInput } from './contract/migration/requests/migrate-tables.ts';
+export type { ReplicateTablesInput } from './contract/migration/requests/replicate-tables.ts';
+export type { CompareTablesInput } from './contract/requests/compare-tables.ts';
+export type { CleanRunInput } from './contract/requests/short-requests.ts';
+export type { CopyTablesInput } from './contract/table-copy/requests/copy-tables.ts';
+
+export type { CompareReport, CompareStatus } from './contract/comparing/compare-tables.ts';
+export type { MessageBodies } from './contract/migration/messages.ts';
+export type { MigrationReport, MigrationStatus } from './contract/migration/status.ts';
+export type { OperationStatus } from './contract/operation-status.ts';

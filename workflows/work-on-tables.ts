@@ -90,7 +90,7 @@ function startLiveStatus({ run, status }: TableBatch): LiveOperation {
 }
 
 function showHold(live: LiveOperation, message: string | undefined): void {
-  live.lift('held');
+  live.setBlockers('held', []);
   if (message !== undefined) live.block({ code: 'held', message, fix: 'fix the cause' });
 }
 

@@ -18,7 +18,7 @@ import type { BackupCopyReport } from '../../workflows/contract/backup/copies.ts
 import type { DrillReport } from '../../workflows/contract/backup/drill.ts';
 import type { ExpiryReport } from '../../workflows/contract/backup/expiry.ts';
 import type { RestoreReport } from '../../workflows/contract/backup/restore.ts';
-import type { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import type { StartedType } from '../../workflows/contract/run-labels.ts';
 import type { StepResult } from '../../workflows/contract/run.ts';
 import { OperationClient } from '../runs/operation-client.ts';
 
@@ -95,7 +95,7 @@ export class BackupClient extends OperationClient<Operations> {
     return this.#ask('keepBackup', wanted);
   }
 
-  #ask<Result>(type: keyof typeof WORKFLOW_TYPES, input: object): Promise<Result> {
+  #ask<Result>(type: StartedType, input: object): Promise<Result> {
     return this.execute(type, type, input);
   }
 }

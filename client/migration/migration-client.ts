@@ -10,16 +10,16 @@ import {
   type Rejection,
   type Resume,
 } from '../../workflows/contract/migration/messages.ts';
-import { WORKFLOW_TYPES, STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
+import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { MigrateTablesInput } from '../../workflows/contract/migration/requests/migrate-tables.ts';
 import type { ReplicateTablesInput } from '../../workflows/contract/migration/requests/replicate-tables.ts';
 import type { PlanReport } from '../../workflows/contract/migration/plan.ts';
 import { toCanonicalName, toPattern, toTablesName } from '../../workflows/contract/names.ts';
-import { toMarkdownSummary } from '../../workflows/contract/markdown.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { ClusterClient } from '../runs/cluster-client.ts';
 import { sendUpdate } from '../temporal/send-update.ts';
+import { startRun } from '../temporal/start-run.ts';
 
 /** The IDs of a migration that was started. */
 export interface StartedMigration {
@@ -62,12 +62,11 @@ export class MigrationClient extends ClusterClient {
     { workflowId, input, noun }: Start,
   ): Promise<StartedMigration> {
     try {
-      const handle = await this.client.workflow.start(WORKFLOW_TYPES[type], {
+      const handle = await startRun(this.client, type, {
         taskQueue: this.taskQueue,
         workflowId,
-        args: [input],
+        input,
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,
-        staticSummary: toSummary(input),
       });
       return { workflowId, runId: handle.firstExecutionRunId };
     } catch (error) {
@@ -183,8 +182,4 @@ function toUnnamed({ source, target, tables }: WaveInput): string {
     .update(JSON.stringify([source, target, named]))
     .digest('hex');
   return `${toTablesName(named, `${source}-${target}-`)}-${digest.slice(0, 8)}`;
-}
-
-function toSummary({ source, target, tables }: WaveInput): string {
-  return toMarkdownSummary(`${source} → ${target}: ${tables.map(toPattern).join(', ')}`);
 }

@@ -1,19 +1,19 @@
 import type { Client, WorkflowHandle } from '@temporalio/client';
 import type { CompareReport, CompareStatus } from '../../workflows/contract/comparing/compare-tables.ts';
 import type { CompareTablesInput } from '../../workflows/contract/requests/compare-tables.ts';
-import { DEFAULT_TASK_QUEUE, STATUS_QUERY, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { DEFAULT_TASK_QUEUE, STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { CleanReport } from '../../workflows/contract/notes.ts';
 import type { CleanRunInput } from '../../workflows/contract/requests/short-requests.ts';
 import type { ClusterReport } from '../../workflows/contract/findings.ts';
 import type { RunOverview } from '../../workflows/contract/both/run-overview.ts';
+import type { StartedType } from '../../workflows/contract/run-labels.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { newId } from '../temporal/new-id.ts';
+import { startRun } from '../temporal/start-run.ts';
 import type { Output } from '../terminal/output.ts';
 
 /** Runs while a short workflow is waited for; it ends by itself soon after `result`, and does not fail. */
 export type Beside = (started: { workflowId: string; result: Promise<unknown> }) => Promise<void>;
-
-type WorkflowType = keyof typeof WORKFLOW_TYPES;
 
 /** Options of `MigrationClient` and `BackupClient`. */
 export interface ClientOptions {
@@ -65,8 +65,7 @@ export class ClusterClient {
    */
   async startCompare(input: CompareTablesInput): Promise<string> {
     const workflowId = `compare-${newId()}`;
-    const started = { taskQueue: this.taskQueue, workflowId, args: [input] };
-    await this.client.workflow.start(WORKFLOW_TYPES.compareTables, started);
+    await startRun(this.client, 'compareTables', { taskQueue: this.taskQueue, workflowId, input });
     return workflowId;
   }
 
@@ -85,10 +84,9 @@ export class ClusterClient {
   }
 
   /** Runs a workflow of seconds, and resolves with what it answers. */
-  protected async execute<Result>(type: WorkflowType, prefix: string, input: unknown): Promise<Result> {
+  protected async execute<Result>(type: StartedType, prefix: string, input: unknown): Promise<Result> {
     const workflowId = `${prefix}-${newId()}`;
-    const started = { taskQueue: this.taskQueue, workflowId, args: [input] };
-    const handle = await this.client.workflow.start(WORKFLOW_TYPES[type], started);
+    const handle = await startRun(this.client, type, { taskQueue: this.taskQueue, workflowId, input });
     const result = handle.result() as Promise<Result>;
     // Both end before an error is thrown: the connection closes behind it.
     const [answer, told] = await Promise.allSettled([result, this.#beside?.({ workflowId, result })]);

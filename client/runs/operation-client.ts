@@ -10,6 +10,7 @@ import type { OperationPreview, OperationType } from '../../workflows/contract/o
 import type { OperationStatus } from '../../workflows/contract/operation-status.ts';
 import { STATUS_QUERY, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { newId } from '../temporal/new-id.ts';
+import { startRun } from '../temporal/start-run.ts';
 import { ClusterClient } from './cluster-client.ts';
 
 /** What the ID of each workflow begins with. */
@@ -76,10 +77,10 @@ export class OperationClient<
     const workflowId = `${ID_PREFIXES[type]}-${name}`;
     const inputDigest = digestInput(input);
     try {
-      const handle = await this.client.workflow.start(WORKFLOW_TYPES[type], {
+      const handle = await startRun(this.client, type, {
         taskQueue: this.taskQueue,
         workflowId,
-        args: [input],
+        input,
         memo: { inputDigest },
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE_FAILED_ONLY,
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,

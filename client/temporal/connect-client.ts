@@ -32,7 +32,7 @@ function loadConfig(profile: string | undefined, env: NodeJS.ProcessEnv): Return
 /** Temporal Cloud has one Web UI; a development server has it beside itself. Elsewhere TEMPORAL_UI_URL says it. */
 function guessUiUrl(address: string): string {
   const host = address.replace(/:\d+$/, '');
-  return host.endsWith('.tmprl.cloud') ? 'https://cloud.temporal.io' : `http://${host}:8233`;
+  return /\.(?:tmprl\.cloud|api\.temporal\.io)$/.test(host) ? 'https://cloud.temporal.io' : `http://${host}:8233`;
 }
 
 function definedOnly(env: NodeJS.ProcessEnv): Record<string, string> {

@@ -13,6 +13,7 @@ import { WORKFLOW_TYPES } from '../contract/workflow-types.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith } from '../flow/workflow-failure.ts';
+import { toChildLabels } from '../flow/child-labels.ts';
 
 /**
  * One tick of a set's archive of WALs: holds what is written from now on, copies what was held since the tick before, and
@@ -126,9 +127,11 @@ function tellTick(
 async function startBase({ plan, live }: Operation<ArchivePlan>): Promise<void> {
   const { cluster, tables, root, set } = plan.request;
   const workflowId = `hbase-base/${set}/${plan.runId}`;
+  const request = { cluster, tables, root, set, cause: 'schedule', tags: BASE_TAGS };
   await startChild(WORKFLOW_TYPES.backUpTables, {
     workflowId,
-    args: [{ cluster, tables, root, set, cause: 'schedule', tags: BASE_TAGS }],
+    args: [request],
+    ...toChildLabels('backUpTables', request),
     parentClosePolicy: ParentClosePolicy.ABANDON,
   });
   live.notice(`${workflowId} makes a new backup, from which the chain starts again`);

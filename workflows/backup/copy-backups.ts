@@ -17,6 +17,7 @@ import { decideRun, type Operation, type OperationSpec, runOperation } from '../
 import { step } from '../flow/step-proxies.ts';
 import { formatFailed, splitTried, tryTable } from '../flow/try-each-table.ts';
 import { failWith, isCancelled, toCause, toEndOfWorkflow } from '../flow/workflow-failure.ts';
+import { toChildLabels } from '../flow/child-labels.ts';
 
 /**
  * Copies backups into other roots: whatever they lack, with the archived WALs of the sets. Each copy is compared with its
@@ -192,9 +193,11 @@ async function expireCopies({ cluster, root: copiesOf, set, copies, by }: CopyBa
   try {
     for (const { root, keep } of copies) {
       if (keep === undefined) continue;
+      const request = { cluster, root, set, copiesOf, keep, by };
       await executeChild(WORKFLOW_TYPES.expireBackups, {
         workflowId: `hbase-copy-expiry/${root}/${runId}`,
-        args: [{ cluster, root, set, copiesOf, keep, by }],
+        args: [request],
+        ...toChildLabels('expireBackups', request),
         // It holds the root, and only its own end releases that.
         parentClosePolicy: ParentClosePolicy.ABANDON,
       });

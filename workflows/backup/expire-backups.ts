@@ -114,7 +114,7 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
   try {
     if (!isDryRun()) await sleep(plan.graceMs);
   } finally {
-    live.lift(GRACE);
+    live.unblock(GRACE);
   }
   if (isFree) await holdRoot(operation, true);
   return folders;

@@ -57,6 +57,11 @@ export interface Blocker extends Pick<Finding, 'code' | 'message' | 'table' | 'f
   since: string;
 }
 
+/** These blockers end by themselves. */
+const PASSING_BLOCKERS: ReadonlySet<string> = new Set(['lag', 'cancelling', 'quiet-hours', 'grace']);
+
+export const needsPerson = (blockerCode: string): boolean => !PASSING_BLOCKERS.has(blockerCode);
+
 export interface ClusterFact {
   /** e.g. `version`, `dead servers`. */
   fact: string;

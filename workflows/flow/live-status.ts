@@ -1,4 +1,5 @@
 import { CancelledFailure } from '@temporalio/workflow';
+import type { Blocker } from '../contract/findings.ts';
 import { toIso } from '../contract/quantities.ts';
 import { logLine } from './log-line.ts';
 import { isCancelled, rethrowable, toCause } from './workflow-failure.ts';
@@ -13,6 +14,7 @@ interface KeptStatus {
   tables: { table: string; phase: string; since: string }[];
   notices: { at: string; message: string }[];
   durationsMs: Partial<Record<string, number>>;
+  blockers?: Blocker[];
   runId?: string;
   source?: string;
   target?: string;
@@ -95,6 +97,39 @@ export class LiveStatus<S extends KeptStatus> {
     this.#change({ notices });
   }
 
+  /** Says what the run, or one of its tables, waits for. A blocker that already exists keeps its start. */
+  block({ code, table, ...rest }: Omit<Blocker, 'since'>): void {
+    const known = this.#findBlocker(code, table);
+    if (known?.message !== rest.message) logLine(this.#status, `${nameBlocker(code, table)}: ${rest.message}`);
+    const blocker = { code, table, ...rest, since: known?.since ?? toIso(Date.now()) };
+    this.#change({ blockers: [...this.#blockers.filter((row) => row !== known), blocker] });
+  }
+
+  unblock(code: string, table?: string): void {
+    const known = this.#findBlocker(code, table);
+    if (!known) return;
+    logLine(this.#status, `${nameBlocker(code, table)} is lifted`);
+    this.#change({ blockers: this.#blockers.filter((row) => row !== known) });
+  }
+
+  /** Removes every blocker of one table. */
+  unblockTable(table: string): void {
+    this.#change({ blockers: this.#blockers.filter((row) => row.table !== table) });
+  }
+
+  /** Replaces all blockers of one code. */
+  setBlockers(code: string, blockers: Blocker[]): void {
+    this.#change({ blockers: [...this.#blockers.filter((row) => row.code !== code), ...blockers] });
+  }
+
+  isBlockedBy(...codes: string[]): boolean {
+    return this.#blockers.some(({ code }) => codes.includes(code));
+  }
+
+  isBlockedAt(code: string, table?: string): boolean {
+    return this.#findBlocker(code, table) !== undefined;
+  }
+
   /** How a workflow ends by this error; `whenCancelled` says what is left then. The last status is in its details. */
   end(error: unknown, whenCancelled: string): Error {
     if (isCancelled(error)) {
@@ -107,8 +142,20 @@ export class LiveStatus<S extends KeptStatus> {
     return rethrowable(cause, this.status, ...cause.more);
   }
 
+  get #blockers(): Blocker[] {
+    return this.#status.blockers ?? [];
+  }
+
+  #findBlocker(code: string, table: string | undefined): Blocker | undefined {
+    return this.#blockers.find((row) => row.code === code && row.table === table);
+  }
+
   /** These fields are of the same types in every status; the compiler cannot see that of a type that it does not know. */
   #change(change: Partial<KeptStatus>): void {
     this.update(change as Partial<S>);
   }
+}
+
+function nameBlocker(code: string, table: string | undefined): string {
+  return `blocker ${code}${table === undefined ? '' : ` of ${table}`}`;
 }

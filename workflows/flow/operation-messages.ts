@@ -20,7 +20,7 @@ const PAUSABLE: ReadonlySet<OperationPhase> = new Set(['planning', 'waiting-for-
 /** Takes `pause` and `resume`, with the same bodies as a migration. What a cancel cannot stop, a pause does not stop either. */
 export function takeOperationMessages(live: LiveOperation): void {
   const hurry = showHeldSteps((blockers) => live.setBlockers(held, blockers));
-  const mayStart = () => !live.isBlocked(paused);
+  const mayStart = () => !live.isBlockedBy(paused);
   setStepPause(() => (mayStart() || !CancellationScope.current().cancellable ? undefined : condition(mayStart)));
   const notice = (message: string) => live.notice(message);
   takeMessage('pause', {
@@ -45,7 +45,8 @@ function judgePause(live: LiveOperation, { by }: { by: string }): MessageVerdict
   const why = PAUSABLE.has(phase) ? NEVER_PAUSED[operation] : `it is ${phase}`;
   if (why !== undefined) return { refused: `${workflowId} cannot be paused: ${why}` };
   const accept = () => {
-    live.block({ code: paused, message: `paused by ${by}`, fix: `temporal-hbase resume ${toShellWord(workflowId)}` });
+    if (!live.isBlockedBy(paused))
+      live.block({ code: paused, message: `paused by ${by}`, fix: `temporal-hbase resume ${toShellWord(workflowId)}` });
     return 'paused: running steps finish, and no new one starts';
   };
   return { accept };
@@ -56,14 +57,14 @@ function judgeResume(
   { by, code, hurry }: { by: string; code: unknown; hurry(): void },
 ): MessageVerdict {
   const asked = code === undefined ? [paused, held] : [paused, held, approval].filter((one) => one === code);
-  const codes = asked.filter((one) => live.isBlocked(one));
+  const codes = asked.filter((one) => live.isBlockedBy(one));
   const [other] = live.status.blockers ?? [];
   if (codes.length === 0)
     return { refused: other ? `it waits for something else: ${other.message} → ${other.fix}` : 'it waits for nothing' };
   const accept = () => {
     for (const one of codes) {
       if (one === held) hurry();
-      else live.lift(one);
+      else live.unblock(one);
     }
     live.notice(`${by} lifted: ${codes.join(', ')}`);
     return `lifted: ${codes.join(', ')}`;

@@ -143,7 +143,7 @@ async function orUndo<R>(operation: Operation<OperationPlan>, work: () => Promis
 /** It uses the record alone; what cannot be settled stays in it, for `clean`. */
 export async function settle({ plan, ref, live }: Operation<OperationPlan>, outcome: Outcome): Promise<void> {
   live.enter(outcome === 'undone' ? 'undoing' : 'completing');
-  if (live.isBlocked(OPERATION_BLOCKERS.paused)) live.lift(OPERATION_BLOCKERS.paused);
+  live.unblock(OPERATION_BLOCKERS.paused);
   if (outcome === 'completed' && plan.endsStopped) return closeReading(ref).then(() => live.update({ leaks: [] }));
   // H27: a look before that may find nothing, and then no record names what a cluster begins after it.
   const restMs = mayBeginForMs();

@@ -140,7 +140,7 @@ async function explainEnd({ workflowId }: Child, error: unknown): Promise<unknow
 
 async function passPausesOn(child: Child, live: LiveOperation): Promise<void> {
   for (let isPaused = true; ; isPaused = !isPaused) {
-    await condition(() => live.isBlocked(OPERATION_BLOCKERS.paused) === isPaused);
+    await condition(() => live.isBlockedBy(OPERATION_BLOCKERS.paused) === isPaused);
     await child.signal(setPaused, isPaused).catch(ignoreEndedChild);
   }
 }

@@ -1,4 +1,4 @@
-import { continueAsNew } from '@temporalio/workflow';
+import { makeContinueAsNewFunc, workflowInfo } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import { attendRun } from '../flow/migration/attend-run.ts';
 import { toCarried } from '../flow/migration/carry-run.ts';
@@ -24,5 +24,8 @@ export async function replicateTables(input?: unknown, carried?: CarriedRun): Pr
       return followed;
     },
   });
-  return continueAsNew<typeof replicateTables>(input, toCarried(run));
+  // The next run would inherit a pin, and a replication would stay on its first build for years.
+  const upgrade = workflowInfo().targetWorkerDeploymentVersionChanged;
+  const options = upgrade ? ({ initialVersioningBehavior: 'AUTO_UPGRADE' } as const) : {};
+  return makeContinueAsNewFunc<typeof replicateTables>(options)(input, toCarried(run));
 }

@@ -65,9 +65,9 @@ async function waitForApproval({ ref, live }: RootCopy, copied: string): Promise
   live.block({ code, message, fix });
   const line = { cluster: ref.source, summary: 'a person approves the downtime', undo: 'cancel the run' };
   noteWait({ ...line, command: `temporal-hbase resume <workflow-id> --what ${code}`, doneWhen: 'it is approved' }, () =>
-    live.lift(code),
+    live.unblock(code),
   );
-  await condition(() => !live.isBlocked(code)).finally(() => live.lift(code));
+  await condition(() => !live.isBlockedBy(code)).finally(() => live.unblock(code));
 }
 
 async function withinDowntime({ plan, ref }: RootCopy, copy: () => Promise<SealedCopy>): Promise<SealedCopy> {
@@ -123,7 +123,7 @@ async function switchHBase(operation: RootCopy, action: 'stop' | 'start'): Promi
   if (command === undefined) live.block({ code, message: `someone must ${summary}`, fix });
   const options = { summary, ...(action === 'start' && { holdsOn: HELD_AT_START }) };
   await step(`${action}HBase`, { ...toInput(operation), servers: plan.servers, command }, options).finally(() =>
-    live.lift(code),
+    live.unblock(code),
   );
 }
 

@@ -7,11 +7,14 @@ import {
   type ScheduleDescription,
 } from '@temporalio/client';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import { SCHEDULE_PARTS } from '../../../workflows/contract/backup/schedule-parts.ts';
+import { toRunAttributes } from '../../../workflows/contract/run-labels.ts';
 import { lookAgain } from '../../temporal/look-again.ts';
+import { hasSearchAttributes } from '../../temporal/search-attributes.ts';
 import type { DesiredSchedule } from './desired-schedules.ts';
 import { endArchive, type StopPatience } from './end-archive.ts';
 import { diffSchedules, type ScheduleChange, type ScheduleDifference } from './diff-schedules.ts';
-import { listOwnSchedules, MEMO_KEY, readSchedules } from './live-schedules.ts';
+import { listAttributes, listOwnSchedules, MEMO_KEY, readSchedules } from './live-schedules.ts';
 import { toScheduleSpec } from './timing.ts';
 
 interface DesiredState {
@@ -25,13 +28,18 @@ export async function planSchedules(client: Client, { desired, prune }: DesiredS
   const wanted = await readSchedules(client, ids);
   const listed = await listOwnSchedules(client);
   const live = [...wanted, ...listed.filter(({ id }) => !ids.includes(id))];
-  return diffSchedules({ desired, live, prune });
+  const hasAttributes = await lookAgain({ what: 'the search attributes' }, () => hasSearchAttributes(client));
+  return diffSchedules({ desired: hasAttributes ? desired.map(withAttributes) : desired, live, prune });
+}
+
+function withAttributes(desired: DesiredSchedule): DesiredSchedule {
+  return { ...desired, attributes: toRunAttributes(SCHEDULE_PARTS[desired.part].workflowType, desired.shape.input) };
 }
 
 /**
  * Makes the server as the difference says, one schedule after the other. It can be broken off and done again at any
  * point. An update leaves alone what the file cannot say: whether it is paused and why, remaining actions, skipped
- * times, time-outs, search attributes.
+ * times, time-outs, other people's search attributes.
  *
  * @returns Workflows that were started: `stopArchive` for archives that no one continues.
  * @throws Failure `schedule.foreign` before anything is written, when the file wants an id that someone else uses.
@@ -133,7 +141,7 @@ function toScheduleOptions(desired: DesiredSchedule, file: string): ScheduleOpti
   return {
     scheduleId: id,
     spec: toScheduleSpec(timing),
-    action: toAction(desired),
+    action: { ...toAction(desired), typedSearchAttributes: desired.attributes },
     policies: toPolicies(desired),
     memo: { [MEMO_KEY]: { set, part } },
     state: paused === true ? { paused, note: toPauseNote(file) } : {},
@@ -145,7 +153,8 @@ function toUpdateOptions(
   { previous, file }: { previous: ScheduleDescription; file: string },
 ): ScheduleUpdateOptions {
   const { skip, startAt, endAt } = previous.spec;
-  const { paused } = desired;
+  const { paused, attributes = [] } = desired;
+  const others = listAttributes(previous).filter(({ key }) => attributes.every((own) => own.key.name !== key.name));
   const isSwitched = paused !== undefined && paused !== previous.state.paused;
   return {
     spec: {
@@ -154,7 +163,12 @@ function toUpdateOptions(
       startAt,
       endAt,
     },
-    action: { ...previous.action, ...toAction(desired), memo: { ...previous.action.memo, ...toMemo(desired) } },
+    action: {
+      ...previous.action,
+      ...toAction(desired),
+      memo: { ...previous.action.memo, ...toMemo(desired) },
+      typedSearchAttributes: [...others, ...attributes],
+    },
     policies: toPolicies(desired),
     state: { ...previous.state, ...(isSwitched ? { paused, note: paused ? toPauseNote(file) : '' } : {}) },
   };

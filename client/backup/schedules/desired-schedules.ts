@@ -5,6 +5,7 @@ import {
   type SchedulePart,
   toScheduleId,
 } from '../../../workflows/contract/backup/schedule-parts.ts';
+import type { RunAttribute } from '../../../workflows/contract/run-labels.ts';
 import type { BackupSet, BackupsFile } from './backups-file.ts';
 import { formatTimes, toDurationText, type Timing } from './timing.ts';
 
@@ -51,6 +52,8 @@ export interface DesiredSchedule {
   digest: string;
   /** Undefined: however it is on the server. */
   paused?: boolean | undefined;
+  /** The search attributes of its runs. They are absent if the namespace does not have them. */
+  attributes?: RunAttribute[];
 }
 
 /** The schedules of a file, set by set. The file's own task queue wins over the one given. */

@@ -1,6 +1,6 @@
 import type { DesiredSchedule, ScheduleShape } from './desired-schedules.ts';
 import { type ArchivePlace, findEndedArchive, isLeftStopping } from './end-archive.ts';
-import type { LiveSchedule } from './live-schedules.ts';
+import { listAttributes, type LiveSchedule } from './live-schedules.ts';
 
 /** What `apply` does about one schedule. */
 export type ScheduleChange = { id: string; set: string } & (
@@ -69,7 +69,11 @@ function toChange(asInFile: DesiredSchedule, live: LiveSchedule | undefined): Sc
   if (live === undefined) return { id, set, action: 'create', desired: asInFile };
   // Of a deletion that was broken off, and that the file does not want any more.
   const desired = isLeftStopping(live) ? { ...asInFile, paused: asInFile.paused ?? false } : asInFile;
-  const fields = [...diffShapes(live.shape, desired.shape), ...diffPaused(desired, live)];
+  const fields = [
+    ...diffShapes(live.shape, desired.shape),
+    ...diffPaused(desired, live),
+    ...diffAttributes(desired, live),
+  ];
   if (fields.length === 0 && live.digest === desired.digest) {
     return { id, set, action: 'unchanged', paused: live.paused, note: live.note };
   }
@@ -83,6 +87,13 @@ const MARK_ONLY = 'made by: an earlier version of the file → this one';
 
 function diffPaused({ paused }: DesiredSchedule, live: LiveSchedule): string[] {
   return paused === undefined || paused === live.paused ? [] : [`paused: ${live.paused} → ${paused}`];
+}
+
+function diffAttributes({ attributes = [] }: DesiredSchedule, live: LiveSchedule): string[] {
+  return attributes.flatMap(({ key: { name }, value }) => {
+    const was = listAttributes(live.description).find(({ key }) => key.name === name)?.value ?? 'none';
+    return show(was) === show(value) ? [] : [`${name}: ${show(was)} → ${show(value)}`];
+  });
 }
 
 function diffShapes(before: ScheduleShape, after: ScheduleShape): string[] {

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, WorkflowIdConflictPolicy } from '@temporalio/client';
-import { WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
 import { lookAgain } from '../../temporal/look-again.ts';
 import type { DesiredSchedule, ScheduleShape } from './desired-schedules.ts';
 import type { LiveSchedule } from './live-schedules.ts';
+import { startRun } from '../../temporal/start-run.ts';
 
 /** The archive that the ticks of a schedule go on with: whatever else its input says, these make another archive. */
 export interface ArchivePlace {
@@ -75,10 +75,10 @@ export async function endArchive(client: Client, { id, place, taskQueue, change,
   const workflowId = toStopArchiveId(place);
   const stop = (again: { workflowId?: string; startDelay?: number } = {}) =>
     lookAgain({ what: workflowId }, () =>
-      client.workflow.start(WORKFLOW_TYPES.stopArchive, {
+      startRun(client, 'stopArchive', {
         workflowId,
         taskQueue,
-        args: [place],
+        input: place,
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
         ...again,
       }),

@@ -5,6 +5,7 @@ import {
   type ScheduleSpecDescription,
   type ScheduleSummary,
 } from '@temporalio/client';
+import type { SearchAttributePair } from '@temporalio/common';
 import { inParallel } from '../../../activities/in-parallel.ts';
 import { PART_NAMES, type SchedulePart } from '../../../workflows/contract/backup/schedule-parts.ts';
 import { lookAgain } from '../../temporal/look-again.ts';
@@ -90,6 +91,11 @@ export function toLiveSchedule(description: ScheduleDescription): LiveSchedule {
     note: state.note ?? '',
     description,
   };
+}
+
+/** The search attributes that a schedule gives its runs. */
+export function listAttributes({ action: { typedSearchAttributes = [] } }: ScheduleDescription): SearchAttributePair[] {
+  return Array.isArray(typedSearchAttributes) ? typedSearchAttributes : typedSearchAttributes.getAll();
 }
 
 function toTimeShape({ calendars = [], intervals = [], timezone, jitter = 0 }: ScheduleSpecDescription) {

@@ -64,7 +64,9 @@ test('the sandbox page: its first migration ends in done, with the row on the ta
 test('the plugin page: its worker serves its programs, which back up, restore, migrate and compare', async () => {
   const programs = readPluginPrograms();
   const run = ['back-up.ts', 'migrate.ts', 'compare.ts'];
-  expect(Object.keys(programs).toSorted()).toEqual([...run, 'temporal.ts', 'worker.ts', 'workflows.ts'].toSorted());
+  // test/workflows/own-workflow.test.ts runs the last two.
+  const others = ['temporal.ts', 'worker.ts', 'workflows.ts', 'move-shop.ts', 'shop-activities.ts'];
+  expect(Object.keys(programs).toSorted()).toEqual([...run, ...others].toSorted());
   await project.write(programs);
   await symlink(sandbox.clustersFile, path.join(project.folder, 'clusters.yaml'));
   await loadTables(sandbox.clusters.old, [{ name: 'shop:items', rows: 100, families: [{ name: 'a' }, { name: 'b' }] }]);

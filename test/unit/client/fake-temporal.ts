@@ -88,7 +88,7 @@ export function connectFake({
       },
       async *list() {
         for (const { workflowId, status, startTime } of list)
-          yield { workflowId, status: { name: status }, startTime: new Date(startTime) };
+          yield { workflowId, type: 'migrateTables', status: { name: status }, startTime: new Date(startTime) };
       },
     },
   };

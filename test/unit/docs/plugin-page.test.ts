@@ -7,6 +7,7 @@ const page = readFileSync(new URL('../../../docs/plugin.md', import.meta.url), '
 
 test('plugin page: a worker that is built by it lacks no workflow type', () => {
   const lines = [...page.matchAll(/^export (.*) from 'temporal-hbase\/workflows';/gm)].map(([, what]) => what);
-  expect(lines).toEqual(['*']);
-  expect(Object.keys(workflows).toSorted()).toEqual(Object.values(WORKFLOW_TYPES).toSorted());
+  expect(new Set(lines)).toEqual(new Set(['*']));
+  const types = Object.entries(workflows).flatMap(([name, exported]) => (typeof exported === 'function' ? [name] : []));
+  expect(types.toSorted()).toEqual(Object.values(WORKFLOW_TYPES).toSorted());
 });

@@ -89,3 +89,15 @@ export const MESSAGES = {
 
 /** The messages a person may send, each as a signal and as an update of the same name. */
 export type MessageName = keyof typeof MESSAGES;
+
+export interface MessageBodies {
+  approveCutover: Approval;
+  rejectCutover: Rejection;
+  pause: Remark;
+  resume: Resume;
+  retryTable: RetryTable;
+  cutOverWithout: CutOverWithout;
+  cancelMigration: CancelMigration;
+  clientsSwitched: Remark;
+  changeCopyLimits: ChangeCopyLimits;
+}

@@ -1,5 +1,5 @@
 import type { MigrationStatus } from '../../contract/migration/status.ts';
-import type { Blocker, Health } from '../../contract/findings.ts';
+import { type Blocker, type Health, needsPerson } from '../../contract/findings.ts';
 import type { Alarm, AlarmCode } from '../../contract/alerts.ts';
 import { toShownStatus } from './shown-status.ts';
 
@@ -16,8 +16,6 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   disk: { code: 'disk', level: 'error' },
   held: { code: 'held', level: 'error' },
 };
-/** No one has to act on these. */
-const NEVER = new Set(['lag', 'cancelling', 'quiet-hours']);
 const FULL_SOON_MS = 86_400_000;
 
 export function listAlarms(status: MigrationStatus, question: Question): Alarm[] {
@@ -49,7 +47,7 @@ export function toEndAlarm({ phase, failure, tables }: MigrationStatus, since: s
 }
 
 function dueMsOf({ code, since }: Blocker, { blockerAfterMs }: Question): number {
-  if (NEVER.has(code)) return Number.POSITIVE_INFINITY;
+  if (!needsPerson(code)) return Number.POSITIVE_INFINITY;
   return Date.parse(since) + (AT_ONCE[code] === undefined ? blockerAfterMs : 0);
 }
 

@@ -1,9 +1,8 @@
 import type { Alarm } from '../../contract/alerts.ts';
-import { formatDuration, toIso } from '../../contract/quantities.ts';
+import { formatDuration } from '../../contract/quantities.ts';
 import type { CutoverAttempt, MigrationReport, MigrationStatus, TableStatus } from '../../contract/migration/status.ts';
 import { logLine } from '../log-line.ts';
 import { LiveStatus, toFirstStatus } from '../live-status.ts';
-import type { Blocker } from '../../contract/findings.ts';
 
 /** Work that waits until it may be tried again. */
 export interface HeldWork {
@@ -30,39 +29,6 @@ export class LiveMigration extends LiveStatus<MigrationStatus> {
 
   getTable(table: string): TableStatus | undefined {
     return this.status.tables.find((row) => row.table === table);
-  }
-
-  /** Says that something waits. A blocker that stands already keeps its start. */
-  block({ code, table, ...rest }: Omit<Blocker, 'since'>): void {
-    const known = this.#find(code, table);
-    if (known?.message !== rest.message) logLine(this.status, `${describe(code, table)}: ${rest.message}`);
-    const blocker = {
-      code,
-      table,
-      ...rest,
-      since: known?.since ?? toIso(Date.now()),
-    };
-    this.update({ blockers: [...this.status.blockers.filter((row) => row !== known), blocker] });
-  }
-
-  unblock(code: string, table?: string): void {
-    const known = this.#find(code, table);
-    if (!known) return;
-    logLine(this.status, `${describe(code, table)} is lifted`);
-    this.update({ blockers: this.status.blockers.filter((row) => row !== known) });
-  }
-
-  /** Removes every blocker of one table. */
-  unblockTable(table: string): void {
-    this.update({ blockers: this.status.blockers.filter((row) => row.table !== table) });
-  }
-
-  isBlockedBy(...codes: string[]): boolean {
-    return this.status.blockers.some(({ code }) => codes.includes(code));
-  }
-
-  isBlockedAt(code: string, table?: string): boolean {
-    return this.#find(code, table) !== undefined;
   }
 
   hold(held: HeldWork): void {
@@ -112,12 +78,4 @@ export class LiveMigration extends LiveStatus<MigrationStatus> {
     const writePauseMs = this.status.cutovers.flatMap((attempt) => attempt.writePauseMs ?? []);
     return { ...this.status, verifiedCells, writePauseMs };
   }
-
-  #find(code: string, table?: string): Blocker | undefined {
-    return this.status.blockers.find((row) => row.code === code && row.table === table);
-  }
-}
-
-function describe(code: string, table: string | undefined): string {
-  return `blocker ${code}${table === undefined ? '' : ` of ${table}`}`;
 }

@@ -11,6 +11,11 @@ test.each([
     'https://ui.example',
   ],
   ['the one of Temporal Cloud', { TEMPORAL_ADDRESS: 'ns.a1b2.tmprl.cloud:7233' }, 'https://cloud.temporal.io'],
+  [
+    'that of Cloud for an address of API keys',
+    { TEMPORAL_ADDRESS: 'us-east-1.aws.api.temporal.io:7233' },
+    'https://cloud.temporal.io',
+  ],
   ['the one beside a development server', { TEMPORAL_ADDRESS: 'host:7233' }, 'http://host:8233'],
 ])('Web UI: is %s', (_title, env, uiUrl) => {
   expect(resolveTarget({}, { ...EMPTY, ...env }).uiUrl).toBe(uiUrl);

@@ -69,6 +69,9 @@ export function connectFakeSchedules({ pollers = 1, running = [], notReady = 0 }
       },
     },
     workflow: {
+      count: async () => {
+        throw Object.assign(new Error('invalid search attribute: HBaseCluster'), { code: 3 });
+      },
       start: async (type: string, { workflowId, args }: { workflowId: string; args: unknown[] }) =>
         write(`start ${type} ${JSON.stringify(args[0])}`, workflowId),
       getHandle: (workflowId: string) => ({

@@ -1,0 +1,121 @@
+import type { WorkflowExecutionInfo } from '@temporalio/client';
+import { inParallel } from '../../activities/in-parallel.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { type Blocker, needsPerson } from '../../workflows/contract/findings.ts';
+import { isLastKnown, LAST_KNOWN } from '../../workflows/contract/migration/last-known.ts';
+import {
+  getKind,
+  listTypesOf,
+  RUN_KINDS,
+  type RunKind,
+  SEARCH_ATTRIBUTES,
+  type StartedType,
+} from '../../workflows/contract/run-labels.ts';
+import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
+import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
+import { lookAgain } from '../temporal/look-again.ts';
+import { findSilentQueues } from '../temporal/read-last-poll.ts';
+import { CREATE_ATTRIBUTES, isUnknownAttribute } from '../temporal/search-attributes.ts';
+
+export interface RunFilter {
+  kind?: RunKind;
+  cluster?: string;
+  set?: string;
+  /** Only runs that wait for a person. */
+  waiting?: boolean;
+}
+
+export interface ListedRun {
+  workflowId: string;
+  kind: RunKind;
+  status: string;
+  startTime: Date;
+  closeTime: Date | undefined;
+  taskQueue: string;
+  phase?: string;
+  /** The codes of its blockers. */
+  waitsFor?: string[];
+  uiLink: string;
+  noWorker?: true;
+}
+
+export interface RunList {
+  runs: ListedRun[];
+  /** The task queues of open runs that no worker polls, with the time of the last poll. */
+  silent: Map<string, string | undefined>;
+}
+
+const ASKED_AT_ONCE = 8;
+const ANSWER_MS = 10_000;
+/** Runs of these kinds take seconds, and have no status. */
+const SHORT_KINDS: ReadonlySet<RunKind> = new Set(['lookup', 'maintenance', 'watch']);
+
+/** Without a filter it lists migrations and replications, and needs no worker. */
+export async function listRuns(connected: ConnectedClient, filter: RunFilter, nowMs: number): Promise<RunList> {
+  const found = await lookAgain({ what: 'the list of runs' }, () => readRuns(connected, filter));
+  const taskQueues = found.filter(({ closeTime }) => closeTime === undefined).map(({ taskQueue }) => taskQueue);
+  const silent = await findSilentQueues(connected.client, { taskQueues, nowMs });
+  const runs = found.map((run): ListedRun => {
+    return run.closeTime === undefined && silent.has(run.taskQueue) ? { ...run, noWorker: true } : run;
+  });
+  if (filter.waiting !== true) return { runs, silent };
+  const asked = await inParallel({ items: runs, limit: ASKED_AT_ONCE }, (run) => withBlockers(connected, run));
+  return { runs: asked.filter(({ noWorker, waitsFor = [] }) => noWorker ?? waitsFor.some(needsPerson)), silent };
+}
+
+async function readRuns({ client, target }: ConnectedClient, filter: RunFilter): Promise<ListedRun[]> {
+  const runs: ListedRun[] = [];
+  try {
+    for await (const run of client.workflow.list({ query: toQuery(filter) })) {
+      const { workflowId, type, status, startTime, closeTime, taskQueue } = run;
+      const about = { workflowId, kind: getKind(type as StartedType), status: status.name, startTime, closeTime };
+      runs.push({ ...about, taskQueue, ...readMemo(run), uiLink: toUiLink(target, workflowId) });
+    }
+  } catch (error) {
+    if (!isUnknownAttribute(error)) throw error;
+    const why = `--cluster and --set need search attributes that the namespace ${target.namespace} does not have`;
+    throw new Failure(
+      'request.invalid',
+      `${why}. Runs get them from the time of: ${CREATE_ATTRIBUTES}`,
+      {},
+      { cause: error },
+    );
+  }
+  return runs;
+}
+
+/** The kind is found by the workflow type, so that runs without search attributes are found too. */
+function toQuery({ kind, cluster, set, waiting }: RunFilter): string {
+  const isFiltered = cluster !== undefined || set !== undefined || waiting === true;
+  const usual = isFiltered ? RUN_KINDS.filter((one) => !SHORT_KINDS.has(one)) : (['migration', 'replication'] as const);
+  const types = listTypesOf(kind === undefined ? usual : [kind]);
+  return [
+    `WorkflowType IN (${types.map(quote).join(', ')})`,
+    // A run that has continued as new is listed once.
+    waiting === true ? "ExecutionStatus = 'Running'" : "ExecutionStatus != 'ContinuedAsNew'",
+    ...(cluster === undefined ? [] : [`${SEARCH_ATTRIBUTES.clusters.name} = ${quote(cluster)}`]),
+    ...(set === undefined ? [] : [`${SEARCH_ATTRIBUTES.set.name} = ${quote(set)}`]),
+  ].join(' AND ');
+}
+
+const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
+
+function readMemo({ memo }: WorkflowExecutionInfo): Pick<ListedRun, 'phase' | 'waitsFor'> {
+  const known = memo?.[LAST_KNOWN];
+  return isLastKnown(known) ? { phase: known.phase, waitsFor: toCodes(known.waitsFor) } : {};
+}
+
+const toCodes = (blockers: readonly Pick<Blocker, 'code'>[]): string[] => [
+  ...new Set(blockers.map(({ code }) => code)),
+];
+
+/** A memo has only the first blockers of a migration, and other runs write none. */
+async function withBlockers({ client }: ConnectedClient, run: ListedRun): Promise<ListedRun> {
+  if (run.noWorker || SHORT_KINDS.has(run.kind)) return run;
+  const ask = () =>
+    client.workflow.getHandle(run.workflowId).query<{ phase: string; blockers?: Blocker[] }>(STATUS_QUERY);
+  const [answer] = await Promise.allSettled([client.withDeadline(Date.now() + ANSWER_MS, ask)]);
+  // A run that its worker cannot continue needs a person too; `status` says why.
+  if (answer.status === 'rejected') return { ...run, waitsFor: [...(run.waitsFor ?? []), 'no-answer'] };
+  return { ...run, phase: answer.value.phase, waitsFor: toCodes(answer.value.blockers ?? []) };
+}

@@ -1,0 +1,23 @@
+import type { Client, WorkflowHandleWithFirstExecutionRunId, WorkflowOptions } from '@temporalio/client';
+import { type StartedType, toRunAttributes, toRunSummary } from '../../workflows/contract/run-labels.ts';
+import { isUnknownAttribute } from './search-attributes.ts';
+
+type RunOptions = WorkflowOptions & { input: unknown };
+
+/**
+ * Starts one of our workflows with its summary, and with our search attributes if the namespace has them. The start itself
+ * finds that out, so a restore depends neither on Temporal's visibility store nor on the right to ask it.
+ */
+export async function startRun(
+  client: Client,
+  type: StartedType,
+  { input, ...options }: RunOptions,
+): Promise<WorkflowHandleWithFirstExecutionRunId> {
+  const start = { ...options, args: [input], staticSummary: toRunSummary(type, input) };
+  try {
+    return await client.workflow.start(type, { ...start, typedSearchAttributes: toRunAttributes(type, input) });
+  } catch (error) {
+    if (!isUnknownAttribute(error)) throw error;
+    return client.workflow.start(type, start);
+  }
+}

@@ -1,0 +1,118 @@
+/** What the list of the Web UI says about a run, and what it can be filtered by. Whoever starts the run sets both. */
+import { toMarkdownSummary } from './markdown.ts';
+import type { WORKFLOW_TYPES } from './workflow-types.ts';
+
+type WorkflowType = keyof typeof WORKFLOW_TYPES;
+
+/** The kind of each workflow type, and the first words of its summary. WARNING: kinds are in users' filters; never rename one. */
+const LABELS = {
+  migrateTables: ['migration', 'migrate'],
+  replicateTables: ['replication', 'replicate'],
+  compareTables: ['compare', 'compare'],
+  copyTables: ['copy', 'copy'],
+  backUpTables: ['backup', 'back up'],
+  adoptSnapshots: ['backup', 'adopt snapshots'],
+  copyBackups: ['backup-copy', 'copy backups'],
+  restoreTables: ['restore', 'restore'],
+  testRestore: ['drill', 'test a restore'],
+  expireBackups: ['expiry', 'expire backups'],
+  archiveWals: ['archive', 'archive the WALs of'],
+  stopArchive: ['archive', 'stop archiving WALs'],
+  exportTables: ['export', 'export'],
+  importTables: ['import', 'import'],
+  snapshotTables: ['snapshot', 'take snapshots of'],
+  restoreSnapshot: ['snapshot-restore', 'restore from snapshots'],
+  copyRoot: ['root-copy', 'copy the root directory'],
+  openRootCopy: ['root-opening', 'open a copied root directory'],
+  watchBackups: ['watch', 'check backups'],
+  verifyBackup: ['maintenance', 'verify a backup'],
+  keepBackup: ['maintenance', 'keep or release a backup'],
+  removeSnapshots: ['maintenance', 'remove snapshots'],
+  cleanRun: ['maintenance', 'clean up after a run'],
+  liftFence: ['maintenance', 'lift the fence of'],
+  testAlert: ['maintenance', 'send a test alert'],
+  planMigration: ['lookup', 'plan the migration of'],
+  planReplication: ['lookup', 'plan the replication of'],
+  planOperation: ['lookup', 'plan an operation'],
+  checkClusters: ['lookup', 'check clusters'],
+  findLeaks: ['lookup', 'find leaks'],
+  listBackups: ['lookup', 'list backups'],
+  showBackup: ['lookup', 'show a backup'],
+  auditBackups: ['lookup', 'read the audit of backups'],
+  listExports: ['lookup', 'list exports'],
+  listInstants: ['lookup', 'list the restorable times'],
+  listSnapshots: ['lookup', 'list snapshots'],
+} as const satisfies Record<StartedType, readonly [kind: string, title: string]>;
+
+/** The types that are not only a part of another run. */
+export type StartedType = Exclude<WorkflowType, 'bootstrapTable' | 'workOnTables'>;
+export type RunKind = (typeof LABELS)[StartedType][0];
+
+export const RUN_KINDS: readonly RunKind[] = [...new Set(Object.values(LABELS).map(([kind]) => kind))];
+
+export const getKind = (type: StartedType): RunKind => LABELS[type][0];
+
+export function listTypesOf(kinds: readonly RunKind[]): StartedType[] {
+  return (Object.keys(LABELS) as StartedType[]).filter((type) => kinds.includes(getKind(type)));
+}
+
+/** A namespace may have these search attributes. WARNING: they are in users' filters; never rename one. */
+export const SEARCH_ATTRIBUTES = {
+  clusters: { name: 'HBaseCluster', type: 'KEYWORD_LIST' },
+  set: { name: 'HBaseSet', type: 'KEYWORD' },
+  kind: { name: 'HBaseKind', type: 'KEYWORD' },
+} as const;
+
+export type RunAttribute =
+  | { key: typeof SEARCH_ATTRIBUTES.clusters; value: string[] }
+  | { key: typeof SEARCH_ATTRIBUTES.set; value: string }
+  | { key: typeof SEARCH_ATTRIBUTES.kind; value: string };
+
+/** The worker checks a request only after the start, so any part of `input` may be missing or of another type. */
+export function toRunAttributes(type: StartedType, input: unknown): RunAttribute[] {
+  const { clusters, set } = readRequest(input);
+  return [
+    { key: SEARCH_ATTRIBUTES.kind, value: getKind(type) },
+    ...(clusters.length === 0 ? [] : [{ key: SEARCH_ATTRIBUTES.clusters, value: [...new Set(clusters)] }]),
+    ...(set === undefined ? [] : [{ key: SEARCH_ATTRIBUTES.set, value: set }]),
+  ];
+}
+
+/** For example `old → new: migrate orders, shop:*`. The tables come last, since a summary is cut at 200 bytes. */
+export function toRunSummary(type: StartedType, input: unknown): string {
+  const { clusters, isDirected, set, tables } = readRequest(input);
+  const place = [clusters.join(isDirected ? ' → ' : ', '), set && `set ${set}`].filter(Boolean).join(', ');
+  const work = `${LABELS[type][1]} ${tables.join(', ')}`.trim();
+  return toMarkdownSummary(place === '' ? work : `${place}: ${work}`);
+}
+
+interface LabelledRequest {
+  clusters: string[];
+  /** The clusters are a source and a target. */
+  isDirected: boolean;
+  set: string | undefined;
+  tables: string[];
+}
+
+function readRequest(input: unknown): LabelledRequest {
+  const outer = toFields(input);
+  // `planOperation` wraps a request, and `watchBackups` takes a list of sets.
+  const [onlySet, otherSet] = toList(outer['sets']);
+  const request = toFields(outer['request'] ?? (otherSet === undefined ? onlySet : undefined) ?? input);
+  const { source, target, cluster, clusters, set, tables, table } = request;
+  return {
+    clusters: [source, cluster, target, ...toList(clusters)].filter(isName),
+    isDirected: target !== undefined,
+    set: isName(set) ? set : undefined,
+    tables: [table, ...toList(tables).map((one) => toFields(one)['table'] ?? one)].filter(isName),
+  };
+}
+
+/** Temporal refuses to start a run with a longer search attribute, and no valid name is that long. */
+const LONGEST_NAME = 255;
+
+const isName = (value: unknown): value is string =>
+  typeof value === 'string' && value !== '' && value.length <= LONGEST_NAME;
+const toList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+const toFields = (value: unknown): Record<string, unknown> =>
+  typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
