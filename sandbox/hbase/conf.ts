@@ -141,6 +141,8 @@ function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Prope
     'dfs.permissions.enabled': realm === undefined,
     'dfs.client.block.write.replace-datanode-on-failure.enable': false,
     'dfs.heartbeat.interval': 1,
+    // A DataNode of Hadoop 3.4 can forget a block until its next scan, and no other one has a copy here (HB136).
+    'dfs.datanode.directoryscan.interval': 30,
     // Sandbox only, never on a real cluster: the data need not survive a power cut.
     'dfs.namenode.edits.noeditlogchannelflush': true,
     // Sandbox only. On a single DataNode a file is often closed a moment before the NameNode has heard of its last

@@ -82,6 +82,12 @@ const CAUSES: readonly Cause[] = [
     isTrue: (subject) => subject.hasHad('changes-families') || seemsRestored(subject),
     advice: { request: { newBase: true } },
   },
+  {
+    name: 'a change during an export',
+    says: /^backup\.failed.*changed while it was exported/,
+    isTrue: (subject) => subject.hasHad('changes-families') || seemsRestored(subject),
+    advice: AGAIN,
+  },
   { name: 'a bulk load', says: /^bulk-load/, isTrue: (subject) => subject.hasHad('loads-files'), advice: AGAIN },
   { name: 'another copy', says: /^schema-changed.*retryTable/, isTrue: wasAltered, advice: AGAIN },
   { name: 'another schema', says: /^schema-changed/, isTrue: wasAltered, advice: { changesBack: true } },

@@ -46,17 +46,24 @@ export async function toHang(handle: WorkflowHandle, waitsFor: unknown): Promise
   return new Hang(`${handle.workflowId} has not ended: ${JSON.stringify({ waitsFor, steps })}`);
 }
 
-/** @returns the report, or the failure with which the run has ended. */
+/**
+ * A run hangs when none of its tables has changed its phase within the limit: a job for each table takes longer in sum.
+ *
+ * @returns the report, or the failure with which the run has ended.
+ */
 export async function waitForEnd<Report>(handle: WorkflowHandle): Promise<Report | ApplicationFailure> {
   const ended = handle.result().catch((error: unknown) => {
     if (error instanceof WorkflowFailedError && error.cause instanceof ApplicationFailure) return error.cause;
     throw error;
   }) as Promise<Report | ApplicationFailure>;
   const late = Symbol('late');
-  const result = await Promise.race([ended, delay(RUN_LIMIT_MS, late, { ref: false })]);
-  if (result !== late) return result;
-  const { tables, blockers } = await handle.query<OperationStatus>('status');
-  throw await toHang(handle, { blockers, tables: tables.filter(({ phase }) => phase !== 'done') });
+  for (let leftMs = RUN_LIMIT_MS; ;) {
+    const result = await Promise.race([ended, delay(leftMs, late, { ref: false })]);
+    if (result !== late) return result;
+    const { tables, blockers } = await handle.query<OperationStatus>('status');
+    leftMs = Math.max(0, ...tables.map(({ since }) => Date.parse(since) + RUN_LIMIT_MS - Date.now()));
+    if (!(leftMs > 0)) throw await toHang(handle, { blockers, tables: tables.filter(({ phase }) => phase !== 'done') });
+  }
 }
 
 /** A run that is about no single table, and has no reason to fail. */

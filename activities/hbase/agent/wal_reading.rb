@@ -26,6 +26,7 @@ module TemporalHBase
   # Why a WAL cannot be read, for a person.
   module WalTrouble
     LEASE = /Cannot obtain block length|LeaseNotRecovered|Could not obtain the last block|Blocklist for/
+    BLOCK = /BlockMissingException/
     CODEC = /ClassNotFound|Unable to find|Codec|codec/
     KEY = /encrypt|decrypt|unwrap/i
 
@@ -36,6 +37,7 @@ module TemporalHBase
 
     def self.hint(text)
       return 'its lease is not recovered, since its writer died or HDFS misses blocks of it' if text =~ LEASE
+      return 'no DataNode has one of its blocks, as hdfs fsck shows' if text =~ BLOCK
       return 'it is encrypted, and the gateway lacks the key' if text =~ KEY
       return 'the gateway lacks the class of the codec that its header names' if text =~ CODEC
       'it is damaged, or no WAL'

@@ -107,7 +107,9 @@ function watchSource(watch: SchemaWatch, planned: PlannedTable, found: TableDesc
   const { table, leftOut } = planned;
   if (!found) return [toDropped(run.source, table)];
   const { families, schemaDigest } = withoutFamilies(found, leftOut);
-  const unshipped = families.filter(({ scope }) => scope === 0).map(({ name }) => name);
+  // A family that came later never had the scope, and another copy does not help with it.
+  const isPlanned = (name: string): boolean => planned.families.some((family) => family.name === name);
+  const unshipped = families.filter(({ name, scope }) => scope === 0 && isPlanned(name)).map(({ name }) => name);
   if (unshipped.length === 0) scoped.add(table);
   return [
     ...findDrift(watch, planned, { side: 'source', digest: schemaDigest }),

@@ -89,7 +89,7 @@ interface Look {
   handle: WorkflowHandle;
   status: MigrationStatus;
   /** The blockers of each table that were judged last, and whether the run has yet to accept the retry that they advise. */
-  answered: Map<Subject, { blockers: string; wantsRetry: boolean }>;
+  answered: Map<Subject, { blockers: string; wantsRetry: boolean; followedBefore: number }>;
 }
 
 async function answerBlockers({ handle, status, answered }: Look, subject: Subject): Promise<string | undefined> {
@@ -97,18 +97,24 @@ async function answerBlockers({ handle, status, answered }: Look, subject: Subje
   const own = status.blockers.filter((one) => one.table === table && one.code !== 'held');
   if (own.length === 0) return undefined;
   const blockers = own.map(({ code, since }) => `${code} ${since}`).join();
-  if (subject.outcome === undefined && answered.get(subject)?.blockers !== blockers) {
+  const last = answered.get(subject);
+  // Advice whose retry the run has not accepted yet was not followed, so it cannot have failed.
+  if (last?.wantsRetry && last.blockers !== blockers) subject.followed.length = last.followedBefore;
+  const followedBefore = subject.followed.length;
+  if (subject.outcome === undefined && last?.blockers !== blockers) {
     const advice = answerComplaints(
       subject,
       own.map(({ code, message, fix }) => `${code}: ${message} → ${fix}`),
     );
     if (advice) await subject.follow(advice);
-    answered.set(subject, { blockers, wantsRetry: advice !== undefined && !advice.changesBack });
+    answered.set(subject, { blockers, followedBefore, wantsRetry: advice !== undefined && !advice.changesBack });
   }
   if (subject.outcome !== undefined) return send(handle, 'cutOverWithout', { by: BY, tables: [table] });
-  if (!answered.get(subject)?.wantsRetry) return undefined;
+  const answer = answered.get(subject);
+  if (!answer?.wantsRetry) return undefined;
   const refusal = await send(handle, 'retryTable', { table });
-  answered.set(subject, { blockers, wantsRetry: refusal !== undefined });
+  answer.wantsRetry = refusal !== undefined;
+  if (refusal === undefined) subject.story.push('# retryTable');
   return refusal;
 }
 

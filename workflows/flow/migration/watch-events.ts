@@ -150,7 +150,7 @@ function toFix(standing: readonly WatchEvent[], { live, ref }: Run): keyof typeo
   const hasKey = (end: string): boolean => standing.some(({ key }) => key.endsWith(end));
   if (kind === 'peer-changed' && hasKey(':removed')) return isReplication ? 'peer-lost' : 'peer-removed';
   if (kind !== 'schema-changed') return kind;
-  if (isReplication) return hasKey(':scope') ? kind : 'schema-differs';
+  if (isReplication) return standing.every(({ key }) => key.endsWith(':scope')) ? kind : 'schema-differs';
   const isOnSource = standing.some(({ key, table }) => key === `schema-changed:${ref.source}:${table}`);
   return isOnSource ? 'source-schema-changed' : kind;
 }

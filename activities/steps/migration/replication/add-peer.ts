@@ -1,6 +1,7 @@
 import { defineStep } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
+import { closeWals, readWalFolders } from '../../../replication/close-wals.ts';
 import { findPeerDifference, readPeer, shipsLess, toForeignPeerFailure } from '../../../replication/peers.ts';
 
 /** From here on the source keeps every WAL. Never adopts a peer that ships anything else. */
@@ -8,7 +9,7 @@ export const addPeer = defineStep({
   name: 'addPeer',
   on: ({ run }) => run.source,
   plan: ({ peer }) => ({
-    command: `add_peer '${peer.id}', CLUSTER_KEY => '${peer.clusterKey}', STATE => 'DISABLED', TABLE_CFS => {…}`,
+    command: `wal_roll on every server; add_peer '${peer.id}', CLUSTER_KEY => '${peer.clusterKey}', STATE => 'DISABLED', TABLE_CFS => {…}`,
     undo: `disable_peer and remove_peer '${peer.id}'`,
     doneWhen: 'the peer is listed, disabled, with exactly these tables',
   }),
@@ -22,13 +23,17 @@ export const addPeer = defineStep({
     if (difference !== undefined) throw toForeignPeerFailure({ cluster: run.source, id: peer.id, difference });
     return found.enabled ? { done: false, why: `peer ${peer.id} is enabled` } : { done: true, result: {} };
   },
-  apply: async ({ run, peer }, { cluster, record }) => {
+  apply: async ({ run, peer }, { cluster, ctx, record }) => {
     // A run that was reset past its mark comes here again, and its peer still ships what the final drain waits for.
     await requireNotCutOver(record, run);
     await record.note('peer', peer.id, peer);
     // On 1.x adding and disabling are two calls (HB1): a crash in between left ours enabled, without a scope to ship.
     const found = await readPeer(cluster, peer.id);
-    if (found === undefined) return cluster.addPeer(peer);
+    if (found === undefined) {
+      // A new peer ships the open WALs from their beginning, with edits that a truncate may have removed since (H59).
+      await closeWals({ cluster, ctx }, { holder: peer.id, before: await readWalFolders(cluster, peer.id) });
+      return cluster.addPeer(peer);
+    }
     await cluster.disablePeer(peer.id);
     if (findPeerDifference(found, peer) !== undefined) await cluster.setPeerTables(peer.id, peer.tables);
   },

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { getSchemaDigest } from '../../../../../activities/hbase/schema-digest.ts';
 import { watchSourceSchemas, watchTargetSchemas } from '../../../../../activities/migration/run-watch/watch-schemas.ts';
+import { addFamily } from '../../../../model/tables.ts';
 import { createStepsFixture, PEER, PEER_ID, TABLE, type StepsFixture } from '../../steps/steps-fixture.ts';
 
 /** Keys of what a standing replication of `patterns` is told. */
@@ -52,4 +53,14 @@ test('a region server group that only the descriptor on the target names: is no 
   };
   expect(await lookAfter({ 'hbase.rsgroup.name': 'gold' })).toEqual([]);
   expect(await lookAfter({ MAX_FILESIZE: '12345678' })).toMatchObject([{ kind: 'schema-changed' }]);
+});
+
+test('a family that is added to the source: is a changed schema, and no scope that someone took away', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  const seen = { settledOnTarget: new Set([TABLE]), scoped: new Set([TABLE]), seen: [], described: {} };
+  const watch = { run: fixture.run, tables: [fixture.table], ...seen };
+  await fixture.settle(addFamily(fixture.old.state, TABLE, 'later'));
+  const events = await fixture.settle(watchSourceSchemas(watch, fixture.old.cluster));
+  expect(events.map(({ key }) => key)).toEqual([`schema-changed:old:${TABLE}`]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { KINDS } from '../../../../../workflows/flow/steps/timeouts.ts';
-import { msToNumber } from '../../../model/temporal/sdk-internals.ts';
+import { msToNumber } from '../../../../model/temporal/sdk-internals.ts';
 
 test.each(Object.entries(KINDS))(
   '%s: a killed worker is noticed within four seconds',
