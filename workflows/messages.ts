@@ -7,20 +7,21 @@ import type { MigrationStatus } from './contract/migration/status.ts';
 import type { OperationStatus } from './contract/operation-status.ts';
 import { STATUS_QUERY } from './contract/workflow-types.ts';
 
-function defineEach<Definitions>(define: (name: string) => unknown): Definitions {
-  return Object.fromEntries(Object.values(MESSAGES).map((name) => [name, define(name)])) as Definitions;
+type Signals = { [Name in MessageName]: SignalDefinition<[MessageBodies[Name]]> };
+type Updates = { [Name in MessageName]: UpdateDefinition<string, [MessageBodies[Name]]> };
+
+function defineEach(define: (name: string) => unknown): Record<string, unknown> {
+  return Object.fromEntries(Object.values(MESSAGES).map((name) => [name, define(name)]));
 }
 
 /**
  * The signals of a migration or a replication. A refused signal becomes a notice in the status. Backups, restores and copies
  * take `pause` and `resume`.
  */
-export const hbaseSignals =
-  defineEach<{ [Name in MessageName]: SignalDefinition<[MessageBodies[Name]]> }>(defineSignal);
+export const hbaseSignals = defineEach(defineSignal) as Signals;
 
 /** The same messages as updates. An update answers what it has done, or is rejected with the reason. */
-export const hbaseUpdates =
-  defineEach<{ [Name in MessageName]: UpdateDefinition<string, [MessageBodies[Name]]> }>(defineUpdate);
+export const hbaseUpdates = defineEach(defineUpdate) as Updates;
 
 /** The query `status`, with the answer of each kind of run. */
 export const hbaseQueries = {

@@ -28,7 +28,7 @@ export interface RunFilter {
 export interface ListedRun {
   workflowId: string;
   kind: RunKind;
-  status: string;
+  status: WorkflowExecutionInfo['status']['name'];
   startTime: Date;
   closeTime: Date | undefined;
   taskQueue: string;

@@ -3,7 +3,8 @@ import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/children.ts';
 import { CHILD_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
-import { lookAgain, toStatus } from '../temporal/look-again.ts';
+import { toStatus } from '../temporal/grpc-status.ts';
+import { lookAgain } from '../temporal/look-again.ts';
 import { readFirst, toIsoTime } from '../temporal/raw-values.ts';
 
 /** One thing that someone asked of a run. The fields are explained in docs/alerts.md. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ServiceError } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { toStatus } from './grpc-status.ts';
 
 /** What a busy server needs to get over it; the client itself tries again only what never reached the server. */
 const PAUSES_MS = [100, 300, 1_000, 3_000];
@@ -43,11 +43,4 @@ function findPassingReason(error: unknown): string | undefined {
   const { code, message } = toStatus(error);
   const isNotReady = code === FAILED_PRECONDITION && /not ready|not scheduled/i.test(message);
   return isNotReady || code === DEADLINE_EXCEEDED ? message : undefined;
-}
-
-/** The status as the server sent it: the client wraps it, but for the few calls that are made without its help. */
-export function toStatus(error: unknown): { code?: unknown; message: string } {
-  const status = error instanceof ServiceError ? error.cause : error;
-  if (!(status instanceof Error)) return { message: '' };
-  return { message: status.message, ...('code' in status ? { code: status.code } : {}) };
 }

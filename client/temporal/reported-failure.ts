@@ -18,7 +18,7 @@ import {
   ValueError,
 } from '@temporalio/common';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { toStatus } from './look-again.ts';
+import { toStatus } from './grpc-status.ts';
 import { NoWorkerFailure } from './no-worker-failure.ts';
 import {
   FAILURES,

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract/run-labels.ts';
-import { toStatus } from './look-again.ts';
+import { toStatus } from './grpc-status.ts';
 
 const INVALID_ARGUMENT = 3;
 

@@ -102,7 +102,8 @@ function createTableVerbs(state: ClusterState) {
 function createSnapshotVerbs(world: snapshots.SnapshotWorld) {
   return {
     listSnapshots: async () => snapshots.listSnapshots(world),
-    findSnapshots: async (part) => snapshots.listSnapshots(world).flatMap(({ name }) => (name.includes(part) ? [name] : [])),
+    findSnapshots: async (part) =>
+      snapshots.listSnapshots(world).flatMap(({ name }) => (name.includes(part) ? [name] : [])),
     takeSnapshot: (name, table, options) => snapshots.takeSnapshot(world, { name, table, ...options }),
     alterSnapshot: async (name, change) => snapshots.alterSnapshot(world, name, change),
     deleteSnapshot: (name) => snapshots.deleteSnapshot(world, name),

@@ -101,7 +101,11 @@ export function truncateRegion(state: ClusterState, tableName: string, row: stri
 }
 
 /** A flush of the region that has this row, which adds a store file and logs its marker. */
-export function flushToFile(state: ClusterState, tableName: string, { row, file }: { row: string; file: string }): void {
+export function flushToFile(
+  state: ClusterState,
+  tableName: string,
+  { row, file }: { row: string; file: string },
+): void {
   const table = requireTable(state, tableName);
   const region = findRegion(table, row);
   region.storeFiles = [...(region.storeFiles ?? []), file];

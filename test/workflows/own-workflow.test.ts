@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, Worker } from '@temporalio/worker';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WORKFLOWS_PATH } from '../../worker/bundle-workflows.ts';
 import { HBasePlugin } from '../../worker/plugin.ts';
 import { readPluginPrograms } from '../package/read-page.ts';
@@ -31,10 +31,11 @@ function bundle(name, options = {}) {
 }
 
 async function bundleWithWarnings(name) {
-  using warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  const bundled = await bundle(name);
-  const ours = warnings.mock.calls.filter(([, options]) => options?.code === 'TEMPORAL_HBASE_SHADOWED_WORKFLOW');
-  return { bundled, warnings: ours.map(([text]) => text) };
+  const warnings = [];
+  const collect = ({ code, message }) => code === 'TEMPORAL_HBASE_SHADOWED_WORKFLOW' && warnings.push(message);
+  process.on('warning', collect);
+  const bundled = await bundle(name).finally(() => process.off('warning', collect));
+  return { bundled, warnings };
 }
 
 beforeAll(async () => {

@@ -16,7 +16,9 @@ export function defineStoreFileTest(open: () => BackupVerbSubject): void {
         await cluster.disableTable(table);
         await cluster.enableTable(table);
         const before = await cluster.listStoreFiles(table);
-        expect(before?.map(({ files, missing }) => [files?.length, missing])).toEqual(Array(4).fill([1, []]));
+        expect(before?.map(({ files, missing }) => [files?.length, missing])).toEqual(
+          Array.from({ length: 4 }, () => [1, []]),
+        );
         // Clusters and tests share one clock.
         const proven = { listedAt: { oldestMs: Date.now(), newestMs: Date.now() }, regions: toProvenRegions(before) };
 

@@ -14,7 +14,12 @@ const toEvents = (markers) =>
   });
 const toListed = (regions) => Object.entries(regions).map(([region, files]) => ({ region, files, missing: [] }));
 const judge = (regions, markers, later = []) =>
-  findUnexplainedRegions({ proven, listed: toListed(regions), events: toEvents(markers), laterEvents: toEvents(later) });
+  findUnexplainedRegions({
+    proven,
+    listed: toListed(regions),
+    events: toEvents(markers),
+    laterEvents: toEvents(later),
+  });
 
 const SPLIT = ['r closed 300', 'd opened 310 a.r b.r', 'e opened 310 b.r'];
 

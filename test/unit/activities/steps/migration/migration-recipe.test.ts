@@ -178,15 +178,12 @@ describe('the recipe on the model', () => {
 
   test('a copy whose driver is killed: is started again under a key of its own', async () => {
     const { bench, planned } = await prepareNew();
-    let kills = 1;
-    bench.decide = ({ verb }) => {
+    const killFirst = () => {
       const [running] = bench.old.jobs.running();
-      if (verb === 'jobs.poll' && running !== undefined && kills > 0) {
-        kills -= 1;
-        bench.old.jobs.kill(running);
-      }
-      return { kind: 'none' };
+      if (running === undefined) bench.clock.after(10, killFirst);
+      else bench.old.jobs.kill(running);
     };
+    killFirst();
     await copy(bench, planned);
     await restore(bench, planned);
     expect([...bench.old.jobs.starts.values()]).toEqual([1, 1]);
