@@ -96,6 +96,9 @@ import { compareTouchedRows } from '../activities/steps/migration/compare/compar
 import { openProofWindow } from '../activities/steps/migration/compare/open-proof-window.ts';
 import { readQuietHours } from '../activities/steps/migration/run/read-quiet-hours.ts';
 import { sealEvidence } from '../activities/steps/migration/run/seal-evidence.ts';
+import { renewProofs } from '../activities/steps/migration/compare/renew-proofs.ts';
+import { waitForCluster } from '../activities/steps/migration/run/wait-for-cluster.ts';
+import { watchClusters } from '../activities/steps/migration/run/watch-clusters.ts';
 import { watchRun } from '../activities/steps/migration/run/watch-run.ts';
 import { claimRun } from '../activities/steps/migration/run/claim-run.ts';
 import { listRuns } from '../activities/steps/run/list-runs.ts';
@@ -169,11 +172,14 @@ const STEPS = {
   restoreTable,
   compareTable,
   openProofWindow,
+  renewProofs,
   compareTouchedRows,
   closeProofWindow,
   readQuietHours,
   sealEvidence,
+  watchClusters,
   watchRun,
+  waitForCluster,
   predictCutover,
   checkClientSwitch,
   warmFenceGuard,

@@ -15,6 +15,7 @@ import { WORKFLOWS_PATH } from './bundle-workflows.ts';
 import { createDeps, type ConnectedDeps } from './deps.ts';
 import { warnOfShadowed } from './find-shadowed.ts';
 import { greetClusters } from './greet-clusters.ts';
+import { UrgentWorkers } from './urgent-workers.ts';
 
 /** Options of `HBasePlugin`. */
 export interface HBasePluginOptions {
@@ -32,20 +33,23 @@ export interface HBasePluginOptions {
  * A worker without workflows of its own gets ours. One that has its own needs this line in its workflows file:
  * `export * from 'temporal-hbase/workflows'`. All of them are needed, since they start each other. Give the plugin to the
  * worker, never to its connection as well. It opens connections to clusters on first use and closes them when the last
- * worker that shares it has stopped; it never installs a Runtime.
+ * worker that shares it has stopped; it never installs a Runtime. Beside each worker it polls `<task queue>-urgent`, for the
+ * steps that writers wait for.
  *
  * @throws Failure `inventory.invalid` when the clusters file is missing or wrong, with file, line and rule.
  */
 export class HBasePlugin extends SimplePlugin {
   readonly #deps: ConnectedDeps;
   readonly #activities: Record<string, unknown>;
+  readonly #urgentWorkers: UrgentWorkers;
   #runningWorkers = 0;
 
   constructor(options: HBasePluginOptions) {
-    super({ name: 'temporal-hbase.HBasePlugin', runContext: (next) => this.#runShared(next) });
+    super({ name: 'temporal-hbase.HBasePlugin' });
     const inventory = typeof options.clusters === 'string' ? loadInventory(options.clusters) : options.clusters;
     this.#deps = createDeps(inventory);
-    this.#activities = toRegisteredActivities(this.#deps);
+    this.#urgentWorkers = new UrgentWorkers(toRegisteredActivities(this.#deps));
+    this.#activities = this.#urgentWorkers.activities;
   }
 
   /** @throws TypeError when the worker has an activity of one of our names already: a silent override would be worse. */
@@ -83,10 +87,10 @@ export class HBasePlugin extends SimplePlugin {
     return greetClusters({ deps: this.#deps, logger: Runtime.instance().logger, isStopping });
   }
 
-  async #runShared(next: () => Promise<void>): Promise<void> {
+  override async runWorker(worker: Worker, next: (worker: Worker) => Promise<void>): Promise<void> {
     this.#runningWorkers += 1;
     try {
-      await next();
+      await this.#urgentWorkers.runBeside(worker, next(worker));
     } finally {
       this.#runningWorkers -= 1;
       if (this.#runningWorkers === 0) await this.#deps.close();

@@ -21,6 +21,13 @@ export interface StepContext {
   nowMs(): number;
   /** How long this attempt may take from its start. Absent outside of Temporal. */
   readonly limitMs?: number;
+  /** After how long without a heartbeat the server ends this attempt. Absent outside of Temporal. */
+  readonly heartbeatTimeoutMs?: number | undefined;
+  /**
+   * Rejects if the attempt was cancelled. A step that sends a heartbeat only once a minute hears of a cancel that late, so it
+   * calls this before it changes anything.
+   */
+  confirmWanted?: (() => Promise<void>) | undefined;
   /** What an attempt before this one, of the same activity, reported as such. */
   readonly checkpoint?: unknown;
   /**
@@ -49,6 +56,8 @@ export function withProgress(ctx: StepContext, progress: StepContext['progress']
     nowMs: () => ctx.nowMs(),
     checkpoint: ctx.checkpoint,
     limitMs: ctx.limitMs,
+    heartbeatTimeoutMs: ctx.heartbeatTimeoutMs,
+    confirmWanted: ctx.confirmWanted,
     hasEnded: ctx.hasEnded,
   };
 }

@@ -3,6 +3,12 @@ import { type ProgressReport, type StepContext, withProgress } from './context.t
 
 /** A heartbeat says that the worker lives, so it never waits for a cluster. */
 const BEAT_MS = 1_000;
+/** Temporal Cloud bills each heartbeat. A step whose time-out outlasts two such pauses slows down to this pace. */
+const SLOW_BEAT_MS = 60_000;
+/** The pause is this share of the attempt's age, so that a young attempt still hears of a cancel soon. */
+const SHARE_OF_AGE = 0.1;
+/** The worker holds a heartbeat back for up to 1.5 s, and the server's answer to it brings the cancel. */
+const ANSWER_MS = 3_000;
 /** A cluster that takes longer to answer is named in the progress. */
 const SILENT_MS = 60_000;
 
@@ -21,7 +27,8 @@ export async function withHeartbeat<T>(
   { ctx, phase }: { ctx: StepContext; phase: string },
   work: (frame: Frame) => Promise<T>,
 ): Promise<T> {
-  const state: State = { last: withCheckpoint({ phase }, ctx.checkpoint), finished: false, waits: new Set() };
+  const [last, startedMs] = [withCheckpoint({ phase }, ctx.checkpoint), ctx.nowMs()];
+  const state: State = { last, startedMs, sentMs: Number.NEGATIVE_INFINITY, finished: false, waits: new Set() };
   void beat(ctx, state);
   try {
     return await work({ ctx: remembering(ctx, state), waits: state.waits });
@@ -32,6 +39,8 @@ export async function withHeartbeat<T>(
 
 interface State {
   last: ProgressReport;
+  readonly startedMs: number;
+  sentMs: number;
   finished: boolean;
   readonly waits: Set<Wait>;
 }
@@ -40,8 +49,22 @@ async function beat(ctx: StepContext, state: State): Promise<void> {
   for (;;) {
     await ctx.sleepRegardless(BEAT_MS);
     if (state.finished) return;
-    ctx.progress(withSilence(state, ctx.nowMs()));
+    if (isBeatDue(ctx, state)) send(ctx, state);
   }
+}
+
+function isSlow({ heartbeatTimeoutMs = 0 }: StepContext): boolean {
+  return heartbeatTimeoutMs > 2 * SLOW_BEAT_MS;
+}
+
+function isBeatDue(ctx: StepContext, { startedMs, sentMs }: State): boolean {
+  const nowMs = ctx.nowMs();
+  return !isSlow(ctx) || nowMs - sentMs >= Math.min(SLOW_BEAT_MS, SHARE_OF_AGE * (nowMs - startedMs));
+}
+
+function send(ctx: StepContext, state: State): void {
+  state.sentMs = ctx.nowMs();
+  ctx.progress(withSilence(state, state.sentMs));
 }
 
 function withSilence({ last, waits }: State, nowMs: number): ProgressReport {
@@ -62,8 +85,14 @@ function byStart(a: Wait, b: Wait): number {
 }
 
 function remembering(ctx: StepContext, state: State): StepContext {
-  return withProgress(ctx, (report) => {
+  const progress = (report: ProgressReport): void => {
     state.last = withCheckpoint(report, state.last.checkpoint);
-    ctx.progress(withSilence(state, ctx.nowMs()));
-  });
+    if (isBeatDue(ctx, state)) send(ctx, state);
+  };
+  const confirmWanted = async (): Promise<void> => {
+    if (!isSlow(ctx) || ctx.nowMs() - state.startedMs < BEAT_MS / SHARE_OF_AGE) return;
+    send(ctx, state);
+    await ctx.sleep(ANSWER_MS);
+  };
+  return { ...withProgress(ctx, progress), confirmWanted };
 }

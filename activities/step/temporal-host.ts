@@ -24,6 +24,7 @@ function createTemporalContext(): StepContext {
     nowMs: Date.now,
     ...toCheckpoint(context.info),
     limitMs: context.info.startToCloseTimeoutMs,
+    heartbeatTimeoutMs: context.info.heartbeatTimeoutMs,
     hasEnded: (workflowId, firstRunId) => hasEnded(context, { workflowId, firstRunId }),
   };
 }
@@ -81,7 +82,7 @@ function toApplicationFailure(failure: Failure, step: string): ApplicationFailur
   return ApplicationFailure.create({
     message: failure.message,
     type: failure.code,
-    nonRetryable: !failure.retryable || failure.isLastTry,
+    nonRetryable: failure.isLastTry || (!failure.retryable && failure.retryAfterMs === undefined),
     details: [{ step, ...failure.toDetails() }],
     ...(failure.cause instanceof Error ? { cause: failure.cause } : {}),
     // Nothing is wrong with one that waits: no warning in the worker's log.

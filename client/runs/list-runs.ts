@@ -23,6 +23,8 @@ export interface RunFilter {
   set?: string;
   /** Only runs that wait for a person. */
   waiting?: boolean;
+  /** Only open runs that follow the flow of release 0.2.0. */
+  oldFlow?: boolean;
 }
 
 export interface ListedRun {
@@ -67,6 +69,7 @@ async function readRuns({ client, target }: ConnectedClient, filter: RunFilter):
   const runs: ListedRun[] = [];
   try {
     for await (const run of client.workflow.list({ query: toQuery(filter) })) {
+      if (filter.oldFlow === true && !followsOldFlow(run)) continue;
       const { workflowId, type, status, startTime, closeTime, taskQueue } = run;
       const about = { workflowId, kind: getKind(type as StartedType), status: status.name, startTime, closeTime };
       runs.push({ ...about, taskQueue, ...readMemo(run), uiLink: toUiLink(target, workflowId) });
@@ -85,20 +88,26 @@ async function readRuns({ client, target }: ConnectedClient, filter: RunFilter):
 }
 
 /** The kind is found by the workflow type, so that runs without search attributes are found too. */
-function toQuery({ kind, cluster, set, waiting }: RunFilter): string {
+function toQuery({ kind, cluster, set, waiting, oldFlow }: RunFilter): string {
   const isFiltered = cluster !== undefined || set !== undefined || waiting === true;
   const usual = isFiltered ? RUN_KINDS.filter((one) => !SHORT_KINDS.has(one)) : (['migration', 'replication'] as const);
   const types = listTypesOf(kind === undefined ? usual : [kind]);
   return [
     `WorkflowType IN (${types.map(quote).join(', ')})`,
     // A run that has continued as new is listed once.
-    waiting === true ? "ExecutionStatus = 'Running'" : "ExecutionStatus != 'ContinuedAsNew'",
+    waiting === true || oldFlow === true ? "ExecutionStatus = 'Running'" : "ExecutionStatus != 'ContinuedAsNew'",
     ...(cluster === undefined ? [] : [`${SEARCH_ATTRIBUTES.clusters.name} = ${quote(cluster)}`]),
     ...(set === undefined ? [] : [`${SEARCH_ATTRIBUTES.set.name} = ${quote(set)}`]),
   ].join(' AND ');
 }
 
 const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
+
+/** Only migrations and replications have this memo, and write it in their first workflow task. */
+function followsOldFlow({ memo }: WorkflowExecutionInfo): boolean {
+  const known = memo?.[LAST_KNOWN];
+  return isLastKnown(known) && known.flow === undefined;
+}
 
 function readMemo({ memo }: WorkflowExecutionInfo): Pick<ListedRun, 'phase' | 'waitsFor'> {
   const known = memo?.[LAST_KNOWN];

@@ -64,6 +64,10 @@ export function formatResult(result: BenchResult): string {
 }
 
 export function formatRows(all: Row[], { cores, node, hbase }: Machine): string {
+  return `${formatTable(all)}\n\nHBase ${hbase}, ${cores} cores, Node ${node}`;
+}
+
+export function formatTable(all: Row[]): string {
   const rows = all.map((row) => [
     row.figure,
     format(row.value, row),
@@ -78,7 +82,7 @@ export function formatRows(all: Row[], { cores, node, hbase }: Machine): string 
       .join('  ')
       .trimEnd(),
   );
-  return [...lines, '', `HBase ${hbase}, ${cores} cores, Node ${node}`].join('\n');
+  return lines.join('\n');
 }
 
 function toRows(figures: Figures): Row[] {

@@ -3,6 +3,7 @@ import { BACKUP_PARTS, runBackupBench } from './backup/backup-bench.ts';
 import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { formatResult } from './figures.ts';
+import { formatHistoryBench, HISTORY_PARTS, runHistoryBench } from './history/history-bench.ts';
 import { PROOF_PARTS, runProofBench } from './proof/proof-bench.ts';
 import { formatProofBench } from './proof/proof-figures.ts';
 import { runScaleBench, SCALE_PARTS } from './scale/scale-bench.ts';
@@ -50,6 +51,13 @@ const BENCHES = {
     run: async ({ isAsked, note }: Asked): Promise<Answer> => {
       const result = await runProofBench({ parts: PROOF_PARTS.filter(isAsked), note });
       return { result, table: formatProofBench(result) };
+    },
+  },
+  history: {
+    parts: HISTORY_PARTS,
+    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+      const result = await runHistoryBench({ parts: HISTORY_PARTS.filter(isAsked), note });
+      return { result, table: formatHistoryBench(result) };
     },
   },
   scale: {

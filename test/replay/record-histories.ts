@@ -24,13 +24,19 @@ const recorded = new Set(listFolder(folder).map(toStoryName));
 const chosen = STORIES.filter(({ name }) => !recorded.has(name) && prefixes.some((prefix) => name.startsWith(prefix)));
 if (chosen.length === 0) throw new Error(`${folder} has these histories already, and none is ever replaced.`);
 
-let env: ModelEnvironment;
+/** The environment of 0.2.0 always has short histories and can be started only once. Its migrations never continue as new. */
+const needsShortHistories = (name: string): boolean =>
+  folder.endsWith('0.2.0') || /^replicateTables|-continued/.test(name);
+
+const environments = new Map<boolean, ModelEnvironment>();
 beforeAll(async () => {
-  env = await startModelEnvironment();
+  for (const hasShortHistories of new Set(chosen.map(({ name }) => needsShortHistories(name))))
+    environments.set(hasShortHistories, await startModelEnvironment({ hasShortHistories }));
 });
-afterAll(() => env.stop());
+afterAll(() => Promise.all([...environments.values()].map((env) => env.stop())));
 
 test.concurrent.each(chosen)('$name', { timeout: STORY_MS }, async ({ name, play }) => {
+  const env = environments.get(needsShortHistories(name))!;
   await env.withWorld(async (site) => {
     const handle = await play({ ...site, env });
     const history = JSON.parse(historyToJSON(await handle.fetchHistory())) as HistoryJson;

@@ -33,6 +33,12 @@ function toDamaged(damage) {
   return history;
 }
 
+/** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands. */
+const INTERCEPTOR = fileURLToPath(new URL('waiting-interceptor.ts', import.meta.url));
+const MIGRATIONS = [...histories.keys()].filter((file) =>
+  /^(?!0\.2\.0).*\/(migrate|replicate|bootstrap)Table/.test(file),
+);
+
 const results = new Map<string, string>();
 const patchSides = new Set<string>();
 const handledMessages = new Set<string>();
@@ -63,6 +69,16 @@ beforeAll(async () => {
 describe('replay', () => {
   test.each([...histories.keys()])('%s gives the same commands', (file) => {
     expect(results.get(file)).toBe('replayed');
+  });
+
+  test('migrations give the same commands when an interceptor is added', { timeout: 180_000 }, async () => {
+    const workflowsPath = join(WORKFLOWS, 'index.ts');
+    const bundling = { workflowsPath, workflowInterceptorModules: [INTERCEPTOR], logger: new DefaultLogger('ERROR') };
+    const options = { workflowBundle: await bundleWorkflowCode(bundling), ...IN_PROCESS };
+    const all = MIGRATIONS.map((file) => ({ workflowId: file, history: readHistory(file) }));
+    const replayed = await Array.fromAsync(Worker.runReplayHistories(options, all));
+    expect(replayed.flatMap(({ workflowId, error }) => (error ? [`${workflowId}: ${error}`] : []))).toEqual([]);
+    expect(replayed.length).toBeGreaterThan(20);
   });
 
   test.each(Object.keys(DAMAGES))('%s is caught', (damage) => {

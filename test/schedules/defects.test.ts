@@ -51,7 +51,7 @@ test.each(['claimRun', 'addPeer', 'waitForCatchUp', 'openProofWindow', 'sealEvid
   },
 );
 
-test.each(['exportSnapshot', 'compareTable', 'compareTouchedRows'] as const)(
+test.each(['exportSnapshot', 'compareTable', 'renewProofs'] as const)(
   'a login that is refused in %s: holds the step, whose table stays as it is, and resume continues it',
   async (name) => {
     const stubs = createStubSteps(['shop:a']);

@@ -7,6 +7,7 @@ import {
   failAs,
   type StepStubs,
   type StubSteps,
+  toRenewed,
 } from '../workflows/stub-steps.ts';
 import { type Sights, startStubbedRun } from './harness/stubbed-run.ts';
 
@@ -17,8 +18,8 @@ const GATE = { approvalExpiresMs: 24 * PERIOD_MS };
 /** Tables of each renewal by the WALs, in the order of the calls. */
 function listRenewed({ calls }: StubSteps): string[] {
   return calls
-    .filter(({ name }) => name === 'compareTouchedRows')
-    .map(({ input }) => (input['tables'] as { table: { table: string } }[]).map(({ table }) => table.table).join());
+    .filter(({ name }) => name === 'renewProofs')
+    .map(({ input }) => (input['tables'] as { table: string }[]).map(({ table }) => table).join());
 }
 
 /** Holders of WALs that stand on both clusters. */
@@ -106,11 +107,11 @@ test('a table that was truncated since its proof: is compared whole again before
   let isTruncated = true;
   const message = 'new: shop:a was replaced since it was compared.';
   const stubs = createStubSteps(['shop:a'], {}, GATE);
-  const renew = stubs.activities['hbase.compareTouchedRows']!;
-  stubs.activities['hbase.compareTouchedRows'] = async (input) => {
+  const renew = stubs.activities['hbase.renewProofs']!;
+  stubs.activities['hbase.renewProofs'] = async (input) => {
     if (!isTruncated) return renew(input);
     isTruncated = false;
-    return { verdicts: [], failures: [{ table: 'shop:a', code: 'verify.outdated', message }], walBytes: 1, lookMs: 1 };
+    return toRenewed([], { failures: [{ table: 'shop:a', code: 'verify.outdated', message }] });
   };
   stubs.activities['hbase.compareTable'] = async () =>
     isTruncated ? equalVerdict('shop:a') : differentVerdict('shop:a');

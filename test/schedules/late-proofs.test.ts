@@ -9,8 +9,8 @@ test('writes without WAL that are seen after the approval: whole tables are comp
   const stubs = createStubSteps(['shop:a'], {}, GATE);
   const run = await startStubbedRun(stubs, sights);
   await run.until(({ canCutOver }) => canCutOver);
-  const renew = stubs.activities['hbase.compareTouchedRows'];
-  stubs.activities['hbase.compareTouchedRows'] = async (input) => {
+  const renew = stubs.activities['hbase.renewProofs'];
+  stubs.activities['hbase.renewProofs'] = async (input) => {
     sights.unlogged = 7;
     return renew?.(input);
   };

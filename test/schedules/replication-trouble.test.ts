@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { equalVerdict, failAs, failForNow, stubPlan } from '../workflows/stub-steps.ts';
+import { equalVerdict, failAs, failForNow, stubPlan, toRenewed } from '../workflows/stub-steps.ts';
 import { HOUR_MS, MINUTE_MS, startReplication, TABLES } from './harness/replication.ts';
 
 test('a cancelled replication whose target is away: releases the WALs of the source at once, and the rest when the target answers', async () => {
@@ -63,8 +63,8 @@ test('a replication with a compare that fails for weeks: is handed over before i
 test('a replication with a WAL that cannot be read: compares whole tables by itself, and blocks nothing', async () => {
   const wals = { isLost: true };
   const { run, clock, count } = await startReplication({
-    compareTouchedRows: async () => {
-      if (!wals.isLost) return { verdicts: [], failures: [], walBytes: 0, lookMs: 0, rates: {} };
+    renewProofs: async () => {
+      if (!wals.isLost) return toRenewed([]);
       wals.isLost = false;
       throw failAs('verify.unreadable', 'old: the WALs since the last compare are missing.');
     },
@@ -73,7 +73,7 @@ test('a replication with a WAL that cannot be read: compares whole tables by its
   expect(count('compareTable')).toBe(2);
   await clock.runFor(3 * HOUR_MS);
   expect([count('compareTable'), wals.isLost]).toEqual([4, false]);
-  expect(count('compareTouchedRows')).toBeGreaterThan(1);
+  expect(count('renewProofs')).toBeGreaterThan(1);
   const { blockers, tables } = await run.readStatus();
   expect([blockers, tables.map(({ phase }) => phase)]).toEqual([[], ['verified', 'verified']]);
   clock.stop();

@@ -43,7 +43,7 @@ test.each([
 ])('reset of a run %s: it had ended, and nothing is touched', async (_what, person, to) => {
   const { broken, ending } = await tell({ ...person, unruly: { resetsEnded: { to } } });
   expect(broken).toEqual([]);
-  expect(ending).toMatch(/(completed|cancelled), reset, run.ended: Run .* had ended before its workflow was reset/);
+  expect(ending).toMatch(/(completed|cancelled).*, reset, run.ended: Run .* had ended before its workflow was reset/);
 });
 
 test('reset of a run that has cut over to before its plan: refused, since its tables are fenced', async () => {

@@ -86,9 +86,10 @@ const equalVerdicts: Sabotage['compareInsideFence'] = async (input) => {
 const equalVerdict: Sabotage['compareTable'] = async (input) =>
   verdictOf((input as { table: { table: string } }).table.table);
 
-const equalTouched: Sabotage['compareTouchedRows'] = async (input) => {
-  const { tables } = input as { tables: { table: { table: string } }[] };
-  return { verdicts: tables.map(({ table }) => verdictOf(table.table)), failures: [], walBytes: 0, lookMs: 0 };
+const equalTouched: Sabotage['renewProofs'] = async (input) => {
+  const { tables } = input as { tables: { table: string }[] };
+  const equal = [{ provenUntilMs: verdictOf('').provenUntilMs, tables: tables.map(({ table }) => table) }];
+  return { equal, different: [], failures: [], finishedAt: '', walBytes: 0, lookMs: 0 };
 };
 
 const restoreOverWhatHasShipped: Sabotage['restoreTable'] = async (input, _real, deps) => {
@@ -131,10 +132,10 @@ const BROKEN: Broken[] = [
     sabotage: {
       setReplicationScope: async () => ({ changed: true }),
       // It would see that the scope is not there, and no cutover would begin.
-      watchRun: (input, real) => real({ ...(input as object), scoped: [] }),
+      watchClusters: (input, real) => real({ ...(input as object), notBegun: Object.keys(input.loadedUntilMs) }),
       compareInsideFence: equalVerdicts,
       compareTable: equalVerdict,
-      compareTouchedRows: equalTouched,
+      renewProofs: equalTouched,
     },
     says: /I1/,
   },
@@ -150,7 +151,7 @@ const BROKEN: Broken[] = [
       restoreTable: restoreOverWhatHasShipped,
       compareInsideFence: equalVerdicts,
       compareTable: equalVerdict,
-      compareTouchedRows: equalTouched,
+      renewProofs: equalTouched,
     },
     says: /I1|I3/,
     adjust: onEmptyTables,

@@ -17,7 +17,7 @@ test('a standing replication: continues in run after run, and each hour compares
   expect(status).toMatchObject({ phase: 'replicating', standing: true, workflowId: 'migrate' });
   expect(status.blockers.map(({ code }) => code)).toEqual(['schema-changed']);
   expect([count('planMigration'), count('claimRun'), count('addPeer'), count('takeSnapshot')]).toEqual([1, 1, 1, 2]);
-  expect(count('compareTouchedRows')).toBeGreaterThan(17);
+  expect(count('renewProofs')).toBeGreaterThan(17);
   sights.events = [];
   await run.until(({ blockers }) => blockers.length === 0);
   await clock.runFor(MINUTE_MS);

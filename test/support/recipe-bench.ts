@@ -8,8 +8,7 @@ import type { DecideFault } from '../model/faults.ts';
 import { createModelDeps } from '../model/model-deps.ts';
 import { createModelFixture, put, type ModelFixture } from '../model/model-fixture.ts';
 import { createRandom } from '../model/random.ts';
-import { COPIES } from '../../workflows/flow/migration/bring-table.ts';
-import { toCopyRoots } from '../../workflows/flow/migration/copy-tables.ts';
+import { COPIES, toCopyRoots } from '../../workflows/flow/migration/copy/copy-snapshot.ts';
 import { tell } from './tell.ts';
 
 export const TABLE = 'shop:orders';

@@ -47,7 +47,10 @@ beforeAll(async () => {
   };
   for (const [name, code] of Object.entries({ ...readPluginPrograms(), ...others }))
     writeFileSync(file(name), code.replaceAll("'temporal-hbase/workflows'", JSON.stringify(WORKFLOWS_PATH)));
-  [env, plain] = await Promise.all([startWorkflowEnvironment(), bundleWithWarnings('move-shop.ts')]);
+  [env, plain] = await Promise.all([
+    startWorkflowEnvironment({ hasShortHistories: true }),
+    bundleWithWarnings('move-shop.ts'),
+  ]);
 }, 180_000);
 
 afterAll(async () => {

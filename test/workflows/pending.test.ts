@@ -56,7 +56,7 @@ test('a worker that is replaced: its steps are taken over, and nobody is told of
   const first = await start();
   await first.runUntil(until(handle, ({ phase }) => phase === 'awaiting-approval'));
   const findWatch = async () =>
-    (await readPending(env.temporal.client, handle.workflowId)).find(({ step }) => step === 'watchRun');
+    (await readPending(env.temporal.client, handle.workflowId)).find(({ step }) => step === 'watchClusters');
   // As the SDK and the server call it: the workflows know it by this name.
   expect((await findWatch())?.lastFailure?.code).toBe('WorkerShutdown');
   const second = await start();

@@ -6,6 +6,7 @@ import { temporalHost } from '../../activities/step/temporal-host.ts';
 import { checkInput } from '../../activities/steps/run/check-input.ts';
 import type { FailureCode } from '../../workflows/contract/failures.ts';
 import type { MigrationPlan, MigrationRequest, PlannedTable } from '../../workflows/contract/migration/plan.ts';
+import type { RenewedProofs } from '../../workflows/contract/migration/proof-window.ts';
 import type { VerificationVerdict } from '../../workflows/contract/migration/status.ts';
 import type { WatchEvent } from '../../workflows/contract/migration/run-watch.ts';
 import type { Steps } from '../../workflows/contract/both/steps.ts';
@@ -94,6 +95,13 @@ export function differentVerdict(table: string): VerificationVerdict {
   return { ...equalVerdict(table), result: 'different', differentRows: 2 };
 }
 
+/** The answer of a renewal that has found these tables equal. */
+export function toRenewed(tables: string[], change: Partial<RenewedProofs> = {}): RenewedProofs {
+  const equal = [{ provenUntilMs: Date.now(), tables }];
+  const finishedAt = new Date().toISOString();
+  return { equal, different: [], failures: [], finishedAt, walBytes: 1_000, lookMs: 5, ...change };
+}
+
 async function failUnstubbed(step: string): Promise<never> {
   throw failAs('internal', `The step ${step} has no stub.`);
 }
@@ -119,14 +127,10 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     transferStaging: copied,
     importSnapshot: copied,
     compareTable: async ({ table }) => equalVerdict(table.table),
-    compareTouchedRows: async ({ tables: given }) => ({
-      verdicts: given.map(({ table }) => equalVerdict(table.table, 'window')),
-      failures: [],
-      walBytes: 1_000,
-      lookMs: 5,
-    }),
+    renewProofs: async ({ tables: given }) => toRenewed(given.map(({ table }) => table)),
+    waitForCluster: changed,
     sealEvidence: async ({ evidence }) => ({ digest: `e${JSON.stringify(evidence).length}` }),
-    watchRun: ({ once }) => watchSeeing()({ seen: [], once: once === true }),
+    watchClusters: ({ once }) => watchSeeing()({ seen: [], once: once === true }),
     predictCutover: async () => ({
       fits: true,
       predictedPauseMs: 1000,

@@ -14,15 +14,10 @@ import { waitUntil } from '../support/wait-until.ts';
 import { IN_PROCESS } from './in-process.ts';
 import type { StubSteps } from './stub-steps.ts';
 
-/**
- * The dev server polls its own queues 20 times a second by default, which makes every step wait; pauses are opt-in. Only a
- * standing replication asks whether its history is long.
- */
-const extraArgs = [
-  'history.transferProcessorMaxPollRPS=2000',
-  'frontend.WorkflowPauseEnabled=true',
-  'limit.historyCount.suggestContinueAsNew=100',
-].flatMap((value) => ['--dynamic-config-value', value]);
+/** The dev server polls its own queues 20 times a second by default, which makes every step wait; pauses are opt-in. */
+const SETTINGS = ['history.transferProcessorMaxPollRPS=2000', 'frontend.WorkflowPauseEnabled=true'];
+
+let hasRuntime = false;
 
 export type Handle = WorkflowHandle<(input: unknown) => Promise<MigrationReport>>;
 
@@ -45,6 +40,8 @@ export interface WorkflowStart {
 }
 
 export interface EnvironmentOptions {
+  /** The server suggests a new run after 100 events, so migrations and replications soon continue as new. */
+  hasShortHistories?: boolean;
   /** `host:port` for Prometheus. */
   metricsAddress?: string;
   /** Gets each line of the workers' log from INFO on, with the workflow that it is about. */
@@ -58,7 +55,10 @@ export async function startWorkflowEnvironment(options: EnvironmentOptions = {})
       ? new DefaultLogger('ERROR')
       : new DefaultLogger('INFO', ({ message, meta }) => onLog(message, meta?.['workflowId']));
   const metrics = metricsAddress === undefined ? {} : { metrics: { prometheus: { bindAddress: metricsAddress } } };
-  Runtime.install({ logger, telemetryOptions: metrics });
+  if (!hasRuntime) Runtime.install({ logger, telemetryOptions: metrics });
+  hasRuntime = true;
+  const settings = [...SETTINGS, ...(options.hasShortHistories ? ['limit.historyCount.suggestContinueAsNew=100'] : [])];
+  const extraArgs = settings.flatMap((value) => ['--dynamic-config-value', value]);
   const workflowBundle = { code: readFileSync(inject('workflowBundle'), 'utf8') };
   const { path } = await installTemporal({ cacheDir: defaultCacheDir(), pinnedOnly: true });
   const temporal = await TestWorkflowEnvironment.createLocal({

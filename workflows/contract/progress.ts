@@ -1,6 +1,6 @@
 import type { ClusterName, TableName } from './names.ts';
 
-/** What `watchRun` and the long copies heartbeat; the command line reads it from pending activities. */
+/** What `watchClusters` and the long copies heartbeat; the command line reads it from pending activities. */
 export interface StepProgress {
   step: string;
   /** Cluster that the step speaks to; absent if there are several. */

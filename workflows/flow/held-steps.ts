@@ -1,9 +1,9 @@
 import { ActivityFailure, ApplicationFailure, condition, TimeoutFailure } from '@temporalio/workflow';
-import { describePlace, isCancelled, toCause } from './workflow-failure.ts';
+import { type Cause, describePlace, isCancelled, toCause } from './workflow-failure.ts';
 import { FAILURES, isFailureCode } from '../contract/failures.ts';
 import { isInterruption } from '../contract/interruptions.ts';
 import type { Blocker } from '../contract/findings.ts';
-import { toIso } from '../contract/quantities.ts';
+import { formatDuration, toIso } from '../contract/quantities.ts';
 import { toMarkdownSummary } from '../contract/markdown.ts';
 
 /** A step that used up its attempts, though what stopped it may heal by itself. */
@@ -13,6 +13,8 @@ export interface HeldStep {
   readonly table?: string;
   /** What failed, where, why, and when it is tried again: of the last round. */
   message: string;
+  /** The failure of the last round. */
+  cause?: Cause;
 }
 
 /** The part of a workflow's status that shows steps which cannot continue. */
@@ -22,6 +24,16 @@ export interface HeldStepBoard {
   clear(held: HeldStep): void;
   /** A person asked for another try at once. */
   isLifted(held: HeldStep): boolean;
+  /** Ends the pause between two rounds, in place of a timer. A board that has it keeps an outage out of the history. */
+  waitForNextRound?(wait: NextRound): Promise<void>;
+}
+
+export interface NextRound {
+  cause: Cause;
+  /** The least pause, and the longest one between two attempts of a probe. */
+  waitMs: number;
+  mostMs: number;
+  isLifted(): boolean;
 }
 
 /** The board of this workflow. A workflow without one fails instead, and its parent starts it again. */
@@ -105,8 +117,12 @@ export async function untilRoundIsGood<T>(
       if (isWornOut(error, roundMs)) continue;
       onHeld?.();
       const waitMs = toPauseMs(pause, startedMs);
-      held.message = toMessage(summary, error, { startedMs, againMs: Date.now() + waitMs });
-      await pauseOn(board, { held, waitMs });
+      const next = board.waitForNextRound
+        ? `within ${formatDuration(pause.mostMs)}`
+        : `at ${toIso(Date.now() + waitMs)}`;
+      const cause = toCause(error);
+      Object.assign(held, { cause, message: toMessage(summary, cause, { startedMs, next }) });
+      await pauseOn(board, held, { cause, waitMs, mostMs: pause.mostMs });
     }
   }
 }
@@ -115,10 +131,12 @@ export function toPauseMs({ leastMs, mostMs }: RetryPause, startedMs: number): n
   return Math.round(Math.min(mostMs, Math.max(leastMs, (Date.now() - startedMs) / SLOWER_BY)));
 }
 
-async function pauseOn(shown: HeldStepBoard, { held, waitMs }: { held: HeldStep; waitMs: number }): Promise<void> {
+async function pauseOn(shown: HeldStepBoard, held: HeldStep, wait: Omit<NextRound, 'isLifted'>): Promise<void> {
   shown.show(held);
+  const isLifted = (): boolean => shown.isLifted(held);
   try {
-    await condition(() => shown.isLifted(held), waitMs, { summary: toMarkdownSummary(`next try: ${held.summary}`) });
+    if (shown.waitForNextRound) await shown.waitForNextRound({ ...wait, isLifted });
+    else await condition(isLifted, wait.waitMs, { summary: toMarkdownSummary(`next try: ${held.summary}`) });
   } catch (error) {
     shown.clear(held);
     throw error;
@@ -148,8 +166,7 @@ function isWorkerLost(error: unknown): boolean {
   return cause instanceof TimeoutFailure && cause.timeoutType === 'HEARTBEAT';
 }
 
-function toMessage(summary: string, error: unknown, { startedMs, againMs }: { startedMs: number; againMs: number }) {
-  const cause = toCause(error);
+function toMessage(summary: string, cause: Cause, { startedMs, next }: { startedMs: number; next: string }): string {
   const since = `it has failed since ${toIso(startedMs)}`;
-  return `${summary}${describePlace(cause)}: ${cause.code}: ${cause.message}; ${since}; next try at ${toIso(againMs)}`;
+  return `${summary}${describePlace(cause)}: ${cause.code}: ${cause.message}; ${since}; next try ${next}`;
 }

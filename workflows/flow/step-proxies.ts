@@ -6,6 +6,7 @@ import { type Patience, untilRoundIsGood } from './held-steps.ts';
 import { whileOpen } from './open-work.ts';
 import { STEP_TABLE } from './steps/step-table.ts';
 import { KINDS, PAUSES, type TimeoutKind } from './steps/timeouts.ts';
+import { runOnUrgentQueue } from './urgent-queue.ts';
 import { toMarkdownSummary } from '../contract/markdown.ts';
 
 export interface StepOptions extends Patience {
@@ -36,6 +37,9 @@ export function setStepPause(find: typeof findPause): void {
 
 export const getStepPause = (): Promise<void> | undefined => findPause?.();
 
+/** No writer waits for these steps, so they never take a slot of the urgent task queue. */
+const BACKGROUND: ReadonlySet<TimeoutKind> = new Set(['idleWatch', 'watch', 'alert']);
+
 /** Runs one step, or notes it in a dry run. The answer, or the failure of the closed table, is the step's own. */
 export function step<N extends StepName>(
   name: N,
@@ -48,14 +52,17 @@ export function step<N extends StepName>(
   const { timeout, creates = [] } = STEP_TABLE[name];
   const kind = options.kind ?? timeout;
   const summary = toMarkdownSummary(options.summary);
-  const proxied = proxyActivities<PrefixedSteps>({ ...limitsOf(kind, options), summary });
-  const run = proxied[`${ACTIVITY_PREFIX}${name}`] as unknown as (body: typeof input) => ReturnType<Steps[N]>;
+  const run = (more: ActivityOptions = {}): Promise<unknown> => {
+    const proxied = proxyActivities<PrefixedSteps>({ ...limitsOf(kind, options), ...more, summary });
+    return (proxied[`${ACTIVITY_PREFIX}${name}`] as unknown as (body: typeof input) => Promise<unknown>)(input);
+  };
+  const round = (): Promise<unknown> => (BACKGROUND.has(kind) ? run() : runOnUrgentQueue(run));
   const pause = PAUSES[kind];
   const work = { what: options.summary, makes: creates };
   // The compiler cannot see through the generic that this is the same promise's value.
-  if (pause === undefined) return whileOpen(work, run(input) as Promise<unknown>) as ReturnType<Steps[N]>;
+  if (pause === undefined) return whileOpen(work, round()) as ReturnType<Steps[N]>;
   const about = { ...options, table: tableOf(input), pause };
-  const rounds = untilRoundIsGood(about, () => run(input) as Promise<unknown>);
+  const rounds = untilRoundIsGood(about, round);
   return whileOpen(work, rounds) as ReturnType<Steps[N]>;
 }
 

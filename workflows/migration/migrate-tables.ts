@@ -1,6 +1,38 @@
+import { patched } from '@temporalio/workflow';
+import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
-import { attendRun } from '../flow/migration/attend-run.ts';
-import { migrateWave } from '../flow/migration/migrate-wave.ts';
+import { copyTables } from '../flow/migration/copy/copy-tables.ts';
+import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
+import { openTargetAndSwitchClients } from '../flow/migration/cutover/open-target-and-switch-clients.ts';
+import { removePeerAndCleanUp } from '../flow/migration/cutover/remove-peer-and-clean-up.ts';
+import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
+import { startWatch } from '../flow/migration/monitor/watch.ts';
+import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
+import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts';
+import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
+import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
+import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { runMigration } from '../flow/migration/run-migration.ts';
+import type { Run } from '../flow/migration/run.ts';
+import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { migrateAsReleased } from './flow-0.2/index.ts';
+
+/** The recipe of an online migration. Clients write to the source until the fence of the cutover. */
+export async function migrate(run: Run): Promise<MigrationReport> {
+  await withRollback(run, async () => {
+    await claimTables(run); // No other run may take these tables.
+    await followQuietHours(run);
+    await addDisabledPeer(run); // The source now retains its WALs.
+    startWatch(run); // Disks, schemas, peers and bulk loads are watched from here on.
+    await setReplicationScopes(run);
+    await copyTables(run); // Snapshot, export, DistCp and restore of each table: see bootstrap-table.ts.
+    await enablePeerAndCatchUp(run); // The peer ships what was written during the copy.
+    await verifyTables(run);
+    await approveAndCutOver(run); // Fence, drain, compare, and the mark: the point of no return.
+  });
+  await openTargetAndSwitchClients(run);
+  return removePeerAndCleanUp(run);
+}
 
 /**
  * Migrates one wave of tables that cut over together, while writers keep writing.
@@ -11,6 +43,7 @@ import { migrateWave } from '../flow/migration/migrate-wave.ts';
  * @returns the report. Whatever stops it before the mark is undone first; after the mark it only completes forward.
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
-export function migrateTables(input?: unknown): Promise<MigrationReport> {
-  return attendRun(input, { follow: migrateWave });
+export function migrateTables(input?: unknown): Promise<MigrationReport>;
+export function migrateTables(input?: unknown, handedOver?: ContinuedRun): Promise<MigrationReport> {
+  return patched('migration-2') ? runMigration({ input, handedOver }, migrate) : migrateAsReleased(input);
 }

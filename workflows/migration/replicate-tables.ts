@@ -1,8 +1,36 @@
-import { makeContinueAsNewFunc, workflowInfo } from '@temporalio/workflow';
+import { patched } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
-import { attendRun } from '../flow/migration/attend-run.ts';
-import { toCarried } from '../flow/migration/carry-run.ts';
-import { replicateWave } from '../flow/migration/migrate-wave.ts';
+import type { ContinuedRun } from '../contract/migration/run-state.ts';
+import { copyTables } from '../flow/migration/copy/copy-tables.ts';
+import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
+import { startWatch } from '../flow/migration/monitor/watch.ts';
+import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
+import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts';
+import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
+import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
+import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { runMigration } from '../flow/migration/run-migration.ts';
+import type { Run } from '../flow/migration/run.ts';
+import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
+import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
+import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { replicateAsReleased } from './flow-0.2/index.ts';
+
+/** The recipe of a standing replication: the phases of a migration, with another ending. Only its dry run returns. */
+export async function replicate(run: Run): Promise<void> {
+  await withRollback(run, async () => {
+    await claimTables(run);
+    await followQuietHours(run);
+    await addDisabledPeer(run);
+    startWatch(run);
+    await setReplicationScopes(run);
+    await copyTables(run);
+    await enablePeerAndCatchUp(run);
+    await releaseCopies(run); // Snapshots would keep the files of the first day for years.
+    await verifyTables(run);
+    await keepInStep(run); // It measures the lag and compares, until an operator cancels.
+  });
+}
 
 /**
  * Brings tables to another cluster, and keeps them in step there for years: a migration without a cutover, with its own steps
@@ -14,18 +42,8 @@ import { replicateWave } from '../flow/migration/migrate-wave.ts';
  * @param carried only by the run before this one, which ended since its history was long.
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
-export async function replicateTables(input?: unknown, carried?: CarriedRun): Promise<never> {
-  const run = await attendRun(input, {
-    isStanding: true,
-    carried,
-    follow: async (followed, work) => {
-      await replicateWave(followed, work);
-      followed.live.isHandedOver = true;
-      return followed;
-    },
-  });
-  // The next run would inherit a pin, and a replication would stay on its first build for years.
-  const upgrade = workflowInfo().targetWorkerDeploymentVersionChanged;
-  const options = upgrade ? ({ initialVersioningBehavior: 'AUTO_UPGRADE' } as const) : {};
-  return makeContinueAsNewFunc<typeof replicateTables>(options)(input, toCarried(run));
+export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<never>;
+export function replicateTables(input?: unknown, handedOver?: CarriedRun | ContinuedRun): Promise<void> {
+  if (!patched('migration-2')) return replicateAsReleased(input, handedOver as CarriedRun | undefined);
+  return runMigration({ input, handedOver, isStanding: true }, replicate);
 }

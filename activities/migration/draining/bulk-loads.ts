@@ -3,7 +3,7 @@ import type { CopiedLoads } from '../../../workflows/contract/migration/draining
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { BulkLoads, HBaseCluster } from '../../hbase/cluster.ts';
 
-/** Up to here `watchRun` has looked; further back there is too much to read inside a fence. */
+/** Up to here `watchClusters` has looked; further back there is too much to read inside a fence. */
 export const BULK_LOAD_LOOKBACK_MS = 120_000;
 
 /** READONLY stops no bulk load, so the last look is the last thing before the mark (H12). */

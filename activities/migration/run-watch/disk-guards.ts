@@ -94,6 +94,8 @@ async function keepGuard(site: GuardSite, place: string, apartFrom?: JobKey): Pr
   const isTooSoon = trouble !== undefined && ctx.nowMs() - toMs(newest?.finishedAt) < AGAIN_MS;
   if (newest && (isThere(newest) || isTooSoon)) return { key: newest.key, ...trouble };
   const key = `${prefix}${(numbers[0] ?? 0) + 1}`;
+  // An undo stops the guards, and the watch that it has cancelled must not start another one.
+  await ctx.confirmWanted?.();
   await jobs.ensure(toSpec(site, { key, apartFrom }));
   return { key, ...trouble };
 }

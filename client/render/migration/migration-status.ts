@@ -51,7 +51,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
   const copy = forecastCopy(status, nowMs);
   const tables = status.tables.map(({ table, phase }) => `${table}=${phase}`).join(' ');
   // The watch runs beside everything else and would take turns with what matters.
-  const active = progress.find(({ step }) => step !== 'watchRun');
+  const active = progress.find(({ step }) => step !== 'watchClusters' && step !== 'watchRun');
   const trying = pending.find(isTryingAgain);
   return [
     status.phase,

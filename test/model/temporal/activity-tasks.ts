@@ -39,6 +39,7 @@ export interface ActivityTaskOptions {
   hasEnded: (workflowId: string) => boolean | undefined;
   onResolved: (resolution: Resolution) => void;
   onAttempt?: ((activityType: string, attempt: number) => void) | undefined;
+  onHeartbeat?: (() => void) | undefined;
   onFailure?: ((activityType: string, failure: FailureProto) => void) | undefined;
 }
 
@@ -152,6 +153,7 @@ function startAttempt(task: Task): void {
 
 function answerHeartbeat(task: Task, { attempt, beat }: { attempt: Attempt; beat: ProgressReport }) {
   const { state } = task;
+  task.onHeartbeat?.();
   if (state.current !== attempt || state.closed || !task.isRunOpen()) return 'interrupted';
   state.lastHeartbeatMs = task.clock.nowMs();
   // As it travels: a step may change its own copy later.

@@ -134,7 +134,7 @@ export async function runQuery(sandbox: WorkflowSandbox, execution: Execution, q
 }
 
 /** A fresh instance led through every task again must give the same commands (non-determinism otherwise). */
-async function replay(sandbox: WorkflowSandbox, execution: Execution): Promise<Workflow> {
+export async function replay(sandbox: WorkflowSandbox, execution: Execution): Promise<Workflow> {
   const { workflowId, runId, firstRunId, workflowType, startedMs, seed, parent } = execution;
   const workflow = await sandbox.load({ workflowId, runId, firstRunId, workflowType, startedMs, seed, parent });
   for (const [at, past] of execution.history.entries()) {

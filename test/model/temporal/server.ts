@@ -21,6 +21,9 @@ export interface SimulatorOptions {
   onAttempt?: (activityType: string, attempt: number) => void;
   onActivityFailure?: (activityType: string, failure: FailureProto) => void;
   onActivityEnd?: (end: ActivityEnd) => void;
+  /** Called for each heartbeat that reaches the server. */
+  onHeartbeat?: () => void;
+  onRunStart?: (execution: Execution) => void;
 }
 
 /**
@@ -83,6 +86,7 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
     const { firstRunId, seed } = before ?? { firstRunId: runId, seed: random.between(1, 2 ** 30) };
     const execution = createExecution({ ...identity, runId, firstRunId, nowMs: clock.nowMs(), seed });
     executions.set(identity.workflowId, execution);
+    options.onRunStart?.(execution);
     return execution;
   };
   const begin: CommandWorld['begin'] = (workflowType, { workflowId, input, parent }) => {
@@ -143,6 +147,7 @@ export function createTemporalSimulator(options: SimulatorOptions): TemporalSimu
           onResolved(resolution);
         },
         onAttempt: options.onAttempt,
+        onHeartbeat: options.onHeartbeat,
         onFailure: options.onActivityFailure,
       }),
     closeRun: (execution, outcome) => closeRun(world, execution, outcome),

@@ -79,6 +79,7 @@ export function createAttempt(options: AttemptOptions): Attempt {
     sleep: (ms) => sleepUnlessAborted({ clock, worker, signal: controller.signal }, ms),
     sleepRegardless: (ms) => (worker.alive ? clock.sleep(ms) : NEVER),
     nowMs: () => clock.nowMs(),
+    heartbeatTimeoutMs,
     ...(options.checkpoint === undefined ? {} : { checkpoint: options.checkpoint }),
     hasEnded: async (workflowId) => options.hasEnded(workflowId),
   };

@@ -172,6 +172,8 @@ async function firstRunOf({ env }: Stage, handle: Handle): Promise<WorkflowHandl
 export const MIGRATION_STORIES: Stories = {
   migrateTables: {
     completed: migrated,
+    continued: async (stage) => firstRunOf(stage, await migrated(stage)),
+    'completed-in-continued-run': migrated,
     'completed-after-failed-attempt': afterFailedAttempt,
     'completed-after-pause-and-rejection': afterPauseAndRejection,
     'completed-after-reset': afterReset,

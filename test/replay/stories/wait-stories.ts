@@ -7,7 +7,7 @@ import { holdAt, write } from '../../workflows/backup/backup-site.ts';
 import { requestFor } from '../../workflows/model-environment.ts';
 import { approve, type Handle, readStatus, until } from '../../workflows/workflow-environment.ts';
 import { copyOf, inStep, inTheWay, isBlockedBy } from './migration-stories.ts';
-import { ended, type Stage, type Stories, type Story } from './story.ts';
+import { ended, type Stage, type Stories, type Story, untilIdle } from './story.ts';
 
 /**
  * An upgrade meets most runs in a wait, so these stories go through the waits of migrations and replications. Their timers
@@ -132,10 +132,9 @@ async function afterChangedLimits(stage: Stage): Promise<WorkflowHandle> {
 async function afterHeldCopy(stage: Stage): Promise<WorkflowHandle> {
   const allowLogin = refuseLogin(stage, 'jobs.ensure');
   const handle = await migrating(stage);
-  const readHold = async () => (await readStatus(handle)).blockers.find(({ code }) => code === 'held')?.message;
   await until(handle, isBlockedBy('held'));
-  const first = await readHold();
-  await eventually(async () => (await readHold()) !== first);
+  await eventually(async () => (await countScheduled(copyOf(stage, handle, TABLE), 'exportSnapshot')) > 1);
+  await untilIdle(copyOf(stage, handle, TABLE));
   allowLogin();
   await handle.executeUpdate('resume', { args: [{ by: 'ann' }] });
   return approved(handle);

@@ -4,7 +4,11 @@ import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { BACKUP_ROOT } from '../../model/model-deps.ts';
 import { createRandom } from '../../model/random.ts';
-import { createTemporalSimulator, type TemporalSimulator } from '../../model/temporal-simulator.ts';
+import {
+  createTemporalSimulator,
+  type SimulatorOptions,
+  type TemporalSimulator,
+} from '../../model/temporal-simulator.ts';
 import { createModelWorld, type ModelMember } from '../../model/world.ts';
 import { type Build, getTodaysBuild } from './builds.ts';
 import { createWorkers, type Workers } from './workers.ts';
@@ -29,7 +33,11 @@ export interface BackupStory {
   backUp(more?: object): Promise<string>;
 }
 
-export async function createBackupStory(seed: number, firstBuild?: Build): Promise<BackupStory> {
+export async function createBackupStory(
+  seed: number,
+  firstBuild?: Build,
+  server: Partial<SimulatorOptions> = {},
+): Promise<BackupStory> {
   const build = firstBuild ?? (await getTodaysBuild());
   const random = createRandom(seed);
   const clock = createVirtualClock();
@@ -38,6 +46,7 @@ export async function createBackupStory(seed: number, firstBuild?: Build): Promi
     clock,
     random: random.fork('temporal'),
     sandbox: build.sandbox,
+    ...server,
   });
   const runCommand = () => Promise.resolve({ exitCode: 0, outputTail: '' });
   const workers = createWorkers({

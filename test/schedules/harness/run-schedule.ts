@@ -2,7 +2,7 @@ import type { MigrationStatus } from '../../../workflows/contract/migration/stat
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { createRandom, type Random } from '../../model/random.ts';
 import { createTemporalSimulator, type SimHandle, type TemporalSimulator } from '../../model/temporal-simulator.ts';
-import type { ServerLimits } from '../../model/temporal/limits.ts';
+import { type ServerLimits, suggestAfter } from '../../model/temporal/limits.ts';
 import { createModelWorld, type ModelWorld } from '../../model/world.ts';
 import { WRITER_FAMILIES } from '../../model/writer.ts';
 import { arrangeAccidents } from './accidents.ts';
@@ -157,7 +157,7 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
     ? undefined
     : (line: string): void => void log.push(`${((clock.nowMs() - Date.UTC(2026, 0, 1)) / 1_000).toFixed(3)} ${line}`);
   const marks: MarkSeen[] = [];
-  const holder: { onMark?: (content: string) => void; onUnfence?: () => void } = {};
+  const holder: { onMark?: (content: string) => void; onUnfence?: () => void; onRunStart?: () => void } = {};
   const world = createModelWorld({
     clusters: ['old', 'new'],
     clock,
@@ -179,7 +179,8 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
     clock,
     random: random.fork('temporal'),
     sandbox: build.sandbox,
-    limits,
+    limits: limits ?? (options.build ? undefined : drawLimits(random.fork('limits'))),
+    onRunStart: ({ workflowId }) => void (workflowId === 'migrate' && holder.onRunStart?.()),
     onAttempt: (type, attempt) => note?.(`attempt ${attempt} of ${type}`),
     onActivityFailure: (type, failure) =>
       note?.(`${type} failed: ${failure.applicationFailureInfo?.type}: ${failure.message}`),
@@ -224,10 +225,16 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
     onCutOver: [],
     onEnd: [],
   };
+  holder.onRunStart = () => note?.('a run of the workflow begins');
   holder.onUnfence = () => clients.unfence();
   holder.onMark = (content) => takeMark(schedule, content);
   note?.(JSON.stringify(scenario));
   return schedule;
+}
+
+/** In a third of the stories the server soon suggests a new run, so that faults meet the hand-over at every phase. */
+function drawLimits(random: Random): ServerLimits | undefined {
+  return random.chance(1 / 3) ? suggestAfter(random.between(40, 200)) : undefined;
 }
 
 async function buildTables(world: ModelWorld, clock: VirtualClock, scenario: Scenario): Promise<void> {

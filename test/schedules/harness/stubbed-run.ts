@@ -4,7 +4,12 @@ import type { MigrationStatus } from '../../../workflows/contract/migration/stat
 import type { WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import { createVirtualClock, type VirtualClock } from '../../model/clock.ts';
 import { createRandom } from '../../model/random.ts';
-import { createTemporalSimulator, getSandbox, type SimHandle } from '../../model/temporal-simulator.ts';
+import {
+  createTemporalSimulator,
+  getSandbox,
+  type SimHandle,
+  type SimulatorOptions,
+} from '../../model/temporal-simulator.ts';
 import { suggestAfter } from '../../model/temporal/limits.ts';
 import type { StubSteps } from '../../workflows/stub-steps.ts';
 
@@ -26,6 +31,16 @@ export interface Sights {
   events: WatchEvent[];
   /** Mutations without WAL, as the one server counts them. */
   unlogged: number;
+  /** How often the watch looks. */
+  lookMs?: number;
+}
+
+interface StubbedOptions {
+  type?: string;
+  input?: unknown;
+  server?: Partial<SimulatorOptions>;
+  /** Runs a step in place of its stub, if it answers a promise. */
+  intercept?: (type: string, input: unknown, ctx: StepContext) => Promise<unknown> | undefined;
 }
 
 const WORKFLOWS = fileURLToPath(new URL('../../../workflows/index.ts', import.meta.url));
@@ -38,12 +53,15 @@ export async function startStubbedRun(
   { activities }: StubSteps,
   sights: Sights = { events: [], unlogged: 0 },
   clock = createVirtualClock(),
-  { type = 'migrateTables', input = {} }: { type?: string; input?: unknown } = {},
+  { type = 'migrateTables', input = {}, server, intercept }: StubbedOptions = {},
 ): Promise<StubbedRun> {
   const sandbox = await getSandbox(WORKFLOWS);
-  const simulator = createTemporalSimulator({ clock, random: createRandom(1), sandbox, limits: LIMITS });
+  const simulator = createTemporalSimulator({ clock, random: createRandom(1), sandbox, limits: LIMITS, ...server });
   simulator.startWorker((type, input, ctx) => {
-    if (type === 'hbase.watchRun') return watch(sights, input as WatchInput, ctx);
+    const check = () => intercept?.(type, input, ctx);
+    if (type === 'hbase.watchClusters') return watch(sights, input as WatchInput, { ctx, check });
+    const intercepted = check();
+    if (intercepted) return intercepted;
     return beatWhile(ctx, activities[type]!(input as never));
   });
   simulator.start(type, { workflowId: 'migrate', input });
@@ -83,14 +101,15 @@ interface WatchInput {
   unloggedFrom?: Record<string, number>;
 }
 
-async function watch(sights: Sights, input: WatchInput, ctx: StepContext): Promise<WatchEvent> {
+async function watch(sights: Sights, input: WatchInput, { ctx, check }): Promise<WatchEvent> {
   for (;;) {
+    await check();
     const events = listNews(sights, input);
     if (input.once === true)
       return { key: 'looked', kind: 'looked', message: 'looked', events, unlogged: { rs1: sights.unlogged } };
-    if (events[0] !== undefined) return events[0];
+    if (events[0] !== undefined) return { ...events[0], events };
     ctx.progress({ phase: 'watching' });
-    await ctx.sleep(LOOK_MS);
+    await ctx.sleep(sights.lookMs ?? LOOK_MS);
   }
 }
 
@@ -98,8 +117,9 @@ async function watch(sights: Sights, input: WatchInput, ctx: StepContext): Promi
 function listNews({ events, unlogged }: Sights, { seen, unloggedFrom }: WatchInput): WatchEvent[] {
   const hasGrown = unlogged > (unloggedFrom?.['rs1'] ?? 0);
   const now = [...events, ...(hasGrown ? [UNLOGGED] : [])];
-  const gone = seen.filter((key) => key !== UNLOGGED.key && !now.some((event) => event.key === key));
-  return [...now.filter(({ key }) => !seen.includes(key)), ...gone.map(toGone)];
+  const [nowKeys, seenKeys] = [new Set(now.map(({ key }) => key)), new Set(seen)];
+  const gone = seen.filter((key) => key !== UNLOGGED.key && !nowKeys.has(key));
+  return [...now.filter(({ key }) => !seenKeys.has(key)), ...gone.map(toGone)];
 }
 
 const UNLOGGED: WatchEvent = { key: 'unlogged-writes', kind: 'unlogged-writes', message: 'written without WAL' };

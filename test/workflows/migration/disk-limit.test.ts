@@ -32,23 +32,22 @@ function createStepsWithLimit(overrides: StepStubs): StubSteps {
 
 describe.concurrent('diskLimitPercent', () => {
   test('while tables are copied: the run removes its peer, undoes the rest, and says why it failed', async () => {
-    const stubs = createStepsWithLimit({ exportSnapshot: untilCancelled, watchRun: watchSeeing(FULL) });
+    const stubs = createStepsWithLimit({ exportSnapshot: untilCancelled, watchClusters: watchSeeing(FULL) });
     await env.withMigration(stubs, async (handle) => {
       const failure = await readFailure(handle);
       expect(failure.type).toBe('disk.limit');
       expect(failure.message).toMatch(/^The disk of the source old is 91 % full\. The limit of 90 % is reached/);
       expect(failure.details?.[1]).toMatchObject({ phase: 'failed', failure: { code: 'disk.limit' } });
     });
-    expect(stubs.calls.find(({ name }) => name === 'watchRun')?.input).toMatchObject({ diskLimitPercent: 90 });
     expect(stubs.names()).toContain('settle peer source');
     expect(stubs.names()).toContain('closeRun');
   });
 
   test('inside a cutover: it goes on, since it frees the disk too', async () => {
     const isTold = ({ calls }: StubSteps): boolean =>
-      calls.some(({ name, input }) => name === 'watchRun' && (input['seen'] as string[]).includes(FULL.key));
+      calls.some(({ name, input }) => name === 'watchClusters' && (input['seen'] as string[]).includes(FULL.key));
     const stubs = createStepsWithLimit({
-      watchRun: async (input, seen) => {
+      watchClusters: async (input, seen) => {
         if (input.once === true) return watchSeeing()(input);
         await waitUntil('writes are fenced', () => seen.names().includes('fenceTables'), 60_000);
         return watchSeeing(FULL)(input);

@@ -159,7 +159,11 @@ test('the guard of a failed attempt, whose host is away: is a blocker after four
     const { blockers, phase } = await until(handle, (status) => status.blockers.some(({ code }) => code === 'held'));
     expect({ attempts, phase }).toEqual({ attempts: 4, phase: 'cutting-over' });
     expect(blockers).toMatchObject([
-      { message: expect.stringMatching(/stop the fence guard.*is on gw1 of old; it has failed since .*; next try at/) },
+      {
+        message: expect.stringMatching(
+          /stop the fence guard.*is on gw1 of old; it has failed since .*; next try within 1 min/,
+        ),
+      },
     ]);
     isBack = true;
     await until(handle, ({ cutovers }) => cutovers[0]?.outcome === 'unfenced');

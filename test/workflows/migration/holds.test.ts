@@ -33,7 +33,7 @@ test('pause: no new phase begins until resume', async () => {
     const { blockers } = await readStatus(handle);
     expect(blockers).toMatchObject([{ code: 'paused', message: 'paused by ann' }]);
     // The watch starts with the phase that is held back.
-    await waitUntil('the watch looks', () => stubs.names().includes('watchRun'));
+    await waitUntil('the watch looks', () => stubs.names().includes('watchClusters'));
     expect(stubs.names()).not.toContain('setReplicationScope');
     await handle.signal('resume');
     expect((await handle.result()).phase).toBe('done');
@@ -157,7 +157,9 @@ test('a step that fails again and again: is shown after bounded attempts, and tr
     expect(blockers).toMatchObject([
       {
         code: 'held',
-        message: expect.stringMatching(/ssh\.unreachable: gw1:22 refused; it has failed since .*; next try at 2/),
+        message: expect.stringMatching(
+          /ssh\.unreachable: gw1:22 refused; it has failed since .*; next try within 30 min/,
+        ),
       },
     ]);
     // Nobody says anything.

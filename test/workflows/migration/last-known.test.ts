@@ -34,7 +34,7 @@ test('status without a worker: the last known phase, what it waits for, and the 
   expect(stdout).toMatch(/no worker answers; Temporal shows it as RUNNING/);
   expect(stdout).toMatch(/awaiting-approval for/);
   expect(stdout).toMatch(/waiting for .+ \(approval\): /);
-  expect(stdout).toMatch(/pending: watchRun/);
+  expect(stdout).toMatch(/pending: watchClusters/);
   expect(stdout).toContain(`temporal-hbase worker --clusters clusters.yaml --task-queue ${site.queue}`);
   const listed = (await cli(['list', '--json'], site.queue)).document();
   expect(listed).toContainEqual(expect.objectContaining({ workflowId: site.id, phase: 'awaiting-approval' }));

@@ -13,8 +13,8 @@ import {
 import {
   createStubSteps,
   differentVerdict,
-  equalVerdict,
   failAs,
+  toRenewed,
   untilCancelled,
   watchSeeing,
   type StepStubs,
@@ -101,7 +101,7 @@ test('cancel of a child: quarantines its table alone, and the wave goes on witho
 
 test('resume: a disk hold that is lifted leaves the gate shut that somebody else has rejected', async () => {
   const stubs = createStubSteps(['shop:a'], {
-    watchRun: watchSeeing({ key: 'disk', kind: 'disk-hold', message: 'disk full at noon' }),
+    watchClusters: watchSeeing({ key: 'disk', kind: 'disk-hold', message: 'disk full at noon' }),
   });
   await env.withMigration(stubs, async (handle) => {
     await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'disk'));
@@ -166,15 +166,13 @@ function slowRenewal(): { steps: StepStubs; isRenewing: () => boolean; release: 
   let release = (_differing?: string): void => undefined;
   const renewed = new Promise<string | undefined>((resolve) => (release = resolve));
   let renewing = false;
-  const compareTouchedRows: StepStubs['compareTouchedRows'] = async ({ tables }) => {
+  const renewProofs: StepStubs['renewProofs'] = async ({ tables }) => {
     renewing = true;
     const differing = await renewed;
-    const verdicts = tables.map(({ table: { table } }) =>
-      table === differing ? differentVerdict(table) : equalVerdict(table, 'window'),
-    );
-    return { verdicts, failures: [], walBytes: 1_000, lookMs: 5 };
+    const equal = tables.map(({ table }) => table).filter((table) => table !== differing);
+    return toRenewed(equal, { different: differing === undefined ? [] : [differentVerdict(differing)] });
   };
-  return { steps: { compareTouchedRows }, isRenewing: () => renewing, release };
+  return { steps: { renewProofs }, isRenewing: () => renewing, release };
 }
 
 const SPOKEN: [name: string, body: unknown, why: string, lift: string][] = [
@@ -223,7 +221,7 @@ test('at the gate: proofs are renewed while it waits, and the digest stays as it
   const stubs = createStubSteps(['shop:a'], {}, { approvalExpiresMs: 12_000 });
   await env.withMigration(stubs, async (handle) => {
     const { evidenceDigest } = await until(handle, ({ canCutOver }) => canCutOver);
-    const renewals = () => stubs.calls.filter(({ name }) => name === 'compareTouchedRows').length;
+    const renewals = () => stubs.calls.filter(({ name }) => name === 'renewProofs').length;
     await waitUntil('two renewals', () => renewals() >= 2);
     expect(await readStatus(handle)).toMatchObject({ canCutOver: true, evidenceDigest });
     await handle.executeUpdate('approveCutover', { args: [{ by: 'ann', digest: evidenceDigest }] });
@@ -250,14 +248,14 @@ test('at the gate: what shuts it while the proofs are renewed, and heals before 
   const { steps, isRenewing, release } = slowRenewal();
   const blind: WatchEvent = { key: 'watch-blind:writes', kind: 'watch-blind', message: 'a WAL cannot be read' };
   const heals = { now: false };
-  const watchRun: StepStubs['watchRun'] = async ({ seen, once }) => {
+  const watchClusters: StepStubs['watchClusters'] = async ({ seen, once }) => {
     if (once === true) return { key: 'looked', kind: 'looked', message: 'looked', events: [] };
     if (!isRenewing()) await waitUntil('the proofs are renewed', isRenewing);
     if (!seen.includes(blind.key) && !heals.now) return blind;
     await waitUntil('it heals', () => heals.now);
     return seen.includes(blind.key) ? { ...blind, gone: true } : untilCancelled();
   };
-  const stubs = createStubSteps(['shop:a'], { ...steps, watchRun }, { approvalExpiresMs: 12_000 });
+  const stubs = createStubSteps(['shop:a'], { ...steps, watchClusters }, { approvalExpiresMs: 12_000 });
   await env.withMigration(stubs, async (handle) => {
     const { evidenceDigest } = await until(handle, ({ canCutOver }) => canCutOver);
     await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'watch-blind'));

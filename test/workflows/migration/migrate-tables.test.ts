@@ -157,7 +157,7 @@ test('migrateTables: a table that differs is copied again under a peer of its ow
   });
   const names = stubs.names();
   const again = names.slice(names.indexOf('mintRetry') - 3, names.indexOf('mintRetry') + 10);
-  expect(again.filter((name) => name !== 'watchRun')).toEqual([
+  expect(again.filter((name) => name !== 'watchClusters')).toEqual([
     'disablePeer',
     'setPeerTables',
     'enablePeer',

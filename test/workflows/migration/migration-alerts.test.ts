@@ -114,7 +114,7 @@ test('a webhook: hears of a disk that is forecast full, of a failed attempt, and
   const event: WatchEvent = { ...SOON, heldWals };
   let drains = 0;
   const stubs = telling(hook.url, {
-    watchRun: async ({ seen, once }) => {
+    watchClusters: async ({ seen, once }) => {
       if (once === true) return { key: 'looked', kind: 'looked', message: 'looked', events: [] };
       return seen.includes(event.key) ? untilCancelled() : event;
     },

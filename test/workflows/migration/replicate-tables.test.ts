@@ -3,14 +3,14 @@ import type { PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import type { ReplicateTablesInput } from '../../../workflows/contract/migration/requests/replicate-tables.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { cliOn } from '../command-line.ts';
-import { ACCEPTED, listOurs, startModelEnvironment, type ModelEnvironment } from '../model-environment.ts';
-import { readFailure, until } from '../workflow-environment.ts';
+import { requestFor, ACCEPTED, listOurs, startModelEnvironment, type ModelEnvironment } from '../model-environment.ts';
+import { approve, readFailure, until } from '../workflow-environment.ts';
 
 const test = inOrder.concurrent;
 
 let env: ModelEnvironment;
 beforeAll(async () => {
-  env = await startModelEnvironment();
+  env = await startModelEnvironment({ hasShortHistories: true });
 });
 afterAll(() => env.stop());
 
@@ -81,5 +81,19 @@ test('planReplication: ends with the target that is kept in step, and writes not
     });
     expect(steps.map(({ step }) => step)).not.toContain('fenceTables');
     expect(listOurs(source)).toEqual([]);
+  });
+});
+
+test('migrateTables: continues as new too, and the command line follows it to its end', async () => {
+  await env.withWorld(async ({ addTables, start, taskQueue }) => {
+    await addTables(['shop:a', 'shop:b']);
+    const handle = await start(requestFor(['shop:*']));
+    const cli = cliOn(env.plain, taskQueue);
+    const watching = cli(['status', handle.workflowId, '--watch']);
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done', tables: [{ attempts: 1 }, { attempts: 1 }] });
+    const { runId, raw } = await handle.describe();
+    expect(runId).not.toBe(raw.workflowExecutionInfo?.firstRunId);
+    expect(await watching).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('done') });
   });
 });

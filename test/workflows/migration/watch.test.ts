@@ -31,10 +31,13 @@ afterAll(() => env.stop());
 test('watch: a full disk holds new copies until resume', async () => {
   const disk: WatchEvent = { key: 'disk', kind: 'disk-hold', message: 'disk full at noon' };
   const stubs = createStubSteps(['shop:a'], {
-    watchRun: watchSeeing(disk),
+    watchClusters: watchSeeing(disk),
     // The watch must have been heard before the copies begin: then it looks a second time.
     setReplicationScope: async (_, seen) => {
-      await waitUntil('the watch looks again', () => seen.names().filter((name) => name === 'watchRun').length > 1);
+      await waitUntil(
+        'the watch looks again',
+        () => seen.names().filter((name) => name === 'watchClusters').length > 1,
+      );
       return { changed: true };
     },
   });
@@ -51,7 +54,7 @@ test('watch: a full disk holds new copies until resume', async () => {
 
 test('watch: a bulk load blocks the gate until the table is copied again', async () => {
   const bulk: WatchEvent = { key: 'b1', kind: 'bulk-load', table: 'shop:a', message: '2 files bulk loaded' };
-  const stubs = createStubSteps(['shop:a', 'shop:b'], { watchRun: watchSeeing(bulk) });
+  const stubs = createStubSteps(['shop:a', 'shop:b'], { watchClusters: watchSeeing(bulk) });
   await env.withMigration(stubs, async (handle) => {
     const { canCutOver, blockers } = await until(handle, ({ phase }) => phase === 'awaiting-approval');
     expect(canCutOver).toBe(false);
@@ -65,18 +68,18 @@ test('watch: a bulk load blocks the gate until the table is copied again', async
 
 test('watch: unlogged writes force whole compares before the fence', async () => {
   const unlogged: WatchEvent = { key: 'u1', kind: 'unlogged-writes', message: '7 unlogged writes' };
-  const stubs = createStubSteps(['shop:a'], { watchRun: watchSeeing(unlogged) }, { approval: 'automatic' });
+  const stubs = createStubSteps(['shop:a'], { watchClusters: watchSeeing(unlogged) }, { approval: 'automatic' });
   await env.withMigration(stubs, async (handle) => {
     await handle.result();
   });
-  const compares = stubs.names().filter((name) => name.startsWith('compareT'));
+  const compares = stubs.names().filter((name) => name === 'compareTable' || name === 'renewProofs');
   expect(compares).toEqual(['compareTable', 'compareTable']);
 });
 
 test('watch: unlogged writes that are accepted as those of other tables are told, and cost no compare', async () => {
   const unlogged: WatchEvent = { key: 'u1', kind: 'unlogged-writes', message: '7 unlogged writes.' };
   const stubs = createStubSteps(['shop:a'], {
-    watchRun: watchSeeing(unlogged),
+    watchClusters: watchSeeing(unlogged),
     planMigration: async ({ workflowId }) => {
       const plan = stubPlan(workflowId, ['shop:a'], { approval: 'automatic' });
       return { ...plan, request: { ...plan.request, acceptWarnings: ['writes.unlogged'] } };
@@ -93,7 +96,7 @@ test('watch: unlogged writes cost one whole compare, before anybody approves, an
   const unlogged: WatchEvent = { key: 'unlogged-writes', kind: 'unlogged-writes', message: '7 unlogged writes' };
   let drains = 0;
   const stubs = createStubSteps(['shop:a'], {
-    watchRun: async (input) => {
+    watchClusters: async (input) => {
       const told = watchSeeing(...(input.unloggedFrom?.['rs1'] === 7 ? [] : [unlogged]));
       const event = await told(input);
       return input.once === true ? { ...event, unlogged: { rs1: 7 } } : event;
@@ -109,8 +112,8 @@ test('watch: unlogged writes cost one whole compare, before anybody approves, an
     await approve(handle);
     await handle.result();
   });
-  const compares = stubs.names().filter((name) => name.startsWith('compareT'));
-  expect(compares).toEqual(['compareTable', 'compareTable', 'compareTouchedRows', 'compareTouchedRows']);
+  const compares = stubs.names().filter((name) => name === 'compareTable' || name === 'renewProofs');
+  expect(compares).toEqual(['compareTable', 'compareTable', 'renewProofs', 'renewProofs']);
 });
 
 test('watch: without it nothing is cut over, and resume starts it again', async () => {
@@ -118,7 +121,7 @@ test('watch: without it nothing is cut over, and resume starts it again', async 
   const stubs = createStubSteps(
     ['shop:a'],
     {
-      watchRun: (input) => {
+      watchClusters: (input) => {
         looks += 1;
         if (looks === 1) throw failAs('hbase.denied', 'no right to look');
         return watchSeeing()(input);
@@ -144,11 +147,11 @@ test.each(['workers that ended', 'a gateway that is away'] as const)(
   'watch: ended by %s, it starts again by itself, and its blocker lifts without a person',
   async (what) => {
     let attempts = 0;
-    const watchRun: StepStubs['watchRun'] = async (input) => {
+    const watchClusters: StepStubs['watchClusters'] = async (input) => {
       if (input.once !== true && (attempts += 1) <= 12) throw HEALING[what]();
       return watchSeeing()(input);
     };
-    const stubs = createStubSteps(['shop:a'], { watchRun });
+    const stubs = createStubSteps(['shop:a'], { watchClusters });
     await env.withMigration(stubs, async (handle) => {
       const { blockers } = await until(handle, (status) => status.blockers.some(({ code }) => code === 'watch'));
       expect(blockers.find(({ code }) => code === 'watch')?.fix).toContain('starts again by itself');
@@ -163,13 +166,13 @@ test.each(['workers that ended', 'a gateway that is away'] as const)(
 test('watch: a worker that dies with it says nothing more, and the next attempt sees what there is', async () => {
   const bulk: WatchEvent = { key: 'b1', kind: 'bulk-load', table: 'shop:a', message: '2 files bulk loaded' };
   let looks = 0;
-  const watchRun: StepStubs['watchRun'] = async (input) => {
+  const watchClusters: StepStubs['watchClusters'] = async (input) => {
     if (input.once === true) return watchSeeing()(input);
     looks += 1;
     // No beat: as when its process was killed.
     return looks === 1 ? Context.current().cancelled : watchSeeing(bulk)(input);
   };
-  const stubs = createStubSteps(['shop:a'], { watchRun });
+  const stubs = createStubSteps(['shop:a'], { watchClusters });
   await env.withMigration(stubs, async (handle) => {
     await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'bulk-load'));
     expect(looks).toBeGreaterThan(1);
@@ -184,7 +187,7 @@ test('watch: blind to one thing, it shuts the gate until it sees again, and nobo
   const stubs = createStubSteps(
     ['shop:a'],
     {
-      watchRun: async (input) => {
+      watchClusters: async (input) => {
         if (!input.seen.includes(blind.key)) return watchSeeing(...(isBlind ? [blind] : []))(input);
         await waitUntil('it sees again', () => !isBlind);
         return { ...blind, gone: true };
@@ -209,7 +212,7 @@ test('watch: two peers changed, one set right again: the other one goes on to bl
   });
   let isRight = false;
   const stubs = createStubSteps(['shop:a'], {
-    watchRun: async (input) => {
+    watchClusters: async (input) => {
       if (input.seen.length < 2) return watchSeeing(widened('p1'), widened('p2'))(input);
       await waitUntil('p1 is right again', () => isRight);
       if (input.seen.includes(widened('p1').key)) return { ...widened('p1'), gone: true };
@@ -237,7 +240,7 @@ test('watch: a schema that is set back costs one whole compare of that table, an
   const stubs = createStubSteps(
     ['shop:a', 'shop:b'],
     {
-      watchRun: async (input) => {
+      watchClusters: async (input) => {
         if (isBack && !input.seen.includes(changed.key)) return watchSeeing()(input);
         if (!input.seen.includes(changed.key)) return watchSeeing(changed)(input);
         await waitUntil('it is changed back', () => isBack);
@@ -254,12 +257,12 @@ test('watch: a schema that is set back costs one whole compare of that table, an
     await handle.result();
   });
   expect(stubs.names().filter((name) => name === 'takeSnapshot')).toHaveLength(2);
-  const looks = stubs.calls.filter(({ name }) => name === 'watchRun').map(({ input }) => input['restored']);
-  expect([looks[0], looks.at(-1)]).toEqual([[], ['shop:a', 'shop:b']]);
+  const looks = stubs.calls.filter(({ name }) => name === 'watchClusters').map(({ input }) => input['notRestored']);
+  expect([looks[0], looks.at(-1)]).toEqual([['shop:a', 'shop:b'], []]);
   const whole = stubs.calls.filter(({ name }) => name === 'compareTable').map(({ input }) => input['table']);
   expect(whole.slice(2)).toMatchObject([{ table: 'shop:a' }]);
-  const renewed = stubs.calls.filter(({ name }) => name === 'compareTouchedRows').map(({ input }) => input['tables']);
-  expect(renewed).toMatchObject([[{ table: { table: 'shop:b' } }]]);
+  const renewed = stubs.calls.filter(({ name }) => name === 'renewProofs').map(({ input }) => input['tables']);
+  expect(renewed).toMatchObject([[{ table: 'shop:b' }]]);
 });
 
 test('watch: of two things that were only noticed one is over, and the other one blocks nothing by that', async () => {
@@ -267,7 +270,7 @@ test('watch: of two things that were only noticed one is over, and the other one
   const target: WatchEvent = { key: 'disk-warning:target', kind: 'disk-warning', message: 'new is 80 % full' };
   let isOver = false;
   let isHeard = false;
-  const watchRun: StepStubs['watchRun'] = async ({ seen, once }) => {
+  const watchClusters: StepStubs['watchClusters'] = async ({ seen, once }) => {
     isHeard = isOver && !seen.includes(target.key);
     if (once === true) return watchSeeing()({ seen, once });
     const news = [source, target].find(({ key }) => !isOver && !seen.includes(key));
@@ -275,7 +278,7 @@ test('watch: of two things that were only noticed one is over, and the other one
     await waitUntil('it is over', () => isOver);
     return seen.includes(target.key) ? { ...target, gone: true } : untilCancelled();
   };
-  const stubs = createStubSteps(['shop:a'], { watchRun });
+  const stubs = createStubSteps(['shop:a'], { watchClusters });
   await env.withMigration(stubs, async (handle) => {
     const warned = ({ notices }: { notices: { message: string }[] }): boolean =>
       [source, target].every(({ message }) => notices.some((notice) => notice.message === message));

@@ -57,7 +57,7 @@ export interface SiteWorker {
 }
 
 export async function startUpgradeEnvironment(): Promise<UpgradeEnvironment> {
-  const env = await startWorkflowEnvironment();
+  const env = await startWorkflowEnvironment({ hasShortHistories: true });
   const workflowsPath = path.join(checkOutRelease(RELEASE), 'workflows/index.ts');
   const { code } = await bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
   const builds: Builds = {

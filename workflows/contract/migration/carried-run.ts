@@ -6,8 +6,8 @@ import type { SeenEvent } from './run-watch.ts';
 import type { MigrationStatus } from './status.ts';
 
 /**
- * What a standing replication hands to its next run in Temporal, before its history is too long. WARNING: the next run may
- * have newer code; only add optional fields.
+ * What a standing replication of release 0.2.0 hands to its next run. Today's runs hand over a `ContinuedRun`, and read
+ * both.
  */
 export interface CarriedRun {
   formatVersion: 1;

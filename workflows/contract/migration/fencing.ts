@@ -53,6 +53,8 @@ export interface ArmedGuard extends StepResult {
   armedForMs?: number;
   /** Why there is only one, though the clusters file names another gateway. */
   alone?: string;
+  /** The task queue on which the plugin runs the steps that writers wait for. Absent if the worker polls only its own. */
+  urgentTaskQueue?: string;
 }
 
 export interface StoppedGuard extends StepResult {

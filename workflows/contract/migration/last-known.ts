@@ -1,13 +1,14 @@
 import type { MigrationPhase } from './status.ts';
 
 /**
- * Memo of a migration: the last status in short, which needs no worker to be read. Written when the phase, what it waits
- * for or the fence changes. WARNING: its name is in recorded histories; never rename it.
+ * Memo of a migration: the last status in short, which needs no worker to be read. WARNING: its name is in recorded histories; never rename it.
  */
 export const LAST_KNOWN = 'lastKnown';
 
 export interface LastKnown {
   formatVersion: 1;
+  /** Absent in a run that follows the flow of release 0.2.0. */
+  flow?: 2;
   phase: MigrationPhase;
   since: string;
   asOf: string;

@@ -30,6 +30,18 @@ export interface TouchedVerdicts {
   rates?: Partial<Record<Side, number>>;
 }
 
+/** The input of `renewProofs`, which reads the tables' schemas and the settings from the plan in the run record. */
+export interface RenewProofsInput extends Pick<CompareTouchedInput, 'run' | 'window'> {
+  tables: (Omit<CompareTouchedInput['tables'][number], 'table'> & { table: TableName })[];
+}
+
+export interface RenewedProofs extends Omit<TouchedVerdicts, 'verdicts'> {
+  /** The tables that are still equal, grouped by the time up to which they are proven now. */
+  equal: { provenUntilMs: number; tables: TableName[] }[];
+  different: VerificationVerdict[];
+  finishedAt: string;
+}
+
 export interface WindowCost extends Partial<Pick<TouchedVerdicts, 'walBytes' | 'lookMs' | 'rates'>> {
   held: number;
 }

@@ -28,6 +28,19 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   unloggedFrom?: Record<string, number>;
 }
 
+/** The input of `watchClusters`, which reads the rest from the plan in the run record. */
+export interface WatchClustersInput extends Pick<
+  WatchRunInput,
+  'run' | 'peerIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs'
+> {
+  /** Tables of the plan that are no part of the wave any more. */
+  leftOut: TableName[];
+  /** Tables whose copy has not begun, so that they may still lack the replication scope. */
+  notBegun: TableName[];
+  /** Tables whose copy is not on the target. */
+  notRestored: TableName[];
+}
+
 /** What the request of a standing replication names, and what it found then. */
 export interface StandingWatch {
   patterns: string[];

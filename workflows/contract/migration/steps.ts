@@ -17,11 +17,19 @@ import type { CopyResult, CopySnapshotInput } from '../copy.ts';
 import type { RestoreTableInput } from './bootstrap.ts';
 import type { CompareTableInput, CompareInsideFenceInput } from './compare.ts';
 import type { CopiedLoads, DrainProof, ProveDrainedInput } from './draining.ts';
-import type { WatchRunInput, WatchEvent } from './run-watch.ts';
+import type { WatchClustersInput, WatchRunInput, WatchEvent } from './run-watch.ts';
 import type { VerificationVerdict } from './status.ts';
 import type { ReplicationBacklog } from '../progress.ts';
 import type { ClusterName, FamilyName, PeerId, SnapshotName, TableName } from '../names.ts';
-import type { CompareTouchedInput, ProofWindow, TouchedVerdicts, WindowCost } from './proof-window.ts';
+import type { FailureCode } from '../failures.ts';
+import type {
+  CompareTouchedInput,
+  ProofWindow,
+  RenewedProofs,
+  RenewProofsInput,
+  TouchedVerdicts,
+  WindowCost,
+} from './proof-window.ts';
 
 /**
  * Activities of migrations, beside those that they share with backups.
@@ -38,6 +46,9 @@ export interface MigrationSteps {
   claimRun(input: { plan: MigrationPlan; wasReset?: boolean }): Promise<StepResult>;
   /** Which attempts were decided, and how: asked by whatever undoes or begins an attempt, since memory may be reset. */
   readMarks(input: { run: RunRef; copies?: string[] }): Promise<RunMarks>;
+
+  /** Ends when the cluster no longer fails with `code`. Temporal repeats it until then, which adds nothing to a history. */
+  waitForCluster(input: { cluster: ClusterName; code: FailureCode; againMs: number }): Promise<StepResult>;
 
   /** Is it quiet, and when does that change? */
   readQuietHours(input: { quietHours: QuietHours; atMs: number }): Promise<QuietState>;
@@ -90,6 +101,8 @@ export interface MigrationSteps {
   /** Digest of what an approver sees. */
   sealEvidence(input: { evidence: unknown }): Promise<{ digest: string }>;
   /** Heartbeats what it sees and returns when a decision changes: disk, schema drift, bulk loads, foreign changes. */
+  watchClusters(input: WatchClustersInput): Promise<WatchEvent>;
+  /** `watchClusters` as runs of 0.2.0 call it, with the planned tables in the input. */
   watchRun(input: WatchRunInput): Promise<WatchEvent>;
 
   // --- cutover
@@ -132,6 +145,8 @@ export interface MigrationSteps {
    */
   openProofWindow(input: { run: RunRef; window: ProofWindow }): Promise<{ heldFromMs: number }>;
   /** All tables at once: the rows that the WALs of the window touch. Blind to no time that a client or HBase sets. */
+  renewProofs(input: RenewProofsInput): Promise<RenewedProofs>;
+  /** `renewProofs` as runs of 0.2.0 call it, with the planned tables in the input and every verdict in the answer. */
   compareTouchedRows(input: CompareTouchedInput): Promise<TouchedVerdicts>;
   /** Lets go of every WAL of the run's windows but of those that holder `keep` holds. */
   closeProofWindow(input: { run: RunRef; keep: number }): Promise<StepResult>;

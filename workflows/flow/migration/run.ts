@@ -1,169 +1,99 @@
 import { type CancellationScope, condition } from '@temporalio/workflow';
-import type { FamilyName, PeerId, TableName } from '../../contract/names.ts';
-import type { MigrationPlan, PlannedTable, PeerRef } from '../../contract/migration/plan.ts';
-import type { TouchedVerdicts } from '../../contract/migration/proof-window.ts';
-import type { PeerState, WatchMemory } from '../../contract/migration/carried-run.ts';
-import type { RunRef } from '../../contract/run.ts';
+import type { BootstrapTableInput, BootstrapTableResult } from '../../contract/migration/bootstrap.ts';
+import type { MigrationPlan, PlannedTable } from '../../contract/migration/plan.ts';
+import type { RunData, RunState } from '../../contract/migration/run-state.ts';
 import type { TableStatus } from '../../contract/migration/status.ts';
-import type { Inbox } from './inbox.ts';
-import { waveTables } from './readiness.ts';
-import type { LiveMigration } from './live-migration.ts';
-import { failWith } from '../workflow-failure.ts';
+import type { TableName } from '../../contract/names.ts';
 import { toIso } from '../../contract/quantities.ts';
+import type { RunRef } from '../../contract/run.ts';
+import { failWith } from '../workflow-failure.ts';
+import { BackgroundTasks } from './background-tasks.ts';
+import { HistoryLimit } from './history-limit.ts';
+import type { OperatorRequests } from './requests/operator-requests.ts';
+import { waveTables } from './status/readiness.ts';
+import type { MigrationStatusTracker } from './status/status-tracker.ts';
+import { Proofs } from './verify/proofs.ts';
 
-/** In a standing replication one client that writes without WAL would have all tables read again and again, for years. */
-export const LEAST_FOR_YEARS_MS = 7 * 24 * 3_600_000;
-
-/** The WALs of both clusters since the last proofs, by the numbers of the run's holders. */
-export interface WindowState {
-  /** Number of the newest holder; 0 before the first compare. */
-  newest: number;
-  lastUsed: number;
-  /**
-   * For each table the number of the oldest holder whose WALs still have to be compared. Set before a compare begins to
-   * read.
-   */
-  needs: Map<TableName, number>;
-  /** What the last window cost. */
-  cost?: Pick<TouchedVerdicts, 'walBytes' | 'lookMs' | 'rates'>;
-}
-
-/** One run of `migrateTables`, as its parts share it. */
+/** One migration or replication, as its phases see it. The first five fields become a `RunData`. */
 export interface Run {
   readonly plan: MigrationPlan;
+  readonly tracker: MigrationStatusTracker;
+  readonly state: RunState;
+  readonly proofs: Proofs;
+  readonly requests: OperatorRequests;
+
   readonly ref: RunRef;
-  readonly live: LiveMigration;
-  readonly inbox: Inbox;
-  /** Peers to the target by id. The first also carries the marker table, if there is one. */
-  readonly peers: Map<PeerId, Peer>;
-  /** All their tables were left out, or have moved to newer peers. */
-  readonly idlePeers: Set<PeerId>;
-  /** Tables of which the target holds a copy of ours: another restore need not ask whether it is empty. */
-  readonly restored: Set<TableName>;
-  /** For each table the time before which bulk loads are in its copy. */
-  readonly loadedUntilMs: Record<TableName, number>;
-  /** Tables whose child waits for its next try. */
-  readonly heldCopies: Set<TableName>;
-  /** The record stands on both sides, so an undo has something to work from. */
-  isClaimed: boolean;
-  /** The record was seen to hold notes, whatever this run remembers of making them: it may have been reset. */
-  hasNotes: boolean;
-  /** Past the mark, and nothing is left to prove or to switch: the peers were removed already. */
-  isSettling: boolean;
-  /** The watch saw unlogged writes, which it reports once: proofs before a fence read whole tables again (H19). */
-  recompareWhole: boolean;
-  /** The same for single tables, whose schema was another one for a while. */
-  readonly recompareTables: Set<TableName>;
-  /** Time from which the gate compares whole tables again while it waits. */
-  wholeAgainMs: number;
-  /** How long the slowest table took when its last window was compared: it will take as long inside the fence. */
-  windowCompareMs: number;
-  readonly window: WindowState;
-  readonly watched: WatchMemory;
-  /** When the tables of a standing replication were compared last. */
-  comparedAtMs: number;
-  /** A run before this one has begun everything, and has handed it over. */
-  readonly isCarried: boolean;
-  /** While a digest waits for its approval. */
-  warming?: { scope: CancellationScope; ended: Promise<void> };
-  /** Number of the last cutover attempt. */
-  epoch: number;
-  readonly peerPace: PeerPace;
+  /** The scope of all work before the mark, which a cancel stops. */
+  readonly undoableWork: CancellationScope;
+  readonly background: BackgroundTasks;
+  readonly history: HistoryLimit;
+  /** Tables whose child workflow has a step that is blocked. */
+  readonly blockedCopies: Set<TableName>;
+  readonly bandwidth: {
+    /** HBase stores a peer's tables and its bandwidth together, so only one of them may change at a time. */
+    isChanging: boolean;
+    /** After an approval the peers have no limit. */
+    isLifted: boolean;
+  };
+  /** A dry run copies each table by this function, since it starts no child workflow. */
+  readonly copyInDryRun?: ((input: BootstrapTableInput) => Promise<BootstrapTableResult>) | undefined;
 }
 
-/** HBase keeps a peer's tables and its bandwidth in one place, and the last change wins: so one at a time. */
-export interface PeerPace {
-  isChanging: boolean;
-  /** After an approval there is no limit, whatever was asked for. */
-  isLifted: boolean;
-}
+export type RunStart = Pick<Run, 'plan' | 'tracker' | 'requests' | 'undoableWork' | 'copyInDryRun'> & {
+  continued?: Pick<RunData, 'state' | 'proofs'> | undefined;
+};
 
-/** One peer with the wave tables it ships. */
-export interface Peer {
-  readonly tables: Set<TableName>;
-  state: PeerState;
-  /** MB/s of each region server, as it was given last; absent: never. */
-  bandwidthMb?: number;
-}
-
-export function createRun(plan: MigrationPlan, inbox: Inbox): Run {
-  const { live } = inbox;
-  live.update({
-    runId: plan.runId,
-    source: plan.source.name,
-    target: plan.target.name,
-    findings: plan.findings,
-    // One that was carried over has them.
-    tables: live.status.tables.length > 0 ? live.status.tables : plan.tables.map(toTableStatus),
-  });
-  const peer: Peer = { tables: new Set(plan.tables.map(({ table }) => table)), state: 'held' };
-  const peers = new Map([[plan.peerId, peer]]);
+export function createRun({ continued, ...start }: RunStart): Run {
+  const { plan, tracker } = start;
+  const { runId, workflowId, source, target, inventoryDigest, findings } = plan;
+  const tables = continued ? tracker.status.tables : plan.tables.map(toWaitingTable);
+  tracker.update({ runId, source: source.name, target: target.name, findings, tables });
   return {
-    plan,
-    ref: toRunRef(plan),
-    live,
-    inbox,
-    peers,
-    idlePeers: new Set(),
-    restored: new Set(),
-    loadedUntilMs: {},
-    heldCopies: new Set(),
-    isClaimed: false,
-    hasNotes: false,
-    isSettling: false,
-    recompareWhole: false,
-    recompareTables: new Set(),
-    wholeAgainMs: 0,
-    windowCompareMs: 0,
-    window: { newest: 0, lastUsed: 0, needs: new Map() },
-    watched: { seen: [] },
-    comparedAtMs: 0,
-    isCarried: false,
-    epoch: 0,
-    peerPace: { isChanging: false, isLifted: false },
+    ...start,
+    state: continued?.state ?? toFirstState(plan),
+    proofs: new Proofs(continued?.proofs),
+    ref: { runId, workflowId, source: source.name, target: target.name, inventoryDigest },
+    background: new BackgroundTasks(),
+    history: new HistoryLimit(),
+    blockedCopies: new Set(),
+    bandwidth: { isChanging: false, isLifted: false },
   };
 }
 
-export function toRunRef({ runId, workflowId, source, target, inventoryDigest }: MigrationPlan): RunRef {
-  return { runId, workflowId, source: source.name, target: target.name, inventoryDigest };
+function toFirstState({ peerId, tables }: MigrationPlan): RunState {
+  return {
+    finishedPhases: [],
+    peers: [{ id: peerId, tables: tables.map(({ table }) => table), state: 'held' }],
+    idlePeers: [],
+    restoredTables: [],
+    loadedUntilMs: {},
+    hasNotes: false,
+    epoch: 0,
+    watched: { seen: [] },
+  };
 }
 
-/** Planned tables that are still to be cut over together. */
-export function plannedWave({ plan, live }: Run): PlannedTable[] {
-  const wave = new Set(waveTables(live.status).map(({ table }) => table));
+function toWaitingTable({ table, sizeBytes }: PlannedTable): TableStatus {
+  return { table, phase: 'waiting', since: toIso(Date.now()), sizeBytes, copiedBytes: 0, attempts: 0 };
+}
+
+/** The planned tables that no operator has left out. */
+export function getWave({ plan, tracker }: Run): PlannedTable[] {
+  const wave = new Set(waveTables(tracker.status).map(({ table }) => table));
   return plan.tables.filter(({ table }) => wave.has(table));
 }
 
-export function plannedTable({ plan }: Run, table: TableName): PlannedTable {
+export function getPlannedTable({ plan }: Run, table: TableName): PlannedTable {
   const found = plan.tables.find((row) => row.table === table);
   if (found === undefined) throw failWith('internal', `${table} is not in the plan`);
   return found;
 }
 
-export function peerOf({ peers, plan }: Run, table: TableName): PeerId {
-  for (const [id, { tables }] of peers) if (tables.has(table)) return id;
-  return plan.peerId;
+/** The run record exists on both clusters. */
+export function isClaimed({ state }: Run): boolean {
+  return state.finishedPhases.includes('claim');
 }
 
-export function peerIds({ peers }: Run): PeerId[] {
-  return [...peers.keys()];
-}
-
-/** The run's own peer. Its marker table, if it has one, is named without families: all of them. */
-export function toPeerRef({ plan, peers }: Run, id: PeerId): PeerRef {
-  const tables: { table: TableName; families: FamilyName[] }[] = plan.tables
-    .filter(({ table }) => peers.get(id)?.tables.has(table))
-    .map(({ table, families }) => ({ table, families: families.map(({ name }) => name) }));
-  if (id === plan.peerId && plan.markerTable !== undefined) tables.push({ table: plan.markerTable, families: [] });
-  return { id, clusterKey: plan.target.clusterKey, tables };
-}
-
-/** A hold point: nothing new is started while the migration is paused. */
-export async function untilNotPaused({ live }: Run): Promise<void> {
-  if (live.status.paused) await condition(() => !live.status.paused);
-}
-
-function toTableStatus({ table, sizeBytes }: PlannedTable): TableStatus {
-  const since = toIso(Date.now());
-  return { table, phase: 'waiting', since, sizeBytes, copiedBytes: 0, attempts: 0 };
+export async function waitWhilePaused({ tracker }: Run): Promise<void> {
+  if (tracker.status.paused) await condition(() => !tracker.status.paused);
 }

@@ -36,10 +36,12 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   },
   compareTable: { timeout: 'job', creates: ['job'], dryRun: ({ table }) => toEqual(table.table, 'table') },
   sealEvidence: { timeout: 'quick', dryRun: () => ({ digest: '' }) },
-  watchRun: {
-    timeout: 'watch',
+  watchClusters: {
+    timeout: 'idleWatch',
     dryRun: ({ once }) => (once === true ? LOOKED : CancellationScope.current().cancelRequested),
   },
+  watchRun: { timeout: 'watch' },
+  waitForCluster: { timeout: 'probe' },
   predictCutover: {
     timeout: 'attempt',
     dryRun: ({ request }) => ({
@@ -60,10 +62,13 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   proveDrained: { timeout: 'fence', dryRun: () => ({ rolled: [], passes: [], sentinels: 0, durationMs: 0 }) },
   waitForClocks: { timeout: 'fence', dryRun: () => ({ sourceClockMs: 0, targetClockMs: 0 }) },
   openProofWindow: { timeout: 'change', creates: ['wal-holder'], dryRun: () => ({ heldFromMs: Date.now() }) },
-  compareTouchedRows: {
+  compareTouchedRows: { timeout: 'job' },
+  renewProofs: {
     timeout: 'job',
     dryRun: ({ tables }) => ({
-      verdicts: tables.map(({ table }) => toEqual(table.table, 'window')),
+      equal: [{ provenUntilMs: Date.now(), tables: tables.map(({ table }) => table) }],
+      different: [],
+      finishedAt: toIso(Date.now()),
       failures: [],
       walBytes: 0,
       lookMs: 0,

@@ -10,6 +10,8 @@ export type TimeoutKind =
   | 'turn'
   | 'wait'
   | 'watch'
+  | 'idleWatch'
+  | 'probe'
   | 'fence'
   | 'mark'
   | 'urgent'
@@ -69,6 +71,23 @@ export const KINDS = {
     startToCloseTimeout: '30 days',
     heartbeatTimeout: HEARTBEAT,
     retry: FOUR_MINUTES,
+    cancellationType: ActivityCancellationType.TRY_CANCEL,
+  },
+  /**
+   * Like `watch`, for a step that runs for months. Temporal Cloud bills each heartbeat, and this time-out lets the step send
+   * one a minute. Nothing waits for its take-over, since each cutover begins with a check of its own.
+   */
+  idleWatch: {
+    startToCloseTimeout: '30 days',
+    heartbeatTimeout: '150 seconds',
+    retry: FOUR_MINUTES,
+    cancellationType: ActivityCancellationType.TRY_CANCEL,
+  },
+  /** Each failed attempt names the time of the next one, and attempts are not counted. */
+  probe: {
+    startToCloseTimeout: '10 minutes',
+    heartbeatTimeout: HEARTBEAT,
+    retry: { initialInterval: '1 second', maximumInterval: '10 seconds' },
     cancellationType: ActivityCancellationType.TRY_CANCEL,
   },
   /**

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { CompareStatus } from '../../../../workflows/contract/comparing/compare-tables.ts';
 import type { OperationStatus } from '../../../../workflows/contract/operation-status.ts';
 import { toCompareDetails } from '../../../../workflows/flow/compare-details.ts';
-import { toCurrentDetails } from '../../../../workflows/flow/migration/current-details.ts';
+import { toCurrentDetails } from '../../../../workflows/flow/migration/status/current-details.ts';
 import { toOperationDetails } from '../../../../workflows/flow/operation-details.ts';
 import { ACTIVE_CHARACTER, FORGERY, hostileText } from '../../../support/hostile-text.ts';
 import { readMarkdown } from '../../../support/read-markdown.ts';

@@ -1,5 +1,5 @@
-import { Inbox } from '../../../../workflows/flow/migration/inbox.ts';
-import { LiveMigration } from '../../../../workflows/flow/migration/live-migration.ts';
+import { OperatorRequests } from '../../../../workflows/flow/migration/requests/operator-requests.ts';
+import { MigrationStatusTracker } from '../../../../workflows/flow/migration/status/status-tracker.ts';
 import type {
   MigrationStatus,
   TableStatus,
@@ -38,16 +38,22 @@ export function tableStatus(table: string, change: Partial<TableStatus> = {}): T
 }
 
 export function status(change: Partial<MigrationStatus> = {}): MigrationStatus {
-  const live = new LiveMigration({ workflowId: 'w', source: 'old', target: 'new' }, () => undefined);
-  return { ...live.status, since: '2026-11-20T10:00:00.000Z', asOf: '2026-11-20T10:02:03.000Z', ...change };
+  const tracker = new MigrationStatusTracker(
+    { workflowId: 'w', source: 'old', target: 'new' },
+    { publish: () => undefined },
+  );
+  return { ...tracker.status, since: '2026-11-20T10:00:00.000Z', asOf: '2026-11-20T10:02:03.000Z', ...change };
 }
 
 /** An inbox whose gate is open for two proven tables. */
-export function inboxAtGate(change: Partial<MigrationStatus> = {}): Inbox {
-  const live = new LiveMigration({ workflowId: 'w', source: 'old', target: 'new' }, () => undefined);
+export function inboxAtGate(change: Partial<MigrationStatus> = {}): OperatorRequests {
+  const tracker = new MigrationStatusTracker(
+    { workflowId: 'w', source: 'old', target: 'new' },
+    { publish: () => undefined },
+  );
   const tables = ['shop:a', 'shop:b'].map((table) =>
     tableStatus(table, { phase: 'verified', verification: verdict(table) }),
   );
-  live.update({ phase: 'awaiting-approval', tables, canCutOver: true, evidenceDigest: 'e1', ...change });
-  return new Inbox(live);
+  tracker.update({ phase: 'awaiting-approval', tables, canCutOver: true, evidenceDigest: 'e1', ...change });
+  return new OperatorRequests(tracker);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toCommands } from '../../../../../client/render/migration/to-commands.ts';
-import { HOW_TO_GIVE_UP } from '../../../../../workflows/flow/migration/inbox.ts';
-import { HELD_FIX } from '../../../../../workflows/flow/migration/until-resumed.ts';
+import { HOW_TO_GIVE_UP } from '../../../../../workflows/flow/migration/requests/operator-requests.ts';
+import { HELD_FIX } from '../../../../../workflows/flow/migration/retry-on-resume.ts';
 
 test.each([
   ['send resume', 'temporal-hbase resume w'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toCurrentDetails } from '../../../../../workflows/flow/migration/current-details.ts';
+import { toCurrentDetails } from '../../../../../workflows/flow/migration/status/current-details.ts';
 import { status, tableStatus, verdict } from '../status-fixture.ts';
 
 const bytes = (text: string): number => Buffer.byteLength(text);

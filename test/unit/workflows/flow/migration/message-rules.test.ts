@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MessageName } from '../../../../../workflows/contract/migration/messages.ts';
-import { RESUMABLE, type Inbox } from '../../../../../workflows/flow/migration/inbox.ts';
-import { MESSAGE_RULES } from '../../../../../workflows/flow/migration/message-rules.ts';
+import { RESUMABLE, OperatorRequests } from '../../../../../workflows/flow/migration/requests/operator-requests.ts';
+import { MESSAGE_RULES } from '../../../../../workflows/flow/migration/requests/message-rules.ts';
 import { inboxAtGate, tableStatus, verdict } from '../status-fixture.ts';
 
 /** Sends as the handlers do: refused with the reason, or accepted. */
-function send(inbox: Inbox, name: MessageName, body?: unknown): string | undefined {
+function send(inbox: OperatorRequests, name: MessageName, body?: unknown): string | undefined {
   const judged = MESSAGE_RULES[name].judge(inbox, body);
   if ('refused' in judged) return judged.refused;
   judged.accept();
@@ -14,7 +14,7 @@ function send(inbox: Inbox, name: MessageName, body?: unknown): string | undefin
 }
 
 /** What the sender of an update is told. */
-function ask(inbox: Inbox, name: MessageName, body: unknown): string {
+function ask(inbox: OperatorRequests, name: MessageName, body: unknown): string {
   const judged = MESSAGE_RULES[name].judge(inbox, body);
   return 'accept' in judged ? judged.accept() : judged.refused;
 }
@@ -46,14 +46,14 @@ test('approveCutover: twice is refused with the name of the first', () => {
 test('approveCutover: the same again is the same approval, in every later phase', () => {
   const inbox = inboxAtGate();
   send(inbox, 'approveCutover', approval);
-  inbox.live.update({ phase: 'cutting-over', canCutOver: false });
+  inbox.tracker.update({ phase: 'cutting-over', canCutOver: false });
   expect(ask(inbox, 'approveCutover', approval)).toBe('approved by ann already: the cutover continues');
   expect(send(inbox, 'approveCutover', { by: 'ann', digest: 'e0' })).toBe('approved already, by ann');
 });
 
 test('approveCutover: refused while there is no digest that could have been looked at', () => {
   const inbox = inboxAtGate();
-  inbox.live.update({ evidenceDigest: undefined });
+  inbox.tracker.update({ evidenceDigest: undefined });
   expect(send(inbox, 'approveCutover', approval)).toContain('status shows none yet');
 });
 
@@ -67,10 +67,10 @@ test('approveCutover: refused when its own time has passed, or is none', () => {
 test('rejectCutover: takes an approval back until the fence, and is too late from then on', () => {
   const inbox = inboxAtGate();
   send(inbox, 'approveCutover', approval);
-  inbox.live.update({ phase: 'cutting-over' });
-  inbox.live.setCutover(1, { steps: [{ name: 'guard', startedAt: '2026-11-20T10:00:00Z' }] });
+  inbox.tracker.update({ phase: 'cutting-over' });
+  inbox.tracker.setCutover(1, { steps: [{ name: 'guard', startedAt: '2026-11-20T10:00:00Z' }] });
   expect(send(inbox, 'rejectCutover', { by: 'bob' })).toContain('too late: approved by ann');
-  inbox.live.setCutover(1, { steps: [{ name: 'predict', startedAt: '2026-11-20T10:00:00Z' }] });
+  inbox.tracker.setCutover(1, { steps: [{ name: 'predict', startedAt: '2026-11-20T10:00:00Z' }] });
   expect(send(inbox, 'rejectCutover', { by: 'bob' })).toBeUndefined();
   expect(inbox.approval).toBeUndefined();
 });
@@ -98,7 +98,7 @@ test('approveCutover: refused while paused', () => {
 
 test('approveCutover: refused while the watch has seen a bulk load', () => {
   const inbox = inboxAtGate();
-  inbox.live.block({ code: 'bulk-load', table: 'shop:a', message: '3 files were bulk loaded' });
+  inbox.tracker.block({ code: 'bulk-load', table: 'shop:a', message: '3 files were bulk loaded' });
   expect(send(inbox, 'approveCutover', approval)).toContain('3 files were bulk loaded');
 });
 
@@ -113,7 +113,7 @@ test('retryTable: only for a table that cannot go on by itself', () => {
   const inbox = inboxAtGate();
   expect(send(inbox, 'retryTable', { table: 'shop:a' })).toContain('nothing to try again');
   expect(send(inbox, 'retryTable', { table: 'shop:x' })).toContain('not in this migration');
-  inbox.live.setTable('shop:a', { phase: 'mismatch' });
+  inbox.tracker.setTable('shop:a', { phase: 'mismatch' });
   expect(send(inbox, 'retryTable', { table: 'shop:a' })).toBeUndefined();
   expect(send(inbox, 'retryTable', { table: 'shop:a' })).toContain('already');
 });
@@ -121,12 +121,12 @@ test('retryTable: only for a table that cannot go on by itself', () => {
 test('retryTable with repair: only rows are repaired, whatever else is wrong needs a new copy', () => {
   const inbox = inboxAtGate();
   const repair = { table: 'shop:a', repair: true };
-  inbox.live.setTable('shop:a', { phase: 'quarantined' });
+  inbox.tracker.setTable('shop:a', { phase: 'quarantined' });
   expect(send(inbox, 'retryTable', repair)).toContain('only a table whose rows differ');
-  inbox.live.setTable('shop:a', { phase: 'mismatch' });
-  inbox.live.block({ code: 'bulk-load', table: 'shop:a', message: '2 files were loaded' });
+  inbox.tracker.setTable('shop:a', { phase: 'mismatch' });
+  inbox.tracker.block({ code: 'bulk-load', table: 'shop:a', message: '2 files were loaded' });
   expect(send(inbox, 'retryTable', repair)).toContain('only copied again: 2 files were loaded');
-  inbox.live.unblock('bulk-load', 'shop:a');
+  inbox.tracker.unblock('bulk-load', 'shop:a');
   expect(send(inbox, 'retryTable', repair)).toBeUndefined();
   expect([...inbox.repairs]).toEqual(['shop:a']);
 });
@@ -136,18 +136,18 @@ test('retryTable: a copied table waits until the others are copied, or its peer 
     phase: 'copying',
     tables: [tableStatus('shop:a', { phase: 'restored' }), tableStatus('shop:b')],
   });
-  inbox.live.block({ code: 'bulk-load', table: 'shop:a', message: 'x' });
+  inbox.tracker.block({ code: 'bulk-load', table: 'shop:a', message: 'x' });
   expect(send(inbox, 'retryTable', { table: 'shop:a' })).toContain('once the other tables are copied');
 });
 
 test('cutOverWithout: never leaves out a healthy table, nor all of them', () => {
   const inbox = inboxAtGate();
   expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a'] })).toContain('not shop:a');
-  inbox.live.setTable('shop:a', { phase: 'mismatch', verification: verdict('shop:a', { result: 'different' }) });
-  inbox.live.block({ code: 'verification', table: 'shop:a', message: '2 rows differ' });
+  inbox.tracker.setTable('shop:a', { phase: 'mismatch', verification: verdict('shop:a', { result: 'different' }) });
+  inbox.tracker.block({ code: 'verification', table: 'shop:a', message: '2 rows differ' });
   expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a'] })).toBeUndefined();
-  expect(inbox.live.status.blockers).toEqual([]);
-  inbox.live.setTable('shop:b', { phase: 'mismatch' });
+  expect(inbox.tracker.status.blockers).toEqual([]);
+  inbox.tracker.setTable('shop:b', { phase: 'mismatch' });
   expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:b'] })).toContain('no table would be left');
 });
 
@@ -159,27 +159,26 @@ test('cancelMigration: stops the work once, and is refused past the mark', () =>
   expect(send(inbox, 'cancelMigration')).toContain('already');
   expect(stops).toBe(1);
   const past = inboxAtGate();
-  past.live.setCutover(1, { outcome: 'cut-over' });
+  past.tracker.setCutover(1, { outcome: 'cut-over' });
   expect(send(past, 'cancelMigration')).toContain('only goes forward');
 });
 
 test('cancelMigration: promises an undo, but inside a cutover only unless the mark is set first', () => {
-  const answer = (inbox: Inbox) => {
+  const answer = (inbox: OperatorRequests) => {
     const verdict = MESSAGE_RULES.cancelMigration.judge(inbox, {});
     return 'accept' in verdict ? verdict.accept() : verdict.refused;
   };
   expect(answer(inboxAtGate())).toBe('cancelling: everything is undone');
   const inside = answer(inboxAtGate({ phase: 'cutting-over' }));
   expect(inside).toBe('cancelling: everything is undone, unless the mark is set first');
-  const reset = inboxAtGate();
-  reset.wasReset = true;
+  const reset = new OperatorRequests(inboxAtGate().tracker, { mayHaveMark: true });
   expect(answer(reset)).toBe(inside);
 });
 
 test('clientsSwitched: only when the clients are waited for', () => {
   const inbox = inboxAtGate();
   expect(send(inbox, 'clientsSwitched')).toContain('does not wait for the clients');
-  inbox.live.block({ code: 'clients', message: 'x' });
+  inbox.tracker.block({ code: 'clients', message: 'x' });
   expect(send(inbox, 'clientsSwitched', { by: 'ann' })).toBeUndefined();
   expect(inbox.clientsSwitchedBy).toBe('ann');
 });
@@ -187,15 +186,15 @@ test('clientsSwitched: only when the clients are waited for', () => {
 test('resume: names what it lifts and what still waits, and lifts one by its code', () => {
   const inbox = inboxAtGate();
   send(inbox, 'pause', { by: 'ann' });
-  inbox.live.block({ code: 'disk', message: '91 % full' });
-  inbox.live.block({ code: 'watch', message: 'no right to look' });
+  inbox.tracker.block({ code: 'disk', message: '91 % full' });
+  inbox.tracker.block({ code: 'watch', message: 'no right to look' });
   expect(ask(inbox, 'resume', { code: 'held' })).toBe('there is no blocker with the code held');
   expect(ask(inbox, 'resume', { code: 'lag' })).toContain('cannot lift lag');
   expect(ask(inbox, 'resume', { code: 'disk' })).toBe(
     'lifted disk (91 % full); still waiting: paused (paused by ann), watch (no right to look)',
   );
   expect(ask(inbox, 'resume', {})).toBe('lifted paused (paused by ann), watch (no right to look)');
-  expect(inbox.live.status).toMatchObject({ paused: false, blockers: [] });
+  expect(inbox.tracker.status).toMatchObject({ paused: false, blockers: [] });
 });
 
 test('resume: without a code no set of blockers makes it lift a rejection', () => {
@@ -203,9 +202,9 @@ test('resume: without a code no set of blockers makes it lift a rejection', () =
   fc.assert(
     fc.property(codes, fc.option(fc.constantFrom(...RESUMABLE, 'lag'), { nil: undefined }), (standing, code) => {
       const inbox = inboxAtGate();
-      for (const each of standing) inbox.live.block({ code: each, message: each });
+      for (const each of standing) inbox.tracker.block({ code: each, message: each });
       const reason = send(inbox, 'resume', code === undefined ? {} : { code });
-      const left = inbox.live.status.blockers.map((blocker) => blocker.code);
+      const left = inbox.tracker.status.blockers.map((blocker) => blocker.code);
       const lifted = standing.filter((each) => !left.includes(each));
       expect(lifted.every((each) => RESUMABLE.includes(each) && (code === undefined || code === each))).toBe(true);
       expect(lifted.includes('rejected')).toBe(code === 'rejected' && standing.includes('rejected'));
@@ -220,8 +219,8 @@ test('resume: refused when nothing waits for it', () => {
 
 test('cutOverWithout: of a table whose copy is held, says how to give the copy up', () => {
   const inbox = inboxAtGate();
-  const [table = ''] = inbox.live.status.tables.map((row) => row.table);
-  inbox.live.setTable(table, { phase: 'copying' });
+  const [table = ''] = inbox.tracker.status.tables.map((row) => row.table);
+  inbox.tracker.setTable(table, { phase: 'copying' });
   const refused = send(inbox, 'cutOverWithout', { by: 'ann', tables: [table] });
-  expect(refused).toContain(`cancel the workflow ${inbox.live.status.workflowId}/${table}`);
+  expect(refused).toContain(`cancel the workflow ${inbox.tracker.status.workflowId}/${table}`);
 });

@@ -1,37 +1,37 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatStatus } from '../../../../../client/render/migration/migration-status.ts';
-import { toCurrentDetails } from '../../../../../workflows/flow/migration/current-details.ts';
-import type { Inbox } from '../../../../../workflows/flow/migration/inbox.ts';
-import { listAlarms } from '../../../../../workflows/flow/migration/judge-alarms.ts';
-import { MESSAGE_RULES } from '../../../../../workflows/flow/migration/message-rules.ts';
-import { toShownStatus } from '../../../../../workflows/flow/migration/shown-status.ts';
+import { toCurrentDetails } from '../../../../../workflows/flow/migration/status/current-details.ts';
+import type { OperatorRequests } from '../../../../../workflows/flow/migration/requests/operator-requests.ts';
+import { listAlarms } from '../../../../../workflows/flow/migration/monitor/alarms.ts';
+import { MESSAGE_RULES } from '../../../../../workflows/flow/migration/requests/message-rules.ts';
+import { toShownStatus } from '../../../../../workflows/flow/migration/status/shown-status.ts';
 import { inboxAtGate, status, tableStatus } from '../status-fixture.ts';
 
-function openGate(): Inbox {
+function openGate(): OperatorRequests {
   const inbox = inboxAtGate();
-  inbox.live.block({ code: 'approval', message: 'proven', fix: 'send approveCutover with the evidence digest' });
+  inbox.tracker.block({ code: 'approval', message: 'proven', fix: 'send approveCutover with the evidence digest' });
   return inbox;
 }
 
-function send(inbox: Inbox, name: keyof typeof MESSAGE_RULES, body: object): void {
+function send(inbox: OperatorRequests, name: keyof typeof MESSAGE_RULES, body: object): void {
   const verdict = MESSAGE_RULES[name].judge(inbox, { by: 'ann', ...body });
   if ('accept' in verdict) verdict.accept();
 }
 
 const EVENTS = {
-  reject: (inbox: Inbox) => send(inbox, 'rejectCutover', {}),
-  pause: (inbox: Inbox) => send(inbox, 'pause', {}),
-  approve: (inbox: Inbox) => send(inbox, 'approveCutover', { digest: 'e1' }),
-  cancel: (inbox: Inbox) => send(inbox, 'cancelMigration', {}),
-  resume: (inbox: Inbox) => send(inbox, 'resume', {}),
-  askAgain: (inbox: Inbox) => send(inbox, 'resume', { code: 'rejected' }),
-  quietHoursBegin: ({ live }: Inbox) => live.block({ code: 'quiet-hours', message: 'quiet' }),
-  quietHoursEnd: ({ live }: Inbox) => live.unblock('quiet-hours'),
+  reject: (inbox: OperatorRequests) => send(inbox, 'rejectCutover', {}),
+  pause: (inbox: OperatorRequests) => send(inbox, 'pause', {}),
+  approve: (inbox: OperatorRequests) => send(inbox, 'approveCutover', { digest: 'e1' }),
+  cancel: (inbox: OperatorRequests) => send(inbox, 'cancelMigration', {}),
+  resume: (inbox: OperatorRequests) => send(inbox, 'resume', {}),
+  askAgain: (inbox: OperatorRequests) => send(inbox, 'resume', { code: 'rejected' }),
+  quietHoursBegin: ({ tracker }: OperatorRequests) => tracker.block({ code: 'quiet-hours', message: 'quiet' }),
+  quietHoursEnd: ({ tracker }: OperatorRequests) => tracker.unblock('quiet-hours'),
 };
 
-function show({ live, approval }: Inbox) {
-  const shown = toShownStatus(live.status, approval);
+function show({ tracker, approval }: OperatorRequests) {
+  const shown = toShownStatus(tracker.status, approval);
   const terminal = formatStatus({ status: shown, progress: [], pending: [], nowMs: Date.now() }).join('\n');
   return { shown, terminal, details: toCurrentDetails(shown) };
 }
@@ -58,7 +58,7 @@ test('rejected: says how to ask again, and no alert says how to approve', () => 
   const { terminal, details } = show(inbox);
   expect(terminal).toContain('temporal-hbase resume w --what rejected to allow approvals again');
   expect(details).toContain('send resume with `{"code": "rejected"}`');
-  const alarms = listAlarms(inbox.live.status, { blockerAfterMs: 0, nowMs: Date.now() });
+  const alarms = listAlarms(inbox.tracker.status, { blockerAfterMs: 0, nowMs: Date.now() });
   expect(alarms.map(({ message }) => message)).toEqual(['proven', expect.stringContaining('to allow approvals again')]);
 });
 

@@ -1,0 +1,138 @@
+import { waitUntil } from '../../step/wait-until.ts';
+import { METRICS } from '../../../workflows/contract/metrics.ts';
+import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
+import { findResolved, judgeSight, LOOK_KINDS, type Sight, startSight, toBlind } from './watch-sight.ts';
+
+const POLL_MS = 3_000;
+/** After a look that failed. */
+const SOON_MS = 5_000;
+/** Attempts for a look that has to succeed now. */
+const TRIES = 3;
+const TRY_AGAIN_MS = 2_000;
+
+/**
+ * Answers at the first check that finds a problem that is not in `seen`, or finds that one of `seen` is over. With `once` it
+ * checks everything now, and what cannot be read is among the problems. A timer for each check would fill the history (H35).
+ */
+export async function watchUntilChange(input: WatchRunInput, world: StepWorld): Promise<WatchEvent> {
+  const state: WatchLoop = { watch: startWatch(input, world), input, world, isOver: false };
+  const event = input.once === true ? await lookAtAll(state) : await watchOn(state);
+  const { heldWals } = state.watch;
+  return heldWals === undefined ? event : { heldWals, ...event };
+}
+
+interface WatchLoop {
+  watch: RunWatch;
+  input: WatchRunInput;
+  world: StepWorld;
+  isOver: boolean;
+}
+
+async function watchOn(state: WatchLoop): Promise<WatchEvent> {
+  const nowMs = state.world.ctx.nowMs();
+  const sights = LOOK_KINDS.map((kind) => startSight(kind, nowMs));
+  const loops = [...sights.map((sight) => keepLooking(state, sight)), watchSights(state, sights)];
+  try {
+    return await Promise.race(loops);
+  } finally {
+    state.isOver = true;
+  }
+}
+
+async function keepLooking(state: WatchLoop, sight: Sight): Promise<WatchEvent> {
+  const { everyMs } = LOOKS[sight.kind];
+  for (;;) {
+    const hasSeen = await tryLook(state, sight);
+    const event = toAnswer(hasSeen ? findNew(state, sight) : []);
+    if (event !== undefined) return event;
+    if (sight.kind === 'disk' && hasSeen && !state.isOver) report(state);
+    await sleepOn(state, hasSeen ? everyMs : Math.min(everyMs, SOON_MS));
+  }
+}
+
+/** Each start of the watch adds its input to the history, so one answer has all that a check has found (H35). */
+function toAnswer(events: WatchEvent[]): WatchEvent | undefined {
+  const [first] = events;
+  return first !== undefined && events.length > 1 ? { ...first, events } : first;
+}
+
+/** Also reports a check that hangs. */
+async function watchSights(state: WatchLoop, sights: readonly Sight[]): Promise<WatchEvent> {
+  for (;;) {
+    const blind = sights.flatMap((sight) => judgeSight(sight, state.world.ctx.nowMs()));
+    const [event] = listUnseen(state, blind);
+    if (event !== undefined) return event;
+    await sleepOn(state, POLL_MS);
+  }
+}
+
+/** Ends the other loops once one loop has answered. Nothing waits for this error. */
+async function sleepOn(state: WatchLoop, ms: number): Promise<void> {
+  await state.world.ctx.sleep(ms);
+  if (state.isOver) throw new Error('the watch is over');
+}
+
+async function lookAtAll(state: WatchLoop): Promise<WatchEvent> {
+  const found = await Promise.all(LOOK_KINDS.map((kind) => insistOn(state, startSight(kind, state.world.ctx.nowMs()))));
+  const unlogged = state.watch.writes?.counts;
+  return {
+    key: 'looked',
+    kind: 'looked',
+    message: 'looked at everything',
+    events: found.flat(),
+    unlogged,
+  };
+}
+
+function insistOn(state: WatchLoop, sight: Sight): Promise<WatchEvent[]> {
+  return waitUntil<WatchEvent[]>({ ctx: state.world.ctx, everyMs: TRY_AGAIN_MS }, async (look) => {
+    if (await tryLook(state, sight)) return { found: findNew(state, sight) };
+    return look === TRIES ? { found: listUnseen(state, [toBlind(sight)]) } : { missing: sight.why };
+  });
+}
+
+/** @returns whether the check has succeeded. A failure that may heal is remembered, and any other ends the watch. */
+async function tryLook(looking: WatchLoop, sight: Sight): Promise<boolean> {
+  const {
+    watch,
+    world: { ctx },
+  } = looking;
+  try {
+    sight.events = await LOOKS[sight.kind].look(watch);
+    sight.failures = 0;
+    sight.seenAtMs = ctx.nowMs();
+    if (sight.kind === 'disk') recordDisk(looking);
+    return true;
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure) || !error.retryable) throw error;
+    sight.failures += 1;
+    sight.why = `${error.code}: ${error.message}`;
+    return false;
+  }
+}
+
+function findNew(state: WatchLoop, sight: Sight): WatchEvent[] {
+  return [...listUnseen(state, sight.events), ...findResolved(sight, state.input)];
+}
+
+function listUnseen({ input: { seen } }: WatchLoop, events: readonly WatchEvent[]): WatchEvent[] {
+  return events.filter(({ key }) => !seen.includes(key));
+}
+
+function report({ watch: { heldWals }, world: { ctx } }: WatchLoop): void {
+  ctx.progress({ phase: 'watching', heldWals });
+}
+
+/** Reports the metrics of every successful look, also if nothing has changed. */
+function recordDisk({ watch: { heldWals }, input: { run }, world: { deps, ctx } }: WatchLoop): void {
+  if (heldWals === undefined) return;
+  const labels = { source: run.source, target: run.target, migration: run.workflowId };
+  const fullAtMs = heldWals.diskFullAt === undefined ? 0 : Date.parse(heldWals.diskFullAt);
+  if (heldWals.freeBytes !== null) deps.metrics?.record(METRICS.diskFree, heldWals.freeBytes, labels);
+  deps.metrics?.record(METRICS.diskFullAt, fullAtMs / 1_000, labels);
+  deps.metrics?.record(METRICS.lookedAt, ctx.nowMs() / 1_000, labels);
+}

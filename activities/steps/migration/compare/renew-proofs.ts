@@ -1,0 +1,35 @@
+import { toIso } from '../../../../workflows/contract/quantities.ts';
+import { compareWindow } from '../../../migration/compare/compare-window.ts';
+import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { defineActivity } from '../../../step/define-step.ts';
+
+/** Renews the proofs of all tables at once. It runs every hour for months, so its answer has only the verdicts that changed. */
+export const renewProofs = defineActivity({
+  name: 'renewProofs',
+  plan: ({ run }) => ({
+    cluster: run.target,
+    command: `read the held WALs of ${run.source} and ${run.target}, then those rows on both`,
+    undo: 'none needed: it only looks',
+    doneWhen: 'both sides are equal',
+  }),
+  run: async ({ run, window, tables: asked }, world) => {
+    const plan = await readPlan(run, world.deps);
+    const { level, showKeys } = plan.request.verify;
+    const byName = new Map(asked.map((one) => [one.table, one]));
+    const tables = plan.tables.flatMap((table) => {
+      const one = byName.get(table.table);
+      return one === undefined ? [] : [{ ...one, table }];
+    });
+    const { verdicts, ...rest } = await compareWindow({ run, window, tables, level, showKeys }, world);
+    const equal = Map.groupBy(
+      verdicts.filter(({ result }) => result === 'equal'),
+      ({ provenUntilMs }) => provenUntilMs,
+    );
+    return {
+      ...rest,
+      equal: [...equal].map(([provenUntilMs, group]) => ({ provenUntilMs, tables: group.map(({ table }) => table) })),
+      different: verdicts.filter(({ result }) => result !== 'equal'),
+      finishedAt: toIso(world.ctx.nowMs()),
+    };
+  },
+});

@@ -1,0 +1,42 @@
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { watchUntilChange } from '../../../migration/run-watch/watch-loop.ts';
+import { requireOpen } from '../../../run-record/require-open.ts';
+import { defineActivity } from '../../../step/define-step.ts';
+
+/** Watches the disks, schemas, peers, bulk loads and unlogged writes of a run, until something changes. */
+export const watchClusters = defineActivity({
+  name: 'watchClusters',
+  on: ({ run }) => run.source,
+  plan: () => ({
+    command: 'read disks, schemas, peers, bulk loads and unlogged writes of the tables',
+    undo: 'none needed: it only looks',
+    doneWhen: 'nothing was found that prevents the cutover',
+  }),
+  run: async (input, world) => {
+    await requireOpen(await world.deps.runs(input.run.source), input.run);
+    return watchUntilChange(withPlan(input, await readPlan(input.run, world.deps)), world);
+  },
+});
+
+function withPlan(
+  { leftOut, notBegun, notRestored, ...input }: WatchClustersInput,
+  plan: MigrationPlan,
+): WatchRunInput {
+  const { request, tables, target, findings, createdAt } = plan;
+  const names = tables.map(({ table }) => table);
+  const allBut = (others: readonly TableName[]): TableName[] => names.filter((table) => !others.includes(table));
+  return {
+    ...input,
+    tables: tables.filter(({ table }) => !leftOut.includes(table)),
+    sinceMs: Date.parse(createdAt),
+    // A copy begins after its scope was set, so a scope that someone has removed between two watches is seen too.
+    scoped: allBut(notBegun),
+    restored: allBut(notRestored),
+    accepted: findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
+    diskLimitPercent: request.diskLimitPercent,
+    ...(request.standing && { standing: { patterns: request.tables, known: names, clusterKey: target.clusterKey } }),
+  };
+}

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { withHeartbeat } from '../../../../activities/step/heartbeat.ts';
+import { createVirtualClock } from '../../../model/clock.ts';
+
+const MINUTE_MS = 60_000;
+
+/** A step that reports its progress every three seconds, as the watch does. */
+function startStep(heartbeatTimeoutMs) {
+  const clock = createVirtualClock();
+  const beats = [];
+  const sleep = (ms) => clock.sleep(ms);
+  const ctx = { heartbeatTimeoutMs, sleep, sleepRegardless: sleep, nowMs: () => clock.nowMs() };
+  const step = { clock, beats, ctx: undefined };
+  void withHeartbeat({ ctx: { ...ctx, progress: () => beats.push(clock.nowMs()) }, phase: 'watch' }, async (frame) => {
+    for (step.ctx = frame.ctx; ; await sleep(3_000)) frame.ctx.progress({ phase: 'watching' });
+  });
+  return step;
+}
+
+const listPauses = (beats) => beats.slice(1).map((atMs, at) => atMs - beats[at]);
+
+test('a step with a time-out of four seconds beats every second, however old it is', async () => {
+  const { clock, beats } = startStep(4_000);
+  await clock.runFor(30 * MINUTE_MS);
+  expect(Math.max(...listPauses(beats))).toBe(1_000);
+});
+
+test('a step with a time-out of minutes beats often at first, and then once a minute', async () => {
+  const { clock, beats } = startStep(150_000);
+  await clock.runFor(30 * MINUTE_MS);
+  const pauses = listPauses(beats);
+  expect([Math.max(...pauses.slice(0, 10)), new Set(pauses.slice(-15))]).toEqual([1_000, new Set([MINUTE_MS])]);
+});
+
+test('a step that beats once a minute asks the server at once before it changes anything', async () => {
+  const step = startStep(150_000);
+  await step.clock.runFor(30.2 * MINUTE_MS);
+  const askedMs = step.clock.nowMs();
+  let confirmedMs;
+  void step.ctx.confirmWanted().then(() => (confirmedMs = step.clock.nowMs()));
+  await step.clock.runFor(5_000);
+  expect([step.beats.includes(askedMs), confirmedMs - askedMs]).toEqual([true, 3_000]);
+});

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { waitForCluster } from '../../../../../../activities/steps/migration/run/wait-for-cluster.ts';
+import { createStepsFixture } from '../../steps-fixture.ts';
+
+const REFUSED = { decide: () => ({ kind: 'refused' }) };
+
+async function probe(options, code) {
+  const fixture = await createStepsFixture();
+  Object.assign(fixture.link, options);
+  return fixture.call(waitForCluster, { cluster: 'old', code, againMs: 1_500 });
+}
+
+test('a cluster that still fails as the blocked step did: the attempt names the time of the next one', async () => {
+  await expect(probe(REFUSED, 'ssh.unreachable')).rejects.toMatchObject({
+    code: 'ssh.unreachable',
+    retryAfterMs: 1_500,
+  });
+});
+
+test.each([
+  ['answers', {}],
+  ['fails in another way', REFUSED],
+])('a cluster that %s: the blocked step is tried again', async (_, options) => {
+  expect(await probe(options, 'hbase.denied')).toEqual({ changed: false });
+});

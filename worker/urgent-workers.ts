@@ -1,0 +1,67 @@
+import { Context } from '@temporalio/activity';
+import { Runtime, Worker } from '@temporalio/worker';
+import { ACTIVITY_PREFIX } from '../workflows/contract/workflow-types.ts';
+
+type Activities = Record<string, unknown>;
+
+const ARMS_GUARD = `${ACTIVITY_PREFIX}startFenceGuard`;
+
+const toUrgentQueue = (taskQueue: string): string => `${taskQueue}-urgent`;
+
+/**
+ * Copies and the user's own activities can fill every slot of a worker, while writers wait for the fence to end. So each worker
+ * gets a second one, which polls `<task queue>-urgent`. A workflow uses that queue only if the step that arms its guard names it.
+ */
+export class UrgentWorkers {
+  /** The activities for the first worker, whose `startFenceGuard` names the urgent task queue. */
+  readonly activities: Activities;
+  /** The second workers that are running. */
+  readonly #polling = new Set<Worker>();
+
+  constructor(activities: Activities) {
+    const armGuard = activities[ARMS_GUARD] as (input: unknown) => Promise<object>;
+    const armGuardAndNameQueue = async (input: unknown): Promise<object> => {
+      const armed = await armGuard(input);
+      const urgentTaskQueue = toUrgentQueue(Context.current().info.taskQueue);
+      const isPolled = [...this.#polling].some(({ options }) => options.taskQueue === urgentTaskQueue);
+      return isPolled ? { ...armed, urgentTaskQueue } : armed;
+    };
+    this.activities = { ...activities, [ARMS_GUARD]: armGuardAndNameQueue };
+  }
+
+  /** Runs the second worker until `running` has ended. A failure of the second worker never stops the first one. */
+  async runBeside(first: Worker, running: Promise<void>): Promise<void> {
+    const polling = this.#poll(first, running).catch((error: unknown) => {
+      const what = `No worker polls ${toUrgentQueue(first.options.taskQueue)}, so a cutover may wait for a free slot`;
+      Runtime.instance().logger.warn(what, { error });
+    });
+    await running.finally(() => polling);
+  }
+
+  async #poll({ connection, options }: Worker, running: Promise<void>): Promise<void> {
+    const { namespace, identity, dataConverter, interceptors, shutdownGraceTime, shutdownForceTime } = options;
+    const second = await Worker.create({
+      ...(connection && { connection }),
+      ...(dataConverter && { dataConverter }),
+      ...(shutdownForceTime !== undefined && { shutdownForceTime }),
+      namespace,
+      identity,
+      shutdownGraceTime,
+      taskQueue: toUrgentQueue(options.taskQueue),
+      activities: this.activities,
+      interceptors: { activity: interceptors.activity },
+      maxConcurrentActivityTaskPolls: 2,
+      maxHeartbeatThrottleInterval: '1500ms',
+    });
+    const polling = second.run();
+    this.#polling.add(second);
+    try {
+      await Promise.race([polling, Promise.allSettled([running])]);
+    } finally {
+      this.#polling.delete(second);
+    }
+    // A signal to the process has already stopped both workers.
+    if (second.getState() === 'RUNNING') second.shutdown();
+    await polling;
+  }
+}

@@ -1,0 +1,50 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import { isDryRun } from '../dry-run.ts';
+import { ignoreEndOfRun } from '../workflow-failure.ts';
+
+export type TaskName = 'watch' | 'quiet-hours' | 'peer-bandwidth' | 'warm-guard';
+
+/** The loops that run beside the phases. They keep nothing of their own, so a new run starts them again from the run's state. */
+export class BackgroundTasks {
+  readonly #running = new Map<TaskName, { scope: CancellationScope; ended: Promise<void> }>();
+
+  /** Does nothing if the task is running. */
+  start(name: TaskName, work: () => Promise<void>): void {
+    if (this.#running.has(name)) return;
+    const scope = new CancellationScope();
+    // A plan shows the task's first step at the line of the recipe that starts the task.
+    const begin = isDryRun() ? work : () => waitForOtherCommands().then(work);
+    // A failure that ends the run also reaches the phase, which reports it.
+    const ended = scope.run(begin).catch(ignoreEndOfRun);
+    this.#running.set(name, { scope, ended });
+  }
+
+  /** Resolves when the task's step has ended, so that the next step cannot meet it on a cluster. */
+  async stop(name: TaskName): Promise<void> {
+    const task = this.#running.get(name);
+    if (task === undefined) return;
+    task.scope.cancel();
+    await task.ended;
+    if (this.#running.get(name) === task) this.#running.delete(name);
+  }
+
+  cancelAll(): void {
+    for (const { scope } of this.#running.values()) scope.cancel();
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.all([...this.#running.keys()].map((name) => this.stop(name)));
+  }
+}
+
+/**
+ * Resolves when all other code of this workflow task has come to a wait. Work that starts beside other work begins with it.
+ * Otherwise the order of their commands would depend on a number of `await`s, which an interceptor of the user changes.
+ */
+export async function waitForOtherCommands(): Promise<void> {
+  // The SDK checks a new condition at once, and again when no promise is left to continue.
+  let isRegistered = false;
+  const checkedAgain = condition(() => isRegistered);
+  isRegistered = true;
+  await checkedAgain;
+}

@@ -1,0 +1,86 @@
+import { makeContinueAsNewFunc, sleep, workflowInfo } from '@temporalio/workflow';
+import { fromColumns, toColumns } from '../../contract/columns.ts';
+import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+import type { AlertedAlarms, ContinuedRun, RunData } from '../../contract/migration/run-state.ts';
+import { mayBeginForMs } from '../open-work.ts';
+import type { Alerts } from './monitor/alerts.ts';
+import type { Run } from './run.ts';
+
+/** The blockers of steps that the new run begins again. */
+const OF_STEPS: ReadonlySet<string> = new Set(['held', 'lag', 'cancelling']);
+
+/** No step, child or handler is open when this is called. Operators may still send messages until the last line. */
+export async function continueInNewRun(input: unknown, { run, alerts }: { run: Run; alerts: Alerts }): Promise<never> {
+  // The new run would not know that a cluster may still begin the request of a lost worker (H27).
+  const restMs = mayBeginForMs();
+  if (restMs > 0) await sleep(restMs, { summary: 'until the requests of a lost worker have expired' });
+  // The new run would inherit a pin, and a replication would stay on its first build for years.
+  const hasNewerBuild = workflowInfo().targetWorkerDeploymentVersionChanged;
+  const options = hasNewerBuild ? ({ initialVersioningBehavior: 'AUTO_UPGRADE' } as const) : {};
+  return makeContinueAsNewFunc(options)(input, toContinued(run, alerts.toAlerted()));
+}
+
+export function toContinued({ plan, tracker, state, proofs, requests }: Run, alerted: AlertedAlarms): ContinuedRun {
+  const { status } = tracker;
+  return {
+    formatVersion: 2,
+    data: {
+      plan: { ...plan, tables: [] },
+      status: { ...status, findings: [], tables: [], blockers: [] },
+      state: { ...state, watched: { ...state.watched, seen: [] } },
+      proofs: proofs.toState(),
+      requests: requests.toPending(),
+      alerted: [],
+    },
+    plannedTables: toColumns(plan.tables),
+    tables: toColumns(status.tables),
+    blockers: toColumns(status.blockers.filter(({ code }) => !OF_STEPS.has(code))),
+    seen: toColumns(state.watched.seen),
+    alerted: alerted.map(([target, alarms]) => [target, toColumns(alarms)]),
+  };
+}
+
+/** Reads what the run before this one has handed over. */
+export function readContinued(handedOver: ContinuedRun | CarriedRun): RunData {
+  if (handedOver.formatVersion === 1) return readCarried(handedOver);
+  const { data, plannedTables, tables, blockers, seen, alerted } = handedOver;
+  return {
+    ...data,
+    plan: { ...data.plan, tables: fromColumns(plannedTables) },
+    status: { ...data.status, tables: fromColumns(tables), blockers: fromColumns(blockers) },
+    state: { ...data.state, watched: { ...data.state.watched, seen: fromColumns(seen) } },
+    alerted: alerted.map(([target, alarms]) => [target, fromColumns(alarms)]),
+  };
+}
+
+/** A replication of 0.2.0 continued in a new run only after all its tables were compared. */
+function readCarried(handedOver: CarriedRun): RunData {
+  const { plan, status, peers, idlePeers, loadedUntilMs, watched, comparedAtMs, window } = handedOver;
+  return {
+    plan,
+    status,
+    state: {
+      finishedPhases: ['claim', 'add-peer', 'scopes', 'copy', 'catch-up', 'release-copies', 'verify'],
+      peers,
+      idlePeers,
+      restoredTables: plan.tables.map(({ table }) => table),
+      loadedUntilMs,
+      hasNotes: true,
+      epoch: 0,
+      watched,
+      comparedAtMs,
+    },
+    proofs: {
+      areAllOutdated: handedOver.recompareWhole,
+      outdatedTables: handedOver.recompareTables,
+      wholeAgainMs: handedOver.wholeAgainMs,
+      renewedAtMs: comparedAtMs,
+      newestHolder: window.newest,
+      lastHolder: window.lastUsed,
+      neededHolders: window.needs,
+      windowCompareMs: 0,
+    },
+    requests: handedOver.said,
+    alerted: handedOver.told,
+  };
+}

@@ -1,0 +1,35 @@
+import { condition } from '@temporalio/workflow';
+import { type CopyPaceChange, type CopyPaceLimits, shareBandwidth } from '../../../contract/copy.ts';
+import type { MigrationRequest } from '../../../contract/migration/plan.ts';
+import type { Run } from '../run.ts';
+import { isSameSpeed, setPace } from './table-copy.ts';
+
+/** The limits of the request with the operators' changes, and each copy's share of the total bandwidth. */
+export function getCopyLimits({ plan, requests }: Run): MigrationRequest['copy'] {
+  return shareBandwidth({ ...plan.request.copy, ...requests.copyLimits }, plan.tables.length);
+}
+
+/** Sends each change of the limits, each pause and each begin and end of quiet hours to a table's child workflow. */
+export async function forwardLimits(
+  run: Run,
+  child: { signal(signal: typeof setPace, change: CopyPaceChange): Promise<void> },
+  first: CopyPaceLimits,
+): Promise<never> {
+  for (let sent: CopyPaceChange = first; ;) {
+    await condition(() => !isSamePace(sent, getPace(run)));
+    sent = getPace(run);
+    // A child that has just ended takes no signal, and needs none.
+    await child.signal(setPace, sent).catch(() => undefined);
+  }
+}
+
+function getPace(run: Run): CopyPaceChange {
+  const { mappers, bandwidthMb } = getCopyLimits(run);
+  const pace = { mappers, bandwidthMb, ...(run.tracker.status.paused && { paused: true }) };
+  if (!run.tracker.isBlockedBy('quiet-hours')) return pace;
+  return { ...pace, quiet: run.plan.request.quietHours?.stop === true ? 'stop' : 'finish' };
+}
+
+function isSamePace(one: CopyPaceChange, other: CopyPaceChange): boolean {
+  return isSameSpeed(one, other) && one.quiet === other.quiet && one.paused === other.paused;
+}

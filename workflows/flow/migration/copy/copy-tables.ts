@@ -1,0 +1,78 @@
+import { condition } from '@temporalio/workflow';
+import type { TableName } from '../../../contract/names.ts';
+import { runLanes } from '../../bounded.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import { waitUntilWorkMayStart } from '../monitor/quiet-hours.ts';
+import { setReplicationScope } from '../prepare/set-replication-scopes.ts';
+import { getPlannedTable, type Run } from '../run.ts';
+import { waveTables } from '../status/readiness.ts';
+import { copyByChild } from './copy-by-child.ts';
+import { getCopyLimits } from './copy-limits.ts';
+import { quarantineOnFailure } from './quarantine.ts';
+
+/**
+ * Copies every table by a child workflow, `copy.parallelTables` at a time. The wave then waits until each quarantined table
+ * is copied or left out: once the peer has shipped, another restore under it would lose writes (H1).
+ */
+export const copyTables: Phase = definePhase({ name: 'copy', what: 'copy the tables' }, async (run) => {
+  run.tracker.enter('copying');
+  const uncopied = waveTables(run.tracker.status).filter(
+    ({ phase }) => phase !== 'restored' && phase !== 'quarantined',
+  );
+  await copyInLanes(
+    run,
+    uncopied.map(({ table }) => table),
+  );
+  while (hasQuarantinedTable(run)) {
+    run.history.stopIfLong();
+    await condition(() => run.requests.retries.length > 0 || !hasQuarantinedTable(run));
+    await copyInLanes(run, []);
+  }
+});
+
+async function copyInLanes(run: Run, queue: TableName[]): Promise<void> {
+  let copying = 0;
+  const hasRoom = (): boolean => copying < getCopyLimits(run).parallelTables;
+  await runLanes(queue.length + run.requests.retries.length, async () => {
+    for (;;) {
+      // All waiting lanes wake up when one copy ends, but only the first of them finds room.
+      while (!hasRoom()) await condition(hasRoom);
+      const table = takeNextTable(run, queue);
+      if (table === undefined) return;
+      copying += 1;
+      await copyOrQuarantine(run, table);
+      copying -= 1;
+    }
+  });
+}
+
+/** A retry that an operator has asked for comes before the tables that have not begun. */
+function takeNextTable(run: Run, queue: TableName[]): TableName | undefined {
+  const table = run.requests.retries.shift() ?? queue.shift();
+  const isLeftOut = table !== undefined && run.tracker.getTable(table)?.leftOutBy !== undefined;
+  return isLeftOut ? takeNextTable(run, queue) : table;
+}
+
+async function copyOrQuarantine(run: Run, table: TableName): Promise<void> {
+  const { tracker, state, requests } = run;
+  const planned = getPlannedTable(run, table);
+  const isRetry = tracker.getTable(table)?.phase === 'quarantined';
+  try {
+    if (tracker.isBlockedBy('disk')) await condition(() => !tracker.isBlockedBy('disk'));
+    await waitUntilWorkMayStart(run);
+    tracker.unblock('table-quarantined', table);
+    await quarantineOnFailure(run, table, async () => {
+      // The scope may be what failed before.
+      if (isRetry) await setReplicationScope(run, planned);
+      await copyByChild(run, { table, snapshot: planned.snapshot, again: state.restoredTables.includes(table) });
+    });
+  } catch (error) {
+    // A new run of the workflow continues with the retry, so that the operator need not ask again.
+    if (tracker.getTable(table)?.phase === 'quarantined') requests.retries.unshift(table);
+    throw error;
+  }
+}
+
+function hasQuarantinedTable({ tracker }: Run): boolean {
+  return waveTables(tracker.status).some(({ phase }) => phase === 'quarantined');
+}

@@ -1,0 +1,160 @@
+import { METRICS } from '../../../contract/metrics.ts';
+import type { CutoverStep } from '../../../contract/migration/status.ts';
+import type { FenceInput } from '../../../contract/migration/fencing.ts';
+import { recordMetric } from '../../metrics.ts';
+import { getWave, type Run } from '../run.ts';
+import { isCancelled, toCause } from '../../workflow-failure.ts';
+import { toIso } from '../../../contract/quantities.ts';
+
+/** Records one cutover attempt in the status: the times of its steps, the write pause, and its outcome. */
+export interface Attempt {
+  readonly epoch: number;
+  /** The input of the steps that fence, unfence and guard. */
+  readonly fence: FenceInput;
+  /** Runs one sub-step and records how long it took and whether it went well. */
+  time<T>(name: string, work: () => Promise<T>): Promise<T>;
+  startPause(): void;
+  /** Corrects the start of the pause: the first fence was submitted `agoMs` ago, and no write was refused before. */
+  beganPause(agoMs: number | undefined): void;
+  /** Nothing was fenced. */
+  forgetPause(): void;
+  /** Clients can write again. Only the first call counts. */
+  endPause(): void;
+  /** The guard allowed writes again `guardMs` after it was ready, so the pause was not longer than that. */
+  shortenPause(guardMs: number | undefined): void;
+  /** Reports the write pause as a metric, when it is final. */
+  reportPause(): void;
+  /** The mark says `cut-over`. */
+  win(): void;
+  fail(error: unknown): void;
+}
+
+export function openAttempt(run: Run, approvedBy: string): Attempt {
+  const { tracker, state } = run;
+  const epoch = (state.epoch += 1);
+  tracker.setCutover(epoch, { approvedBy });
+  return {
+    epoch,
+    fence: toFenceInput(run),
+    ...createClock(run, epoch),
+    win: () => {
+      tracker.setCutover(epoch, { outcome: 'cut-over', ...toMarkPause(run, epoch) });
+      tracker.recordMilestone('mark');
+    },
+    fail: (error) => recordFailure(run, epoch, error),
+  };
+}
+
+/** The attempt that has set the mark, for the steps after it. */
+export function reopenAttempt(run: Run): Pick<Attempt, 'time' | 'endPause' | 'reportPause'> {
+  return createClock(run, run.state.epoch);
+}
+
+function createClock(run: Run, epoch: number): Clock {
+  const { tracker, ref, plan } = run;
+  return {
+    time: (name, work) => timeStep(tracker, { epoch, name }, work),
+    startPause: () => {
+      const nowMs = Date.now();
+      const guardedUntil = toIso(nowMs + plan.request.cutover.maxWritePauseMs);
+      tracker.setCutover(epoch, { pausedAt: toIso(nowMs), guardedUntil });
+      tracker.recordMilestone('fence');
+    },
+    beganPause: (agoMs) => {
+      const atLeastMs = Date.parse(tracker.getCutover(epoch)?.pausedAt ?? '');
+      if (agoMs !== undefined) tracker.setCutover(epoch, { pausedAt: toIso(Math.max(atLeastMs, Date.now() - agoMs)) });
+    },
+    forgetPause: () => tracker.forgetPause(epoch),
+    endPause: () => {
+      const pauseMs = measurePause(run, epoch);
+      if (pauseMs !== undefined && tracker.getCutover(epoch)?.writePauseMs === undefined) {
+        tracker.setCutover(epoch, { writePauseMs: pauseMs });
+      }
+    },
+    shortenPause: (guardMs) => {
+      const { writePauseMs } = tracker.getCutover(epoch) ?? {};
+      if (writePauseMs !== undefined && guardMs !== undefined && guardMs < writePauseMs) {
+        tracker.setCutover(epoch, { writePauseMs: guardMs });
+      }
+    },
+    reportPause: () => {
+      const { writePauseMs } = tracker.getCutover(epoch) ?? {};
+      if (writePauseMs === undefined) return;
+      recordMetric(METRICS.writePause, writePauseMs / 1_000, { source: ref.source, target: ref.target });
+    },
+  };
+}
+
+type Clock = Pick<
+  Attempt,
+  'time' | 'startPause' | 'beganPause' | 'forgetPause' | 'endPause' | 'shortenPause' | 'reportPause'
+>;
+
+function measurePause({ tracker }: Run, epoch: number): number | undefined {
+  const { pausedAt } = tracker.getCutover(epoch) ?? {};
+  return pausedAt === undefined ? undefined : Date.now() - Date.parse(pausedAt);
+}
+
+/** `maxWritePause` bounds the time from the first fence to the mark. */
+function toMarkPause(run: Run, epoch: number): { pauseToMarkMs?: number } {
+  const pauseToMarkMs = measurePause(run, epoch);
+  return pauseToMarkMs === undefined ? {} : { pauseToMarkMs };
+}
+
+type Tracker = Run['tracker'];
+
+async function timeStep<T>(
+  tracker: Tracker,
+  { epoch, name }: { epoch: number; name: string },
+  work: () => Promise<T>,
+): Promise<T> {
+  const startedMs = Date.now();
+  const finish = (outcome: CutoverStep['outcome'], detail?: string): void => {
+    const durationMs = Date.now() - startedMs;
+    setStep(tracker, epoch, {
+      name,
+      startedAt: toIso(startedMs),
+      durationMs,
+      outcome,
+      detail,
+    });
+  };
+  setStep(tracker, epoch, { name, startedAt: toIso(startedMs) });
+  try {
+    const result = await work();
+    finish('ok');
+    return result;
+  } catch (error) {
+    finish('failed', isCancelled(error) ? 'stopped' : toCause(error).message);
+    throw error;
+  }
+}
+
+function setStep(tracker: Tracker, epoch: number, step: CutoverStep): void {
+  const steps = tracker.getCutover(epoch)?.steps ?? [];
+  const isSame = ({ name, startedAt }: CutoverStep): boolean => name === step.name && startedAt === step.startedAt;
+  const known = steps.some(isSame);
+  tracker.setCutover(epoch, { steps: known ? steps.map((row) => (isSame(row) ? step : row)) : [...steps, step] });
+}
+
+function recordFailure({ tracker }: Run, epoch: number, error: unknown): void {
+  const failure = isCancelled(error)
+    ? ({ code: 'cancelled', message: 'The migration was cancelled before the mark.' } as const)
+    : toCause(error);
+  const { code, message } = failure;
+  tracker.setCutover(epoch, { outcome: 'unfenced', failure: { code, message } });
+  const failed = tracker.getCutover(epoch)?.steps.find(({ outcome }) => outcome === 'failed');
+  tracker.notice(`cutover ${epoch} stopped${failed === undefined ? '' : ` at ${failed.name}`}: ${code}: ${message}`);
+  tracker.recordMilestone('mark');
+}
+
+export function toFenceInput(run: Run, epoch = run.state.epoch): FenceInput {
+  const { fence, fenceCommand } = run.plan.request.cutover;
+  return {
+    run: run.ref,
+    epoch,
+    fence,
+    command: fenceCommand,
+    tables: getWave(run).map(({ table, readOnlyBefore }) => ({ table, readOnlyBefore })),
+  };
+}

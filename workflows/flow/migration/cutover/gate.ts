@@ -1,0 +1,149 @@
+/** The gate is open while every table is proven and the run would accept an approval. */
+import { CancellationScope, condition } from '@temporalio/workflow';
+import type { Approval } from '../../../contract/migration/messages.ts';
+import type { PlannedStep } from '../../../contract/planned-step.ts';
+import { formatDuration, toIso } from '../../../contract/quantities.ts';
+import { toShellWord } from '../../../contract/shell-words.ts';
+import { noteWait } from '../../dry-run.ts';
+import { step } from '../../step-proxies.ts';
+import { ignoreCancellation } from '../../workflow-failure.ts';
+import { isQuiet } from '../monitor/quiet-hours.ts';
+import { listPeersToChange } from '../peers/peers.ts';
+import { retryOnResume } from '../retry-on-resume.ts';
+import type { Run } from '../run.ts';
+import { isProven, waveTables } from '../status/readiness.ts';
+import { getMsUntilRenewal, isAnyWholeCompareDue, renewProofs } from '../verify/renew-proofs.ts';
+import { keepGuardWarm } from './warm-guard.ts';
+
+/** The blocker of a gate that no operator has passed in time. */
+export const EXPIRED = 'approval-expired';
+
+const APPROVE = 'send approveCutover with the evidence digest';
+
+/** What an approver sees, as JSON, and its digest. */
+export interface Evidence {
+  text: string;
+  digest: string;
+}
+
+export async function sealEvidence(run: Run): Promise<Evidence> {
+  const text = toEvidenceText(run);
+  const { digest } = await retryOnResume(run.tracker, { what: 'seal the evidence' }, () =>
+    step('sealEvidence', { evidence: JSON.parse(text) as object }, { summary: 'digest of what an approver sees' }),
+  );
+  return { text, digest };
+}
+
+/** The evidence has no times, or its digest would be stale before an operator has pasted it (H36). */
+export function toEvidenceText({ plan, tracker }: Run): string {
+  const { tables, cutovers } = tracker.status;
+  const schemas = new Map(plan.tables.map(({ table, schemaDigest }) => [table, schemaDigest]));
+  return JSON.stringify({
+    plan: plan.digest,
+    tables: waveTables(tracker.status).map(({ table, verification }) => ({
+      table,
+      schemaDigest: schemas.get(table),
+      result: verification?.result,
+      method: verification?.method,
+    })),
+    leftOut: tables.flatMap(({ table, leftOutBy }) => (leftOutBy === undefined ? [] : [{ table, leftOutBy }])),
+    // An approval that is sent again after its attempt has failed must not start the next attempt.
+    failedAttempts: cutovers.filter(({ outcome }) => outcome !== undefined).length,
+  });
+}
+
+/**
+ * Opens the gate, and renews the proofs until an operator approves. The gate stays open when a new run continues.
+ *
+ * @returns undefined if the evidence has changed, or if no operator has approved in time.
+ */
+export async function waitForApproval(run: Run, digest: string): Promise<Approval | undefined> {
+  const { tracker, requests, plan, state, history } = run;
+  // The run before this one may have accepted an approval of other evidence.
+  if (requests.approval !== undefined && requests.approval.digest !== digest) return undefined;
+  const expiresMs = openGate(run, digest);
+  keepGuardWarm(run);
+  // After a failed attempt an operator decides, so that a cutover that always fails is not tried for ever.
+  if (plan.request.cutover.approval === 'automatic' && state.epoch === 0)
+    requests.approval ??= { by: 'automatic', digest };
+  else noteWait(toPlannedApproval(run), () => (requests.approval = { by: '', digest }));
+  const isDecided = (): boolean =>
+    isApproved(run, digest) || !isProven(tracker.status) || listPeersToChange(run).length > 0;
+  while (!isDecided()) {
+    if (Date.now() >= expiresMs) return expire(run);
+    history.stopIfLong();
+    const waitMs = Math.min(expiresMs - Date.now(), getMsUntilRenewal(run));
+    await condition(() => isDecided() || isAnyWholeCompareDue(run), waitMs, {
+      summary: 'renews the proofs, or expires',
+    });
+    if (!isDecided() && Date.now() < expiresMs) await renewAtOpenGate(run, digest);
+  }
+  closeGate(run);
+  return isProven(tracker.status) && isApproved(run, digest) ? requests.approval : undefined;
+}
+
+/** The digest stays the same as long as all tables stay equal. */
+async function renewAtOpenGate(run: Run, digest: string): Promise<void> {
+  const { tracker } = run;
+  const areAllWhole = run.proofs.areAllOutdated && isAnyWholeCompareDue(run);
+  if (areAllWhole) {
+    const message =
+      'tables are compared whole again after writes without WAL; an approval counts, and waits for its end';
+    tracker.block({ code: 'approval', message, fix: APPROVE });
+  }
+  // A renewal can take hours, and the gate must close as soon as one table differs.
+  const watching = new CancellationScope();
+  void watching
+    .run(() => condition(() => !isProven(tracker.status)).then(() => closeGate(run)))
+    .catch(ignoreCancellation);
+  await renewProofs(run, { areAllWhole }).finally(() => watching.cancel());
+  if (isProven(tracker.status) && (areAllWhole || !tracker.status.canCutOver)) openGate(run, digest);
+}
+
+/** @returns when the wait for an approval expires. */
+function openGate({ tracker, plan }: Run, digest: string): number {
+  const { approvers, approvalExpiresMs } = plan.request.cutover;
+  const approvalExpiresAt = tracker.status.approvalExpiresAt ?? toIso(Date.now() + approvalExpiresMs);
+  tracker.update({ evidenceDigest: digest, canCutOver: true, approvalExpiresAt, ...(approvers && { approvers }) });
+  const message = `every table is proven equal; waiting for an approval until ${approvalExpiresAt}`;
+  tracker.block({ code: 'approval', message, fix: APPROVE });
+  tracker.enter('awaiting-approval');
+  tracker.recordMilestone('gate');
+  return Date.parse(approvalExpiresAt);
+}
+
+export function closeGate({ tracker }: Run): void {
+  const wasOpen = tracker.status.canCutOver;
+  tracker.update({ canCutOver: false });
+  tracker.unblock('approval');
+  if (wasOpen) tracker.recordMilestone('gate');
+}
+
+function expire(run: Run): undefined {
+  const { tracker, plan } = run;
+  tracker.block({
+    code: EXPIRED,
+    message: `run ${plan.runId} was not approved before ${tracker.status.approvalExpiresAt}; nothing was undone, replication continues`,
+    fix: 'send resume to open the gate again, or cancelMigration to undo everything',
+  });
+  closeGate(run);
+  return undefined;
+}
+
+/** A pause or a rejection holds an approval back. Quiet hours hold back only an automatic one, and make another one lapse. */
+function isApproved(run: Run, digest: string): boolean {
+  const waitsForQuietEnd = run.plan.request.cutover.approval === 'automatic' && isQuiet(run);
+  return (
+    run.requests.approval?.digest === digest && !run.tracker.isBlockedBy('paused', 'rejected') && !waitsForQuietEnd
+  );
+}
+
+function toPlannedApproval({ plan, ref }: Run): Omit<PlannedStep, 'step'> {
+  return {
+    cluster: ref.source,
+    summary: `wait until someone approves the cutover, at most ${formatDuration(plan.request.cutover.approvalExpiresMs)}`,
+    command: `temporal-hbase approve ${toShellWord(ref.workflowId)} with the digest of the evidence`,
+    undo: 'temporal-hbase reject, or cancel',
+    doneWhen: 'the approval names the evidence of now',
+  };
+}

@@ -1,0 +1,80 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import type { TableName } from '../../../contract/names.ts';
+import type { PlannedStep } from '../../../contract/planned-step.ts';
+import { toShellWord } from '../../../contract/shell-words.ts';
+import { noteWait } from '../../dry-run.ts';
+import { step } from '../../step-proxies.ts';
+import { setUrgentTaskQueue } from '../../urgent-queue.ts';
+import { isCancelled } from '../../workflow-failure.ts';
+import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
+import { getWave, type Run } from '../run.ts';
+import { reopenAttempt } from './cutover-attempt.ts';
+import { hasRemovedPeers } from './marks.ts';
+
+/** After the mark: opens the target for writes, switches the clients, and stops the fence guard. */
+export async function openTargetAndSwitchClients(run: Run): Promise<void> {
+  if (hasRemovedPeers(run)) return;
+  const { tracker, plan, ref } = run;
+  const { epoch } = run.state;
+  const attempt = reopenAttempt(run);
+  const tables = getWave(run).map(({ table }) => table);
+  const input = { run: ref, markerTable: plan.markerTable, tables };
+  await retryOnResume(tracker, { what: 'open the target', policy }, () =>
+    attempt.time('open', () => step('openTarget', input, { summary: `open ${ref.target} for writes` })),
+  );
+  for (const table of tables) tracker.setTable(table, { phase: 'cut-over' });
+  await attempt.time('switch', () => switchClients(run, tables));
+  attempt.endPause();
+  attempt.reportPause();
+  setUrgentTaskQueue(undefined);
+  const { silent = [] } = await retryOnResume(tracker, { what: 'stop the fence guard', policy }, () =>
+    step('stopFenceGuard', { run: ref, epoch }, { summary: 'stop the fence guard' }),
+  );
+  for (const why of silent) tracker.notice(`a fence guard of attempt ${epoch} may still run: ${why}; it does no harm`);
+}
+
+/** Runs the switch command, or waits for an operator. An operator's confirmation also ends a command that keeps failing. */
+async function switchClients(run: Run, tables: TableName[]): Promise<void> {
+  const { tracker, requests, ref, plan } = run;
+  const command = plan.request.cutover.switchClients;
+  tracker.block({
+    code: 'clients',
+    message: `the target ${ref.target} is open; ${command ?? 'a person'} switches the clients`,
+    fix: 'switch the clients, then send clientsSwitched',
+  });
+  tracker.recordMilestone('wait');
+  const isConfirmed = (): boolean => requests.clientsSwitchedBy !== undefined;
+  if (command === undefined) {
+    noteWait(toPlannedSwitch(run), () => (requests.clientsSwitchedBy = ''));
+    await condition(isConfirmed);
+  } else {
+    const scope = new CancellationScope();
+    const switched = scope.run(() => runSwitchCommand(run, { command, tables }));
+    await Promise.race([switched, condition(isConfirmed).then(() => scope.cancel())]);
+    await switched;
+  }
+  tracker.unblock('clients');
+}
+
+async function runSwitchCommand({ tracker, ref }: Run, input: { command: string; tables: TableName[] }): Promise<void> {
+  const summary = `switch the clients by ${input.command}`;
+  try {
+    await retryOnResume(tracker, { what: summary, policy }, () =>
+      step('switchClients', { run: ref, ...input }, { summary }),
+    );
+  } catch (error) {
+    // Only an operator's confirmation cancels the command.
+    if (!isCancelled(error)) throw error;
+    tracker.unblock('held');
+  }
+}
+
+function toPlannedSwitch({ ref }: Run): Omit<PlannedStep, 'step'> {
+  return {
+    cluster: ref.target,
+    summary: 'wait until someone has switched the clients',
+    command: `temporal-hbase switched ${toShellWord(ref.workflowId)}`,
+    undo: 'none: the mark is set',
+    doneWhen: 'a person says so',
+  };
+}

@@ -1,0 +1,55 @@
+import type { MigrationReport } from '../../../contract/migration/status.ts';
+import { toLateResidues } from '../../late-loads.ts';
+import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
+import { step } from '../../step-proxies.ts';
+import { endForgottenCopies, listPossibleCopies } from '../copy/forgotten-copies.ts';
+import { getPeerIds } from '../peers/peers.ts';
+import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
+import { getWave, type Run } from '../run.ts';
+import { hasRemovedPeers } from './marks.ts';
+
+/** After this time the status shows the drain as blocked, and `resume` repeats it. */
+const FINAL_DRAIN_LIMIT_MS = 15 * 60_000;
+const DRAINING = 'prove again that every write has arrived';
+
+/**
+ * Drains the peers once more. `settleAll` then finalizes each entry of the run record: `remove_peer` first, and then the
+ * scopes, snapshots, staging folders and the marker table. The source's fence stays, and the report names it (H9).
+ *
+ * @throws ApplicationFailure `run.leaks` when the audit finds anything of this run. The run record then stays for `clean`.
+ */
+export async function removePeerAndCleanUp(run: Run): Promise<MigrationReport> {
+  const { tracker, ref } = run;
+  tracker.enter('completing');
+  if (!hasRemovedPeers(run)) await retryOnResume(tracker, { what: DRAINING, policy }, () => drainAgain(run));
+  const { residues, failures } = await settleAll(ref, { outcome: 'completed' });
+  const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));
+  const { leaks } = audit;
+  tracker.update({ residues: uniqueResidues([...tracker.status.residues, ...audit.residues, ...residues]), leaks });
+  for (const foreign of audit.foreign) tracker.notice(`not created by this run, left as it is: ${foreign}`);
+  if (leaks.length > 0) throw toLeaksFailure(ref.runId, { leaks, failures });
+  tracker.enter('done');
+  return tracker.toReport();
+}
+
+async function drainAgain(run: Run): Promise<void> {
+  const { tracker, ref, plan, state } = run;
+  const proof = await step(
+    'proveDrained',
+    {
+      run: ref,
+      peerIds: getPeerIds(run),
+      markerTable: plan.markerTable,
+      sentinel: `${ref.runId}-final`,
+      timeLimitMs: FINAL_DRAIN_LIMIT_MS,
+      loadedUntilMs: state.loadedUntilMs,
+      lateLoadsInto: getWave(run).map(({ table }) => table),
+      ...listPossibleCopies(plan),
+    },
+    { summary: DRAINING, kind: 'change' },
+  );
+  await endForgottenCopies(run, proof.copying ?? []);
+  const late = toLateResidues(ref, proof);
+  tracker.update({ residues: [...tracker.status.residues, ...late] });
+  for (const { cluster, what, command } of late) tracker.notice(`${cluster}: ${what}; ${command}`);
+}

@@ -1,0 +1,195 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import {
+  type Alarm,
+  type AlarmCode,
+  type AlertEvent,
+  type AlertMessage,
+  toAlertText,
+} from '../../../contract/alerts.ts';
+import type { AlertedAlarms } from '../../../contract/migration/run-state.ts';
+import type { MigrationStatus } from '../../../contract/migration/status.ts';
+import { toIso } from '../../../contract/quantities.ts';
+import { isDryRun } from '../../dry-run.ts';
+import { step } from '../../step-proxies.ts';
+import { ignoreCancellation, isCancelled, toCause } from '../../workflow-failure.ts';
+import { waitForOtherCommands } from '../background-tasks.ts';
+import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import { getNextDueMs, listAlarms, toEndAlarm } from './alarms.ts';
+
+/** The alert targets of a request, and the age from which a blocker is reported. */
+interface AlertSettings {
+  to: readonly string[];
+  blockerAfterMs: number;
+}
+
+/** At its end, a run waits at most this long until each alert target has answered. */
+const LAST_TRIES_MS = 60_000;
+
+/** Reads the alert targets from the unchecked input, so that a run that is blocked before its plan can send alerts. */
+export function readAlertTargets(input: unknown): AlertSettings {
+  const { alerts } = (input ?? {}) as { alerts?: { to?: unknown } };
+  const to = Array.isArray(alerts?.to) ? alerts.to.filter((name) => typeof name === 'string') : [];
+  return { to, blockerAfterMs: 600_000 };
+}
+
+/** Sends alerts for as long as the workflow runs, also during an undo and after the mark. */
+export class Alerts {
+  readonly #tracker: MigrationStatusTracker;
+  readonly #alertedBefore: ReadonlyMap<string, Alarm[]>;
+  readonly #senders = new Map<string, AlertSender>();
+  readonly #timing = { blockerAfterMs: 0 };
+
+  constructor(tracker: MigrationStatusTracker, alertedBefore: AlertedAlarms = []) {
+    this.#tracker = tracker;
+    this.#alertedBefore = new Map(alertedBefore);
+  }
+
+  addTargets(settings: AlertSettings | undefined): void {
+    if (settings === undefined) return;
+    this.#timing.blockerAfterMs = settings.blockerAfterMs;
+    for (const target of settings.to) {
+      if (this.#senders.has(target)) continue;
+      const alerted = this.#alertedBefore.get(target) ?? [];
+      this.#senders.set(target, new AlertSender({ target, tracker: this.#tracker, timing: this.#timing }, alerted));
+    }
+  }
+
+  /** Reports the end of the migration, unless a new run of the workflow continues it. */
+  async close({ continues }: { continues: boolean }): Promise<void> {
+    await Promise.all([...this.#senders.values()].map((sender) => sender.close({ reportsEnd: !continues })));
+  }
+
+  toAlerted(): AlertedAlarms {
+    return [...this.#senders].map(([target, sender]) => [target, sender.alerted]);
+  }
+}
+
+interface SenderSettings {
+  target: string;
+  tracker: MigrationStatusTracker;
+  timing: Pick<AlertSettings, 'blockerAfterMs'>;
+}
+
+/** Sends each alarm and its end once to one target. Each target has its own loop, so that a dead one delays no other. */
+class AlertSender {
+  readonly #settings: SenderSettings;
+  readonly #scope = new CancellationScope();
+  readonly #sending: Promise<void>;
+  readonly #alerted: Map<string, Alarm>;
+  #hasSent = false;
+  #isClosing = false;
+
+  constructor(settings: SenderSettings, alerted: readonly Alarm[]) {
+    this.#settings = settings;
+    this.#alerted = new Map(alerted.map((alarm) => [alarm.key, alarm]));
+    this.#sending = this.#scope.run(() => this.#sendChanges()).catch(ignoreCancellation);
+  }
+
+  get alerted(): Alarm[] {
+    return [...this.#alerted.values()];
+  }
+
+  async close({ reportsEnd }: { reportsEnd: boolean }): Promise<void> {
+    const { target, tracker } = this.#settings;
+    this.#isClosing = true;
+    let hasEnded = false;
+    const ended = this.#scope
+      .run(async () => {
+        await this.#sending;
+        // The operator who has started a run sees that its plan refuses it.
+        const isNews = tracker.status.runId !== undefined || this.#hasSent;
+        if (reportsEnd && isNews) await this.#send('raised', toEndAlarm(tracker.status, toIso(Date.now())));
+      })
+      .catch(ignoreCancellation)
+      .finally(() => (hasEnded = true));
+    if (!(await condition(() => hasEnded, LAST_TRIES_MS, { summary: `until ${target} has heard of the end` }))) {
+      this.#scope.cancel();
+      tracker.notice(`the alert target ${target} was not reached before the end`);
+    }
+    await ended;
+  }
+
+  async #sendChanges(): Promise<void> {
+    for (;;) {
+      if (!isDryRun()) await waitForOtherCommands();
+      if (this.#isClosing) return;
+      const { raised, recovered } = this.#listChanges();
+      for (const alarm of raised) this.#alerted.set(alarm.key, alarm);
+      for (const { key } of recovered) this.#alerted.delete(key);
+      await Promise.all([
+        ...raised.map((alarm) => this.#send('raised', alarm)),
+        ...recovered.map((alarm) => this.#send('recovered', alarm)),
+      ]);
+      await this.#waitForChange();
+    }
+  }
+
+  #listChanges(): { raised: Alarm[]; recovered: Alarm[] } {
+    const { tracker, timing } = this.#settings;
+    const alarms = listAlarms(tracker.status, { ...timing, nowMs: Date.now() });
+    const keys = new Set(alarms.map(({ key }) => key));
+    return {
+      raised: alarms.filter(({ key }) => !this.#alerted.has(key)),
+      recovered: this.alerted.filter(({ key }) => !keys.has(key)),
+    };
+  }
+
+  /** Wakes when the alarms change, and when the next blocker is old enough. */
+  async #waitForChange(): Promise<void> {
+    const { tracker, timing } = this.#settings;
+    const getDueMs = (): number | undefined => getNextDueMs(tracker.status, { ...timing, nowMs: Date.now() });
+    const dueMs = getDueMs();
+    let unchanged: { status: MigrationStatus; atMs: number } | undefined;
+    // The SDK checks a condition several times in each workflow task, and a wide wave has hundreds of blockers.
+    const hasChanged = (): boolean => {
+      if (this.#isClosing) return true;
+      if (unchanged?.status === tracker.status && unchanged.atMs === Date.now()) return false;
+      const { raised, recovered } = this.#listChanges();
+      if (raised.length + recovered.length > 0 || getDueMs() !== dueMs) return true;
+      unchanged = { status: tracker.status, atMs: Date.now() };
+      return false;
+    };
+    if (dueMs === undefined || hasChanged()) await condition(hasChanged);
+    else await condition(hasChanged, dueMs - Date.now(), { summary: 'until a blocker is reported' });
+  }
+
+  /** A target that does not answer stops nothing, and the status has a notice of it. */
+  async #send(event: AlertEvent, alarm: Alarm): Promise<void> {
+    const { target, tracker } = this.#settings;
+    this.#hasSent = true;
+    const message = toMessage(tracker.status, { event, alarm });
+    try {
+      await step('sendAlert', { target, message }, { summary: `alert ${target}, ${event}: ${message.message}` });
+    } catch (error) {
+      if (!isCancelled(error))
+        return tracker.notice(`the alert target ${target} was not reached: ${toCause(error).message}`);
+      // A new run of the workflow sends this alert again.
+      if (event === 'raised') this.#alerted.delete(alarm.key);
+      else this.#alerted.set(alarm.key, alarm);
+      throw error;
+    }
+  }
+}
+
+function toMessage(status: MigrationStatus, { event, alarm }: { event: AlertEvent; alarm: Alarm }): AlertMessage {
+  const { code, subject, since, message } = alarm;
+  const { source, target, workflowId, standing, runId = workflowId } = status;
+  const level = event === 'recovered' ? 'ok' : alarm.level;
+  const place = `${standing ? 'replication' : 'migration'} ${workflowId} (${source} → ${target})`;
+  return {
+    formatVersion: 1,
+    id: [runId, code satisfies AlarmCode, subject ?? '', since, event].join('/'),
+    event,
+    at: toIso(Date.now()),
+    since,
+    set: '',
+    cluster: source,
+    root: '',
+    migration: { workflowId, target },
+    level,
+    code,
+    subject,
+    message,
+    text: toAlertText({ event, level, since, message, place }),
+  };
+}

@@ -1,0 +1,156 @@
+/** The watch is one long step that answers when something has changed, so that days of watching cost a few events (H35). */
+import { condition } from '@temporalio/workflow';
+import type { WatchEvent } from '../../../contract/migration/run-watch.ts';
+import type { TablePhase, TableStatus } from '../../../contract/migration/status.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { isUsedUp, isWornOut, type RetryPause, toPauseMs } from '../../held-steps.ts';
+import { step } from '../../step-proxies.ts';
+import { describePlace, hasEnded, isCancelled, isStopped, toCause } from '../../workflow-failure.ts';
+import { getPeerIds } from '../peers/peers.ts';
+import type { Run } from '../run.ts';
+import { waitForNextRound } from '../wait-for-next-round.ts';
+import { applyWatchAnswer } from './watch-events.ts';
+
+/** The blocker of a watch that has stopped. */
+const STOPPED = 'watch';
+const PAUSE: RetryPause = { leastMs: 10_000, mostMs: 600_000 };
+const ON_TARGET: ReadonlySet<TablePhase> = new Set(['restored', 'verified', 'mismatch']);
+
+/** Watches both clusters in the background. What the watch sees becomes a blocker or a notice. */
+export function startWatch(run: Run): void {
+  run.background.start('watch', () => watch(run));
+}
+
+/** Call it after the peers or the tables have changed. What is still wrong with `copiedAgain` is then reported again. */
+export async function restartWatch(
+  run: Run,
+  { copiedAgain }: { copiedAgain?: TableName | undefined } = {},
+): Promise<void> {
+  const { watched } = run.state;
+  await run.background.stop('watch');
+  // A bulk load stays in the WALs, although the new copy has its files.
+  watched.seen = watched.seen.filter(({ table, kind }) => !table || table !== copiedAgain || kind === 'bulk-load');
+  startWatch(run);
+}
+
+/** Call it after removed peers were added again, so that the watch reports their next removal too. */
+export async function forgetRemovedPeers(run: Run): Promise<void> {
+  const { watched } = run.state;
+  await run.background.stop('watch');
+  watched.seen = watched.seen.filter(({ kind }) => kind !== 'peer-changed');
+  run.tracker.unblock('peer-changed');
+  startWatch(run);
+}
+
+/**
+ * Call it when all tables were compared whole after `checkClustersNow`. Writes without WAL then count from that check on, so
+ * that one such write does not cost a whole compare at each approval.
+ */
+export async function forgetUnloggedWrites(run: Run): Promise<void> {
+  const { watched } = run.state;
+  if (watched.unlogged === undefined) return run.proofs.outdateAll();
+  await run.background.stop('watch');
+  watched.unloggedFrom = watched.unlogged;
+  watched.seen = watched.seen.filter(({ kind }) => kind !== 'unlogged-writes');
+  startWatch(run);
+}
+
+/** Checks everything once. The gate opens, and the source is fenced, only after such a check. A failed check blocks the run. */
+export async function checkClustersNow(run: Run): Promise<void> {
+  const before = run.state.watched.seen;
+  try {
+    applyWatchAnswer(run, await runWatchStep(run, { once: true }));
+  } catch (error) {
+    if (isCancelled(error) || hasEnded(error)) throw error;
+    blockAsStopped(run, error);
+    if (!isUsedUp(error)) return;
+    // The background watch may still work, but only another check of everything lifts the blocker.
+    await run.background.stop('watch');
+    run.background.start('watch', () => watch(run, error));
+    return;
+  }
+  // The background watch has to know all open problems, or it would not report their end.
+  if (run.state.watched.seen !== before) await restartWatch(run);
+}
+
+async function watch(run: Run, firstFailure?: unknown): Promise<void> {
+  for (let failure = firstFailure; ;) {
+    const startedMs = Date.now();
+    try {
+      if (failure !== undefined || run.tracker.isBlockedBy(STOPPED)) await waitUntilCheckSucceeds(run, failure);
+      failure = undefined;
+      applyWatchAnswer(run, await runWatchStep(run));
+    } catch (error) {
+      if (isStopped(error)) return;
+      // The run was reset after its end. The undo finds that out too, and reports it.
+      if (hasEnded(error)) return run.requests.stopWork();
+      failure = isWornOut(error, startedMs) ? undefined : error;
+    }
+  }
+}
+
+/**
+ * Nothing is cut over without the watch. A failure that may heal is checked again by itself, and any other waits for `resume`.
+ *
+ * @param failure is undefined if an earlier watch has left its blocker.
+ */
+async function waitUntilCheckSucceeds(run: Run, failure: unknown): Promise<void> {
+  const { tracker } = run;
+  const isLifted = (): boolean => !tracker.isBlockedBy(STOPPED);
+  const sinceMs = Date.now();
+  for (let last = failure; ;) {
+    if (last !== undefined) {
+      blockAsStopped(run, last);
+      if (!isUsedUp(last)) return condition(isLifted);
+      await waitForNextRound({
+        cause: toCause(last),
+        waitMs: toPauseMs(PAUSE, sinceMs),
+        mostMs: PAUSE.mostMs,
+        isLifted,
+      });
+      if (isLifted()) return;
+    }
+    try {
+      const answer = await runWatchStep(run, { once: true });
+      tracker.unblock(STOPPED);
+      return applyWatchAnswer(run, answer);
+    } catch (error) {
+      if (isStopped(error) || hasEnded(error)) throw error;
+      last = error;
+    }
+  }
+}
+
+function blockAsStopped({ tracker, proofs }: Run, error: unknown): void {
+  const cause = toCause(error);
+  // Writes without WAL are not counted while the watch is stopped.
+  proofs.outdateAll();
+  tracker.block({
+    code: STOPPED,
+    message: `the watch stopped${describePlace(cause)}: ${cause.code}: ${cause.message}`,
+    fix: isUsedUp(error)
+      ? 'fix the cause, or start a worker; the watch starts again by itself, or at once when you send resume'
+      : 'fix the cause, then resume',
+  });
+  tracker.recordMilestone('watch');
+}
+
+function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEvent> {
+  const { watched, loadedUntilMs } = run.state;
+  const listTables = (isListed: (row: TableStatus) => boolean): TableName[] =>
+    run.tracker.status.tables.filter(isListed).map(({ table }) => table);
+  const input = {
+    run: run.ref,
+    peerIds: getPeerIds(run),
+    leftOut: listTables(({ leftOutBy }) => leftOutBy !== undefined),
+    notBegun: listTables(({ attempts }) => attempts === 0),
+    notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),
+    seen: watched.seen.map(({ key }) => key),
+    loadedUntilMs,
+    unloggedFrom: watched.unloggedFrom,
+  };
+  const what = 'disk, schemas, bulk loads, unlogged writes, foreign changes';
+  if (!once) return step('watchClusters', input, { summary: `watch ${what}` });
+  // A cutover may be waiting for this check, so a lost worker has to be noticed in seconds.
+  return step('watchClusters', { ...input, once }, { summary: `look once more at ${what}`, kind: 'watch' });
+}

@@ -1,0 +1,120 @@
+import type { PeerRef } from '../../../contract/migration/plan.ts';
+import type { Peer } from '../../../contract/migration/run-state.ts';
+import type { PeerId, TableName } from '../../../contract/names.ts';
+import type { ReplicationBacklog } from '../../../contract/progress.ts';
+import { step } from '../../step-proxies.ts';
+import { retryOnResume } from '../retry-on-resume.ts';
+import type { Run } from '../run.ts';
+import { waveTables } from '../status/readiness.ts';
+import { needsBandwidthChange, setPeerBandwidth } from './peer-bandwidth.ts';
+
+export function getPeerIds({ state }: Run): PeerId[] {
+  return state.peers.map(({ id }) => id);
+}
+
+/** A table has no peer while a retry moves it to a new one. */
+export function getPeerOf({ state }: Run, table: TableName): Peer | undefined {
+  return state.peers.find(({ tables }) => tables.includes(table));
+}
+
+export function getPeerIdOf(run: Run, table: TableName): PeerId {
+  return getPeerOf(run, table)?.id ?? run.plan.peerId;
+}
+
+/** The peer as HBase gets it. The marker table is named without families, which means all of them. */
+export function toPeerRef({ plan, state }: Run, id: PeerId): PeerRef {
+  const shipped = new Set(state.peers.find((peer) => peer.id === id)?.tables);
+  const tables = plan.tables
+    .filter(({ table }) => shipped.has(table))
+    .map(({ table, families }) => ({ table, families: families.map(({ name }) => name) }));
+  if (id === plan.peerId && plan.markerTable !== undefined) tables.push({ table: plan.markerTable, families: [] });
+  return { id, clusterKey: plan.target.clusterKey, tables };
+}
+
+/** Adds a disabled peer. When this resolves, every region server retains its WALs for that peer. */
+export async function addPeer(run: Run, peerId: PeerId, summary: string): Promise<void> {
+  await step('addPeer', { run: run.ref, peer: toPeerRef(run, peerId) }, { summary });
+  await step(
+    'waitForPeerQueues',
+    { run: run.ref, peerId },
+    { summary: `until every server keeps WALs for peer ${peerId}` },
+  );
+}
+
+export async function enablePeer(run: Run, peerId: PeerId): Promise<void> {
+  if (needsBandwidthChange(run, peerId)) await setPeerBandwidth(run, peerId);
+  await step('enablePeer', { run: run.ref, peerId }, { summary: `enable peer ${peerId}` });
+  const peer = run.state.peers.find(({ id }) => id === peerId);
+  if (peer) peer.state = 'shipping';
+}
+
+/** Gives HBase the tables that the peer has in the run's state. The peer must be disabled. */
+export async function setPeerTables(run: Run, id: PeerId, without: readonly TableName[]): Promise<void> {
+  // A change of the bandwidth that is on its way would write the former tables back.
+  if (run.bandwidth.isChanging) await setPeerBandwidth(run);
+  const summary = without.length === 0 ? `tables of peer ${id}` : `peer ${id} without ${without.join(', ')}`;
+  await step('setPeerTables', { run: run.ref, peer: toPeerRef(run, id) }, { summary });
+}
+
+/** Disables the peer, takes the tables from it, and enables it again. A peer that has no table left stays disabled. */
+export async function takeTablesFromPeer(run: Run, peer: Peer, tables: readonly TableName[]): Promise<void> {
+  const { plan, ref, state } = run;
+  const { id } = peer;
+  if (peer.state === 'shipping') peer.state = 'halted';
+  await step('disablePeer', { run: ref, peerId: id }, { summary: `disable peer ${id}, wait for the batch in flight` });
+  peer.tables = peer.tables.filter((table) => !tables.includes(table));
+  // On HBase 1.x a peer without tables would ship all of them.
+  const shipsMarkerTable = id === plan.peerId && plan.markerTable !== undefined;
+  if (peer.tables.length === 0 && !shipsMarkerTable) {
+    state.peers = state.peers.filter((other) => other !== peer);
+    state.idlePeers.push(id);
+    return;
+  }
+  await setPeerTables(run, id, tables);
+  await enablePeer(run, id);
+}
+
+/** The peer's tables that an operator has left out. */
+export function listLeftOut({ tracker }: Run, { tables }: Peer): TableName[] {
+  const wave = new Set(waveTables(tracker.status).map(({ table }) => table));
+  return tables.filter((table) => !wave.has(table));
+}
+
+/** A peer needs a change if it ships a table that was left out, or if a failed change has left it disabled. */
+export function listPeersToChange(run: Run): Peer[] {
+  return run.state.peers.filter((peer) => peer.state === 'halted' || listLeftOut(run, peer).length > 0);
+}
+
+/** @returns whether a peer was changed. */
+export async function changePeers(run: Run): Promise<boolean> {
+  const peers = listPeersToChange(run);
+  for (const peer of peers) {
+    const what = `tables of peer ${peer.id}`;
+    await retryOnResume(run.tracker, { what }, () => takeTablesFromPeer(run, peer, listLeftOut(run, peer)));
+  }
+  return peers.length > 0;
+}
+
+/** HBase retains every WAL for a disabled peer (H13). Call this when the watch no longer expects the idle peers. */
+export async function removeIdlePeers({ ref, state }: Run): Promise<void> {
+  for (const only of state.idlePeers) {
+    const input = { run: ref, side: 'source', kind: 'peer', outcome: 'undone', only } as const;
+    await step('settleNotes', input, { summary: `remove peer ${only}, which ships no table any more` });
+    state.idlePeers = state.idlePeers.filter((id) => id !== only);
+  }
+}
+
+/** Shows the blocker `lag` until the peers have caught up. */
+export async function catchUp(run: Run, what: string): Promise<void> {
+  run.tracker.block({ code: 'lag', message: `${what} has not caught up yet` });
+  const backlog = await waitForCatchUp(run, what);
+  run.tracker.unblock('lag');
+  run.tracker.update({ backlog });
+}
+
+/** Waits until the WALs that are closed by now are shipped, and a probe row has arrived. */
+export function waitForCatchUp({ plan, ref, state }: Run, what: string): Promise<ReplicationBacklog> {
+  const peerIds = state.peers.filter((peer) => peer.state === 'shipping').map(({ id }) => id);
+  const input = { run: ref, peerIds, markerTable: plan.markerTable };
+  return step('waitForCatchUp', input, { summary: `until ${what} has caught up` });
+}

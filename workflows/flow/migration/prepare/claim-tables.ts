@@ -1,0 +1,17 @@
+import { step } from '../../step-proxies.ts';
+import { wasReset } from '../copy/forgotten-copies.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import { AT_START } from '../retry-on-resume.ts';
+import { waitWhilePaused } from '../run.ts';
+
+/** Opens the run record on both clusters and claims every table. It is the run's first write. */
+export const claimTables: Phase = definePhase(
+  { name: 'claim', what: 'claim the tables', policy: AT_START },
+  async (run) => {
+    const { plan, tracker } = run;
+    await waitWhilePaused(run);
+    tracker.enter('claiming');
+    const summary = `claim ${plan.tables.length} tables for run ${plan.runId}`;
+    await step('claimRun', { plan, wasReset: wasReset() }, { summary });
+  },
+);

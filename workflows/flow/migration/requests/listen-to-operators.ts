@@ -1,0 +1,38 @@
+import { defineQuery, setHandler } from '@temporalio/workflow';
+import type { MessageName } from '../../../contract/migration/messages.ts';
+import type { MigrationStatus } from '../../../contract/migration/status.ts';
+import { STATUS_QUERY } from '../../../contract/workflow-types.ts';
+import { type MessageVerdict, takeMessage } from '../../take-message.ts';
+import { toShownStatus } from '../status/shown-status.ts';
+import { refuseUnclearNotAfter } from './message-bodies.ts';
+import { MESSAGE_RULES } from './message-rules.ts';
+import type { OperatorRequests } from './operator-requests.ts';
+
+/** Sets the handlers of the query and of all messages. No handler waits, so none is open when a new run continues. */
+export function listenToOperators(requests: OperatorRequests): void {
+  const { tracker } = requests;
+  setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => toShownStatus(tracker.status, requests.approval), {
+    description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
+  });
+  for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) {
+    const { description, judge } = MESSAGE_RULES[name];
+    takeMessage(name, {
+      description,
+      judge: (body) => withMilestone(judge(requests, body), requests),
+      refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
+      notice: (message) => tracker.notice(message),
+      getCode: () => (requests.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),
+    });
+  }
+}
+
+function withMilestone(verdict: MessageVerdict, { tracker }: OperatorRequests): MessageVerdict {
+  if ('refused' in verdict) return verdict;
+  return {
+    accept: () => {
+      const answer = verdict.accept();
+      tracker.recordMilestone('message');
+      return answer;
+    },
+  };
+}

@@ -1,0 +1,252 @@
+import type {
+  Approval,
+  CancelMigration,
+  ChangeCopyLimits,
+  CutOverWithout,
+  MessageName,
+  Rejection,
+  Remark,
+  Resume,
+  RetryTable,
+} from '../../../contract/migration/messages.ts';
+import { toCopyId } from '../copy/forgotten-copies.ts';
+import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
+import { readBody, type Body } from './message-bodies.ts';
+import { isFencing, isProven, stuckTables, waveTables } from '../status/readiness.ts';
+
+/** One message that an operator may send, as a signal or as an update. A rule is synchronous, since validators cannot wait. */
+export interface MessageRule {
+  /** The Web UI shows the first line as the summary. */
+  description: string;
+  /** Nothing changes until `accept` is called, which answers what it has done. */
+  readonly judge: (requests: OperatorRequests, body: unknown) => MessageVerdict;
+}
+
+type MessageVerdict = { refused: string } | { accept: () => string };
+
+interface Spec<B> {
+  description: string;
+  body: Body<B>;
+  refuse: (requests: OperatorRequests, body: B) => string | undefined;
+  accept: (requests: OperatorRequests, body: B) => string;
+}
+
+const defineRule = <B>({ description, body, refuse, accept }: Spec<B>): MessageRule => ({
+  description: `${description}\nJSON: ${body.example}`,
+  judge: (requests, raw) => {
+    const parsed = body.read(raw);
+    if (parsed === undefined) return { refused: `the body must be ${body.example}` };
+    const refused = refuse(requests, parsed);
+    return refused === undefined ? { accept: () => accept(requests, parsed) } : { refused };
+  },
+});
+
+const refusePastMark = (requests: OperatorRequests): string | undefined =>
+  requests.isPastNoReturn ? 'the mark is set: the migration only goes forward now' : undefined;
+const refuseAtEnd = (requests: OperatorRequests): string | undefined =>
+  requests.isEndingOrEnded
+    ? `the migration is ${requests.tracker.status.phase}`
+    : requests.cancel && 'it is already being cancelled';
+const refuseStanding = ({ tracker }: OperatorRequests): string | undefined =>
+  tracker.status.standing && 'this replication cuts nothing over; to move the clients, cancel it and start a migration';
+const who = ({ by }: Remark): string => by ?? 'someone';
+
+export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
+  approveCutover: defineRule<Approval>({
+    description: 'Approve the cutover, bound to the evidence digest that status shows.',
+    body: readBody.approval,
+    refuse: refuseApproval,
+    accept: (requests, approval) => {
+      if (isSameApproval(requests, approval)) return `approved by ${approval.by} already: the cutover continues`;
+      requests.approval = approval;
+      return `approved by ${approval.by}: the cutover begins`;
+    },
+  }),
+  rejectCutover: defineRule<Rejection>({
+    description: 'Reject the cutover. It waits until resume is sent; then it can be approved again.',
+    body: readBody.rejection,
+    refuse: (requests) =>
+      refuseStanding(requests) ?? refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseRejection(requests),
+    accept: (requests, { by, reason }) => {
+      requests.reject(by, reason);
+      return `rejected by ${by}: send resume with {"code": "rejected"} to allow approvals again`;
+    },
+  }),
+  pause: defineRule<Remark>({
+    description: 'Start no new step until resume. Running steps finish; the source keeps its WALs.',
+    body: readBody.remark,
+    refuse: (requests) => refusePastMark(requests) ?? refuseAtEnd(requests) ?? refusePause(requests),
+    accept: (requests, remark) => {
+      requests.pause(who(remark));
+      return 'paused';
+    },
+  }),
+  resume: defineRule<Resume>({
+    description: 'Continue after a pause, a full disk or a fixed failure; after a rejection only with its code.',
+    body: readBody.resume,
+    refuse: refuseResume,
+    accept: (requests, resume) => requests.resume(resume),
+  }),
+  retryTable: defineRule<RetryTable>({
+    description: 'Try one quarantined, different or blocked table again.',
+    body: readBody.retryTable,
+    refuse: (requests, retry) =>
+      refusePastMark(requests) ??
+      refuseAtEnd(requests) ??
+      refuseRetry(requests, retry.table) ??
+      refuseRepair(requests, retry),
+    accept: (requests, retry) => {
+      requests.retry(retry);
+      return `${retry.table} will be ${retry.repair === true ? 'repaired' : 'tried again'}`;
+    },
+  }),
+  cutOverWithout: defineRule<CutOverWithout>({
+    description: 'Cut over without the tables that cannot continue; they stay on the source.',
+    body: readBody.cutOverWithout,
+    refuse: (requests, { tables }) =>
+      refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseLeavingOut(requests, tables),
+    accept: (requests, { by, tables }) => {
+      requests.leaveOut(by, tables);
+      return `cutting over without ${tables.join(', ')}`;
+    },
+  }),
+  cancelMigration: defineRule<CancelMigration>({
+    description:
+      'Undo everything and end. Refused once the mark is set. With "giveUp": true it ends an undo that is held.',
+    body: readBody.cancelMigration,
+    refuse: refuseCancel,
+    accept: (requests, cancel) => {
+      if (requests.isUndoHeld) {
+        requests.giveUpUndo(who(cancel));
+        return 'the undo is given up: the run ends and names what is left; then clean the run';
+      }
+      // A step may be setting the mark, or a reset may have made the run forget it.
+      const unless =
+        requests.tracker.status.phase === 'cutting-over' || requests.mayHaveMark
+          ? ', unless the mark is set first'
+          : '';
+      requests.requestCancel(cancel);
+      return `cancelling: everything is undone${unless}`;
+    },
+  }),
+  changeCopyLimits: defineRule<ChangeCopyLimits>({
+    description: 'Copy faster or slower from now on. Running copies continue with the new limits.',
+    body: readBody.changeCopyLimits,
+    refuse: (requests) => refusePastMark(requests) ?? refuseAtEnd(requests),
+    accept: (requests, change) => requests.changeCopyLimits(change, who(change)),
+  }),
+  clientsSwitched: defineRule<Remark>({
+    description: 'Say that the clients use the target now, when no command does it.',
+    body: readBody.remark,
+    refuse: (requests) =>
+      requests.tracker.isBlockedBy('clients') ? undefined : 'the migration does not wait for the clients now',
+    accept: (requests, remark) => {
+      requests.clientsSwitchedBy = who(remark);
+      return 'noted: the clients use the target';
+    },
+  }),
+};
+
+/** An operator whose answer was lost sends the same approval again. */
+function isSameApproval({ approval }: OperatorRequests, { by, digest }: Approval): boolean {
+  return approval?.by === by && approval.digest === digest;
+}
+
+function refuseApproval(requests: OperatorRequests, approval: Approval): string | undefined {
+  const { by, digest, notAfter } = approval;
+  const { status } = requests.tracker;
+  if (status.standing) return refuseStanding(requests);
+  if (isSameApproval(requests, approval)) return requests.cancel && 'it is being cancelled';
+  if (status.approvers?.includes(by) === false)
+    return `${by} may not approve; only ${status.approvers.join(' or ')} may`;
+  if (requests.approval) return `approved already, by ${requests.approval.by}`;
+  const rejected = status.blockers.find(({ code }) => code === 'rejected');
+  if (rejected) return `${rejected.message}; send resume with {"code": "rejected"} before approving again`;
+  if (status.paused) return 'paused; send resume first';
+  if (status.phase !== 'awaiting-approval')
+    return refusePastMark(requests) ?? refuseAtEnd(requests) ?? `too early: the phase is ${status.phase}`;
+  const expired = status.blockers.find(({ code }) => code === 'approval-expired');
+  if (expired) return `${expired.message}; send resume before approving again`;
+  if (notAfter !== undefined && Date.parse(notAfter) <= Date.now()) return `notAfter ${notAfter} is in the past`;
+  const quiet = status.blockers.find(({ code }) => code === 'quiet-hours');
+  if (quiet) return `${quiet.message}; approve after them, or first send resume with {"code": "quiet-hours"}`;
+  if (digest !== status.evidenceDigest)
+    return `the digest that ${by} sent is out of date; status shows ${status.evidenceDigest ?? 'none yet'}`;
+  if (!status.canCutOver || !isProven(status))
+    return `too early: ${status.blockers.map(({ message }) => message).join('; ')}`;
+  return undefined;
+}
+
+function refuseCancel(requests: OperatorRequests, { giveUp = false }: CancelMigration): string | undefined {
+  if (requests.isUndoHeld) return giveUp ? undefined : requests.whyNotGivenUp;
+  return (
+    refusePastMark(requests) ??
+    refuseAtEnd(requests) ??
+    (giveUp ? 'there is no undo that is held: nothing to give up' : undefined)
+  );
+}
+
+function refuseRejection({ tracker, approval }: OperatorRequests): string | undefined {
+  if (tracker.isBlockedBy('rejected')) return 'rejected already';
+  const { phase } = tracker.status;
+  if (approval && isFencing(tracker.status))
+    return `too late: approved by ${approval.by}; send cancelMigration to stop it`;
+  return approval || phase === 'awaiting-approval' ? undefined : `too early: the phase is ${phase}`;
+}
+
+function refuseResume(requests: OperatorRequests, resume: Resume): string | undefined {
+  if (requests.liftedBy(resume).length > 0) return undefined;
+  const { code } = resume;
+  if (code !== undefined && !RESUMABLE.includes(code))
+    return `resume cannot lift ${code}; it lifts ${RESUMABLE.join(', ')}`;
+  if (code !== undefined) return `there is no blocker with the code ${code}`;
+  const rejected = requests.tracker.status.blockers.find((blocker) => blocker.code === 'rejected');
+  return rejected === undefined
+    ? 'nothing waits for resume'
+    : `${rejected.message}; only resume with {"code": "rejected"} takes that back`;
+}
+
+function refusePause({ tracker }: OperatorRequests): string | undefined {
+  if (tracker.status.paused) return 'paused already';
+  return isFencing(tracker.status) ? 'too late: the cutover is running' : undefined;
+}
+
+const RETRY_PHASES = new Set(['preparing', 'copying', 'verifying', 'awaiting-approval', 'replicating']);
+
+function refuseRetry(requests: OperatorRequests, table: string): string | undefined {
+  const row = requests.tracker.getTable(table);
+  if (row === undefined) return `${table} is not in this migration`;
+  if (row.leftOutBy !== undefined) return `${table} was left out by ${row.leftOutBy}`;
+  if (requests.retries.includes(table)) return `${table} will be tried again already`;
+  if (!RETRY_PHASES.has(requests.tracker.status.phase))
+    return `not while the phase is ${requests.tracker.status.phase}`;
+  const isCopying = ['preparing', 'copying'].includes(requests.tracker.status.phase);
+  if (isCopying && row.phase !== 'quarantined') return `${table} can be tried again once the other tables are copied`;
+  return stuckTables(requests.tracker.status).includes(table)
+    ? undefined
+    : `${table} is ${row.phase}: there is nothing to try again`;
+}
+
+/** Only rows can be repaired. Any other fault of a table needs a new copy. */
+function refuseRepair({ tracker }: OperatorRequests, { table, repair }: RetryTable): string | undefined {
+  if (repair !== true) return undefined;
+  const other = tracker.status.blockers.find((blocker) => blocker.table === table && blocker.code !== 'verification');
+  if (other !== undefined) return `${table} cannot be repaired, only copied again: ${other.message}`;
+  const phase = tracker.getTable(table)?.phase;
+  return phase === 'mismatch' ? undefined : `${table} is ${phase}: only a table whose rows differ can be repaired`;
+}
+
+function refuseLeavingOut(requests: OperatorRequests, tables: string[]): string | undefined {
+  const stuck = new Set(stuckTables(requests.tracker.status));
+  const healthy = tables.filter((table) => !stuck.has(table));
+  const { workflowId } = requests.tracker.status;
+  const copying = healthy.find((table) => requests.tracker.getTable(table)?.phase === 'copying');
+  const giveUp =
+    copying === undefined ? '' : `. To give up its copy, cancel the workflow ${toCopyId(workflowId, copying)}`;
+  if (healthy.length > 0) return `only tables that cannot continue may be left out, not ${healthy.join(', ')}${giveUp}`;
+  const left = waveTables(requests.tracker.status).filter(({ table }) => !tables.includes(table));
+  if (left.length === 0) return 'no table would be left; cancel instead';
+  return RETRY_PHASES.has(requests.tracker.status.phase)
+    ? undefined
+    : `not while the phase is ${requests.tracker.status.phase}`;
+}

@@ -1,0 +1,217 @@
+import type { Blocker } from '../../../contract/findings.ts';
+import type {
+  Approval,
+  CancelMigration,
+  ChangeCopyLimits,
+  Resume,
+  RetryTable,
+} from '../../../contract/migration/messages.ts';
+import type { PendingRequests } from '../../../contract/migration/run-state.ts';
+import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+
+/** On the command line this is `cancel --give-up`. */
+export const HOW_TO_GIVE_UP =
+  'cancelMigration with {"giveUp": true}: the run ends, and clean can remove the rest later';
+
+/** The blockers that `resume` lifts. */
+export const RESUMABLE = ['paused', 'rejected', 'approval-expired', 'disk', 'watch', 'held', 'quiet-hours'];
+/** These are decisions of an operator, which a `resume` that was meant for another blocker must not take back. */
+const BY_NAME_ONLY = new Set(['rejected', 'quiet-hours']);
+
+interface Settings {
+  /** An approval is no part of the status, but changes what is shown. */
+  onApproval?: () => void;
+  mayHaveMark?: boolean;
+}
+
+/** What operators have asked for. The handlers of messages write it, and the phases read and clear it. */
+export class OperatorRequests {
+  readonly tracker: MigrationStatusTracker;
+  /** The tables to be tried again, oldest first. */
+  readonly retries: string[] = [];
+  /** The tables of `retries` whose rows are repaired. */
+  readonly repairs = new Set<string>();
+  /** What operators have changed of `copy` in the request. */
+  copyLimits: PendingRequests['copyLimits'] = {};
+  cancel: CancelMigration | undefined;
+  /** The cancel came through Temporal, which then shows the run as cancelled. */
+  isCancelledFromOutside = false;
+  /** Why the run has cancelled itself, for example at the limit of a disk. */
+  givenUp: Error | undefined;
+  clientsSwitchedBy: string | undefined;
+  /** The run may have been reset past its mark. Use this only in messages, never for a decision. */
+  readonly mayHaveMark: boolean;
+  /** Stops the work before the mark. */
+  stopWork: () => void = () => undefined;
+  /** Ends a blocked undo, and leaves the rest to `clean`. It is set only during an undo. */
+  stopUndo: (() => void) | undefined;
+  /** Who has given up the undo, and what had blocked the undo. */
+  undoGivenUp: string | undefined;
+  #approval: Approval | undefined;
+  readonly #onApproval: (() => void) | undefined;
+
+  constructor(tracker: MigrationStatusTracker, { onApproval, mayHaveMark = false }: Settings = {}) {
+    this.tracker = tracker;
+    this.mayHaveMark = mayHaveMark;
+    this.#onApproval = onApproval;
+  }
+
+  toPending(): PendingRequests {
+    const { retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside } = this;
+    return { retries, repairs: [...repairs], copyLimits, approval, cancel, isCancelledFromOutside };
+  }
+
+  /** Takes over the requests of the run before this one. Call it before any handler is set. */
+  restore({ retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside = false }: PendingRequests): void {
+    this.retries.push(...retries);
+    for (const table of repairs) this.repairs.add(table);
+    Object.assign(this, { copyLimits, approval, isCancelledFromOutside });
+    if (cancel !== undefined) this.requestCancel(cancel);
+  }
+
+  get approval(): Approval | undefined {
+    return this.#approval;
+  }
+
+  set approval(approval: Approval | undefined) {
+    this.#approval = approval;
+    this.#onApproval?.();
+  }
+
+  /** The mark says `cut-over`, so the run only completes forward. */
+  get isPastNoReturn(): boolean {
+    return this.tracker.status.cutovers.some(({ outcome }) => outcome === 'cut-over');
+  }
+
+  get hasEnded(): boolean {
+    return ['done', 'cancelled', 'failed'].includes(this.tracker.status.phase);
+  }
+
+  get isEndingOrEnded(): boolean {
+    return this.hasEnded || this.tracker.status.phase === 'undoing';
+  }
+
+  /** An operator has cancelled the run, or the run has cancelled itself. */
+  get isStopping(): boolean {
+    return this.cancel !== undefined || this.givenUp !== undefined;
+  }
+
+  /** The undo waits for an operator, who may also give it up. */
+  get isUndoHeld(): boolean {
+    return this.stopUndo !== undefined && this.tracker.isBlockedBy('held');
+  }
+
+  /** The answer to a cancel without `giveUp` while the undo waits for an operator. */
+  get whyNotGivenUp(): string {
+    return `its undo is held: ${this.#describeHeld()}; send resume when that is fixed, or ${HOW_TO_GIVE_UP}`;
+  }
+
+  reject(by: string, reason: string | undefined): void {
+    this.approval = undefined;
+    this.tracker.block({
+      code: 'rejected',
+      message: `rejected by ${by}${reason === undefined ? '' : `: ${reason}`}`,
+      fix: 'send resume with {"code": "rejected"} to allow approvals again, or cancelMigration',
+    });
+  }
+
+  pause(by: string): void {
+    this.tracker.update({ paused: true });
+    this.tracker.block({ code: 'paused', message: `paused by ${by}`, fix: 'send resume' });
+  }
+
+  /** The blockers that this `resume` would lift. */
+  liftedBy({ code }: Resume): Blocker[] {
+    const codes = code === undefined ? RESUMABLE.filter((one) => !BY_NAME_ONLY.has(one)) : [code];
+    return this.#listResumable().filter((blocker) => codes.includes(blocker.code));
+  }
+
+  /** @returns which blockers were lifted, and which ones are left. */
+  resume(resume: Resume): string {
+    const lifted = this.liftedBy(resume);
+    for (const { code, table } of lifted) this.tracker.unblock(code, table);
+    if (lifted.some(({ code }) => code === 'paused')) this.tracker.update({ paused: false });
+    const left = this.#listResumable();
+    return `lifted ${describe(lifted)}${left.length === 0 ? '' : `; still waiting: ${describe(left)}`}`;
+  }
+
+  leaveOut(by: string, tables: readonly string[]): void {
+    for (const table of tables) {
+      this.tracker.setTable(table, { leftOutBy: by });
+      this.tracker.unblockTable(table);
+    }
+    const how = this.tracker.status.standing ? 'replicates' : 'cuts over';
+    this.tracker.notice(`${by} ${how} without ${tables.join(', ')}`);
+  }
+
+  retry({ table, repair }: RetryTable): void {
+    this.retries.push(table);
+    if (repair === true) this.repairs.add(table);
+    this.tracker.notice(`${table} will be ${repair === true ? 'repaired' : 'tried again'}`);
+  }
+
+  changeCopyLimits({ by: _by, ...limits }: ChangeCopyLimits, by: string): string {
+    this.copyLimits = { ...this.copyLimits, ...limits };
+    const changed = Object.entries(limits).map(([name, value]) => `${name} ${value}`);
+    this.tracker.notice(`${by} changed the limits: ${changed.join(', ')}`);
+    return `from now on: ${changed.join(', ')}`;
+  }
+
+  /** Stops the work before the mark. `withRollback` then undoes that work, and the run ends as cancelled. */
+  requestCancel(cancel: CancelMigration): void {
+    this.cancel = cancel;
+    this.#stop();
+  }
+
+  /** Like `requestCancel`, but the run has decided it, and ends as failed. */
+  giveUp(why: Error): void {
+    this.givenUp = why;
+    this.#stop();
+  }
+
+  giveUpUndo(by: string): void {
+    this.undoGivenUp = `${by} gave up its undo, which was held: ${this.#describeHeld()}`;
+    this.tracker.notice(this.undoGivenUp);
+    this.stopUndo?.();
+  }
+
+  /** A cancel through Temporal has no sender to answer, so its refusal is a notice. */
+  cancelFromOutside(): void {
+    if (this.isUndoHeld) this.tracker.notice(`cancel was refused: ${this.whyNotGivenUp}`);
+    else if (this.isPastNoReturn)
+      this.tracker.notice('cancel was refused: the mark is set, the migration only goes forward now');
+    else if (!this.isEndingOrEnded) {
+      this.isCancelledFromOutside = true;
+      this.requestCancel(this.cancel ?? { by: 'Temporal' });
+    }
+  }
+
+  /** Drops a cancel that was accepted while a step was setting the mark. */
+  forgetCancel(): void {
+    if (this.cancel === undefined) return;
+    this.cancel = undefined;
+    this.isCancelledFromOutside = false;
+    this.tracker.unblock('cancelling');
+    this.tracker.enter('cutting-over');
+    this.tracker.notice('cancel was refused: the mark was set first, the migration only goes forward now');
+  }
+
+  #stop(): void {
+    this.tracker.update({ canCutOver: false });
+    this.tracker.enter('cancelling');
+    this.stopWork();
+  }
+
+  #listResumable(): Blocker[] {
+    return this.tracker.status.blockers.filter(({ code }) => RESUMABLE.includes(code));
+  }
+
+  #describeHeld(): string {
+    const held = this.tracker.status.blockers.filter(({ code }) => code === 'held');
+    return held.map(({ message }) => message).join('; ');
+  }
+}
+
+function describe(blockers: readonly Blocker[]): string {
+  return blockers.map(({ code, message }) => `${code} (${message})`).join(', ');
+}

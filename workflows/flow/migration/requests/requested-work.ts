@@ -1,0 +1,45 @@
+import { retryTable } from '../copy/retry-table.ts';
+import { isQuiet } from '../monitor/quiet-hours.ts';
+import { restartWatch } from '../monitor/watch.ts';
+import { changePeers, listPeersToChange, removeIdlePeers } from '../peers/peers.ts';
+import type { Run } from '../run.ts';
+
+/** An operator has asked for a retry, or has left out a table that a peer still ships. */
+export function hasRequestedWork(run: Run): boolean {
+  return run.requests.retries.length > 0 || listPeersToChange(run).length > 0 || run.state.idlePeers.length > 0;
+}
+
+/** A retry copies a table, and no copy starts in quiet hours. */
+export function mayDoRequestedWork(run: Run): boolean {
+  return !run.tracker.status.paused && !(run.requests.retries.length > 0 && isQuiet(run));
+}
+
+/** Takes the left-out tables from their peers, and retries one table. @returns false if there was nothing to do. */
+export async function doRequestedWork(run: Run): Promise<boolean> {
+  if (!hasRequestedWork(run)) return false;
+  await run.history.protect(async () => {
+    await changePeers(run);
+    const retried = await retryNextTable(run);
+    // A retry that has failed may have left the table's former peer disabled, which would hold back every proof.
+    await changePeers(run);
+    await restartWatch(run, { copiedAgain: retried });
+    await removeIdlePeers(run);
+  });
+  return true;
+}
+
+async function retryNextTable(run: Run): Promise<string | undefined> {
+  const { retries, repairs } = run.requests;
+  const table = retries.shift();
+  if (table === undefined) return undefined;
+  const repair = repairs.delete(table);
+  try {
+    await retryTable(run, table, { repair });
+    return table;
+  } catch (error) {
+    // A new run of the workflow continues with the retry, so that the operator need not ask again.
+    if (repair) repairs.add(table);
+    retries.unshift(table);
+    throw error;
+  }
+}

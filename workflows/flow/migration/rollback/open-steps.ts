@@ -1,0 +1,77 @@
+/** A step that has not ended after a cancel may still create things, so an undo waits for it, but not for ever. */
+import { CancellationScope, CancelledFailure, condition, sleep } from '@temporalio/workflow';
+import type { NoteKind } from '../../../contract/notes.ts';
+import { describeOpenWork, listOpenWork, mayBeginForMs, onOpenWork, type OpenWork } from '../../open-work.ts';
+import type { OperatorRequests } from '../requests/operator-requests.ts';
+import { isFencing } from '../status/readiness.ts';
+import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+
+/** A cancelled step stops its remote job, or waits for a change that has begun. Two minutes are plenty for both. */
+const PATIENCE_MS = 2 * 60_000;
+/** The undo waits this much longer before it leaves out the things that a hanging step may still change. */
+const HANGING_LIMIT_MS = 10 * 60_000;
+const CODE = 'cancelling';
+
+/**
+ * Waits for the work. After a cancel it abandons work that hangs, so that the undo can remove what that work never touches.
+ * A fence is never abandoned, since it ends by its own bound and gives writes back.
+ *
+ * @throws CancelledFailure when the work is abandoned. `listOpenWork` then names its steps.
+ */
+export async function waitUnlessAbandoned<T>(requests: OperatorRequests, working: Promise<T>): Promise<T> {
+  const scope = new CancellationScope();
+  const abandoning = scope.run(() => abandonAfterCancel(requests));
+  try {
+    return await Promise.race([working, abandoning]);
+  } finally {
+    scope.cancel();
+    // The loser of the race fails by the cancel, now or later.
+    for (const loser of [working, abandoning]) loser.catch(() => undefined);
+    onOpenWork(() => undefined);
+  }
+}
+
+async function abandonAfterCancel(requests: OperatorRequests): Promise<never> {
+  const { tracker } = requests;
+  await condition(() => requests.isStopping);
+  const show = (): void => showOpenSteps(tracker, listOpenWork());
+  show();
+  onOpenWork(show);
+  await condition(() => !isFencing(tracker.status));
+  await sleep(PATIENCE_MS, { summary: 'a step that hangs after the cancel is left behind' });
+  throw new CancelledFailure('The work did not end in time after the cancel.');
+}
+
+/**
+ * Waits until no step can create things of these kinds any more.
+ *
+ * @returns the steps that are still open after the limit.
+ */
+export async function waitForOpenSteps(
+  tracker: MigrationStatusTracker,
+  kinds?: readonly NoteKind[],
+): Promise<OpenWork[]> {
+  const listOpen = (): OpenWork[] => listOpenWork(kinds);
+  if (listOpen().length > 0) {
+    showOpenSteps(tracker, listOpen());
+    const ended = condition(() => listOpen().length === 0, HANGING_LIMIT_MS, { summary: 'a step is still running' });
+    await ended.finally(() => tracker.unblock(CODE));
+  }
+  // Before the requests of a lost worker have expired, the undo could find nothing, and the thing could appear later (H27).
+  const restMs = mayBeginForMs(kinds);
+  if (restMs > 0) {
+    const message = 'waits until no cluster can begin any more what a lost worker had asked for';
+    tracker.block({ code: CODE, message, fix: 'nothing to do: it takes half a minute at most' });
+    await sleep(restMs, { summary: message }).finally(() => tracker.unblock(CODE));
+  }
+  return listOpen();
+}
+
+function showOpenSteps(tracker: MigrationStatusTracker, open: readonly OpenWork[]): void {
+  if (open.length === 0) return tracker.unblock(CODE);
+  tracker.block({
+    code: CODE,
+    message: `waits for the end of ${describeOpenWork(open)}`,
+    fix: 'nothing to do: a step that hangs is left behind after some minutes, and the report names it',
+  });
+}

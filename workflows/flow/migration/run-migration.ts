@@ -1,0 +1,104 @@
+import { CancellationScope, setCurrentDetails, workflowInfo } from '@temporalio/workflow';
+import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+import type { ContinuedRun, RunData } from '../../contract/migration/run-state.ts';
+import { setHeldStepBoard } from '../held-steps.ts';
+import { toName } from '../live-status.ts';
+import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
+import { wasReset } from './copy/forgotten-copies.ts';
+import { HistoryIsLong } from './history-limit.ts';
+import { Alerts, readAlertTargets } from './monitor/alerts.ts';
+import { planRun } from './prepare/plan-run.ts';
+import { listenToOperators } from './requests/listen-to-operators.ts';
+import { OperatorRequests } from './requests/operator-requests.ts';
+import { createHeldStepBoard } from './retry-on-resume.ts';
+import { toEnding } from './rollback/undo.ts';
+import { createRun, type Run } from './run.ts';
+import { toCurrentDetails } from './status/current-details.ts';
+import { writeLastKnown } from './status/last-known.ts';
+import { createMigrationGauges } from './status/migration-gauges.ts';
+import { toShownStatus } from './status/shown-status.ts';
+import { MigrationStatusTracker } from './status/status-tracker.ts';
+
+interface WorkflowStart {
+  /** The request as the user gave it. The step `planMigration` checks it. */
+  input: unknown;
+  handedOver: ContinuedRun | CarriedRun | undefined;
+  isStanding?: true;
+}
+
+/**
+ * Plans, and follows the recipe. Meanwhile it shows the status, takes messages and sends alerts. When the history is long, a
+ * new run of the workflow continues the recipe.
+ *
+ * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
+ */
+export function runMigration<Result>(start: WorkflowStart, recipe: (run: Run) => Promise<Result>): Promise<Result> {
+  const { input, isStanding } = start;
+  const continued = start.handedOver && readContinued(start.handedOver);
+  const { tracker, requests } = createStatus(start, continued);
+  const outside = CancellationScope.current();
+  // After the mark the work continues in spite of a cancel through Temporal, so that cancel is treated as a message.
+  return CancellationScope.nonCancellable(async () => {
+    const undoableWork = new CancellationScope();
+    requests.stopWork = () => undoableWork.cancel();
+    if (continued) requests.restore(continued.requests);
+    // Messages that came before the first workflow task are handled inside this call.
+    listenToOperators(requests);
+    outside.cancelRequested.catch(() => requests.cancelFromOutside());
+
+    const alerts = new Alerts(tracker, continued?.alerted);
+    let run: Run | undefined;
+    let continues = false;
+    try {
+      if (!continued) alerts.addTargets(readAlertTargets(input));
+      const plan = continued?.plan ?? (await planRun({ input, isStanding, requests, undoableWork }));
+      run = createRun({ plan, tracker, requests, undoableWork, continued });
+      alerts.addTargets(plan.request.alerts);
+      return await recipe(run);
+    } catch (error) {
+      continues = error instanceof HistoryIsLong;
+      // A failure before the mark was undone and reported by `withRollback`.
+      if (!continues || run === undefined) throw requests.hasEnded ? error : toEnding(requests, error);
+    } finally {
+      await alerts.close({ continues });
+    }
+    return continueInNewRun(input, { run, alerts });
+  });
+}
+
+function createStatus(
+  { input, isStanding }: WorkflowStart,
+  continued: RunData | undefined,
+): { tracker: MigrationStatusTracker; requests: OperatorRequests } {
+  const { source, target } = (input ?? {}) as { source?: unknown; target?: unknown };
+  const first = continued?.status ?? {
+    workflowId: workflowInfo().workflowId,
+    source: toName(source),
+    target: toName(target),
+    ...(isStanding && { standing: isStanding }),
+  };
+  const gauges = createMigrationGauges();
+  const publish = coalesce(() => {
+    setCurrentDetails(toCurrentDetails(toShownStatus(tracker.status, requests.approval)));
+    gauges.take(tracker.status);
+  });
+  const tracker = new MigrationStatusTracker(first, { publish, writeMemo: writeLastKnown });
+  // A new run cannot tell whether it was reset. Only a migration has a mark that it could have forgotten.
+  const requests = new OperatorRequests(tracker, { onApproval: publish, mayHaveMark: !isStanding && wasReset() });
+  setHeldStepBoard(createHeldStepBoard(tracker));
+  tracker.recordMilestone('start');
+  return { tracker, requests };
+}
+
+/** One answer of a step can change the status once for each table. What is shown is no command, so it may come later. */
+function coalesce(show: () => void): () => void {
+  let isDue = false;
+  return () => {
+    if (isDue) return;
+    isDue = true;
+    void Promise.resolve().then(() => {
+      isDue = false;
+      show();
+    });
+  };
+}

@@ -1,0 +1,139 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import type { Peer } from '../../../contract/migration/run-state.ts';
+import type { PlannedStep } from '../../../contract/planned-step.ts';
+import { formatDuration } from '../../../contract/quantities.ts';
+import { toShellWord } from '../../../contract/shell-words.ts';
+import { isDryRun, noteWait } from '../../dry-run.ts';
+import { isCancelled } from '../../workflow-failure.ts';
+import { waitForOtherCommands } from '../background-tasks.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import { isQuiet } from '../monitor/quiet-hours.ts';
+import { forgetRemovedPeers } from '../monitor/watch.ts';
+import { addPeer, enablePeer, waitForCatchUp } from '../peers/peers.ts';
+import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../requests/requested-work.ts';
+import { BEFORE_MARK, retryOnResume, waitForResume } from '../retry-on-resume.ts';
+import type { Run } from '../run.ts';
+import { isWholeCompareOfAllDue, listOutdatedTables, renewProofs } from '../verify/renew-proofs.ts';
+import { RELEASING, removeSnapshotsAndStaging } from './release-copies.ts';
+
+/** How often probe rows measure the lag. */
+const PROBE_MS = 600_000;
+/** A probe that takes longer becomes a blocker. */
+const LATE_MS = 60_000;
+const BEHIND = 'replication-lag';
+
+/** Measures the lag, compares what was written, and carries out the operators' requests, until an operator cancels the run. */
+export const keepInStep: Phase = definePhase({ what: 'keep the target in step' }, async (run) => {
+  const { tracker, state, history } = run;
+  noteWait(toPlannedWait(run));
+  if (isDryRun()) return;
+  state.comparedAtMs ??= Date.now();
+  const isRequested = (): boolean =>
+    listRemovedPeers(run).length > 0 || (hasRequestedWork(run) && mayDoRequestedWork(run));
+  for (;;) {
+    tracker.enter('replicating');
+    history.stopIfLong();
+    await addRemovedPeers(run);
+    if (isRequested() && (await doRequestedWork(run)))
+      await retryOnResume(tracker, { what: RELEASING }, () => removeSnapshotsAndStaging(run));
+    tracker.enter('replicating');
+    await measureLag(run, isRequested);
+    if (!isRequested() && isCompareDue(run)) await compareAndMeasureLag(run);
+    await condition(isRequested, PROBE_MS, { summary: 'measures the lag again' });
+  }
+});
+
+function listRemovedPeers({ state }: Run): Peer[] {
+  return state.peers.filter(({ id }) => state.watched.seen.some(({ key }) => key === `peer-changed:${id}:removed`));
+}
+
+/** Someone may have removed a peer for a reason, such as a full disk, so an operator has to send `resume` first. */
+async function addRemovedPeers(run: Run): Promise<void> {
+  const { tracker, proofs, state } = run;
+  const peers = listRemovedPeers(run);
+  if (peers.length === 0) return;
+  const what = `add peer ${peers.map(({ id }) => id).join(', ')} again`;
+  const message =
+    `${what}: peer.changed: Someone removed it, and the writes that it had not shipped are lost. ` +
+    'When you send resume, it is added again, and its tables are compared whole.';
+  await waitForResume(tracker, { message, fix: BEFORE_MARK.fix });
+  await retryOnResume(tracker, { what }, async () => {
+    for (const peer of peers) {
+      peer.state = 'held';
+      delete peer.bandwidthMb;
+      await addPeer(run, peer.id, `add peer ${peer.id} again, disabled`);
+      await enablePeer(run, peer.id);
+      proofs.outdate(peer.tables);
+    }
+  });
+  state.comparedAtMs = 0;
+  await forgetRemovedPeers(run);
+}
+
+function getCompareEveryMs({ plan }: Run): number {
+  return plan.request.standing?.compareEveryMs ?? 0;
+}
+
+function isCompareDue(run: Run): boolean {
+  const isDue = Date.now() >= (run.state.comparedAtMs ?? 0) + getCompareEveryMs(run);
+  return isDue && !run.tracker.isBlockedBy(BEHIND) && !isQuiet(run);
+}
+
+/** A whole compare of terabytes takes days, in which the target may fall behind. */
+async function compareAndMeasureLag(run: Run): Promise<void> {
+  const areAllWhole = isWholeCompareOfAllDue(run);
+  let isOver = false;
+  const measureMeanwhile = async (): Promise<void> => {
+    while (!(await condition(() => isOver, PROBE_MS, { summary: 'measures the lag during the compare' })))
+      await measureLag(run, () => isOver);
+  };
+  const measuring = areAllWhole || listOutdatedTables(run).length > 0 ? measureMeanwhile() : undefined;
+  const comparing = renewProofs(run, { areAllWhole }).finally(() => (isOver = true));
+  // After a cancel both have to end before a new run of the workflow may continue.
+  const failed = (await Promise.allSettled([comparing, measuring])).find((one) => one.status === 'rejected');
+  if (failed) throw failed.reason;
+  run.state.comparedAtMs = Date.now();
+}
+
+/** The probe gives way to an operator's request, which may leave out the very table that stops the queue (HB16). */
+async function measureLag(run: Run, givesWay: () => boolean): Promise<void> {
+  const { tracker, ref, history } = run;
+  const scope = new CancellationScope();
+  let hasEnded = false;
+  const probing = scope
+    .run(async () => {
+      await waitForOtherCommands();
+      const backlog = await retryOnResume(tracker, { what: 'measure the lag' }, () => waitForCatchUp(run, ref.target));
+      tracker.update({ backlog });
+      if (!tracker.isBlockedBy(BEHIND)) return;
+      tracker.unblock(BEHIND);
+      tracker.recordMilestone('wait');
+    })
+    .then(
+      () => undefined,
+      (error: unknown) => ({ error }),
+    )
+    .finally(() => (hasEnded = true));
+  const isOver = (): boolean => hasEnded || givesWay();
+  if (!(await condition(isOver, LATE_MS, { summary: 'shows a target that is behind' }))) {
+    const fix = `find out what stops it: the logs of the region servers of ${ref.source} say what ${ref.target} refuses`;
+    tracker.block({ code: BEHIND, message: `${ref.target} is behind: what was written last has not arrived`, fix });
+    tracker.recordMilestone('wait');
+    // A new run of the workflow keeps the blocker, and measures again.
+    await condition(() => isOver() || history.isLong);
+  }
+  scope.cancel();
+  const failed = await probing;
+  if (failed && !isCancelled(failed.error)) throw failed.error;
+}
+
+function toPlannedWait(run: Run): Omit<PlannedStep, 'step'> {
+  const { target, workflowId } = run.ref;
+  return {
+    cluster: target,
+    summary: `keep ${target} in step: probe rows every ${formatDuration(PROBE_MS)}, a compare every ${formatDuration(getCompareEveryMs(run))}`,
+    command: `temporal-hbase cancel ${toShellWord(workflowId)}`,
+    undo: 'the target keeps its tables',
+    doneWhen: 'a person cancels it',
+  };
+}

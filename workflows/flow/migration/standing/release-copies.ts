@@ -1,0 +1,25 @@
+import type { NoteKind } from '../../../contract/notes.ts';
+import type { Side } from '../../../contract/run.ts';
+import { step } from '../../step-proxies.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import type { Run } from '../run.ts';
+
+export const RELEASING = 'remove what only the copies needed';
+
+/**
+ * The target keeps retaining its delete markers. After each outage several queues are shipped side by side, and a delete may
+ * arrive before the older put (H14).
+ */
+const ONLY_FOR_COPIES = [
+  ['source', 'snapshot'],
+  ['source', 'staging'],
+  ['target', 'staging'],
+  ['target', 'imported-snapshot'],
+] as const satisfies readonly [Side, NoteKind][];
+
+export const releaseCopies: Phase = definePhase({ name: 'release-copies', what: RELEASING }, removeSnapshotsAndStaging);
+
+export async function removeSnapshotsAndStaging({ ref }: Run): Promise<void> {
+  for (const [side, kind] of ONLY_FOR_COPIES)
+    await step('settleNotes', { run: ref, side, kind, outcome: 'completed' }, { summary: `${RELEASING}: ${kind}` });
+}

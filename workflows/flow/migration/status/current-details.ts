@@ -1,0 +1,109 @@
+import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
+import type { Blocker } from '../../../contract/findings.ts';
+import { andMore, lastNotice, plural, seconds, shortTime, toDetails } from '../../details.ts';
+import { formatBytes, toIso } from '../../../contract/quantities.ts';
+import { toMarkdownCode, toMarkdownText } from '../../../contract/markdown.ts';
+
+const MOST_TABLES = 12;
+const MOST_BLOCKERS = 6;
+
+/** What the Web UI shows on top of a migration, the most important first. */
+export function toCurrentDetails(status: MigrationStatus): string {
+  const parts = [headline, failure, approval, blockers, cutover, backlog, tableList, residues, lastNotice];
+  return toDetails(parts.map((part) => part(status)));
+}
+
+function headline({ phase, since, asOf, source, target, runId, paused }: MigrationStatus): string {
+  const words = phase.replaceAll('-', ' ');
+  const run = runId === undefined ? '' : ` · run \`${runId}\``;
+  const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
+  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${run} · as of ${shortTime(asOf)}`;
+}
+
+function failure({ failure: cause }: MigrationStatus): string {
+  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${toMarkdownText(cause.message, 300)}`;
+}
+
+function blockers({ blockers: all }: MigrationStatus): string {
+  if (all.length === 0) return '';
+  const lines = all.slice(0, MOST_BLOCKERS).map(blockerLine);
+  return ['**Waiting for**', '', ...lines, ...andMore(all.length - MOST_BLOCKERS)].join('\n');
+}
+
+function blockerLine({ code, table, message, since, fix }: Blocker): string {
+  const about = table === undefined ? '' : ` of ${toMarkdownCode(table)}`;
+  const cure = fix === undefined ? '' : ` → ${toMarkdownText(fix, 120)}`;
+  return `- **${code}**${about} since ${shortTime(since)}: ${toMarkdownText(message, 160)}${cure}`;
+}
+
+/**
+ * The JSON is the same for the signal and the update, so that it can be pasted into either box. Written with spaces:
+ * the page breaks lines only at them, and cuts what is too long.
+ */
+function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationStatus): string {
+  if (!canCutOver || evidenceDigest === undefined) return '';
+  const until = approvalExpiresAt === undefined ? '' : ` (until ${shortTime(approvalExpiresAt)})`;
+  const body = `{"by": "your name", "digest": ${JSON.stringify(evidenceDigest)}}`;
+  return `**To approve**${until}, send the update or signal \`approveCutover\` with:\n\n\`${body}\``;
+}
+
+function cutover({ cutovers }: MigrationStatus): string {
+  const last = cutovers.at(-1);
+  if (last === undefined) return '';
+  const steps = last.steps.map(({ name, durationMs, outcome }) => {
+    const time = durationMs === undefined ? '…' : ` ${seconds(durationMs)}`;
+    return `${name}${time}${outcome === 'failed' ? ' **failed**' : ''}`;
+  });
+  const pause = last.writePauseMs === undefined ? '' : ` · writes paused ${seconds(last.writePauseMs)}`;
+  const why = last.failure === undefined ? '' : `\n\n${toMarkdownText(last.failure.message, 200)}`;
+  return `**Cutover ${last.epoch}** ${last.outcome ?? 'running'}${pause}\n\n${steps.join(' · ')}${why}`;
+}
+
+/** Nothing replicates any more once a run has ended. */
+function backlog({ backlog: last, phase }: MigrationStatus): string {
+  if (last === undefined || phase === 'done' || phase === 'cancelled' || phase === 'failed') return '';
+  const lag = last.probeLagMs === undefined ? '' : `, lag ${seconds(last.probeLagMs)}`;
+  return `**Replication** ${plural(last.wals, 'WAL')}, ${formatBytes(last.bytes)}${lag}, at ${shortTime(last.asOf)}`;
+}
+
+function tableList({ tables }: MigrationStatus): string {
+  if (tables.length === 0) return '';
+  const counts = new Map<string, number>();
+  for (const { phase } of tables) counts.set(phase, (counts.get(phase) ?? 0) + 1);
+  const summary = [...counts].map(([phase, count]) => `${count} ${phase}`).join(', ');
+  const urgent = [...tables].sort((a, b) => urgency(b) - urgency(a));
+  const lines = urgent.slice(0, MOST_TABLES).map(tableLine);
+  return [
+    `**${plural(tables.length, 'table')}**: ${summary}`,
+    '',
+    ...lines,
+    ...andMore(tables.length - MOST_TABLES),
+  ].join('\n');
+}
+
+function tableLine({ table, phase, sizeBytes, verification, failure: cause, leftOutBy }: TableStatus): string {
+  const proof =
+    verification === undefined
+      ? ''
+      : `, ${verification.cells} cells ${verification.result} for writes up to ${shortTime(toIso(verification.provenUntilMs))}`;
+  const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
+  const left = leftOutBy === undefined ? '' : `, left out by ${toMarkdownText(leftOutBy)}`;
+  return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${proof}${why}${left}`;
+}
+
+function urgency({ phase, leftOutBy }: TableStatus): number {
+  if (leftOutBy !== undefined) return 0;
+  if (phase === 'quarantined' || phase === 'mismatch') return 2;
+  return phase === 'waiting' || phase === 'verified' || phase === 'cut-over' ? 0 : 1;
+}
+
+function residues({ residues: all }: MigrationStatus): string {
+  if (all.length === 0) return '';
+  const lines = all
+    .slice(0, 3)
+    .map(
+      ({ cluster, what, command }) =>
+        `- ${toMarkdownText(cluster)}: ${toMarkdownText(what, 80)}, remove by ${toMarkdownCode(command, 100)}`,
+    );
+  return ['**Left on purpose**', '', ...lines, ...andMore(all.length - 3)].join('\n');
+}

@@ -1,0 +1,39 @@
+import { upsertMemo } from '@temporalio/workflow';
+import { LAST_KNOWN, type LastKnown } from '../../../contract/migration/last-known.ts';
+import type { MigrationStatus } from '../../../contract/migration/status.ts';
+import { waveTables } from './readiness.ts';
+
+const MOST_BLOCKERS = 5;
+const MOST_CHARACTERS = 160;
+const COPIED: ReadonlySet<string> = new Set(['restored', 'verified', 'cut-over']);
+
+/** Writes the short status into the memo, which `status` and `list` read when no worker answers. */
+export function writeLastKnown(status: MigrationStatus): void {
+  upsertMemo({ [LAST_KNOWN]: toLastKnown(status) });
+}
+
+export function toLastKnown(status: MigrationStatus): LastKnown {
+  const { phase, since, asOf, runId, source, target, paused, blockers, cutovers } = status;
+  const wave = waveTables(status);
+  const attempt = cutovers.at(-1);
+  return {
+    formatVersion: 1,
+    flow: 2,
+    phase,
+    since,
+    asOf,
+    runId,
+    source,
+    target,
+    paused,
+    waitsFor: blockers.slice(0, MOST_BLOCKERS).map(({ code, table, since: from, message }) => ({
+      code,
+      table,
+      since: from,
+      message: message.length <= MOST_CHARACTERS ? message : `${message.slice(0, MOST_CHARACTERS - 1)}…`,
+    })),
+    ...(blockers.length > MOST_BLOCKERS && { more: blockers.length - MOST_BLOCKERS }),
+    tables: { total: wave.length, done: wave.filter((row) => COPIED.has(row.phase)).length },
+    fencedUntil: attempt?.outcome === undefined ? attempt?.guardedUntil : undefined,
+  };
+}

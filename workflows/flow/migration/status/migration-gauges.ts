@@ -1,0 +1,76 @@
+import { type LabelsOf, METRICS } from '../../../contract/metrics.ts';
+import type { CutoverAttempt, MigrationStatus } from '../../../contract/migration/status.ts';
+import { recordMetric } from '../../metrics.ts';
+import { waveTables } from './readiness.ts';
+
+type Migration = LabelsOf<typeof METRICS.statusAt>;
+
+const OUTCOMES = ['cut-over', 'unfenced', 'under-way'] as const;
+
+/** Shows the status of one migration as metrics of the worker that has it. */
+export interface MigrationGauges {
+  take(status: MigrationStatus): void;
+}
+
+/** A gauge cannot be removed, so a phase or a blocker that is over is reported as 0. */
+export function createMigrationGauges(): MigrationGauges {
+  const phases = new Set<string>();
+  const tablePhases = new Set<string>();
+  const kinds = new Set<string>();
+  return {
+    take: (status) => {
+      const { source, target, workflowId: migration } = status;
+      const labels = { source, target, migration };
+      for (const [phase, count] of countUp(phases, [status.phase])) {
+        recordMetric(METRICS.phase, count, { ...labels, phase });
+      }
+      const nowIn = waveTables(status).map(({ phase }) => phase);
+      for (const [phase, count] of countUp(tablePhases, nowIn)) {
+        recordMetric(METRICS.tables, count, { ...labels, phase });
+      }
+      recordBlockers(status, { labels, kinds });
+      recordAttempts(status.cutovers, labels);
+      recordRows(status, labels);
+      recordMetric(METRICS.statusAt, toSeconds(status.asOf), labels);
+    },
+  };
+}
+
+function recordBlockers(
+  { blockers }: MigrationStatus,
+  { labels, kinds }: { labels: Migration; kinds: Set<string> },
+): void {
+  const codes = blockers.map(({ code }) => code);
+  for (const [kind, count] of countUp(kinds, codes)) {
+    recordMetric(METRICS.blockers, count, { ...labels, kind });
+    const sinces = blockers.filter(({ code }) => code === kind).map(({ since }) => toSeconds(since));
+    recordMetric(METRICS.blockedSince, count === 0 ? 0 : Math.min(...sinces), { ...labels, kind });
+  }
+}
+
+function recordAttempts(cutovers: readonly CutoverAttempt[], labels: Migration): void {
+  for (const outcome of OUTCOMES) {
+    const count = cutovers.filter((attempt) => (attempt.outcome ?? 'under-way') === outcome).length;
+    recordMetric(METRICS.attempts, count, { ...labels, outcome });
+  }
+}
+
+function recordRows(status: MigrationStatus, labels: Migration): void {
+  const verdicts = waveTables(status).flatMap(({ verification }) => verification ?? []);
+  recordMetric(METRICS.comparedRows, sum(verdicts.map(({ rowsSource }) => rowsSource)), labels);
+  recordMetric(METRICS.differentRows, sum(verdicts.map(({ differentRows }) => differentRows)), labels);
+}
+
+/** Adds the names of `now` to `seen`, and counts how often each name of `seen` is in `now`. */
+function countUp(seen: Set<string>, now: readonly string[]): [name: string, count: number][] {
+  for (const name of now) seen.add(name);
+  return [...seen].map((name) => [name, now.filter((one) => one === name).length]);
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, one) => total + one, 0);
+}
+
+function toSeconds(iso: string): number {
+  return Date.parse(iso) / 1_000;
+}

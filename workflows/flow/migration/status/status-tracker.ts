@@ -1,0 +1,115 @@
+import type { Blocker } from '../../../contract/findings.ts';
+import type {
+  CutoverAttempt,
+  MigrationPhase,
+  MigrationReport,
+  MigrationStatus,
+  TableStatus,
+} from '../../../contract/migration/status.ts';
+import { formatDuration } from '../../../contract/quantities.ts';
+import { LiveStatus, toFirstStatus } from '../../live-status.ts';
+import { logLine } from '../../log-line.ts';
+
+/** Work that has failed, and waits until it may be tried again. */
+export interface BlockedWork {
+  readonly table?: string | undefined;
+  readonly message: string;
+  readonly fix: string;
+}
+
+/**
+ * The places at which the memo is written. A memo is a command in the history, so a milestone never depends on what the status
+ * shows, and a new one needs `patched()`. `wait`: work begins or ends to wait for an operator. `watch`: the watch has answered.
+ */
+export type Milestone = 'start' | 'phase' | 'wait' | 'message' | 'watch' | 'gate' | 'fence' | 'mark';
+
+interface Audience {
+  /** Called after each change. It must give no command. */
+  publish: (status: MigrationStatus) => void;
+  /** Absent in a dry run. */
+  writeMemo?: (status: MigrationStatus, milestone: Milestone) => void;
+}
+
+/** Keeps the status of one migration or replication. */
+export class MigrationStatusTracker extends LiveStatus<MigrationStatus> {
+  /** The blocker `held` of a table, or of the whole run, shows the newest of these. */
+  readonly #blockedWork = new Set<BlockedWork>();
+  readonly #writeMemo: Audience['writeMemo'];
+
+  constructor(
+    first: Pick<MigrationStatus, 'workflowId' | 'source' | 'target'> & Partial<MigrationStatus>,
+    { publish, writeMemo }: Audience,
+  ) {
+    super({ ...toFirstStatus(), paused: false, canCutOver: false, blockers: [], cutovers: [], ...first }, publish);
+    this.#writeMemo = writeMemo;
+  }
+
+  recordMilestone(milestone: Milestone): void {
+    this.#writeMemo?.(this.status, milestone);
+  }
+
+  override enter(phase: MigrationPhase): void {
+    if (phase === this.status.phase) return;
+    super.enter(phase);
+    this.recordMilestone('phase');
+  }
+
+  /** A compare or the watch may answer about a table after an operator has left it out. No message could lift that blocker. */
+  override block(blocker: Omit<Blocker, 'since'>): void {
+    const isLeftOut = blocker.table !== undefined && this.getTable(blocker.table)?.leftOutBy !== undefined;
+    if (!isLeftOut || blocker.code === 'held') super.block(blocker);
+  }
+
+  getTable(table: string): TableStatus | undefined {
+    return this.status.tables.find((row) => row.table === table);
+  }
+
+  addBlockedWork(work: BlockedWork, replaced?: BlockedWork): void {
+    if (replaced) this.#blockedWork.delete(replaced);
+    this.#blockedWork.add(work);
+    this.block({ code: 'held', ...work });
+    this.recordMilestone('wait');
+  }
+
+  removeBlockedWork(work: BlockedWork): void {
+    if (!this.#blockedWork.delete(work)) return;
+    const other = [...this.#blockedWork].findLast(({ table }) => table === work.table);
+    if (other === undefined) this.unblock('held', work.table);
+    // After a `resume` the blocker is gone, and the other work continues too.
+    else if (this.isBlockedAt('held', work.table)) this.block({ code: 'held', ...other });
+    this.recordMilestone('wait');
+  }
+
+  /** Adds or changes the attempt with this number. */
+  setCutover(epoch: number, change: Partial<CutoverAttempt>): void {
+    const log = (line: string): void => logLine(this.status, `cutover ${epoch}: ${line}`);
+    if (change.approvedBy !== undefined) log(`approved by ${change.approvedBy}`);
+    if (change.guardedUntil !== undefined) log('the source is being fenced');
+    if (change.outcome !== undefined) log(change.outcome);
+    if (change.writePauseMs !== undefined) log(`paused ${formatDuration(change.writePauseMs)}`);
+    const known = this.getCutover(epoch) ?? { epoch, approvedBy: '', steps: [] };
+    const others = this.status.cutovers.filter((attempt) => attempt.epoch !== epoch);
+    this.update({ cutovers: [...others, { ...known, ...change }] });
+  }
+
+  /** Removes the write pause of an attempt that turned out to have fenced nothing. */
+  forgetPause(epoch: number): void {
+    const cutovers = this.status.cutovers.map((attempt) => {
+      const { pausedAt: _pausedAt, guardedUntil: _guardedUntil, ...withoutPause } = attempt;
+      return attempt.epoch === epoch ? withoutPause : attempt;
+    });
+    this.update({ cutovers });
+  }
+
+  getCutover(epoch: number): CutoverAttempt | undefined {
+    return this.status.cutovers.find((attempt) => attempt.epoch === epoch);
+  }
+
+  toReport(): MigrationReport {
+    const verifiedCells = this.status.tables
+      .filter((row) => row.leftOutBy === undefined && row.verification?.result === 'equal')
+      .reduce((sum, row) => sum + (row.verification?.cells ?? 0), 0);
+    const writePauseMs = this.status.cutovers.flatMap((attempt) => attempt.writePauseMs ?? []);
+    return { ...this.status, verifiedCells, writePauseMs };
+  }
+}

@@ -1,0 +1,136 @@
+import { condition } from '@temporalio/workflow';
+import { NO_ACCESS_OR_RIGHT as holdsOn } from '../../../contract/failures.ts';
+import type { RenewedProofs, RenewProofsInput } from '../../../contract/migration/proof-window.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { forEachBounded } from '../../bounded.ts';
+import { step } from '../../step-proxies.ts';
+import { isStopped, toCause } from '../../workflow-failure.ts';
+import { mayStartWork } from '../monitor/quiet-hours.ts';
+import { checkClustersNow, forgetUnloggedWrites } from '../monitor/watch.ts';
+import { getPeerIdOf } from '../peers/peers.ts';
+import { getPlannedTable, type Run } from '../run.ts';
+import { provenTables } from '../status/readiness.ts';
+import { openNextWindow, releaseComparedWals } from './proof-windows.ts';
+import { STANDING_WHOLE_EVERY_MS } from './proofs.ts';
+import { blockAsUnproven, extendProofs, recordVerdict } from './verdicts.ts';
+import { PARALLEL_COMPARES, verifyTable } from './verify-tables.ts';
+
+const HOUR_MS = 3_600_000;
+/** The most compares of whole tables during one wait for an approval. */
+const MOST_COMPARES = 1_000;
+/** The rest after a whole compare of all tables lasts this many times as long as that compare. */
+const REST_FACTOR = 3;
+
+/**
+ * An old proof makes both clusters retain many WALs, and an approval wait until these are read. So proofs are renewed every
+ * hour, and at least 24 times before an approval expires.
+ */
+function getPeriodMs({ plan }: Run): number {
+  return Math.ceil(Math.min(HOUR_MS, plan.request.cutover.approvalExpiresMs / 24));
+}
+
+export function getMsUntilRenewal(run: Run): number {
+  return Math.max(1, run.proofs.renewedAtMs + getPeriodMs(run) - Date.now());
+}
+
+/** Waits while no cutover is possible, which may take weeks, and renews the proofs of the tables that are equal meanwhile. */
+export async function waitAndRenew(run: Run, isOver: () => boolean): Promise<void> {
+  while (!isOver()) {
+    run.history.stopIfLong();
+    if (!(await condition(isOver, getMsUntilRenewal(run), { summary: 'renews the proofs' }))) await renewProofs(run);
+  }
+}
+
+export function isWholeCompareOfAllDue(run: Run): boolean {
+  return mayStartWork(run) && run.proofs.isWholeCompareDue;
+}
+
+export function isAnyWholeCompareDue(run: Run): boolean {
+  return isWholeCompareOfAllDue(run) || (mayStartWork(run) && listOutdatedTables(run).length > 0);
+}
+
+export function listOutdatedTables({ tracker, proofs }: Run): TableName[] {
+  return provenTables(tracker.status).filter((table) => proofs.isOutdated(table));
+}
+
+/**
+ * Proves the time since the last proof, by the rows that the WALs touch. An outdated table is compared whole instead. With
+ * `areAllWhole` every table is, which proves or finds the writes without WAL that the watch has counted so far (H19).
+ */
+export async function renewProofs(run: Run, { areAllWhole = false } = {}): Promise<void> {
+  if (!areAllWhole) return compareSinceProofs(run, { areAllWhole });
+  const { plan, proofs } = run;
+  const startedMs = Date.now();
+  await checkClustersNow(run);
+  await compareSinceProofs(run, { areAllWhole });
+  await forgetUnloggedWrites(run);
+  // A client may never stop writing without WAL, so whole compares have to rest.
+  const spreadMs = (plan.request.cutover.approvalExpiresMs * plan.tables.length) / MOST_COMPARES;
+  const leastMs = plan.request.standing ? STANDING_WHOLE_EVERY_MS : getPeriodMs(run);
+  proofs.restFromWholeComparesUntil(Date.now() + Math.max(REST_FACTOR * (Date.now() - startedMs), spreadMs, leastMs));
+}
+
+async function compareSinceProofs(run: Run, { areAllWhole }: { areAllWhole: boolean }): Promise<void> {
+  const { tracker, proofs } = run;
+  if (areAllWhole) proofs.beginWholeCompare();
+  const tables = provenTables(tracker.status);
+  const whole = tables.filter((table) => areAllWhole || proofs.isOutdated(table));
+  const byWals = tables.filter((table) => !whole.includes(table));
+  try {
+    const window = await openNextWindow(run);
+    // During a pause the outdated tables wait, and the WALs of the others can still be released.
+    if (areAllWhole || !tracker.status.paused) await compareWholeAgain(run, whole);
+    const renewed = byWals.length === 0 ? undefined : await compareTouchedRows(run, window, byWals);
+    proofs.recordRenewal(renewed && { walBytes: renewed.walBytes, lookMs: renewed.lookMs, rates: renewed.rates });
+    await releaseComparedWals(run);
+  } catch (error) {
+    if (isStopped(error)) {
+      if (areAllWhole) proofs.outdateAll();
+      throw error;
+    }
+    proofs.recordRenewal();
+    const cause = toCause(error);
+    // Over the years a replication loses a WAL now and then, and no operator is waiting for it.
+    if (tracker.status.standing && cause.code === 'verify.unreadable') {
+      proofs.outdate(byWals);
+      tracker.notice(`${cause.message} So ${byWals.length} tables are compared whole at the next compare.`);
+    } else blockAsUnproven(tracker, tables, cause);
+  }
+}
+
+async function compareWholeAgain(run: Run, tables: readonly TableName[]): Promise<void> {
+  await forEachBounded(tables, PARALLEL_COMPARES, async (table) => {
+    // The table has to stay outdated if this compare is interrupted, since its older WALs may be released from now on.
+    run.proofs.outdate([table]);
+    if (await verifyTable(run, getPlannedTable(run, table))) run.proofs.confirm(table);
+  });
+}
+
+/** One step compares all these tables, so that each WAL is read once. */
+async function compareTouchedRows(
+  run: Run,
+  window: RenewProofsInput['window'],
+  names: readonly TableName[],
+): Promise<RenewedProofs> {
+  const { ref, tracker, proofs } = run;
+  const tables = names.map((table) => {
+    const { provenUntilMs: sinceMs = 0, proof } = tracker.getTable(table)?.verification ?? {};
+    return { table, sinceMs, proof, peerId: getPeerIdOf(run, table) };
+  });
+  const summary = `compare the rows of ${tables.length} tables touched since the last proof`;
+  const renewed = await step('renewProofs', { run: ref, window, tables }, { summary, holdsOn });
+  extendProofs(tracker, renewed);
+  proofs.advance(renewed.equal.flatMap((group) => group.tables));
+  for (const verdict of renewed.different) recordVerdict(tracker, verdict);
+  const replaced: TableName[] = [];
+  for (const { table, code, message } of renewed.failures) {
+    if (code !== 'verify.outdated') blockAsUnproven(tracker, [table], { code, message });
+    else {
+      tracker.notice(`${message} The table is compared whole again.`);
+      replaced.push(table);
+    }
+  }
+  proofs.outdate(replaced);
+  await compareWholeAgain(run, replaced);
+  return renewed;
+}

@@ -1,0 +1,59 @@
+import { chooseCompareMethod, shareMappers } from '../../../contract/comparing/compare-tables.ts';
+import { NO_ACCESS_OR_RIGHT as holdsOn } from '../../../contract/failures.ts';
+import type { PlannedTable } from '../../../contract/migration/plan.ts';
+import type { VerificationVerdict } from '../../../contract/migration/status.ts';
+import { forEachBounded } from '../../bounded.ts';
+import { step } from '../../step-proxies.ts';
+import { isStopped, toCause } from '../../workflow-failure.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import { runOutsideQuietHours } from '../monitor/quiet-hours.ts';
+import { getPeerIdOf } from '../peers/peers.ts';
+import { getWave, type Run, waitWhilePaused } from '../run.ts';
+import { openFirstWindow } from './proof-windows.ts';
+import { blockAsUnproven, recordVerdict } from './verdicts.ts';
+
+export const PARALLEL_COMPARES = 4;
+
+/** Compares every table whole, while clients write. A table that differs blocks the cutover until an operator acts. */
+export const verifyTables: Phase = definePhase({ name: 'verify', what: 'compare the tables' }, async (run) => {
+  const { tracker } = run;
+  await waitWhilePaused(run);
+  tracker.enter('verifying');
+  await openFirstWindow(run);
+  const withoutVerdict = getWave(run).filter(({ table }) => tracker.getTable(table)?.verification === undefined);
+  await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) => verifyTable(run, table));
+  run.proofs.recordRenewal();
+});
+
+/** @returns false if the table could not be compared, which blocks it. */
+export async function verifyTable(run: Run, table: PlannedTable, { repair = false } = {}): Promise<boolean> {
+  // The next proof needs every WAL from before this compare begins to read.
+  run.proofs.advance([table.table]);
+  try {
+    recordVerdict(run.tracker, await runOutsideQuietHours(run, () => compareWhole(run, table, repair)));
+    return true;
+  } catch (error) {
+    if (isStopped(error)) throw error;
+    blockAsUnproven(run.tracker, [table.table], toCause(error));
+    return false;
+  }
+}
+
+function compareWhole(run: Run, table: PlannedTable, repair: boolean): Promise<VerificationVerdict> {
+  const { plan, ref, requests } = run;
+  const { verify } = plan.request;
+  const { level, showKeys } = verify;
+  const method = chooseCompareMethod(verify, table);
+  const mappers = shareMappers(requests.copyLimits.compareMappers ?? verify.mappers, {
+    tables: plan.tables.map((one) => ({ method: chooseCompareMethod(verify, one) })),
+    atOnce: PARALLEL_COMPARES,
+  });
+  const peerId = getPeerIdOf(run, table.table);
+  return run.history.protect(() =>
+    step(
+      'compareTable',
+      { run: ref, table, level, method, mappers, peerId, showKeys, ...(repair && { repair }) },
+      { summary: `compare all of ${table.table}${repair ? ', and repair rows that differ' : ''}`, holdsOn },
+    ),
+  );
+}

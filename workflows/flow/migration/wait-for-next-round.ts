@@ -1,0 +1,49 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import type { HeldStepBoard, NextRound } from '../held-steps.ts';
+import { step } from '../step-proxies.ts';
+import { isCancelled } from '../workflow-failure.ts';
+import { waitForOtherCommands } from './background-tasks.ts';
+
+/** A probe is cheap and leaves no event, so it looks more often than a whole step is tried. */
+const MOST_PROBE_PAUSE_MS = 5 * 60_000;
+
+/**
+ * Pauses after a round of attempts that failed, until the cluster no longer fails in the same way, or an operator sends
+ * `resume`. Each round adds its input to the history, but the attempts of the probe add nothing.
+ */
+export async function waitForNextRound({ cause, waitMs, mostMs, isLifted }: NextRound): Promise<void> {
+  if (await condition(isLifted, waitMs, { summary: 'tries a step again' })) return;
+  const { cluster } = cause.details;
+  if (cluster === undefined) return;
+  const input = { cluster, code: cause.code, againMs: Math.min(mostMs, MOST_PROBE_PAUSE_MS) };
+  const scope = new CancellationScope();
+  try {
+    await scope.run(async () => {
+      await waitForOtherCommands();
+      await Promise.race([step('waitForCluster', input, { summary: `until ${cluster} answers` }), condition(isLifted)]);
+    });
+  } catch (error) {
+    // After any other failure of the probe, the next round shows what is wrong.
+    if (isCancelled(error)) throw error;
+  } finally {
+    scope.cancel();
+  }
+}
+
+/** The board of a table's child workflow. Temporal limits the signals of a run, so the parent hears of each cause once. */
+export function withFewSignals(board: HeldStepBoard): HeldStepBoard {
+  let reported: string | undefined;
+  return {
+    show(held) {
+      const key = `${held.summary} ${held.cause?.code}`;
+      if (key !== reported || board.isLifted(held)) board.show(held);
+      reported = key;
+    },
+    clear(held) {
+      reported = undefined;
+      board.clear(held);
+    },
+    isLifted: (held) => board.isLifted(held),
+    waitForNextRound,
+  };
+}

@@ -1,0 +1,22 @@
+import { ActivityFailure, type ActivityOptions, TimeoutFailure } from '@temporalio/workflow';
+
+/** The task queue of the steps between the fence and the end of the write pause. It has slots that no copy can take. */
+let urgentTaskQueue: string | undefined;
+
+/** After this time the step goes to the workflow's own task queue, in case no worker is allowed to poll the urgent one. */
+const NOT_POLLED_AFTER = '10 seconds';
+
+export function setUrgentTaskQueue(taskQueue: string | undefined): void {
+  urgentTaskQueue = taskQueue;
+}
+
+/** Runs the activity on the urgent task queue while one is set, and otherwise on the workflow's own. */
+export function runOnUrgentQueue<T>(run: (options?: ActivityOptions) => Promise<T>): Promise<T> {
+  if (urgentTaskQueue === undefined) return run();
+  return run({ taskQueue: urgentTaskQueue, scheduleToStartTimeout: NOT_POLLED_AFTER }).catch((error: unknown) => {
+    const cause = error instanceof ActivityFailure ? error.cause : undefined;
+    if (!(cause instanceof TimeoutFailure && cause.timeoutType === 'SCHEDULE_TO_START')) throw error;
+    urgentTaskQueue = undefined;
+    return run();
+  });
+}

@@ -1,0 +1,174 @@
+import { CancellationScope, defineQuery, setCurrentDetails, setHandler, workflowInfo } from '@temporalio/workflow';
+import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+import type { MigrationPlan, PlanMigrationInput } from '../../contract/migration/plan.ts';
+import { type AskedAlerts, withAlarms } from './alarms.ts';
+import { toCurrentDetails } from '../../flow/migration/status/current-details.ts';
+import { setHeldStepBoard } from '../../flow/held-steps.ts';
+import { createHeldStepBoard, untilHealedOrRefused, untilUndone } from './until-resumed.ts';
+import { wasReset } from './forgotten-copies.ts';
+import { Inbox } from './inbox.ts';
+import { createLastKnownMemo } from './last-known.ts';
+import type { Approval, MessageName } from '../../contract/migration/messages.ts';
+import type { MigrationStatus } from '../../contract/migration/status.ts';
+import { refuseUnclearNotAfter } from './message-bodies.ts';
+import { MESSAGE_RULES } from './message-rules.ts';
+import { STATUS_QUERY } from '../../contract/workflow-types.ts';
+import { takeMessage } from '../../flow/take-message.ts';
+import { createMigrationGauges } from '../../flow/migration/status/migration-gauges.ts';
+import { createRun, type Run } from './run.ts';
+import { fromCarried } from './carry-run.ts';
+import { LiveMigration } from './live-migration.ts';
+import { toName } from '../../flow/live-status.ts';
+import { step } from '../../flow/step-proxies.ts';
+import { untilStopped } from './stop-work.ts';
+import { toEnding } from './undo.ts';
+import { toCause } from '../../flow/workflow-failure.ts';
+import { toShownStatus } from './shown-status.ts';
+
+/** What `migrateTables` and `replicateTables` differ in. */
+export interface Recipe<R> {
+  isStanding?: true;
+  /** What the run before this one handed over. */
+  carried?: CarriedRun | undefined;
+  /** Does everything from the plan on. `work` holds what may be stopped. */
+  follow(run: Run, work: CancellationScope): Promise<R>;
+}
+
+/**
+ * Plans, follows the recipe, and meanwhile shows the status, takes messages and sends alerts.
+ *
+ * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
+ */
+export async function attendRun<R>(input: unknown, recipe: Recipe<R>): Promise<R> {
+  const { carried, isStanding } = recipe;
+  const start = carried?.status ?? {
+    workflowId: workflowInfo().workflowId,
+    ...toClusterNames(input),
+    ...(isStanding ? { standing: isStanding } : {}),
+  };
+  const memo = createLastKnownMemo();
+  const gauges = createMigrationGauges();
+  let approval: Approval | undefined;
+  const live = new LiveMigration(start, (status) => {
+    showDetails(status, approval);
+    memo.take(status);
+    gauges.take(status);
+  });
+  setHeldStepBoard(createHeldStepBoard(live));
+  const inbox = new Inbox(live, (changed) => {
+    approval = changed;
+    showDetails(live.status, approval);
+  });
+  inbox.wasReset = carried === undefined && wasReset();
+  const outside = CancellationScope.current();
+  return CancellationScope.nonCancellable(async () => {
+    const work = new CancellationScope();
+    inbox.stopWork = () => work.cancel();
+    // Only now: messages that came before the first task are handled inside, and a cancel among them stops this work.
+    listen(inbox);
+    // Cancel of the Web UI is our cancel: refused past the mark, where work goes on in this shielded scope.
+    outside.cancelRequested.catch(() => inbox.cancelFromOutside());
+    return withAlarms(live, async (ask) => {
+      const run =
+        carried === undefined ? await begin(input, { inbox, work, isStanding, ask }) : fromCarried(carried, inbox);
+      ask(run.plan.request.alerts);
+      return recipe.follow(run, work);
+    });
+  });
+}
+
+async function begin(input: unknown, { inbox, work, isStanding, ask }: Beginning): Promise<Run> {
+  ask(toAlertTargets(input));
+  const asked = { request: input, ...(isStanding ? { isStanding } : {}) };
+  const planning = untilStopped(
+    inbox,
+    work.run(() => planOrFind(asked, inbox)),
+  );
+  const plan = await planning.catch((error: unknown) => findBegun(asked, { inbox, error }));
+  return createRun(plan, inbox);
+}
+
+/** After a reset, days of copying are at stake: the run ends only if the request is wrong, else it waits. */
+function planOrFind(asked: PlanQuestion, { live }: Inbox): Promise<MigrationPlan> {
+  return wasReset() ? untilHealedOrRefused(live, PLANNING, () => planRun(asked)) : planRun(asked);
+}
+
+const PLANNING = 'check both clusters, and choose every name';
+
+function planRun(asked: PlanQuestion, { summary = PLANNING, ...options }: PlanOptions = {}): Promise<MigrationPlan> {
+  const { workflowId, firstExecutionRunId: firstRunId } = workflowInfo();
+  return step('planMigration', { ...asked, workflowId, firstRunId, ...options }, { summary });
+}
+
+/**
+ * A run that fails before its plan has written nothing, so it just ends. But a run that was reset to that point, and
+ * then cancelled, must undo what it made before the reset.
+ */
+async function findBegun(
+  asked: PlanQuestion,
+  { inbox, error }: { inbox: Inbox; error: unknown },
+): Promise<MigrationPlan> {
+  const finding = new CancellationScope();
+  inbox.stopUndo = () => finding.cancel();
+  const summary = 'find what the run had made before it was reset';
+  const find = (): Promise<MigrationPlan | undefined> =>
+    planRun(asked, { onlyBegun: true, summary }).catch((none: unknown) => {
+      if (toCause(none).code === 'run.unknown') return undefined;
+      throw none;
+    });
+  const mustUndo = inbox.cancel !== undefined && wasReset();
+  const begun = mustUndo ? await finding.run(() => untilUndone(inbox.live, summary, find)) : undefined;
+  inbox.stopUndo = undefined;
+  if (begun === undefined) throw toEnding(inbox, error);
+  return begun;
+}
+
+/** Names from the unchecked input, for the first status. The plan replaces them with checked ones. */
+function toClusterNames(input: unknown): { source: string; target: string } {
+  const { source, target } = (input ?? {}) as { source?: unknown; target?: unknown };
+  return { source: toName(source), target: toName(target) };
+}
+
+/** Alert targets from the unchecked input, so that a run that is stuck before its plan can send alerts. */
+function toAlertTargets(input: unknown): AskedAlerts | undefined {
+  const { alerts } = (input ?? {}) as { alerts?: { to?: unknown } };
+  const to = Array.isArray(alerts?.to) ? alerts.to.filter((name) => typeof name === 'string') : [];
+  return to.length === 0 ? undefined : { to, blockerAfterMs: 600_000 };
+}
+
+interface PlanOptions {
+  onlyBegun?: boolean;
+  summary?: string;
+}
+
+type PlanQuestion = Pick<PlanMigrationInput, 'request' | 'isStanding'>;
+
+interface Beginning {
+  inbox: Inbox;
+  work: CancellationScope;
+  isStanding: true | undefined;
+  ask: (alerts: AskedAlerts | undefined) => void;
+}
+
+function showDetails(status: MigrationStatus, approval: Approval | undefined): void {
+  setCurrentDetails(toCurrentDetails(toShownStatus(status, approval)));
+}
+
+/** Sets every handler, before the workflow's first await. */
+function listen(inbox: Inbox): void {
+  setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => toShownStatus(inbox.live.status, inbox.approval), {
+    description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
+  });
+  for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) listenFor(inbox, name);
+}
+
+function listenFor(inbox: Inbox, name: MessageName): void {
+  const { description, judge } = MESSAGE_RULES[name];
+  takeMessage(name, {
+    description,
+    judge: (body) => judge(inbox, body),
+    refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
+    notice: (message) => inbox.live.notice(message),
+    getCode: () => (inbox.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),
+  });
+}

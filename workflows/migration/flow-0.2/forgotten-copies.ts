@@ -1,0 +1,58 @@
+import { getExternalWorkflowHandle, sleep, workflowInfo } from '@temporalio/workflow';
+import type { TableName } from '../../contract/names.ts';
+import type { Run } from './run.ts';
+import { step } from '../../flow/step-proxies.ts';
+import { failWith } from '../../flow/workflow-failure.ts';
+
+const LOOK_MS = 5_000;
+const LIMIT_MS = 10 * 60_000;
+
+/**
+ * After a reset, copies that were started later are still running, and this run does not know them. They must end
+ * before an undo, or they would create again what it removes.
+ *
+ * @throws ApplicationFailure `run.active` when they do not end.
+ */
+export async function endForgottenCopies({ ref, live }: Run, forgotten: readonly string[]): Promise<void> {
+  if (forgotten.length === 0) return;
+  const names = forgotten.join(', ');
+  const message = `waits for the end of copies that began before a reset: ${names}`;
+  live.block({ code: 'cancelling', message, fix: 'nothing to do: they were cancelled' });
+  // One that has ended meanwhile is not found.
+  for (const id of forgotten)
+    await getExternalWorkflowHandle(id)
+      .cancel()
+      .catch(() => undefined);
+  const startedMs = Date.now();
+  for (let open = forgotten; open.length > 0;) {
+    if (Date.now() - startedMs > LIMIT_MS)
+      throw failWith('run.active', `Workflow ${open.join(', ')} did not end after the cancel.`);
+    await sleep(LOOK_MS);
+    const { copying = [] } = await step(
+      'readMarks',
+      { run: ref, copies: [...open] },
+      { summary: `have they ended: ${names}` },
+    );
+    open = copying;
+  }
+  live.unblock('cancelling');
+}
+
+export function toCopyId(workflowId: string, table: TableName): string {
+  return `${workflowId}/${table}`;
+}
+
+/**
+ * Use the answer only as input of a step: a replay after the reset must give the same commands as the run gave before
+ * it.
+ */
+export function listCopies({ plan, ref }: Run): { copies?: string[] } {
+  if (!wasReset()) return {};
+  return { copies: plan.tables.map(({ table }) => toCopyId(ref.workflowId, table)) };
+}
+
+/** True in a run that a reset has started. A replay of what was before the reset must not depend on it. */
+export function wasReset(): boolean {
+  const { runId, firstExecutionRunId } = workflowInfo();
+  return runId !== firstExecutionRunId;
+}

@@ -1,0 +1,267 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import type { Approval } from '../../contract/migration/messages.ts';
+import { formatDuration, toIso } from '../../contract/quantities.ts';
+import { noteWait } from '../../flow/dry-run.ts';
+import type { PlannedStep } from '../../contract/planned-step.ts';
+import { doAskedWork, hasAskedWork, mayDoAskedWork } from './asked-work.ts';
+import { cutOver } from './cut-over.ts';
+import { untilHealed } from './until-resumed.ts';
+import { hasCutOverBefore } from './marks.ts';
+import { isPaceDue } from './peer-pace.ts';
+import { isQuiet, QUIET } from './quiet-hours.ts';
+import { isProven, waveTables } from './readiness.ts';
+import { getPeriodMs, isWholeDue, listChanged, renewAll, waitShut } from './renewal.ts';
+import type { Run } from './run.ts';
+import { hasLeftOut, liftPeerPace } from './ship.ts';
+import { step } from '../../flow/step-proxies.ts';
+import { ignoreCancellation } from '../../flow/workflow-failure.ts';
+import { endWarming, keepGuardWarm } from './warm-guard.ts';
+import type { Watch } from './watch.ts';
+import { toShellWord } from '../../contract/shell-words.ts';
+
+/**
+ * Evidence → approval → renewed proof → cutover, again and again until a cutover reaches the mark. Every failed attempt
+ * needs a new approval. If no one approves in time, the gate closes and nothing is undone.
+ */
+export async function passGate(run: Run, watch: Watch): Promise<void> {
+  // Left over from a cutover that ended by a bug of ours. Each cutover needs its own approval.
+  run.inbox.approval = undefined;
+  run.peerPace.isLifted = false;
+  try {
+    await untilCutOver(run, watch);
+  } finally {
+    await endWarming(run);
+  }
+}
+
+async function untilCutOver(run: Run, watch: Watch): Promise<void> {
+  const { live, inbox } = run;
+  for (;;) {
+    await untilProven(run, watch);
+    await watch.lookNow();
+    if (!isProven(live.status)) continue;
+    if (live.isBlockedBy(EXPIRED)) {
+      await endWarming(run);
+      await waitShut(run, () => !live.isBlockedBy(EXPIRED) || hasAskedWork(run) || !isProven(live.status));
+      continue;
+    }
+    const sealed = await untilHealed(live, 'seal the evidence', () => sealEvidence(run));
+    const approval = await waitForApproval(run, watch, sealed.digest);
+    if (approval === undefined) tellLapsed(run);
+    else if (await tryCutover(run, { watch, sealed, approval })) return;
+    inbox.approval = undefined;
+    live.update({ approvalExpiresAt: undefined });
+  }
+}
+
+/** Accepted while the proofs were renewed, and then a table differed. */
+function tellLapsed({ live, inbox: { approval } }: Run): void {
+  if (approval === undefined || approval.by === 'automatic') return;
+  live.notice(`the approval by ${approval.by} is no longer valid: a table is not proven equal any more; approve again`);
+}
+
+/** One more renewal, which takes seconds since the proofs were renewed at the gate, then the cutover. */
+async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
+  const { live } = run;
+  // Before the proofs: clients of a run that was reset past its mark write to the target, which then differs for ever.
+  const asked = 'read the marks before the cutover';
+  if (await untilHealed(live, asked, () => hasCutOverBefore(run))) return true;
+  run.peerPace.isLifted = true;
+  if (isPaceDue(run)) await liftPeerPace(run);
+  await proveAgain(run, approved.watch);
+  await endWarming(run);
+  const why = whyLapsed(run, approved);
+  const asking = { whyLapsed: () => whyLapsed(run, approved), proveAgain: () => proveAgain(run, approved.watch) };
+  if (why === undefined && (await cutOver(run, approved.approval, asking)) === 'cut-over') return true;
+  run.peerPace.isLifted = false;
+  if (why !== undefined)
+    live.notice(`the approval by ${approved.approval.by} is no longer valid: ${why}; approve again`);
+  return false;
+}
+
+/** Whatever was said or seen since the approval, and speaks against the cutover that was approved. */
+function whyLapsed(run: Run, { sealed, approval }: ApprovedWave): string | undefined {
+  const { live, inbox } = run;
+  const { paused, blockers, tables } = live.status;
+  if (inbox.approval !== approval || paused) {
+    const said = blockers.filter(({ code }) => code === 'rejected' || code === 'paused');
+    return said.length === 0 ? 'it was withdrawn' : said.map(({ message }) => message).join(', ');
+  }
+  if (isQuiet(run)) return 'quiet hours have begun';
+  const changed = listChanged(run);
+  if (changed.length > 0) return `${changed.join(', ')} will be compared whole again`;
+  if (inbox.retries.length > 0) return `${inbox.retries.join(', ')} will be tried again`;
+  if (toEvidence(run) !== sealed.evidence || hasLeftOut(run) || !isProven(live.status)) {
+    const left = tables.filter(({ leftOutBy }) => leftOutBy !== undefined).map(({ table }) => `without ${table}`);
+    const seen = blockers.map(({ code, table = '', message }) => `${code} ${table}: ${message}`);
+    return `what was approved has changed: ${[...left, ...seen].join('; ')}`;
+  }
+  if (approval.notAfter !== undefined && Date.parse(approval.notAfter) < Date.now())
+    return `it was valid until ${approval.notAfter}`;
+  return undefined;
+}
+
+/** What an approver saw, and its digest. */
+interface SealedEvidence {
+  digest: string;
+  evidence: string;
+}
+
+interface ApprovedWave {
+  watch: Watch;
+  sealed: SealedEvidence;
+  approval: Approval;
+}
+
+/** Blocker of a gate that no one has passed in time. */
+const EXPIRED = 'approval-expired';
+
+/** Acts on retries and left-out tables until every table of the wave is proven and nothing forbids the cutover. */
+async function untilProven(run: Run, watch: Watch): Promise<void> {
+  const { live } = run;
+  for (;;) {
+    await waitShut(run, () => mayDoAskedWork(run));
+    if (await doAskedWork(run, watch)) continue;
+    if (isProven(live.status)) return;
+    live.enter('awaiting-approval');
+    await waitShut(run, () => hasAskedWork(run) || isProven(live.status));
+  }
+}
+
+async function sealEvidence(run: Run): Promise<SealedEvidence> {
+  const evidence = toEvidence(run);
+  const input = { evidence: JSON.parse(evidence) as object };
+  const { digest } = await step('sealEvidence', input, { summary: 'digest of what an approver sees' });
+  return { digest, evidence };
+}
+
+/** What an approver sees: without times, or its digest would be stale before it is pasted (H36). */
+function toEvidence({ plan, live }: Run): string {
+  const { tables, cutovers } = live.status;
+  const schemas = new Map(plan.tables.map(({ table, schemaDigest }) => [table, schemaDigest]));
+  return JSON.stringify({
+    plan: plan.digest,
+    tables: waveTables(live.status).map(({ table, verification }) => ({
+      table,
+      schemaDigest: schemas.get(table),
+      result: verification?.result,
+      method: verification?.method,
+    })),
+    leftOut: tables.flatMap(({ table, leftOutBy }) => (leftOutBy === undefined ? [] : [{ table, leftOutBy }])),
+    // An approval is for one attempt: sent again after that has failed, it is none for the next.
+    failedAttempts: cutovers.filter(({ outcome }) => outcome !== undefined).length,
+  });
+}
+
+/** undefined: what was to be approved has changed meanwhile, or no one approved in time. */
+async function waitForApproval(run: Run, watch: Watch, digest: string): Promise<Approval | undefined> {
+  const { live, inbox, plan } = run;
+  openGate(run, digest);
+  keepGuardWarm(run);
+  // After a failed attempt a person decides: a cutover that fails by itself must not be tried for ever.
+  if (plan.request.cutover.approval === 'automatic' && run.epoch === 0) inbox.approval ??= { by: 'automatic', digest };
+  else noteWait(toPlannedApproval(run), () => (inbox.approval = { by: '', digest }));
+  const untilMs = Date.parse(live.status.approvalExpiresAt ?? '');
+  const isAnswered = (): boolean => isApproved(run, digest) || !isProven(live.status) || hasLeftOut(run);
+  for (;;) {
+    const waitMs = Math.min(Math.max(0, untilMs - Date.now()), getPeriodMs(run));
+    await condition(() => isAnswered() || isWholeDue(run), waitMs, { summary: 'renews the proofs, or expires' });
+    if (isAnswered()) break;
+    if (Date.now() >= untilMs) {
+      closeGate(run);
+      expire(run);
+      return undefined;
+    }
+    await renewWhileOpen(run, watch);
+  }
+  closeGate(run);
+  return isProven(live.status) && isApproved(run, digest) ? inbox.approval : undefined;
+}
+
+function toPlannedApproval({ plan, ref }: Run): Omit<PlannedStep, 'step'> {
+  return {
+    cluster: ref.source,
+    summary: `wait until someone approves the cutover, at most ${formatDuration(plan.request.cutover.approvalExpiresMs)}`,
+    command: `temporal-hbase approve ${toShellWord(ref.workflowId)} with the digest of the evidence`,
+    undo: 'temporal-hbase reject, or cancel',
+    doneWhen: 'the approval names the evidence of now',
+  };
+}
+
+/** Compares again while the run waits for an approval. If all tables stay equal, the digest stays the same. */
+async function renewWhileOpen(run: Run, watch: Watch): Promise<void> {
+  const { live } = run;
+  const isWhole = run.recompareWhole && isWholeDue(run);
+  if (isWhole) showComparing(run);
+  const renewal = renewAll(run, watch, isWhole);
+  const looking = new CancellationScope();
+  const unproven = looking.run(() => condition(() => !isProven(live.status))).catch(ignoreCancellation);
+  await Promise.race([renewal, unproven]);
+  looking.cancel();
+  if (!isProven(live.status)) closeGate(run);
+  await renewal;
+  const { canCutOver, evidenceDigest } = live.status;
+  // Open it again if it was closed meanwhile. After a compare of whole tables, this also resets the message.
+  if ((isWhole || !canCutOver) && evidenceDigest !== undefined && isProven(live.status)) openGate(run, evidenceDigest);
+}
+
+function expire({ live, plan }: Run): void {
+  const { approvalExpiresAt } = live.status;
+  live.block({
+    code: EXPIRED,
+    message: `run ${plan.runId} was not approved before ${approvalExpiresAt}; nothing was undone, replication continues`,
+    fix: 'send resume to open the gate again, or cancelMigration to undo everything',
+  });
+}
+
+function openGate({ live, plan }: Run, digest: string): void {
+  const expiresAt = live.status.approvalExpiresAt ?? toIso(Date.now() + plan.request.cutover.approvalExpiresMs);
+  live.enter('awaiting-approval');
+  const { approvers } = plan.request.cutover;
+  live.update({
+    evidenceDigest: digest,
+    canCutOver: true,
+    approvalExpiresAt: expiresAt,
+    ...(approvers && { approvers }),
+  });
+  live.block({
+    code: 'approval',
+    message: `every table is proven equal; waiting for an approval until ${expiresAt}`,
+    fix: 'send approveCutover with the evidence digest',
+  });
+}
+
+/** A compare of large tables can take hours, so the status says why the run waits, and that an approval counts. */
+function showComparing({ live }: Run): void {
+  live.block({
+    code: 'approval',
+    message: 'tables are compared whole again after writes without WAL; an approval counts, and waits for its end',
+    fix: 'send approveCutover with the evidence digest',
+  });
+}
+
+function closeGate({ live }: Run): void {
+  live.update({ canCutOver: false });
+  live.unblock('approval');
+}
+
+/** A pause, or a rejection that is not resumed, holds an approval back as well. */
+function isApproved({ inbox, live, plan }: Run, digest: string): boolean {
+  // An automatic approval can wait. A person who approves is there now, and approves again.
+  const waits = plan.request.cutover.approval === 'automatic' && live.isBlockedBy(QUIET);
+  return inbox.approval?.digest === digest && !live.isBlockedBy('paused', 'rejected') && !waits;
+}
+
+/**
+ * One renewal, so that the fence only has to prove what was written since, and one look that must succeed. What it sees of
+ * writes without WAL is compared once: a client that writes like this all the time would else prevent the cutover.
+ */
+async function proveAgain(run: Run, watch: Watch): Promise<void> {
+  run.live.enter('verifying');
+  const isWhole = run.recompareWhole;
+  await renewAll(run, watch, isWhole);
+  await watch.lookNow();
+  if (isWhole || !run.recompareWhole) return;
+  await renewAll(run, watch, true);
+  await watch.lookNow();
+}

@@ -1,0 +1,31 @@
+/**
+ * The migration of release 0.2.0, for the runs that began with it. WARNING: its commands, their order and even its number of
+ * `await`s are in those runs' histories, so nothing in this folder changes. docs/upgrading.md says when the folder goes.
+ */
+import { makeContinueAsNewFunc, workflowInfo } from '@temporalio/workflow';
+import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+import type { MigrationReport } from '../../contract/migration/status.ts';
+import { attendRun } from './attend-run.ts';
+import { toCarried } from './carry-run.ts';
+import { migrateWave, replicateWave } from './migrate-wave.ts';
+
+export function migrateAsReleased(input: unknown): Promise<MigrationReport> {
+  return attendRun(input, { follow: migrateWave });
+}
+
+/** The next run of the replication follows today's flow. */
+export async function replicateAsReleased(input: unknown, carried: CarriedRun | undefined): Promise<never> {
+  const run = await attendRun(input, {
+    isStanding: true,
+    carried,
+    follow: async (followed, work) => {
+      await replicateWave(followed, work);
+      followed.live.isHandedOver = true;
+      return followed;
+    },
+  });
+  // The next run would inherit a pin, and a replication would stay on its first build for years.
+  const upgrade = workflowInfo().targetWorkerDeploymentVersionChanged;
+  const options = upgrade ? ({ initialVersioningBehavior: 'AUTO_UPGRADE' } as const) : {};
+  return makeContinueAsNewFunc(options)(input, toCarried(run));
+}

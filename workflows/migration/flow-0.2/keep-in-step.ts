@@ -1,0 +1,155 @@
+import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
+import type { PeerId } from '../../contract/names.ts';
+import type { ReplicationBacklog } from '../../contract/progress.ts';
+import { formatDuration } from '../../contract/quantities.ts';
+import type { NoteKind } from '../../contract/notes.ts';
+import type { Side } from '../../contract/run.ts';
+import { doAskedWork, hasAskedWork, mayDoAskedWork } from './asked-work.ts';
+import { untilTooLong } from './hand-over.ts';
+import { isDryRun, noteWait } from '../../flow/dry-run.ts';
+import { QUIET } from './quiet-hours.ts';
+import { isAllDue, renewAll } from './renewal.ts';
+import type { Run } from './run.ts';
+import { addPeer, enable, waitForCatchUp } from './ship.ts';
+import { step } from '../../flow/step-proxies.ts';
+import { untilHealed } from './until-resumed.ts';
+import type { Watch } from './watch.ts';
+import { failWith, isCancelled } from '../../flow/workflow-failure.ts';
+import { toShellWord } from '../../contract/shell-words.ts';
+
+/** Probe rows tell the lag this often: a day of them is a thousand events. */
+const PROBE_MS = 600_000;
+/** A probe that takes longer is shown. */
+const LATE_MS = 60_000;
+
+/**
+ * A standing replication after its tables are proven: does what persons ask for, measures the lag, and compares what was
+ * written since. The watch beside sees peers, schemas, scopes and disks. Ends when the history is so long that the next run of
+ * the workflow has to continue.
+ */
+export async function keepInStep(run: Run, watch: Watch): Promise<void> {
+  const { live, plan, ref } = run;
+  noteWait({
+    cluster: ref.target,
+    summary: `keep ${ref.target} in step: probe rows every ${formatDuration(PROBE_MS)}, a compare every ${formatDuration(compareEveryMsOf(run))}`,
+    command: `temporal-hbase cancel ${toShellWord(plan.workflowId)}`,
+    undo: 'the target keeps its tables',
+    doneWhen: 'a person cancels it',
+  });
+  if (isDryRun()) return;
+  live.enter('replicating');
+  if (!run.isCarried) run.comparedAtMs = Date.now();
+  await untilTooLong(() => untilHealed(live, 'keep the target in step', () => keepOn(run, watch)));
+}
+
+async function keepOn(run: Run, watch: Watch): Promise<void> {
+  const { live } = run;
+  const isAsked = (): boolean => listRemovedPeers(run).length > 0 || (hasAskedWork(run) && mayDoAskedWork(run));
+  while (!workflowInfo().continueAsNewSuggested) {
+    if (listRemovedPeers(run).length > 0) await addRemovedPeers(run, watch);
+    if (isAsked() && (await doAskedWork(run, watch))) await untilHealed(live, RELEASING, () => releaseCopies(run));
+    live.enter('replicating');
+    await probeLag(run, isAsked);
+    if (!isAsked() && isCompareDue(run)) await compareAgain(run, watch);
+    await condition(isAsked, PROBE_MS, { summary: 'measures the lag again' });
+  }
+}
+
+function listRemovedPeers({ watched, peers }: Run): PeerId[] {
+  const removed = new Set(watched.seen.map(({ key }) => key));
+  return [...peers.keys()].filter((id) => removed.has(`peer-changed:${id}:removed`));
+}
+
+/** Someone removed it, perhaps for a reason such as a full disk: so a person is asked first. */
+async function addRemovedPeers(run: Run, watch: Watch): Promise<void> {
+  const ids = listRemovedPeers(run);
+  const names = ids.join(', ');
+  let isAsked = false;
+  await untilHealed(run.live, `add peer ${names} again`, async () => {
+    if (!isAsked) {
+      isAsked = true;
+      const then = 'When you send resume, it is added again, and its tables are compared whole.';
+      throw failWith('peer.changed', `Someone removed it, and the writes that it had not shipped are lost. ${then}`);
+    }
+    for (const id of ids) {
+      // The new one has no bandwidth limit yet.
+      const peer = run.peers.get(id);
+      if (peer) run.peers.set(id, { tables: peer.tables, state: 'held' });
+      await addPeer(run, id, `add peer ${id} again, disabled`);
+      await enable(run, id);
+      for (const table of run.peers.get(id)?.tables ?? []) run.recompareTables.add(table);
+    }
+  });
+  run.comparedAtMs = 0;
+  await watch.forgetPeers();
+}
+
+/**
+ * Snapshots would keep the files of the first day for years. The target goes on keeping its delete markers: after each outage
+ * the queues are shipped side by side, and a delete may arrive before the older put (H14).
+ */
+export async function releaseCopies({ ref }: Run): Promise<void> {
+  for (const [side, kind] of ONLY_FOR_COPIES) {
+    await step('settleNotes', { run: ref, side, kind, outcome: 'completed' }, { summary: `${RELEASING}: ${kind}` });
+  }
+}
+
+export const RELEASING = 'remove what only the copies needed';
+const ONLY_FOR_COPIES = [
+  ['source', 'snapshot'],
+  ['source', 'staging'],
+  ['target', 'staging'],
+  ['target', 'imported-snapshot'],
+] as const satisfies readonly [Side, NoteKind][];
+
+function compareEveryMsOf({ plan }: Run): number {
+  return plan.request.standing?.compareEveryMs ?? 0;
+}
+
+function isCompareDue(run: Run): boolean {
+  const isDue = Date.now() >= run.comparedAtMs + compareEveryMsOf(run);
+  return isDue && !run.live.isBlockedBy(BEHIND, QUIET);
+}
+
+/** Whole tables after writes without WAL, else the rows that the WALs touch. */
+async function compareAgain(run: Run, watch: Watch): Promise<void> {
+  const isWhole = isAllDue(run);
+  let isOver = false;
+  const comparing = renewAll(run, watch, isWhole).finally(() => (isOver = true));
+  // Terabytes take days, in which the target may fall behind.
+  const probing = isWhole || run.recompareTables.size > 0 ? keepProbing(run, () => isOver) : undefined;
+  await Promise.all([comparing, probing]);
+  run.comparedAtMs = Date.now();
+}
+
+async function keepProbing(run: Run, isOver: () => boolean): Promise<void> {
+  while (!(await condition(isOver, PROBE_MS, { summary: 'measures the lag during the compare' })))
+    await probeLag(run, isOver);
+}
+
+const BEHIND = 'replication-lag';
+
+/** A target that is behind for hours keeps no one from leaving out the table that stops its queue (HB16). */
+async function probeLag(run: Run, isAsked: () => boolean): Promise<void> {
+  const { live, ref } = run;
+  const probing = new CancellationScope();
+  let end: { error?: unknown } | undefined;
+  const takeBacklog = (backlog: ReplicationBacklog): void => {
+    live.unblock(BEHIND);
+    live.update({ backlog });
+    end = {};
+  };
+  void probing
+    .run(() => untilHealed(live, 'measure the lag', () => waitForCatchUp(run, ref.target)))
+    .then(takeBacklog, (error: unknown) => (end = { error }));
+  const isOver = (): boolean => end !== undefined || isAsked();
+  if (!(await condition(isOver, LATE_MS, { summary: 'shows a target that is behind' }))) {
+    const fix = `find out what stops it: the logs of the region servers of ${ref.source} say what ${ref.target} refuses`;
+    live.block({ code: BEHIND, message: `${ref.target} is behind: what was written last has not arrived`, fix });
+    // The next run goes on with the blocker, and measures again.
+    await condition(() => isOver() || workflowInfo().continueAsNewSuggested);
+  }
+  probing.cancel();
+  await condition(() => end !== undefined);
+  if (end?.error !== undefined && !isCancelled(end.error)) throw end.error;
+}

@@ -1,0 +1,91 @@
+import type { RunMarks } from '../../contract/migration/fencing.ts';
+import { toFenceInput } from './cutover-attempt.ts';
+import { describeEnded } from '../../contract/run.ts';
+import { listCopies } from './forgotten-copies.ts';
+import { plannedWave, type Run } from './run.ts';
+import { step } from '../../flow/step-proxies.ts';
+import { failWith } from '../../flow/workflow-failure.ts';
+
+/**
+ * The marks decide, never memory: a reset rebuilds the workflow without its cutover, and the file on HDFS stays. An
+ * attempt that is still open is decided here, so a guard, or a late step of the run before the reset, loses.
+ * True: an attempt has cut over, and the run knows of it now.
+ */
+export async function hasCutOver(run: Run): Promise<boolean> {
+  const { epoch } = await decide(run);
+  return epoch !== undefined;
+}
+
+/** Call it before an undo. Without a cutover, it answers the copies that a reset has left running. */
+export async function findForgottenCopies(run: Run): Promise<'cut-over' | string[]> {
+  const { epoch, found } = await decide(run, listCopies(run));
+  return epoch === undefined ? (found.copying ?? []) : 'cut-over';
+}
+
+/**
+ * Call it before a new cutover attempt. After a reset the run may have forgotten old attempts: this removes their
+ * fences and guards, and gives the new attempt a number that no old mark has.
+ */
+export async function hasCutOverBefore(run: Run): Promise<boolean> {
+  const { epoch: decided, found } = await decide(run);
+  if (decided !== undefined) return true;
+  for (const epoch of found.guarded) {
+    await step('unfenceTables', toFenceInput(run, epoch), { summary: `give back what attempt ${epoch} has fenced` });
+    await step('stopFenceGuard', { run: run.ref, epoch }, { summary: `stop the fence guard of attempt ${epoch}` });
+  }
+  run.epoch = Math.max(run.epoch, ...found.guarded, ...found.marks.map(({ epoch }) => epoch));
+  return false;
+}
+
+/**
+ * Call it before a table is copied again: after a cutover, clients write to the target.
+ *
+ * @throws ApplicationFailure `cutover.past-no-return`, which ends the work that may be undone.
+ */
+export async function requireNotCutOver(run: Run): Promise<void> {
+  if (!(await hasCutOver(run))) return;
+  const { runId, source } = run.ref;
+  const what = `Attempt ${run.epoch} of run ${runId} has set its mark on ${source}: its clients may write to the target`;
+  throw failWith('cutover.past-no-return', `${what}, so no table is copied again; the run only goes forward.`);
+}
+
+async function decide(run: Run, more: { copies?: string[] } = {}): Promise<{ found: RunMarks; epoch?: number }> {
+  const { ref } = run;
+  const found = await step('readMarks', { run: ref, ...more }, { summary: `what the marks of run ${ref.runId} say` });
+  if (found.isGone && run.isClaimed) throw failWith('run.ended', describeEnded(ref));
+  const decided = found.marks.find(({ decision }) => decision === 'cut-over')?.epoch ?? (await decideOpen(run, found));
+  if (decided === undefined) {
+    run.hasNotes ||= !found.isEmpty;
+    return { found };
+  }
+  adopt(run, found, decided);
+  return { found, epoch: decided };
+}
+
+/** The attempt that turned out to have cut over. */
+async function decideOpen({ ref }: Run, { marks, guarded }: RunMarks): Promise<number | undefined> {
+  const marked = new Set(marks.map(({ epoch }) => epoch));
+  for (const epoch of guarded.filter((one) => !marked.has(one))) {
+    const mark = { run: ref, epoch, decision: 'unfence', by: 'workflow' } as const;
+    const { decision } = await step('setMark', mark, { summary: `set the mark of attempt ${epoch}: unfence` });
+    if (decision === 'cut-over') return epoch;
+  }
+  return undefined;
+}
+
+/** The run as it stood at its mark: the record knows better than a memory that was reset. */
+function adopt(run: Run, { marks, fenced, peerIds }: RunMarks, epoch: number): void {
+  const { live, peers } = run;
+  run.epoch = epoch;
+  run.isSettling = peerIds.length === 0;
+  for (const id of peers.keys()) if (!peerIds.includes(id)) peers.delete(id);
+  for (const id of peerIds) if (!peers.has(id)) peers.set(id, { tables: new Set(), state: 'shipping' });
+  const left = live.status.tables.filter(({ table }) => fenced.length > 0 && !fenced.includes(table));
+  for (const { table, leftOutBy } of left) live.setTable(table, { leftOutBy: leftOutBy ?? 'an earlier decision' });
+  if (run.isSettling) for (const { table } of plannedWave(run)) live.setTable(table, { phase: 'cut-over' });
+  live.update({ blockers: [], canCutOver: false, paused: false });
+  live.setCutover(epoch, { outcome: 'cut-over' });
+  live.enter('cutting-over');
+  const at = marks.find((mark) => mark.epoch === epoch)?.at;
+  live.notice(`attempt ${epoch} had set its mark${at === undefined ? '' : ` at ${at}`}: this run only goes forward`);
+}

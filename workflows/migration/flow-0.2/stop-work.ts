@@ -1,0 +1,79 @@
+import { CancellationScope, CancelledFailure, condition, sleep } from '@temporalio/workflow';
+import type { Inbox } from './inbox.ts';
+import { describeOpenWork, listOpenWork, mayBeginForMs, onOpenWork, type OpenWork } from '../../flow/open-work.ts';
+import type { LiveMigration } from './live-migration.ts';
+import type { NoteKind } from '../../contract/notes.ts';
+import { isFencing } from './readiness.ts';
+
+/** A step that hears of a cancel stops a remote job or waits for a change that has begun: two minutes are a lot for both. */
+const PATIENCE_MS = 2 * 60_000;
+/** An undo waits this much longer before it gives up on things that a hanging step may still change. */
+const HANGING_LIMIT_MS = 10 * 60_000;
+const CODE = 'cancelling';
+
+/**
+ * Waits for the work to end, and after a cancel not for ever: a step that hangs must not keep what it never touches. The
+ * fence is never left, since it ends by its own bound and gives writes back.
+ *
+ * @throws CancelledFailure when the work did not end in time; what of it goes on stands in `listOpenWork`.
+ */
+export async function untilStopped<T>(inbox: Inbox, working: Promise<T>): Promise<T> {
+  const waiting = new CancellationScope();
+  const givingUp = waiting.run(() => giveUpAfterCancel(inbox));
+  try {
+    return await Promise.race([working, givingUp]);
+  } finally {
+    waiting.cancel();
+    // What is left behind fails by the cancel, now or later, and the race has told what there was to tell.
+    for (const left of [working, givingUp]) left.catch(() => undefined);
+    onOpenWork(() => undefined);
+  }
+}
+
+async function giveUpAfterCancel(inbox: Inbox): Promise<never> {
+  const { live } = inbox;
+  await condition(() => inbox.cancel !== undefined || inbox.givenUp !== undefined);
+  const show = (): void => showWaiting(live, listOpenWork());
+  show();
+  onOpenWork(show);
+  await condition(() => !isFencing(live.status));
+  await sleep(PATIENCE_MS, { summary: 'a step that hangs after the cancel is left behind' });
+  throw new CancelledFailure('The work did not end in time after the cancel.');
+}
+
+/**
+ * Before something is undone: until no step can make it again. Answers the steps that go on all the same, when they have
+ * had their time.
+ */
+export async function untilQuiet(live: LiveMigration, kinds?: readonly NoteKind[]): Promise<OpenWork[]> {
+  const living = (): OpenWork[] => listOpenWork(kinds);
+  if (living().length > 0) {
+    showWaiting(live, living());
+    const isOver = condition(() => living().length === 0, HANGING_LIMIT_MS, { summary: 'a step is still running' });
+    await isOver.finally(() => live.unblock(CODE));
+  }
+  await untilNoneBegins(live, kinds);
+  return living();
+}
+
+/** H27: a look before that may find nothing to undo. */
+async function untilNoneBegins(live: LiveMigration, kinds?: readonly NoteKind[]): Promise<void> {
+  const restMs = mayBeginForMs(kinds);
+  if (restMs === 0) return;
+  const message = 'waits until no cluster can begin any more what a lost worker had asked for';
+  live.block({ code: CODE, message, fix: 'nothing to do: it takes half a minute at most' });
+  await sleep(restMs, { summary: message }).finally(() => live.unblock(CODE));
+}
+
+function showWaiting(live: LiveMigration, work: readonly OpenWork[]): void {
+  if (work.length === 0) {
+    live.unblock(CODE);
+    return;
+  }
+  const message = `waits for the end of ${describeOpenWork(work)}`;
+  live.block({
+    code: CODE,
+    message,
+    fix: 'nothing to do: a step that hangs is left behind after some minutes, and the report names it',
+  });
+}
