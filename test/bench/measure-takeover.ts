@@ -4,9 +4,10 @@ import { waitUntil } from '../../sandbox/host/wait-until.ts';
 import type { Bench } from './bench.ts';
 
 const TASK_QUEUE = 'hbase-takeover';
-/** Runs from the copy to the end of the wait for an approval, and asks both clusters all the time. */
-const STEP = 'hbase.watchRun';
-const MIGRATIONS = 6;
+/** A copy has the heartbeat time-out of the steps inside the fence. At one MB a second it lasts long enough for the kills. */
+const STEP = 'hbase.exportSnapshot';
+const TABLE = { rows: 1_200, bytesPerRow: 100_000 };
+const MIGRATIONS = 4;
 /** Each of the first two workers once: what they ran is then in its second attempt. */
 const KILLS = 2;
 const POLL_MS = 50;
@@ -28,12 +29,15 @@ export async function measureTakeover(bench: Bench): Promise<number[]> {
   const tables = Array.from({ length: MIGRATIONS }, (_, at) => `takeover:rows${at}`);
   await loadTables(
     sandbox.clusters.old,
-    tables.map((name) => ({ name, rows: 200 })),
+    tables.map((name) => ({ name, ...TABLE })),
   );
-  const ids = await Promise.all(tables.map((table) => startAtGate(hbase, table)));
+  const ids = await Promise.all(tables.map((table) => startSlowCopy(hbase, table)));
+  const copies = ids.map((id, at) => `${id}/${tables[at]}`);
+  const areRunning = async () => (await findFresh(bench, copies)).length === MIGRATIONS || undefined;
+  await waitUntil(areRunning, { what: 'the copies to run', timeoutMs: 300_000 });
   const takenOverMs: number[] = [];
   for (let kill = 1; kill <= KILLS; kill += 1) {
-    const fresh = await findFresh(bench, ids);
+    const fresh = await findFresh(bench, copies);
     const tookMs = await killRunning(bench, { fresh, workers });
     note(`kill ${kill}: ${tookMs.length} steps were taken over after ${tookMs.join(', ')} ms`);
     takenOverMs.push(...tookMs);
@@ -44,16 +48,17 @@ export async function measureTakeover(bench: Bench): Promise<number[]> {
   return takenOverMs;
 }
 
-async function startAtGate(hbase: MigrationClient, table: string): Promise<string> {
+async function startSlowCopy(hbase: MigrationClient, table: string): Promise<string> {
   const { workflowId } = await hbase.startMigration({
     source: 'old',
     target: 'new',
     tables: [table],
     name: `bench-${table.replace(':', '-')}`,
+    copy: { mappers: 1, bandwidthMb: 1 },
     acceptWarnings: ['bug.HBASE-29987'],
   });
-  const ready = async () => (await hbase.readStatus(workflowId)).canCutOver || undefined;
-  await waitUntil(ready, { what: `${workflowId} to wait for its approval`, timeoutMs: 300_000 });
+  const ready = async () => (await hbase.readStatus(workflowId)).tables[0]?.phase === 'copying' || undefined;
+  await waitUntil(ready, { what: `${workflowId} to copy`, timeoutMs: 300_000 });
   return workflowId;
 }
 
@@ -66,7 +71,7 @@ interface RunningStep {
 
 async function findFresh(bench: Bench, ids: string[]): Promise<RunningStep[]> {
   const running = await Promise.all(ids.map((id) => readStep(bench, id)));
-  return running.filter(({ attempt }) => attempt === 1);
+  return running.filter(({ attempt, identity }) => attempt === 1 && identity !== '');
 }
 
 interface Kill {

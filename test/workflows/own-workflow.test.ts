@@ -2,6 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Resource } from '@opentelemetry/resources';
+import { InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { OpenTelemetryPlugin } from '@temporalio/interceptors-opentelemetry';
 import { bundleWorkflowCode, DefaultLogger, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WORKFLOWS_PATH } from '../../worker/bundle-workflows.ts';
@@ -25,8 +28,8 @@ const file = (name) => path.join(folder, name);
 let env;
 let plain;
 
-function bundle(name, options = {}) {
-  const plugins = [new HBasePlugin({ clusters: file('clusters.yaml') })];
+function bundle(name, { plugins: others = [], ...options } = {}) {
+  const plugins = [new HBasePlugin({ clusters: file('clusters.yaml') }), ...others];
   return bundleWorkflowCode({ workflowsPath: file(name), logger: new DefaultLogger('ERROR'), plugins, ...options });
 }
 
@@ -88,6 +91,21 @@ test.each([
     const { handle, order } = await moveShop(await toOptions());
     expect(await handle.result()).toMatchObject({ phase: 'done', cutovers: [{ approvedBy: 'moveShop' }] });
     expect(order).toEqual(['compareTable', 'compareTable', 'deploy', 'fenceTables']);
+  },
+);
+
+test(
+  "the workflow of the plugin page, beside OpenTelemetry's plugin: migrates, and its steps are traced",
+  { timeout: 240_000 },
+  async () => {
+    const spans = new InMemorySpanExporter();
+    const plugins = [
+      new OpenTelemetryPlugin({ resource: new Resource({}), spanProcessor: new SimpleSpanProcessor(spans) }),
+    ];
+    const { handle } = await moveShop({ workflowBundle: await bundle('move-shop.ts', { plugins }), plugins });
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    const names = spans.getFinishedSpans().map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['StartActivity:hbase.fenceTables', 'ContinueAsNew:migrateTables']));
   },
 );
 

@@ -1,6 +1,6 @@
 import type { PhaseName } from '../../contract/migration/run-state.ts';
 import { BEFORE_MARK, type ResumePolicy, retryOnResume } from './retry-on-resume.ts';
-import type { Run } from './run.ts';
+import { isClaimed, type Run } from './run.ts';
 
 export type Phase = (run: Run) => Promise<void>;
 
@@ -20,11 +20,13 @@ export function definePhase({ name, what, policy = BEFORE_MARK }: PhaseRow, work
   return async (run) => {
     const { state, history, tracker } = run;
     if (name !== undefined && state.finishedPhases.includes(name)) return;
-    history.stopIfLong();
     const finish = async (): Promise<void> => {
       await retryOnResume(tracker, { what, policy }, () => work(run));
       if (name !== undefined) state.finishedPhases.push(name);
     };
+    // A new run without a run record would look like a run that was reset after its end.
+    if (!isClaimed(run)) return finish();
+    history.stopIfLong();
     await history.interruptIfTooLong(finish, () => isWaiting(run));
   };
 }

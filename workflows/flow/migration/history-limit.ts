@@ -55,13 +55,10 @@ export class HistoryLimit {
     await CancellationScope.nonCancellable(() => condition(() => hasEnded || (this.#isTooLong() && mayInterrupt())));
     if (hasEnded) return working;
     scope.cancel();
-    try {
-      await working;
-    } catch (error) {
-      if (!isCancelled(error)) throw error;
-    }
-    // The phase may have finished in spite of the cancel, but the tasks that it had started are cancelled.
-    throw new HistoryIsLong();
+    // A phase whose last step was about to end finishes in spite of the cancel.
+    await working.catch((error: unknown) => {
+      throw isCancelled(error) ? new HistoryIsLong() : error;
+    });
   }
 
   #isTooLong(): boolean {

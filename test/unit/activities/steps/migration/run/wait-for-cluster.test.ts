@@ -11,8 +11,8 @@ async function probe(options, code) {
 }
 
 test('a cluster that still fails as the blocked step did: the attempt names the time of the next one', async () => {
-  await expect(probe(REFUSED, 'ssh.unreachable')).rejects.toMatchObject({
-    code: 'ssh.unreachable',
+  await expect(probe(REFUSED, 'ssh.failed')).rejects.toMatchObject({
+    code: 'ssh.failed',
     retryAfterMs: 1_500,
   });
 });
