@@ -68,14 +68,16 @@ async function attend(
   handle: WorkflowHandle,
   { until, approves, limitMs = RUN_LIMIT_MS }: Attendance,
 ): Promise<void> {
-  const deadlineMs = Date.now() + limitMs;
+  const startedMs = Date.now();
   const answered: Look['answered'] = new Map();
   let refusal: string | undefined;
   for (;;) {
     const status = await handle.query<MigrationStatus>('status');
     if (status.phase === 'failed') throw new Error(`The run has failed: ${JSON.stringify(status.failure)}`);
     if (until(status) || round.open.length === 0) return;
-    if (Date.now() > deadlineMs)
+    // A table that begins another phase shows that the run works. Advice is followed only twice, so this has an end.
+    const movedMs = Math.max(startedMs, ...status.tables.map(({ since }) => Date.parse(since)));
+    if (Date.now() > movedMs + limitMs)
       throw await toHang(handle, { phase: status.phase, blockers: status.blockers, refusal });
     for (const subject of round.subjects)
       refusal = (await answerBlockers({ handle, status, answered }, subject)) ?? refusal;

@@ -24,7 +24,7 @@ export function definePhase({ name, what, policy = BEFORE_MARK }: PhaseRow, work
       await retryOnResume(tracker, { what, policy }, () => work(run));
       if (name !== undefined) state.finishedPhases.push(name);
     };
-    // A new run without a run record would look like a run that was reset after its end.
+    // The step that claims would take a new run for one that was reset.
     if (!isClaimed(run)) return finish();
     history.stopIfLong();
     await history.interruptIfTooLong(finish, () => isWaiting(run));
