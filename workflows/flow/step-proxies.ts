@@ -37,6 +37,13 @@ export function setStepPause(find: typeof findPause): void {
 
 export const getStepPause = (): Promise<void> | undefined => findPause?.();
 
+/** What a workflow waits for between the end of a step and the code that uses its answer. */
+let afterStep: (() => Promise<void>) | undefined;
+
+export function setAfterStep(wait: () => Promise<void>): void {
+  afterStep = wait;
+}
+
 /** No writer waits for these steps, so they never take a slot of the urgent task queue. */
 const BACKGROUND: ReadonlySet<TimeoutKind> = new Set(['idleWatch', 'watch', 'alert']);
 
@@ -59,11 +66,10 @@ export function step<N extends StepName>(
   const round = (): Promise<unknown> => (BACKGROUND.has(kind) ? run() : runOnUrgentQueue(run));
   const pause = PAUSES[kind];
   const work = { what: options.summary, makes: creates };
+  const about = { ...options, table: tableOf(input) };
+  const ended = whileOpen(work, pause === undefined ? round() : untilRoundIsGood({ ...about, pause }, round));
   // The compiler cannot see through the generic that this is the same promise's value.
-  if (pause === undefined) return whileOpen(work, round()) as ReturnType<Steps[N]>;
-  const about = { ...options, table: tableOf(input), pause };
-  const rounds = untilRoundIsGood(about, round);
-  return whileOpen(work, rounds) as ReturnType<Steps[N]>;
+  return (afterStep === undefined ? ended : ended.finally(afterStep)) as ReturnType<Steps[N]>;
 }
 
 /** The table a step is about, when its input names one. */

@@ -3,6 +3,8 @@ import type { CarriedRun } from '../../contract/migration/carried-run.ts';
 import type { ContinuedRun, RunData } from '../../contract/migration/run-state.ts';
 import { setHeldStepBoard } from '../held-steps.ts';
 import { toName } from '../live-status.ts';
+import { setAfterStep } from '../step-proxies.ts';
+import { waitForOtherCommands } from './background-tasks.ts';
 import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
 import { wasReset } from './copy/forgotten-copies.ts';
 import { HistoryIsLong } from './history-limit.ts';
@@ -36,6 +38,8 @@ export function runMigration<Result>(start: WorkflowStart, recipe: (run: Run) =>
   const { input, isStanding } = start;
   const continued = start.handedOver && readContinued(start.handedOver);
   const { tracker, requests } = createStatus(start, continued);
+  // An answer and a message can arrive in one workflow task, and an interceptor delays only the answer.
+  setAfterStep(() => CancellationScope.nonCancellable(waitForOtherCommands));
   const outside = CancellationScope.current();
   // After the mark the work continues in spite of a cancel through Temporal, so that cancel is treated as a message.
   return CancellationScope.nonCancellable(async () => {
