@@ -45,3 +45,20 @@ test('a table that is retried twice: its scope is set each time, and the peer th
   expect(removed).toEqual([added[1]]);
   run.clock.stop();
 });
+
+test('a watch whose worker has died: another attempt sees what there is within three minutes', async () => {
+  const sights: Sights = { events: [], unlogged: 0 };
+  let isDead = false;
+  // The first attempt stops beating, as when its process was killed.
+  const intercept = (type, _input, { attempt }) =>
+    isDead && type === 'hbase.watchClusters' && attempt === 1 ? new Promise(() => {}) : undefined;
+  const run = await startStubbedRun(createStubSteps(['shop:a'], {}, GATE), sights, undefined, { intercept });
+  await run.until(({ canCutOver }) => canCutOver);
+  isDead = true;
+  sights.events = [{ key: 'b1', kind: 'bulk-load', table: 'shop:a', message: '2 files bulk loaded' }];
+  await run.clock.runFor(60_000);
+  expect((await run.readStatus()).canCutOver).toBe(true);
+  await run.clock.runFor(120_000);
+  expect(await run.readStatus()).toMatchObject({ canCutOver: false, blockers: [{ code: 'bulk-load' }] });
+  run.clock.stop();
+});

@@ -1,4 +1,3 @@
-import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { afterAll, beforeAll, expect, test as inOrder } from 'vitest';
 import type { WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
@@ -162,24 +161,6 @@ test.each(['workers that ended', 'a gateway that is away'] as const)(
     expect(attempts).toBeGreaterThan(12);
   },
 );
-
-test('watch: a worker that dies with it says nothing more, and the next attempt sees what there is', async () => {
-  const bulk: WatchEvent = { key: 'b1', kind: 'bulk-load', table: 'shop:a', message: '2 files bulk loaded' };
-  let looks = 0;
-  const watchClusters: StepStubs['watchClusters'] = async (input) => {
-    if (input.once === true) return watchSeeing()(input);
-    looks += 1;
-    // No beat: as when its process was killed.
-    return looks === 1 ? Context.current().cancelled : watchSeeing(bulk)(input);
-  };
-  const stubs = createStubSteps(['shop:a'], { watchClusters });
-  await env.withMigration(stubs, async (handle) => {
-    await until(handle, ({ blockers }) => blockers.some(({ code }) => code === 'bulk-load'));
-    expect(looks).toBeGreaterThan(1);
-    await handle.signal('cancelMigration');
-    expect((await readFailure(handle)).type).toBe('cancelled');
-  });
-});
 
 test('watch: blind to one thing, it shuts the gate until it sees again, and nobody has to say so', async () => {
   let isBlind = true;

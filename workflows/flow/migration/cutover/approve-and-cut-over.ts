@@ -28,10 +28,12 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
     }
   } catch (error) {
     // A new run of the workflow keeps the approval, but an attempt that ended by a defect of ours has used it.
-    if (!isCancelled(error)) dropApproval(run, { isSilent: true });
+    if (!isCancelled(error)) {
+      dropApproval(run, { isSilent: true });
+      run.bandwidth.isLifted = false;
+    }
     throw error;
   } finally {
-    run.bandwidth.isLifted = false;
     await run.background.stop('warm-guard');
   }
 });
