@@ -49,7 +49,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
   advice: e2e('advice/follow-cluster-fixes'),
   installs: e2e('package/{demo-from-*,pages}'),
-  sandbox: e2e('sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}', 'ui/backup-page'),
+  sandbox: e2e('sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}', 'ui/{backup-page,find-runs}'),
 };
 
 const SHARED_PAIR: Record<string, string[]> = {

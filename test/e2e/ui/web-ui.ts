@@ -59,6 +59,25 @@ export class WebUi implements AsyncDisposable {
     await this.#page.getByTestId('workflow-id-heading').waitFor();
   }
 
+  /** Opens the list of workflows with a filter, and answers the IDs of the running ones. */
+  async listWorkflows(query: string): Promise<string[]> {
+    await this.#page.goto(`${this.#url}/workflows?${new URLSearchParams({ query }).toString()}`);
+    const rows = this.#page.getByRole('row').filter({ hasText: 'Running' });
+    await rows.first().waitFor();
+    const links = await rows
+      .locator('a[href*="/workflows/"]')
+      .evaluateAll((all) => all.map((a) => a.getAttribute('href')));
+    return [...new Set(links.map((href) => decodeURIComponent(href.split('/workflows/')[1].split('/')[0])))].toSorted();
+  }
+
+  /** The summary that the open run was started with. */
+  async readSummary(): Promise<string> {
+    await this.#visible(this.#page.getByTestId('user-metadata-tab')).click();
+    const rendered = this.#page.frameLocator('iframe[title="output"]').first().locator('main');
+    await rendered.getByText(/\S/).first().waitFor();
+    return (await rendered.innerText()).trim();
+  }
+
   /** Fills in the form of a schedule and presses Create; returns when the server has it. */
   async createSchedule({
     name,
