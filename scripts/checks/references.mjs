@@ -1,23 +1,22 @@
-// References in sources, tests and pages that a reader cannot follow: a rule (H27) or an invariant (I1) that
-// docs/hazards.md does not define, a fact (HB1) that docs/hbase-facts.md does not, a page that does not exist, a number
-// of a section of something else.
+// References in sources, tests and pages that a reader cannot follow: a rule (H27), an invariant (I1) or a fact (HB1)
+// that docs/internals does not define, a page that does not exist, a number of a section of something else.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFiles, readText, root, SOURCE_FOLDERS } from './files.mjs';
 
-const RULES = 'docs/hazards.md';
-const FACTS = 'docs/hbase-facts.md';
+const RULES = 'docs/internals/hazards.md';
+const FACTS = 'docs/internals/hbase-facts.md';
 
 /** A rule, an invariant or a fact: letters and a number on their own, not a part of a name or of a path. */
 const NAMES = /(?<![\w/.#$-])(?:HB[1-9]\d{0,2}|[HI][1-9]\d?[a-z]?)(?![\w/$-])/g;
 
 /** Names a page of ours: the address of someone else's page has a scheme and slashes. */
-const PAGES = /(?<![\w/.:-])(?:docs\/)?[\w-]+\.md\b/g;
+const PAGES = /(?<![\w/.:-])(?:docs\/(?:internals\/)?)?[\w-]+\.md\b/g;
 
 /** Ways to point to what is not in the repository. An RFC has sections that everybody can read. */
 const NOWHERE = /\b[Hh]azards? \d+|(?<!RFC \d{1,5} )§ ?\d[\d.]*|\b[Ff]indings? [A-Z]?\d+|\b(?:case|issue) \d+\b/g;
 
-/** @returns {Set<string>} what docs/hazards.md and docs/hbase-facts.md define */
+/** @returns {Set<string>} what docs/internals/hazards.md and docs/internals/hbase-facts.md define */
 export function readDefined() {
   return new Set([
     ...[...readText(RULES).matchAll(/^### (H\d+[a-z]?): |^\| (I\d) +\|/gm)].map(
@@ -27,7 +26,7 @@ export function readDefined() {
   ]);
 }
 
-/** @returns {string[]} the names of the rows of docs/hbase-facts.md, in their order */
+/** @returns {string[]} the names of the rows of docs/internals/hbase-facts.md, in their order */
 export const listFacts = () => [...readText(FACTS).matchAll(/^\| (HB\d+) +\|/gm)].map(([, fact]) => fact);
 
 /** @returns {{reference: string, follows: boolean}[]} */
@@ -38,7 +37,7 @@ export function judgeText(text, defined = readDefined()) {
   return [...names, ...pages, ...nowhere];
 }
 
-const isPage = (page) => [page, join('docs', page), join('test', page)].some((name) => existsSync(join(root, name)));
+const isPage = (page) => ['', 'docs', 'docs/internals', 'test'].some((folder) => existsSync(join(root, folder, page)));
 
 /** @returns {{followed: number, unresolved: string[]}} */
 export function findUnresolved() {

@@ -44,7 +44,7 @@ function type(line: string): Promise<string> {
 test('the sandbox page: its first migration ends in done, with the row on the target', async () => {
   const { environment } = sandbox;
   await using _worker = await project.start([COMMAND, 'worker'], { ready: /^polling /m, environment });
-  const block = /^## A first migration$.*?^```sh\n(.*?)\n```/ms.exec(readPage('sandbox.md'))?.[1] ?? '';
+  const block = /^## A first migration$.*?^```sh\n(.*?)\n```/ms.exec(readPage('internals/sandbox.md'))?.[1] ?? '';
   const lines = block.split('\n');
 
   // Someone who leaves out the option is told exactly this option.

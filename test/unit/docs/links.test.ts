@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const PAGES = [
   ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
-  ...readdirSync(join(ROOT, 'docs')).map((name) => join('docs', name)),
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => join('docs', name)),
   'test/README.md',
 ].filter((name) => name.endsWith('.md'));
 
@@ -53,6 +53,6 @@ test.each(PAGES)('%s: every file it names exists', (page) => {
 });
 
 test('the pages of rules and of tests: name files, so that the test above looks at something', () => {
-  expect(listFiles('docs/hazards.md').length).toBeGreaterThan(60);
+  expect(listFiles('docs/internals/hazards.md').length).toBeGreaterThan(60);
   expect(listFiles('test/README.md').length).toBeGreaterThan(60);
 });

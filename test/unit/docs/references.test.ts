@@ -9,13 +9,13 @@ describe('references', () => {
     expect(followed).toBeGreaterThan(300);
   });
 
-  test('docs/hazards.md: defines every rule from H1 to H55 and every invariant from I1 to I8', () => {
+  test('docs/internals/hazards.md: defines every rule from H1 to H55 and every invariant from I1 to I8', () => {
     const names = (letter: string, count: number) => Array.from({ length: count }, (_, i) => `${letter}${i + 1}`);
     expect([...names('H', 55), ...names('I', 8)].filter((name) => !readDefined().has(name))).toEqual([]);
   });
 
-  test('docs/hbase-facts.md: numbers its facts in order, and each has a source', () => {
-    const rows = readFileSync('docs/hbase-facts.md', 'utf8').match(/^\| HB\d.*$/gm) ?? [];
+  test('docs/internals/hbase-facts.md: numbers its facts in order, and each has a source', () => {
+    const rows = readFileSync('docs/internals/hbase-facts.md', 'utf8').match(/^\| HB\d.*$/gm) ?? [];
     expect(listFacts()).toEqual(rows.map((_, index) => `HB${index + 1}`));
     expect(rows.length).toBeGreaterThan(80);
     expect(rows.filter((row) => !/^\| HB\d+ +\| \S.* \| \S.* \|$/.test(row))).toEqual([]);
@@ -36,7 +36,7 @@ describe('references', () => {
   test.each([
     'no edit is lost (I1, H27)',
     'is asked twice (HB12)',
-    'docs/hazards.md',
+    'docs/internals/hazards.md',
     'length-prefixed (RFC 4253 §6.6)',
     'https://x.org/a/page.md',
   ])('%s: can be followed', (text) => {

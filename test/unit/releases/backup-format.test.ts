@@ -7,7 +7,7 @@ import { exportedTable, exportRecord, importEvent } from '../../../workflows/con
 import { readStored, sha256, STORED_FOLDER } from '../../releases/stored-data.ts';
 import { type Release, RELEASES } from '../../support/releases.ts';
 
-const PAGE = readFileSync(new URL('../../../docs/backup-format.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/internals/backup-format.md', import.meta.url), 'utf8');
 
 /** The names in backticks under each heading, by its anchor. */
 const SECTIONS = new Map(
