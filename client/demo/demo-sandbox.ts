@@ -41,6 +41,9 @@ export interface DemoSandbox {
   sandboxMs: number;
 }
 
+/** The sandbox repeats this line every five seconds. The lines of a download stay, since they say how much is left. */
+const STILL_STARTING = /: starting \(\d+ s\)$/;
+
 /** A fresh sandbox in the demo's own folder, which is stopped at the end unless it is kept. */
 export async function withDemoSandbox<T>(
   { output, keep, kerberos }: DemoOptions,
@@ -49,13 +52,15 @@ export async function withDemoSandbox<T>(
 ): Promise<T> {
   const stateDir = path.join(path.dirname(defaultStateDir()), 'demo');
   const startedMs = Date.now();
+  const onProgress = (line: string): void => {
+    if (!STILL_STARTING.test(line)) output.note(line);
+  };
   await downSandbox({ stateDir });
   try {
     const [{ description }, bundle] = await Promise.all([
-      upSandbox({ ...parts, kerberos, stateDir, onProgress: (line) => output.note(line) }),
+      upSandbox({ ...parts, kerberos, stateDir, onProgress }),
       bundleWorkflows(path.join(stateDir, 'bundle')),
     ]);
-    output.note(`Web UI: ${description.uiUrl}`);
     const environment = { ...description.environment, TEMPORAL_HBASE_WORKFLOW_BUNDLE: bundle };
     return await work({
       description: { ...description, environment },

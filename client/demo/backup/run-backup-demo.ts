@@ -19,7 +19,7 @@ import { confirm } from '../../terminal/confirm.ts';
 import { toUiLink } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
-import { watchOperation } from '../../runs/watch-operation.ts';
+import { ENDED, pollUntilFound } from '../../runs/watch-run.ts';
 import { type DemoOptions, type DemoSandbox, type FinishedDemo, withDemoSandbox } from '../demo-sandbox.ts';
 import { type BackupEvidence, formatBackupResult, toBackupPage, toBackupResult } from './backup-result.ts';
 import { createStory, pauseSchedules, type Story, type StoryOptions } from './backup-story.ts';
@@ -155,9 +155,13 @@ async function undo(
   story.tell(`the writer of ${HIT_TABLE} pauses, the other one continues; restoring ${HIT_TABLE} to ${to}`);
   await hit.stop();
   const request = { cluster: 'old', root: DEMO_ROOT.root, set: DEMO_SET, tables: [HIT_TABLE], to, overwrite: true };
-  const { workflowId } = await story.backups.startOperation('restoreTables', request);
+  const started = await story.backups.startOperation('restoreTables', request);
+  const { workflowId } = started;
   output.note(toUiLink(connected.target, workflowId));
-  const restored = (await watchOperation({ connected, workflowId, context, output })) as RestoreReport;
+  const look = async () => ENDED.has((await story.backups.readOperation(workflowId)).phase) || undefined;
+  const comeBack = `temporal-hbase backup follow ${workflowId}`;
+  await pollUntilFound({ connected, workflowId, context, output }, { look, comeBack });
+  const restored = await story.backups.waitForOperation(started);
   const [table] = restored.tables;
   const { wals = 0, edits = 0 } = restored.replayed ?? {};
   story.tell(

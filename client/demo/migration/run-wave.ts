@@ -6,11 +6,11 @@ import { toUiLink, type ConnectedClient } from '../../temporal/connect.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { MigrationClient } from '../../migration/migration-client.ts';
 import type { Output } from '../../terminal/output.ts';
-import { createPainter } from '../../render/painter.ts';
-import { formatStatus, formatStatusLine, type StatusView } from '../../render/migration/migration-status.ts';
+import type { StatusView } from '../../render/migration/migration-status.ts';
 import { ENDED } from '../../runs/watch-run.ts';
 import { readViewPatiently } from '../../migration/watch-migration.ts';
 import type { DemoWave } from './demo-tables.ts';
+import { createWaveNews } from './wave-news.ts';
 
 export interface WaveRun {
   wave: DemoWave;
@@ -32,25 +32,22 @@ export async function runWave(run: WaveRun): Promise<MigrationReport> {
   const client = new MigrationClient({ client: connected.client, taskQueue: connected.target.taskQueue });
   const { workflowId } = await client.startMigration(wave.request);
   output.note(`${wave.title}: ${toUiLink(connected.target, workflowId)}`);
-  const painter = createPainter(context, output);
+  const readNews = createWaveNews();
   const pending = { kill: wave.killsWorker, attempt: 0 };
   for (;;) {
     context.interrupted.throwIfAborted();
     const view = await readViewPatiently({ connected, workflowId, context, output });
-    painter.paint({ full: formatStatus(view), line: `${wave.request.name}: ${formatStatusLine(view)}` });
+    for (const line of readNews(view.status)) output.note(`  ${line}`);
     if (ENDED.has(view.status.phase)) break;
     if (pending.kill && isCopying(view)) {
-      painter.finish();
       pending.kill = false;
-      output.note('killing the worker in the middle of the copy (kill -9), and starting another one');
+      output.note('  killing the worker in the middle of the copy (kill -9), and starting another one');
       await run.replaceWorker();
     } else if (isApprovalDue(view.status, pending.attempt)) {
-      painter.finish();
       if (await approve(run, client, view)) pending.attempt = view.status.cutovers.length + 1;
     }
     await sleep(POLL_MS);
   }
-  painter.finish();
   return client.waitForMigration(workflowId);
 }
 
@@ -86,6 +83,6 @@ async function approve(run: WaveRun, client: MigrationClient, { status }: Status
   if (!(await confirm(run.context, { question, isAgreed: run.yes })))
     throw new Failure('gate.rejected', 'you did not approve the cutover');
   const answer = await client.approveCutover(status.workflowId, { by: 'demo', digest: status.evidenceDigest });
-  output.note(answer);
+  output.note(`  ${answer}`);
   return true;
 }
