@@ -41,8 +41,15 @@ export interface DemoSandbox {
   sandboxMs: number;
 }
 
-/** The sandbox repeats this line every five seconds. The lines of a download stay, since they say how much is left. */
-const STILL_STARTING = /: starting \(\d+ s\)$/;
+/** The sandbox repeats its lines every five seconds. Those of a download stay, since the bytes in them change. */
+export function withoutRepeats(print: (line: string) => void): (line: string) => void {
+  const printed = new Set<string>();
+  return (line) => {
+    const message = line.replace(/ \(\d+ s\)$/, '');
+    if (!printed.has(message)) print(line);
+    printed.add(message);
+  };
+}
 
 /** A fresh sandbox in the demo's own folder, which is stopped at the end unless it is kept. */
 export async function withDemoSandbox<T>(
@@ -52,9 +59,7 @@ export async function withDemoSandbox<T>(
 ): Promise<T> {
   const stateDir = path.join(path.dirname(defaultStateDir()), 'demo');
   const startedMs = Date.now();
-  const onProgress = (line: string): void => {
-    if (!STILL_STARTING.test(line)) output.note(line);
-  };
+  const onProgress = withoutRepeats((line) => output.note(line));
   await downSandbox({ stateDir });
   try {
     const [{ description }, bundle] = await Promise.all([
