@@ -1,12 +1,12 @@
-// Writes what is generated below docs/ and in README.md, so that pages and code cannot drift apart: the whole pages of
-// failures, names and compatibility, and in other pages the blocks between `<!-- generated: NAME -->` and `<!-- end of NAME -->`.
+// Writes what is generated below docs/ and in README.md, so that pages and code cannot drift apart: some whole pages, and the
+// blocks of the other pages (scripts/docs/blocks.ts).
 //   node scripts/generate-docs.mjs            writes it
 //   node scripts/generate-docs.mjs --check    exits 1 when something is out of date
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { fillBlocks, readTranscripts } from './docs/blocks.ts';
 import { formatCompatibility, formatEvidence } from './docs/compatibility.ts';
-import { formatDemo, formatDemoFigures } from './docs/evidence.mjs';
 import { formatNames } from './docs/names.mjs';
-import { formatMermaid, formatSvg } from './docs/picture.mjs';
+import { formatSvg } from './docs/picture.mjs';
 import {
   formatBackupFindings,
   formatCopyFindings,
@@ -20,40 +20,27 @@ import { readRecord } from './testing/results.ts';
 const root = new URL('..', import.meta.url);
 const read = (page) => (existsSync(new URL(page, root)) ? readFileSync(new URL(page, root), 'utf8') : '');
 
-function withBlock(page, name, block) {
-  const text = read(page);
-  const [start, end] = [`<!-- generated: ${name} -->`, `<!-- end of ${name} -->`];
-  const [from, to] = [text.indexOf(start), text.indexOf(end)];
-  if (from === -1 || to < from) throw new Error(`${page} has no block between "${start}" and "${end}"`);
-  return `${text.slice(0, from)}${start}\n\n${block.trim()}\n\n${text.slice(to)}`;
-}
-
-/** Blocks of one page are put in one after another, each into the page as it is then. */
-const wanted = [
-  { page: 'docs/troubleshooting.md', format: formatTroubleshooting },
-  { page: 'docs/names.md', format: formatNames },
-  { page: 'docs/compatibility.md', format: () => formatCompatibility(readRecord()) },
-  { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'preflight', formatPreflight()) },
-  {
-    page: 'docs/preflight.md',
-    format: () => withBlock('docs/preflight.md', 'backup findings', formatBackupFindings()),
-  },
-  {
-    page: 'docs/preflight.md',
-    format: () => withBlock('docs/preflight.md', 'snapshot findings', formatSnapshotFindings()),
-  },
-  { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'copy findings', formatCopyFindings()) },
-  { page: 'docs/preflight.md', format: () => withBlock('docs/preflight.md', 'root findings', formatRootFindings()) },
-  { page: 'docs/pictures/overview.svg', format: formatSvg },
-  { page: 'README.md', format: () => withBlock('README.md', 'picture', formatMermaid()) },
-  { page: 'README.md', format: () => withBlock('README.md', 'proven', formatEvidence(readRecord())) },
-  { page: 'README.md', format: () => withBlock('README.md', 'demo figures', formatDemoFigures()) },
-  { page: 'README.md', format: () => withBlock('README.md', 'demo', formatDemo()) },
-];
+const results = readRecord();
+const transcripts = readTranscripts();
+const blocks = {
+  preflight: formatPreflight(),
+  'backup findings': formatBackupFindings(),
+  'snapshot findings': formatSnapshotFindings(),
+  'copy findings': formatCopyFindings(),
+  'root findings': formatRootFindings(),
+  proven: formatEvidence(results),
+};
+const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root });
+const wanted = {
+  ...Object.fromEntries(pages.map((page) => [page, fillBlocks(read(page), blocks, transcripts)])),
+  'docs/troubleshooting.md': formatTroubleshooting(),
+  'docs/names.md': formatNames(),
+  'docs/compatibility.md': formatCompatibility(results),
+  'docs/pictures/overview.svg': formatSvg(),
+};
 
 const isCheck = process.argv.includes('--check');
-for (const { page, format } of wanted) {
-  const text = format();
+for (const [page, text] of Object.entries(wanted)) {
   if (read(page) === text) continue;
   if (!isCheck) writeFileSync(new URL(page, root), text);
   else {

@@ -15,6 +15,40 @@ const LAYERS: readonly { projects: Project[]; against: string }[] = [
   { projects: ['e2e', 'e2e-own', 'e2e-s3', 'e2e-azure'], against: 'real HBase, HDFS, MapReduce and Temporal' },
 ];
 
+/** The record cannot show how far a test goes, nor what has none. Change this text with the tests. */
+const BEYOND_THE_RECORD = `## How far the tests go
+
+| storage | backup root | staging | chain of exports |
+| --- | --- | --- | --- |
+| \`hdfs://\`, \`s3a://\`, \`abfs://\` | tested | tested | tested |
+| \`wasb://\` | tested, except archived WALs | tested | no test |
+| \`file://\` | tested | no test | no test |
+
+- A backup root is tested with increments, archived WALs, restores on another cluster, drills, \`backup verify\` and expiry. Object Lock is tested on MinIO.
+- Azurite speaks only the protocol of Blob Storage, over plain HTTP. A real account behind \`abfss://\` speaks that of Data Lake Storage.
+- The copiers DistCp and AzCopy are tested, AzCopy only up to and down from Azurite.
+- The [least rights](security.md#least-rights) are tested on 2.6.1: each workflow succeeds with its row, and is denied without any one right of it.
+- A test looks for twenty secrets in payloads, logs, arguments and errors after a migration and a backup.
+- The package is tested with the oldest and the newest version of Temporal's SDK that it allows.
+- [The findings](preflight.md) mark each fix that a test carries out.
+
+## Not tested
+
+These should work, but no test shows it. Begin with one small table.
+
+- **Clusters:** HBase 3.0; thousands of regions; federated or highly available HDFS; tables in a bucket; networks with real latency and loss; region servers that are
+  added or removed during a backup; a real systemd-logind, for which an ssh server that kills what a session has started is used.
+- **Security:** Kerberos on only one cluster, with a KMS, or with permissions of HDFS; Ranger; a replay of cells with ACLs or labels; fewer rights for \`clean\`,
+  \`unfence\`, \`stopArchive\`, \`backup verify\` and the \`root\` commands.
+- **Storages:** real accounts of S3 and Azure; \`viewfs\`, \`oss\`, \`gs\`, \`obs\` and \`cosn\`; the copiers \`jindo-distcp\` and \`s3-dist-cp\`, whose arguments follow their makers' documentation.
+- **On HBase 1.x:** restores, drills, exports, imports, CopyTable, snapshots as rollback points and standing replications.
+- **Phoenix:** drills, and backups restored to a cluster that has tables.
+- **Others:** alerts to real services; runs of more than 210 tables, a number that is only tested on a model of HBase.
+
+The random tables of \`npm run lives\` never have: coprocessors, encryption or codecs other than GZ; cells that expire during a run; writes without WAL; more than one
+region server; an owner's \`restore_snapshot\` of a table that HBase itself breaks by it; [deletes whose effect depends on compactions](point-in-time.md#what-it-cannot-see).
+`;
+
 type Verdict = 'passed' | 'failed' | 'no result';
 
 export function formatCompatibility(results: Results): string {
@@ -25,7 +59,7 @@ export function formatCompatibility(results: Results): string {
   return `# Compatibility
 
 This page lists the set-ups that have a test on real clusters, with the last recorded result of each. Treat a set-up as
-tested only if it says _passed_. [Blind spots](blind-spots.md#not-tested) lists what has no test.
+tested only if it says _passed_. [What has no test](#not-tested) is at the end.
 
 All clusters run on one machine, with loopback networks and small tables. They have HBase 2.4.17 and 2.6.1 unless a row
 names other versions. HBase before 1.4 is refused.
@@ -37,15 +71,14 @@ ${sections.join('\n\n')}
 ## All recorded results
 
 ${formatLayers(results)}
-`;
+
+${BEYOND_THE_RECORD}`;
 }
 
 export function formatEvidence(results: Results): string {
   const verdicts = Object.values(SET_UPS).flatMap((setUps) => setUps.map((setUp) => toVerdict(setUp, results)));
   const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length;
-  return `${formatLayers(results)}
-
-Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed, ${count('failed')} failed, and ${count('no result')} lack a result.`;
+  return `Of  ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed, ${count('failed')} failed, and ${count('no result')} lack a result.`;
 }
 
 function toVerdict({ files }: SetUp, results: Results): Verdict {

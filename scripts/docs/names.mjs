@@ -7,9 +7,7 @@ const HEAD = `# Names that never change
 
 <!-- Generated from workflows/contract by scripts/generate-docs.mjs. Do not edit. -->
 
-**For whom:** someone who writes a script, a dashboard or a program on top of this package.
-
-**In short:** you can rely on every name on this page. New ones are added; none is renamed or removed within a major version.
+Scripts and programs can rely on every name on this page. New ones are added; none is renamed or removed within a major version.
 Texts for people, such as messages, can change at any time: compare codes instead.
 
 Elsewhere: [failure codes](troubleshooting.md), [codes of findings](preflight.md), [metrics](alerts.md), [fields of the

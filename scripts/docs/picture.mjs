@@ -1,4 +1,4 @@
-// Who talks to whom, once as data: the page has it as Mermaid, and what cannot draw Mermaid has it as SVG.
+// The picture of who talks to whom, as SVG, which also a viewer without Mermaid shows.
 
 const BOXES = {
   operator: { at: [0, 0], lines: ['You', 'command line or Web UI'] },
@@ -21,12 +21,6 @@ const ARROWS = [
   ['source', 'target', 'snapshot, replication'],
   ['clients', 'source', 'until the mark'],
 ];
-
-export function formatMermaid() {
-  const boxes = Object.entries(BOXES).map(([name, { lines }]) => `  ${name}["${lines.join('<br/>')}"]`);
-  const arrows = ARROWS.map(([from, to, label]) => `  ${from} -->|${label}| ${to}`);
-  return ['```mermaid', 'flowchart LR', ...boxes, ...arrows, '```'].join('\n');
-}
 
 const [WIDTH, HEIGHT, GAP_X, GAP_Y, MARGIN] = [210, 56, 150, 60, 16];
 const corner = ([column, line]) => [MARGIN + column * (WIDTH + GAP_X), MARGIN + line * (HEIGHT + GAP_Y)];

@@ -4,35 +4,22 @@ const HEAD = `# Troubleshooting, by failure code
 
 <!-- Generated from workflows/contract/failures.ts by scripts/generate-docs.mjs. Do not edit. -->
 
-**For whom:** someone who sees an error code of ours and wants to know what to do.
-
-**In short:** find the code below, do what it says there, and start the command again. A failure that heals by itself says
-so.
-
-Every error has one of these codes. It is at the start of the message of the command line, in the field \`type\` of
-the failure in Temporal's Web UI, and in the status. The message says what failed, on which cluster, table and host, and
-why. This page says what to do.
-
-\`temporal-hbase status <workflow-id>\` shows what a migration waits for and since when, and \`temporal-hbase leaks\` what
-runs have left on the clusters.
+Every failure has one of these codes. It begins the message on the command line, and is the \`type\` of the failure in Temporal's Web UI.
+The message says what failed, where and why; this page says what to do. \`temporal-hbase status\` shows what a run waits for, and
+\`temporal-hbase leaks\` what runs have left on the clusters. _Retried_ means that the step is tried again by itself, without limit; other failures are not.
 `;
 
 const ACTORS = {
-  user: 'the person who started it',
-  operator: 'an operator of the clusters or of the worker',
-  infra: 'no one: it heals by itself when the cause is gone',
-  maintainer: 'the maintainers of this project',
-};
-
-const RETRY = {
-  true: 'The step is tried again, without limit.',
-  false: 'It is not tried again by itself.',
+  user: 'For the person who started the run',
+  operator: 'For an operator of the clusters or of the worker',
+  infra: 'Failures that heal when their cause is gone',
+  maintainer: 'For the maintainers of this project',
 };
 
 export function formatTroubleshooting() {
-  const groups = Map.groupBy(Object.entries(FAILURES), ([code]) => code.split('.')[0]);
-  const sections = [HEAD, formatSummary(), ...[...groups].map(([group, rows]) => formatGroup(group, rows))];
-  return `${sections.join('\n').trimEnd()}\n`;
+  const groups = Map.groupBy(Object.entries(FAILURES), ([, { actor }]) => actor);
+  const sections = Object.entries(ACTORS).map(([actor, heading]) => formatGroup(heading, groups.get(actor)));
+  return [HEAD, formatSummary(), ...sections].join('\n');
 }
 
 function formatSummary() {
@@ -48,10 +35,7 @@ function formatExit(exit, kinds) {
   return `| ${exit} | ${kinds.map(([code]) => `\`${code}\``).join(', ')} |`;
 }
 
-function formatGroup(group, rows) {
-  return [`## ${group}`, '', ...rows.flatMap(formatFailure)].join('\n');
-}
-
-function formatFailure([code, { retry, actor, exit, hint }]) {
-  return [`### \`${code}\``, '', hint, '', `Who acts: ${ACTORS[actor]}. ${RETRY[retry]} Exit code ${exit}.`, ''];
+function formatGroup(heading, failures) {
+  const rows = failures.map(([code, { retry, hint }]) => `| \`${code}\`${retry ? ' (retried)' : ''} | ${hint} |`);
+  return [`## ${heading}`, '', '| code | what to do |', '| --- | --- |', ...rows, ''].join('\n');
 }

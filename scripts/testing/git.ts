@@ -7,7 +7,7 @@ import { ROOT } from './suites.ts';
 const NOT_TESTED = new Set([
   'test/results.jsonl',
   'docs/compatibility.md',
-  'docs/evidence.json',
+  'docs/transcripts.json',
   'README.md',
   'CHANGELOG.md',
   'CONTRIBUTING.md',

@@ -18,7 +18,6 @@ function readInput(page: string): object {
 
 test('Web UI: a schedule that is made there alone, with the documented input, backs up', async () => {
   const input = readInput('docs/backup-schedules.md');
-  expect(readInput('README.md')).toEqual(input);
   const namespace = newNamespace();
   await using opened = openClusters(sharedSandbox().clustersFile);
   const roots = await makeOwnRoots(sharedSandbox(), namespace);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 
 /** What a reader of HBase asks first is drawn. */
 test.each([
-  ['README.md', 'flowchart'],
+  ['docs/internals/architecture.md', 'flowchart'],
   ['docs/migration.md', 'sequenceDiagram'],
   ['docs/backup.md', 'flowchart'],
   ['docs/point-in-time.md', 'sequenceDiagram'],

@@ -67,9 +67,15 @@ test('dashboard: panels have places of their own', () => {
 });
 
 test('docs/alerts.md: has a row for every metric with kind, unit and labels, and names no other', () => {
+  const paragraphs = PAGE.split('\n\n');
   for (const { name, kind, unit, labels } of TABLE.values()) {
-    const row = PAGE.split('\n').find((line) => line.startsWith(`| \`${name}\` |`)) ?? '';
-    expect(row).toContain(`| ${kind}, ${unit} | ${labels.map((label) => `\`${label}\``).join(', ')} |`);
+    const at = paragraphs.findIndex((paragraph) => paragraph.includes(`\n| \`${name}\` |`));
+    // The sentence above a table names the labels that all its rows have, and a row begins with its further ones.
+    const own = new RegExp(`^\\| \`${name}\` \\| By ([^:]+):`, 'm').exec(PAGE)?.[1] ?? '';
+    const named = [...`${paragraphs[at - 1]} ${own}`.matchAll(/`(\w+)`/g)].map(([, label]) => label);
+    expect(named, name).toEqual(labels);
+    expect(name.endsWith('_total'), name).toBe(kind === 'counter');
+    expect(/(?:timestamp_)?seconds$|bytes$/.exec(name)?.[0].replace('timestamp_', 'unix ') ?? 'count', name).toBe(unit);
   }
   for (const name of namesIn(PAGE)) expect(TABLE.has(name)).toBe(true);
 });

@@ -7,6 +7,7 @@ const PAGE = readFileSync(new URL('../../../docs/migration.md', import.meta.url)
 interface Schema {
   properties?: Record<string, Schema>;
   default?: unknown;
+  description?: string;
 }
 
 const listFields = ({ properties = {} }: Schema, prefix = ''): [field: string, schema: Schema][] =>
@@ -14,17 +15,24 @@ const listFields = ({ properties = {} }: Schema, prefix = ''): [field: string, s
     schema.properties ? listFields(schema, `${prefix}${name}.`) : [[`${prefix}${name}`, schema]],
   );
 
-test.each(listFields(MIGRATION.toJsonSchema() as Schema))(
-  'docs/migration.md: the field %s and its default',
-  (field, schema) => {
-    const row = new RegExp(`^\\| .*\`${field.replace('.', '\\.')}\`.*$`, 'm').exec(PAGE)?.[0];
-    expect(row).toBeDefined();
-    // Defaults of durations are milliseconds in the schema and text on the page.
-    if (typeof schema.default !== 'number' || !/approvalExpires|maxWritePause|blockerAfter/.test(field)) {
-      if (schema.default !== undefined) expect(row).toContain(`| \`${formatDefault(schema.default)}\` |`);
-    }
-  },
-);
+const FIELDS = new Map(listFields(MIGRATION.toJsonSchema()));
+const INPUT = /^## Input$.*?^#/ms.exec(PAGE)?.[0] ?? '';
+
+test('docs/migration.md: each row of the input names a field, with its default', () => {
+  const rows = [...INPUT.matchAll(/^\| `(.+?)` \| `(.+?)` \|/gm)];
+  expect(rows.length).toBeGreaterThan(5);
+  for (const [, field = '', shown] of rows) {
+    expect([...FIELDS.keys()]).toContain(field);
+    // The schema has no defaults of durations.
+    if (/approvalExpires|maxWritePause|blockerAfter/.test(field)) continue;
+    expect(formatDefault(FIELDS.get(field)?.default), field).toBe(shown);
+  }
+});
+
+test('each field of a migration: is explained by `input migrateTables` or by docs/migration.md', () => {
+  const bare = [...FIELDS].filter(([field, { description }]) => !description && !PAGE.includes(`\`${field}\``));
+  expect(bare.map(([field]) => field)).toEqual([]);
+});
 
 test('docs/replication.md: each field that a migration has not, and each that it lacks', () => {
   const page = readFileSync(new URL('../../../docs/replication.md', import.meta.url), 'utf8');

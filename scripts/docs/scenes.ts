@@ -1,0 +1,153 @@
+/** What is typed for README and the guides. The scenes share one sandbox, and later ones use what earlier ones have made. */
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '@temporalio/client';
+import { waitUntil } from '../../sandbox/host/wait-until.ts';
+import { deleteRows, type SandboxDescription, type TableSpec } from '../../sandbox/index.ts';
+import { MigrationClient } from '../../client/migration/migration-client.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
+
+export interface Stage {
+  sandbox: SandboxDescription;
+  client: Client;
+  /** The folder in which the commands run. */
+  folder: string;
+  /** Types `temporal-hbase` with these arguments, and adds the command and its output to the blocks of these names. */
+  show(blocks: string | string[], args: string, expectedExit?: number): Promise<void>;
+  /** Types a command that no page shows. */
+  run(args: string): Promise<void>;
+}
+
+export const TABLES: TableSpec[] = [
+  { name: 'orders', regions: 4, rows: 20_000 },
+  { name: 'shop:items', regions: 2, rows: 5_000 },
+  { name: 'shop:carts', regions: 1, rows: 1_000 },
+];
+
+const ROOT = '--cluster old --root backups';
+const OLD_TO_NEW = '--source old --target new';
+const ACCEPT = '--accept-warnings bug.HBASE-29987';
+const WAIT = { timeoutMs: 600_000, pollMs: 1_000 };
+
+export const SCENES: readonly ((stage: Stage) => Promise<void>)[] = [
+  backUpAndRestore,
+  copyAndExpire,
+  schedule,
+  replicate,
+  restoreToInstant,
+  rollBack,
+  copyCells,
+  migrate,
+];
+
+async function backUpAndRestore({ show }: Stage): Promise<void> {
+  await show('backup', `backup now ${ROOT} --tables 'orders,shop:*' --set nightly --digests --wait`);
+  await show('first restore', 'backup restore --cluster new --root backups --tables orders --suffix _restored --wait');
+  await show('restore', `backup restore ${ROOT} --set nightly --tables 'shop:*' --into-namespace restored --wait`);
+  await show('drill', 'backup drill --cluster new --root backups --set nightly --wait');
+}
+
+async function copyAndExpire({ show, run }: Stage): Promise<void> {
+  await show('copies', `backup copy ${ROOT} --to copies --wait`);
+  for (const _ of ['second', 'third']) await run(`backup now ${ROOT} --tables 'orders,shop:*' --set nightly --wait`);
+  await show('backup list', `backup list ${ROOT}`);
+  await show('retention', `backup expire ${ROOT} --keep-last 1 --dry-run`);
+}
+
+async function schedule(stage: Stage): Promise<void> {
+  await writeBackupsFile(stage, 'backup-schedules.md');
+  await stage.show('schedules', 'backup schedule apply backups.yaml');
+  await stage.show('backup status', 'backup status backups.yaml');
+  await stage.run('backup schedule delete nightly');
+}
+
+async function replicate({ show, run, client }: Stage): Promise<void> {
+  await show('replication', `replicate ${OLD_TO_NEW} --tables 'shop:*' --name shop ${ACCEPT} --wait`);
+  await run('cancel replicate-shop --drop-target-tables');
+  await waitForEnd(client, 'replicate-shop');
+}
+
+async function restoreToInstant(stage: Stage): Promise<void> {
+  const { show, run, sandbox } = stage;
+  await writeBackupsFile(stage, 'point-in-time.md');
+  await run('backup schedule apply backups.yaml');
+  await runSchedule(stage, 'archive');
+  await runSchedule(stage, 'backup');
+  const { firstMs } = await deleteRows(sandbox.clusters.old, { table: 'shop:items', prefix: '3' });
+  const before = new Date(Math.floor(firstMs / 1_000) * 1_000 - 1_000).toISOString().replace('.000', '');
+  // An archive ends two seconds before its last run.
+  await sleep(2_000);
+  await runSchedule(stage, 'archive', 'point in time');
+  await show(
+    'point in time',
+    `backup restore ${ROOT} --set shop --tables shop:items --to ${before} --into-namespace before --wait`,
+  );
+  await show('difference', 'compare --source old --target old --tables before:items --target-table shop:items', 16);
+  await run('backup schedule delete shop');
+  const countRunning = async () => (await stage.client.workflow.count("ExecutionStatus = 'Running'")).count;
+  await waitUntil(async () => (await countRunning()) === 0 || undefined, { ...WAIT, what: 'the archive to end' });
+}
+
+async function rollBack({ show }: Stage): Promise<void> {
+  await show('snapshot', 'snapshot take --cluster old --tables orders --set before-release --wait');
+  await show('snapshot restore', 'snapshot restore --cluster old --set before-release --overwrite --wait');
+}
+
+async function copyCells({ show }: Stage): Promise<void> {
+  await show('copy', `copy ${OLD_TO_NEW} --tables orders --families a --target-table orders_test --wait`);
+  await show('export', `backup export ${ROOT} --chain carts --tables shop:carts --wait`);
+}
+
+async function migrate({ show, client }: Stage): Promise<void> {
+  const [start, id] = [`migrate ${OLD_TO_NEW} --tables 'shop:*' --name shop`, 'migrate-shop'];
+  await show('refused migration', start, 5);
+  await show('first migration', `${start} ${ACCEPT}`);
+  const { evidenceDigest } = await waitForStatus(client, id, ({ canCutOver }) => canCutOver);
+  await show('first migration', `status ${id}`);
+  await show(['first migration', 'cutover'], `approve ${id} --digest ${evidenceDigest} --by ops`);
+  await waitForStatus(client, id, waitsForClients);
+  await show(['first migration', 'cutover'], `switched ${id} --by ops`);
+  await show('cutover', `status ${id} --watch`);
+}
+
+/** The first example of a page is the file that its commands apply. */
+async function writeBackupsFile({ folder }: Stage, page: string): Promise<void> {
+  const yaml = /```yaml\n(.*?)```/s.exec(await readFile(new URL(`../../docs/${page}`, import.meta.url), 'utf8'))?.[1];
+  if (yaml === undefined) throw new Error(`docs/${page} has no backups file.`);
+  await writeFile(path.join(folder, 'backups.yaml'), yaml);
+}
+
+/** Temporal skips a run while the previous one is running, so this waits before and after it. */
+async function runSchedule({ client, show, run }: Stage, part: 'archive' | 'backup', block?: string): Promise<void> {
+  const handle = client.schedule.getHandle(`hbase-${part}/shop`);
+  const waitForRuns = (least: number): Promise<number> => {
+    const readRuns = async () => {
+      const { runningActions, numActionsTaken } = (await handle.describe()).info;
+      return runningActions.length === 0 && numActionsTaken >= least ? numActionsTaken : undefined;
+    };
+    return waitUntil(readRuns, { ...WAIT, what: `${handle.scheduleId} to be idle` });
+  };
+  const runs = await waitForRuns(0);
+  const args = `backup schedule run shop --only ${part}`;
+  await (block === undefined ? run(args) : show(block, args));
+  await waitForRuns(runs + 1);
+}
+
+/** @throws Failure, which ends the wait, if the cutover was undone. On a busy machine it may not fit its time. */
+function waitsForClients({ blockers, cutovers }: MigrationStatus): boolean {
+  const failure = cutovers.at(-1)?.failure;
+  if (failure !== undefined) throw new Failure(failure.code, failure.message);
+  return blockers.some(({ code }) => code === 'clients');
+}
+
+function waitForStatus(client: Client, id: string, isWanted: (status: MigrationStatus) => boolean) {
+  const read = async () => [await new MigrationClient({ client }).readStatus(id)].find(isWanted);
+  return waitUntil(read, { ...WAIT, what: `the next phase of ${id}` });
+}
+
+async function waitForEnd(client: Client, id: string): Promise<void> {
+  const hasEnded = async () => (await client.workflow.getHandle(id).describe()).closeTime;
+  await waitUntil(hasEnded, { ...WAIT, what: `${id} to end` });
+}
