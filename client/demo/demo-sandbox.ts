@@ -41,6 +41,16 @@ export interface DemoSandbox {
   sandboxMs: number;
 }
 
+/** The sandbox repeats its lines every five seconds. Those of a download stay, since the bytes in them change. */
+export function withoutRepeats(print: (line: string) => void): (line: string) => void {
+  const printed = new Set<string>();
+  return (line) => {
+    const message = line.replace(/ \(\d+ s\)$/, '');
+    if (!printed.has(message)) print(line);
+    printed.add(message);
+  };
+}
+
 /** A fresh sandbox in the demo's own folder, which is stopped at the end unless it is kept. */
 export async function withDemoSandbox<T>(
   { output, keep, kerberos }: DemoOptions,
@@ -49,13 +59,13 @@ export async function withDemoSandbox<T>(
 ): Promise<T> {
   const stateDir = path.join(path.dirname(defaultStateDir()), 'demo');
   const startedMs = Date.now();
+  const onProgress = withoutRepeats((line) => output.note(line));
   await downSandbox({ stateDir });
   try {
     const [{ description }, bundle] = await Promise.all([
-      upSandbox({ ...parts, kerberos, stateDir, onProgress: (line) => output.note(line) }),
+      upSandbox({ ...parts, kerberos, stateDir, onProgress }),
       bundleWorkflows(path.join(stateDir, 'bundle')),
     ]);
-    output.note(`Web UI: ${description.uiUrl}`);
     const environment = { ...description.environment, TEMPORAL_HBASE_WORKFLOW_BUNDLE: bundle };
     return await work({
       description: { ...description, environment },
