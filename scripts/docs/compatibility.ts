@@ -78,7 +78,7 @@ ${BEYOND_THE_RECORD}`;
 export function formatEvidence(results: Results): string {
   const verdicts = Object.values(SET_UPS).flatMap((setUps) => setUps.map((setUp) => toVerdict(setUp, results)));
   const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length;
-  return `Of  ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed, ${count('failed')} failed, and ${count('no result')} lack a result.`;
+  return `Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed, ${count('failed')} failed, and ${count('no result')} lack a result.`;
 }
 
 function toVerdict({ files }: SetUp, results: Results): Verdict {
