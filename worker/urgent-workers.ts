@@ -31,14 +31,17 @@ export class UrgentWorkers {
 
   /** Runs the second worker until `running` has ended. A failure of the second worker never stops the first one. */
   async runBeside(first: Worker, running: Promise<void>): Promise<void> {
-    const polling = this.#poll(first, running).catch((error: unknown) => {
+    const ended = Promise.allSettled([running]);
+    const polling = this.#poll(first, ended).catch((error: unknown) => {
       const what = `No worker polls ${toUrgentQueue(first.options.taskQueue)}, so a cutover may wait for a free slot`;
       Runtime.instance().logger.warn(what, { error });
     });
-    await running.finally(() => polling);
+    // The second worker ends only after the first one, unless it fails.
+    await polling;
+    await running;
   }
 
-  async #poll({ connection, options }: Worker, running: Promise<void>): Promise<void> {
+  async #poll({ connection, options }: Worker, firstEnded: Promise<unknown>): Promise<void> {
     const { namespace, identity, dataConverter, interceptors, shutdownGraceTime, shutdownForceTime } = options;
     const second = await Worker.create({
       ...(connection && { connection }),
@@ -56,7 +59,7 @@ export class UrgentWorkers {
     const polling = second.run();
     this.#polling.add(second);
     try {
-      await Promise.race([polling, Promise.allSettled([running])]);
+      await Promise.race([polling, firstEnded]);
     } finally {
       this.#polling.delete(second);
     }

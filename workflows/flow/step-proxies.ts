@@ -69,7 +69,15 @@ export function step<N extends StepName>(
   const about = { ...options, table: tableOf(input) };
   const ended = whileOpen(work, pause === undefined ? round() : untilRoundIsGood({ ...about, pause }, round));
   // The compiler cannot see through the generic that this is the same promise's value.
-  return (afterStep === undefined ? ended : ended.finally(afterStep)) as ReturnType<Steps[N]>;
+  return (afterStep === undefined ? ended : answerAfter(ended, afterStep)) as ReturnType<Steps[N]>;
+}
+
+async function answerAfter(ended: Promise<unknown>, wait: () => Promise<void>): Promise<unknown> {
+  try {
+    return await ended;
+  } finally {
+    await wait();
+  }
 }
 
 /** The table a step is about, when its input names one. */

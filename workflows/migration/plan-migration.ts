@@ -34,7 +34,11 @@ async function previewRun(
       const run = createDryRun(plan, fail);
       const alerts = new Alerts(run.tracker);
       alerts.addTargets(plan.request.alerts);
-      await recipe(run).finally(() => alerts.close({ continues: false }));
+      try {
+        await recipe(run);
+      } finally {
+        await alerts.close({ continues: false });
+      }
     });
     return { plan, steps };
   } catch (error) {

@@ -97,12 +97,12 @@ function createStatus(
 /** One answer of a step can change the status once for each table. What is shown is no command, so it may come later. */
 function coalesce(show: () => void): () => void {
   let isDue = false;
+  const showOnce = (): void => {
+    isDue = false;
+    show();
+  };
   return () => {
-    if (isDue) return;
+    if (!isDue) void Promise.resolve().then(showOnce);
     isDue = true;
-    void Promise.resolve().then(() => {
-      isDue = false;
-      show();
-    });
   };
 }
