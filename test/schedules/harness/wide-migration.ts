@@ -80,6 +80,11 @@ async function reachGate(run) {
   throw new Error(`The gate stays shut: ${JSON.stringify((await run.readStatus()).blockers.slice(0, 3))}`);
 }
 
+/** The clock takes a million events in one call for a story that never ends. */
+async function passDays({ clock }, days) {
+  for (let day = 0; day < days; day += 1) await clock.runFor(DAY_MS);
+}
+
 async function requireBlocker(run, code) {
   const { blockers } = await run.readStatus();
   if (!blockers.some((blocker) => blocker.code === code)) throw new Error(`The status does not show ${code}.`);
@@ -88,18 +93,18 @@ async function requireBlocker(run, code) {
 export const WAITS = {
   'at the gate': async ({ run }, days) => {
     await reachGate(run);
-    await run.clock.runFor(days * DAY_MS);
+    await passDays(run, days);
   },
   'without gateways at the gate': async ({ run, gateways }, days) => {
     await reachGate(run);
     gateways.areAway = true;
-    await run.clock.runFor(days * DAY_MS);
+    await passDays(run, days);
     await requireBlocker(run, 'watch');
     gateways.areAway = false;
   },
   'without gateways during the copy': async ({ run, gateways }, days) => {
     gateways.leaveAt = 'hbase.exportSnapshot';
-    await run.clock.runFor(days * DAY_MS);
+    await passDays(run, days);
     await requireBlocker(run, 'held');
     gateways.areAway = false;
   },
@@ -109,7 +114,7 @@ export const WAITS = {
       const message = `old: the schema of ${table} was changed since the plan.`;
       return { key: `schema-changed:old:${table}`, kind: 'schema-changed', table, message };
     });
-    await run.clock.runFor(days * DAY_MS);
+    await passDays(run, days);
     await requireBlocker(run, 'schema-changed');
     sights.events = [];
     await run.clock.runFor(120 * MINUTE_MS);
