@@ -132,7 +132,8 @@ const BROKEN: Broken[] = [
     sabotage: {
       setReplicationScope: async () => ({ changed: true }),
       // It would see that the scope is not there, and no cutover would begin.
-      watchClusters: (input, real) => real({ ...(input as object), notBegun: Object.keys(input.loadedUntilMs) }),
+      watchClusters: async (input, real, deps) =>
+        real({ ...(input as object), notBegun: await (await deps.cluster('old')).listTables() }),
       compareInsideFence: equalVerdicts,
       compareTable: equalVerdict,
       renewProofs: equalTouched,
