@@ -4,6 +4,7 @@ import type { ReplicateTablesInput } from '../../../workflows/contract/migration
 import { waitUntil } from '../../support/wait-until.ts';
 import { cliOn } from '../command-line.ts';
 import { requestFor, ACCEPTED, listOurs, startModelEnvironment, type ModelEnvironment } from '../model-environment.ts';
+import { createStubSteps } from '../stub-steps.ts';
 import { approve, readFailure, until } from '../workflow-environment.ts';
 
 const test = inOrder.concurrent;
@@ -96,4 +97,12 @@ test('migrateTables: continues as new too, and the command line follows it to it
     expect(runId).not.toBe(raw.workflowExecutionInfo?.firstRunId);
     expect(await watching).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('done') });
   });
+});
+
+test("migrateTables: a first run that is given another run's data makes a plan of its own", async () => {
+  const stubs = createStubSteps(['shop:a'], {}, { approval: 'automatic' });
+  await env.plain.withWorkflow(stubs, { type: 'migrateTables', args: [{}, { formatVersion: 2 }] }, async (handle) => {
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+  });
+  expect(stubs.names()[0]).toBe('planMigration');
 });

@@ -36,7 +36,8 @@ interface WorkflowStart {
  */
 export function runMigration<Result>(start: WorkflowStart, recipe: (run: Run) => Promise<Result>): Promise<Result> {
   const { input, isStanding } = start;
-  const continued = start.handedOver && readContinued(start.handedOver);
+  // The Web UI can start a workflow with the arguments of another one. Only a later run of this workflow has data to continue.
+  const continued = start.handedOver && wasReset() ? readContinued(start.handedOver) : undefined;
   const { tracker, requests } = createStatus(start, continued);
   // An answer and a message can arrive in one workflow task, and an interceptor delays only the answer.
   setAfterStep(() => CancellationScope.nonCancellable(waitForOtherCommands));
