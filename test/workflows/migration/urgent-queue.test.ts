@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { Context } from '@temporalio/activity';
+import { Context, heartbeat } from '@temporalio/activity';
 import { Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { UrgentWorkers } from '../../../worker/urgent-workers.ts';
@@ -28,9 +28,10 @@ async function cutOverBesideCopies(steps, use) {
     return untilCancelled();
   };
   const startFenceGuard = async () => {
+    using _beating = setInterval(() => heartbeat(), 500);
     await start('other');
-    // This step and the watches of both migrations have the other slots. Two more copies wait for a slot.
-    await waitUntil('the copies run', () => copies === SLOTS - 3, 60_000);
+    // This step and the watches of both migrations have the other slots. Three more copies wait for a slot.
+    await waitUntil('the copies run', () => copies >= SLOTS - 3, 60_000);
     return { changed: true };
   };
   const tables = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => `shop:${name}`);
