@@ -3,10 +3,13 @@ import path from 'node:path';
 
 import { stringify } from 'yaml';
 
+import type { ProfileName } from './host/versions.ts';
 import type { Keytab, StartedRealms } from './kerberos/start-realm.ts';
 import type { StartedSshServer } from './ssh/start-ssh-server.ts';
 import type { SandboxCluster } from './state.ts';
 import { toAzCopyPath } from './storage/azure-storage.ts';
+
+const RUNS = '/temporal-hbase-runs';
 
 export interface ClustersFileInput {
   stateDir: string;
@@ -18,6 +21,7 @@ export interface ClustersFileInput {
   /** URIs by name, for backups and staging. */
   buckets: Readonly<Record<string, string>>;
   realms?: StartedRealms | undefined;
+  like?: ProfileName | undefined;
 }
 
 /** Writes `clusters.yaml`, in the format of `activities/inventory`, and returns its path. */
@@ -28,11 +32,11 @@ export async function writeClustersFile(input: ClustersFileInput): Promise<strin
 }
 
 export function formatClustersFile(input: ClustersFileInput): string {
-  const { stateDir, clusters, gateways, switchScript, buckets, realms } = input;
+  const { stateDir, clusters, gateways, switchScript, buckets, realms, like } = input;
   const document = {
     clusters: {
-      old: toClusterEntry(clusters.old, { stateDir, gateways: gateways.old, kerberos: realms?.old.gateway }),
-      new: toClusterEntry(clusters.new, { stateDir, gateways: gateways.new, kerberos: realms?.new.gateway }),
+      old: toClusterEntry(clusters.old, { stateDir, like, gateways: gateways.old, kerberos: realms?.old.gateway }),
+      new: toClusterEntry(clusters.new, { stateDir, like, gateways: gateways.new, kerberos: realms?.new.gateway }),
     },
     commands: {
       // Target and tables come from the workflow, so that the same command serves the way back.
@@ -70,7 +74,10 @@ export function formatClustersFile(input: ClustersFileInput): string {
 
 function toClusterEntry(
   cluster: SandboxCluster,
-  near: { stateDir: string; gateways: readonly StartedSshServer[]; kerberos: Keytab | undefined },
+  near: Pick<ClustersFileInput, 'stateDir' | 'like'> & {
+    gateways: readonly StartedSshServer[];
+    kerberos: Keytab | undefined;
+  },
 ): object {
   const [first] = near.gateways;
   return {
@@ -87,10 +94,16 @@ function toClusterEntry(
       yarn: path.join(cluster.binDir, 'yarn'),
     },
     workDir: path.join(near.stateDir, 'gateway', cluster.name),
-    stateDir: '/temporal-hbase-runs',
+    ...toStateDir(cluster, near.like),
     site: cluster.name,
     ...(near.kerberos === undefined ? {} : { kerberos: { ...near.kerberos } }),
   };
+}
+
+function toStateDir(cluster: SandboxCluster, like: ProfileName | undefined): { stateDir?: string } {
+  // The default is in the home of the gateway's user, which is the root directory there.
+  if (like === 'emr') return {};
+  return { stateDir: like === 'bucket' ? toUri(cluster, RUNS) : RUNS };
 }
 
 /** The writers run on this machine, so either cluster's gateway can reach them. */
@@ -100,5 +113,5 @@ function toCommand(runOn: 'old' | 'new', argv: string[]): object {
 
 /** A path of the cluster's HDFS, outside its `hbase.rootdir`. */
 function toUri(cluster: SandboxCluster, folder: string): string {
-  return new URL(folder, cluster.rootDir).href;
+  return `${cluster.hdfs}${folder}`;
 }

@@ -5,7 +5,8 @@ export { downSandbox, readSandboxStatus, upSandbox, type DownResult, type UpResu
 export type { StartedHBaseCluster } from './hbase/started-cluster.ts';
 export type { StartedSshServer } from './ssh/start-ssh-server.ts';
 export type { StartedTemporal } from './temporal/start-temporal.ts';
-export { DEFAULT_HBASE_PAIR, HBASE_PAIRS, isHBasePair, type HBasePair } from './host/versions.ts';
+export { DEFAULT_HBASE_PAIR, HBASE_PAIRS, isHBasePair, type HBasePair, type ProfileName } from './host/versions.ts';
+export type { LinkFault, LinkName, Links } from './network/links.ts';
 export { checkLedger, type LedgerCheck, type LedgerCheckOptions } from './writer/check-ledger.ts';
 export { compareWithDeleted, deleteRows, type ComparedRows, type DeletedRows } from './writer/delete-rows.ts';
 export type {

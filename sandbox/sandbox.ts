@@ -10,6 +10,10 @@ import { startHBaseCluster } from './hbase/cluster.ts';
 import type { StartedHBaseCluster } from './hbase/started-cluster.ts';
 import { createReporter, reportWhile, type OnProgress } from './hbase/progress.ts';
 import { startRealms, type StartedRealm, type StartedRealms } from './kerberos/start-realm.ts';
+import { findPlace, toPlace } from './network/hosts.ts';
+import type { Links } from './network/links.ts';
+import { startNetwork } from './network/start-network.ts';
+import { applyProfile, getTraits } from './profiles.ts';
 import { startReaper } from './reaper.ts';
 import { SESSION_VARIABLE } from './host/session-processes.ts';
 import { startSshServer, type StartedSshServer } from './ssh/start-ssh-server.ts';
@@ -19,10 +23,18 @@ import {
   writeDescription,
   type SandboxCluster,
   type SandboxDescription,
+  type SandboxShape,
 } from './state.ts';
 import { takeStateDir } from './take-state-dir.ts';
 import { startTemporal, type StartedTemporal } from './temporal/start-temporal.ts';
-import { DEFAULT_HBASE_PAIR, HBASE_LINES, parseHBasePair, type HBasePair, type StorageName } from './host/versions.ts';
+import {
+  DEFAULT_HBASE_PAIR,
+  HBASE_LINES,
+  parseHBasePair,
+  type HBasePair,
+  type ProfileName,
+  type StorageName,
+} from './host/versions.ts';
 import { planAzureStorage } from './storage/azure-storage.ts';
 import type { PlannedStorage } from './storage/planned-storage.ts';
 import { planS3Storage } from './storage/s3-storage.ts';
@@ -31,6 +43,8 @@ import { writeSwitchScript } from './writer/switch-script.ts';
 
 /** Options of `startSandbox` and `upSandbox`. */
 export interface SandboxOptions {
+  /** The kind of installation to imitate. It sets other options too. @default plain Apache HBase */
+  like?: ProfileName;
   /** HBase lines of the clusters `old` and `new`. @default `2.4.17:2.6.1` */
   pair?: HBasePair;
   /** Region servers of each cluster. @default 1 */
@@ -65,7 +79,7 @@ export interface SandboxOptions {
   onProgress?: OnProgress;
 }
 
-/** Two real HBase clusters, their gateways and a real Temporal server, all on 127.0.0.1. */
+/** Two real HBase clusters, their gateways and a real Temporal server, on 127.0.0.1 or in network namespaces. */
 export interface StartedSandbox extends AsyncDisposable {
   /** What another process needs to use it. */
   readonly description: SandboxDescription;
@@ -75,6 +89,8 @@ export interface StartedSandbox extends AsyncDisposable {
   readonly clusters: { readonly old: StartedHBaseCluster; readonly new: StartedHBaseCluster };
   readonly gateways: { readonly old: readonly StartedSshServer[]; readonly new: readonly StartedSshServer[] };
   readonly temporal: StartedTemporal;
+  /** Only the profile `hosts` has links that can break. */
+  readonly links?: Links | undefined;
   /** Stops everything that was started from its folder, and removes the folder. */
   stop(): Promise<void>;
 }
@@ -106,25 +122,40 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Starte
 export type SandboxParts = Omit<StartedSandbox, 'stop' | keyof AsyncDisposable>;
 
 /** Starts everything into a cleared folder whose lock the caller holds; on failure the caller clears it. */
-export async function startParts(options: SandboxOptions & { stateDir: string }): Promise<SandboxParts> {
+export async function startParts(given: SandboxOptions & { stateDir: string }): Promise<SandboxParts> {
+  const options = applyProfile(given);
   const { stateDir } = options;
   await claimStateDir(stateDir);
   await mkdir(path.join(stateDir, 'storage'), { recursive: true });
   const storages = await Promise.all((options.storage ?? []).map((name) => planStorage(name, options)));
   const realms = options.kerberos || options.twoRealms ? await startRealmPart(options) : undefined;
+  const network = options.like === 'hosts' ? await startNetwork(stateDir, options.onProgress) : undefined;
+  const storagesStarted = settleAll(storages.map((storage) => storage.start()));
+  // A master does not wait for the bucket of its root directory.
+  const rootsReady: Promise<unknown> = options.like === 'bucket' ? storagesStarted : Promise.resolve();
+  const clustersStarted = rootsReady.then(() => startClusters(options, { storages, realms }));
   const [temporal, gateways, clusters] = await settleAll([
     startTemporalPart(options),
     startGateways(options, realms?.old),
-    startClusters(options, { storages, realms }),
-    ...storages.map((storage) => storage.start()),
+    clustersStarted,
+    storagesStarted,
   ]);
+  await network?.offerToWorker(Number(new URL(`http://${temporal.address}`).port));
   const names = {
     old: toSandboxCluster('old', clusters.old, gateways.old),
     new: toSandboxCluster('new', clusters.new, gateways.new),
   };
   const switchScript = await writeSwitchScript(stateDir);
   const buckets = Object.assign({}, ...storages.map((storage) => storage.buckets)) as Record<string, string>;
-  const clustersFile = await writeClustersFile({ stateDir, clusters: names, gateways, switchScript, buckets, realms });
+  const clustersFile = await writeClustersFile({
+    stateDir,
+    clusters: names,
+    gateways,
+    switchScript,
+    buckets,
+    realms,
+    like: options.like,
+  });
   const environment = {
     TEMPORAL_ADDRESS: temporal.address,
     TEMPORAL_NAMESPACE: temporal.namespace,
@@ -133,25 +164,35 @@ export async function startParts(options: SandboxOptions & { stateDir: string })
   };
   const envFile = await writeEnvFile(stateDir, environment);
   const description: SandboxDescription = {
-    pair: options.pair ?? DEFAULT_HBASE_PAIR,
-    regionServers: options.regionServers ?? 1,
-    multiwal: options.multiwal ?? false,
-    yarn: options.yarn ?? false,
-    storage: [...(options.storage ?? [])],
+    ...toShape(options),
     buckets,
-    kerberos: realms !== undefined,
-    twoRealms: options.twoRealms ?? false,
-    acl: options.acl ?? false,
     startedAt: new Date().toISOString(),
     stateDir,
     clustersFile,
     envFile,
     environment,
     uiUrl: temporal.uiUrl,
+    ...(network && { onWorker: toPlace(stateDir, 'worker').enter }),
     clusters: names,
   };
   await writeDescription(description);
-  return { description, stateDir, clustersFile, environment, clusters, gateways, temporal };
+  return { description, stateDir, clustersFile, environment, clusters, gateways, temporal, links: network };
+}
+
+/** What a description says about the options, with their defaults. */
+export function toShape(given: SandboxOptions): SandboxShape {
+  const { like, pair, regionServers, multiwal, yarn, storage, kerberos, twoRealms = false, acl } = applyProfile(given);
+  return {
+    ...(like && { like }),
+    pair: pair ?? DEFAULT_HBASE_PAIR,
+    regionServers: regionServers ?? 1,
+    multiwal: multiwal ?? false,
+    yarn: yarn ?? false,
+    storage: [...(storage ?? [])],
+    kerberos: twoRealms || (kerberos ?? false),
+    twoRealms,
+    acl: acl ?? false,
+  };
 }
 
 /** A start that fails must not leave another one half-way behind our back: all end before the first error is thrown. */
@@ -214,7 +255,9 @@ async function startClusters(
       hbaseSite: { ...(options.acl && getAclSite([HDFS_USER, userInfo().username])), ...options.hbaseSite?.[name] },
       nameservice: options.nameservice,
       isLarge: options.isLarge ?? false,
+      traits: getTraits(options.like, name),
       realm: realms?.[name],
+      place: findPlace(options.stateDir, name),
       storages,
       onProgress: options.onProgress,
     });
@@ -232,11 +275,15 @@ async function startGateways(
   const keyFile = path.join(stateDir, 'client_key');
   const environment = { [SESSION_VARIABLE]: stateDir, ...(realm === undefined ? {} : toKerberosClient(realm)) };
   const all: StartedSshServer[] = [];
-  for (const name of ['old', 'new'].flatMap((cluster) => Array.from({ length: count }, (_, i) => `${cluster}-${i}`))) {
-    all.push(await startSshServer({ stateDir, name: `ssh-${name}`, keyFile, environment, ...toProgress(options) }));
+  for (const cluster of ['old', 'new'] as const) {
+    const place = findPlace(stateDir, `${cluster}-gateway`);
+    for (let index = 0; index < count; index += 1) {
+      const name = `ssh-${cluster}-${index}`;
+      all.push(await startSshServer({ stateDir, name, keyFile, environment, place, ...toProgress(options) }));
+    }
   }
   const knownHostsFile = path.join(stateDir, 'known_hosts');
-  await writeFile(knownHostsFile, all.map(({ port, hostKey }) => `[127.0.0.1]:${port} ${hostKey}\n`).join(''));
+  await writeFile(knownHostsFile, all.map(({ host, port, hostKey }) => `[${host}]:${port} ${hostKey}\n`).join(''));
   const shared = all.map((server) => ({ ...server, knownHostsFile }));
   return { old: shared.slice(0, count), new: shared.slice(count) };
 }
@@ -265,6 +312,7 @@ function toSandboxCluster(
     binDir: cluster.binDir,
     clusterKey: cluster.clusterKey,
     rootDir: cluster.rootDir,
+    hdfs: cluster.defaultFs,
     gateways: gateways.map(({ host, port }) => `${host}:${port}`),
   };
 }

@@ -6,7 +6,7 @@ import { tryFileLock, type FileLock } from './host/file-lock.ts';
 import { isAlive, listRecordedProcesses, stopRecordedProcesses, type ProcessRecord } from './host/processes.ts';
 import { stopSessionProcesses } from './host/session-processes.ts';
 import { killSshServer } from './ssh/cut-connections.ts';
-import type { HBasePair, StorageName } from './host/versions.ts';
+import type { HBasePair, ProfileName, StorageName } from './host/versions.ts';
 
 /** Only a folder with this file is ever emptied. */
 const MARKER = '.temporal-hbase-sandbox';
@@ -20,22 +20,29 @@ export interface SandboxCluster {
   clusterKey: string;
   /** `hdfs://…/hbase`. */
   rootDir: string;
+  /** Its HDFS without a path, also where the root directory is in a bucket. */
+  hdfs: string;
   /** `127.0.0.1:<port>` of its gateways, in order of preference. */
   gateways: string[];
 }
 
-/** Everything another process needs to use a running sandbox. */
-export interface SandboxDescription {
+/** The options in which two sandboxes can differ. */
+export interface SandboxShape {
+  like?: ProfileName;
   pair: HBasePair;
   regionServers: number;
   multiwal: boolean;
   yarn: boolean;
   storage: StorageName[];
-  /** URIs of the buckets of `storage`, by the name that their storage roots end in. */
-  buckets: Readonly<Record<string, string>>;
   kerberos: boolean;
   twoRealms: boolean;
   acl: boolean;
+}
+
+/** Everything another process needs to use a running sandbox. */
+export interface SandboxDescription extends SandboxShape {
+  /** URIs of the buckets of `storage`, by the name that their storage roots end in. */
+  buckets: Readonly<Record<string, string>>;
   /** ISO 8601. */
   startedAt: string;
   stateDir: string;
@@ -47,6 +54,8 @@ export interface SandboxDescription {
   environment: Record<string, string>;
   /** Temporal's Web UI. */
   uiUrl: string;
+  /** In the profile `hosts`, the program that runs its arguments on the host of the worker. */
+  onWorker?: string;
   clusters: { old: SandboxCluster; new: SandboxCluster };
 }
 
@@ -115,6 +124,7 @@ function isPart(what: string): boolean {
   return (
     what === 'temporal' ||
     what === 'kerberos' ||
+    what.startsWith('network/') ||
     what.startsWith('ssh/') ||
     what.startsWith('hbase/') ||
     what.startsWith('storage/')

@@ -2,9 +2,15 @@ import path from 'node:path';
 
 import { Failure } from '../workflows/contract/failure.ts';
 import { defaultStateDir } from './host/folders.ts';
-import { startParts, type SandboxOptions } from './sandbox.ts';
-import { clearStateDir, lockStateDir, readStatus, type SandboxDescription, type SandboxStatus } from './state.ts';
-import { DEFAULT_HBASE_PAIR } from './host/versions.ts';
+import { startParts, toShape, type SandboxOptions } from './sandbox.ts';
+import {
+  clearStateDir,
+  lockStateDir,
+  readStatus,
+  type SandboxDescription,
+  type SandboxShape,
+  type SandboxStatus,
+} from './state.ts';
 
 /** What `upSandbox` has done. */
 export interface UpResult {
@@ -62,8 +68,8 @@ function toStateDir({ stateDir }: { stateDir?: string }): string {
 }
 
 function assertSameSandbox(running: SandboxDescription, options: SandboxOptions): void {
-  const wanted = toShape(options);
-  const found = toShape(running);
+  const wanted = toTexts(toShape(options));
+  const found = toTexts(toShape(running));
   const names = Object.keys(wanted) as (keyof typeof wanted)[];
   const different = names.filter((name) => found[name] !== wanted[name]);
   if (different.length === 0) return;
@@ -71,24 +77,16 @@ function assertSameSandbox(running: SandboxDescription, options: SandboxOptions)
   throw new Failure('sandbox.failed', `Another sandbox runs in ${running.stateDir}: ${list}. Stop it first.`);
 }
 
-function toShape({
-  pair,
-  regionServers,
-  multiwal,
-  yarn,
-  storage = [],
-  kerberos,
-  twoRealms = false,
-  acl,
-}: SandboxOptions) {
+function toTexts({ like, pair, regionServers, multiwal, yarn, storage, kerberos, twoRealms, acl }: SandboxShape) {
   return {
-    pair: pair ?? DEFAULT_HBASE_PAIR,
-    regionServers: regionServers ?? 1,
-    multiwal: multiwal ?? false,
-    yarn: yarn ?? false,
+    like: like ?? 'none',
+    pair,
+    regionServers,
+    multiwal,
+    yarn,
     storage: storage.join() || 'none',
-    kerberos: twoRealms || (kerberos ?? false),
+    kerberos,
     twoRealms,
-    acl: acl ?? false,
+    acl,
   };
 }

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { isAlive, removeRecord, signal, startRecorded, stopProcess, type ProcessRecord } from './host/processes.ts';
 import { readLogTail } from './host/read-log-tail.ts';
 import { waitUntil } from './host/wait-until.ts';
+import { findPlace, runAt } from './network/hosts.ts';
 import { Failure } from '../workflows/contract/failure.ts';
 
 /** Options of `startWorkerProcess`. */
@@ -40,8 +41,7 @@ export async function startWorkerProcess(options: WorkerProcessOptions): Promise
   const logFile = path.join(stateDir, 'logs', `${name}-${Date.now()}.log`);
   const record = startRecorded(stateDir, {
     what: name,
-    command: process.execPath,
-    args: [PROGRAM, 'worker', '--log', 'json'],
+    ...runAt(findPlace(stateDir, 'worker'), process.execPath, [PROGRAM, 'worker', '--log', 'json']),
     cwd: stateDir,
     env: { ...environment },
     logFile,

@@ -1,5 +1,13 @@
 import { buildRouteMap, type FlagParametersForType } from '@stricli/core';
-import { HBASE_PAIRS, type HBasePair, isHBasePair, STORAGES, type StorageName } from '../../sandbox/host/versions.ts';
+import {
+  HBASE_PAIRS,
+  type HBasePair,
+  isHBasePair,
+  PROFILE_NAMES,
+  type ProfileName,
+  STORAGES,
+  type StorageName,
+} from '../../sandbox/host/versions.ts';
 import type { AppContext } from '../terminal/context.ts';
 import { defineCommand } from '../terminal/define-command.ts';
 import { count, flag, text } from '../terminal/flags.ts';
@@ -14,6 +22,7 @@ interface FolderFlags {
 }
 
 interface UpFlags extends FolderFlags {
+  like?: ProfileName;
   pair?: HBasePair;
   regionServers?: number;
   multiwal?: boolean;
@@ -35,13 +44,20 @@ const upCommand = defineCommand<UpFlags>({
     'temporal-hbase sandbox up',
     'temporal-hbase sandbox up --pair 1.7.1:2.6.1 --region-servers 2',
     'temporal-hbase sandbox up --storage s3',
+    'temporal-hbase sandbox up --like cdh6',
   ],
   flags: {
     ...FOLDER_FLAGS,
+    like: {
+      kind: 'enum',
+      values: PROFILE_NAMES,
+      brief: 'Kind of installation to imitate (default: plain Apache HBase)',
+      optional: true,
+    },
     pair: {
       kind: 'enum',
       values: HBASE_PAIRS,
-      brief: 'HBase versions of source and target (default: 2.4.17:2.6.1)',
+      brief: 'HBase versions of source and target (default: those of --like, or 2.4.17:2.6.1)',
       optional: true,
     },
     regionServers: count('Region servers of each cluster (default: 1)', { least: 1, most: 99 }),
@@ -73,7 +89,8 @@ const upCommand = defineCommand<UpFlags>({
     output.line(`  web:      ${description.uiUrl}`);
     output.line(`  clusters: ${description.clustersFile}`);
     output.line(`  use it:   . ${toShellWord(description.envFile)}`);
-    output.line('  next:     temporal-hbase worker   (in another shell), then temporal-hbase check');
+    const onWorker = description.onWorker === undefined ? '' : `${toShellWord(description.onWorker)} `;
+    output.line(`  next:     ${onWorker}temporal-hbase worker   (in another shell), then temporal-hbase check`);
   },
 });
 

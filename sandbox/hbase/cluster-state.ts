@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { findFreePorts } from '../host/free-ports.ts';
 import { HBASE_LINES, type HBaseLineName } from '../host/versions.ts';
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import type { NetworkPlace } from '../network/hosts.ts';
 import { CLUSTER_PORTS, type ClusterPorts, type Properties } from './conf.ts';
+import type { ClusterTraits } from './traits.ts';
 import { YARN_PORTS, type YarnPorts } from './yarn-conf.ts';
 import type { ClusterFolders } from './cluster-folders.ts';
 
@@ -16,7 +18,13 @@ export interface ClusterState {
   hbaseSite: Properties;
   nameservice?: string | undefined;
   isLarge?: boolean;
+  traits?: ClusterTraits;
   realm?: StartedRealm | undefined;
+  place?: NetworkPlace | undefined;
+  /** The root directory, where it is not `/hbase` on its HDFS. */
+  rootDir?: string;
+  /** The jars by which its servers reach a root directory in a bucket. */
+  serverJars?: readonly string[];
   /** Present when the cluster has a YARN. */
   yarn?: YarnPorts;
   ports: ClusterPorts;
@@ -38,7 +46,9 @@ export interface ClusterShape {
   hbaseSite?: Properties;
   nameservice?: string | undefined;
   isLarge?: boolean;
+  traits?: ClusterTraits;
   realm?: StartedRealm | undefined;
+  place?: NetworkPlace | undefined;
 }
 
 /** A cluster about to start: the defaults filled in, and ports that are free now. */
@@ -53,7 +63,9 @@ export async function createClusterState(shape: ClusterShape): Promise<ClusterSt
     hbaseSite: { ...HBASE_LINES[shape.line].hbaseSite, ...shape.hbaseSite },
     nameservice: shape.nameservice,
     isLarge: shape.isLarge ?? false,
+    traits: shape.traits ?? {},
     realm: shape.realm,
+    place: shape.place,
     ports: Object.fromEntries(CLUSTER_PORTS.map((name) => [name, next()])) as ClusterPorts,
     regionServers: Array.from({ length: regionServers }, () => ({ port: next(), infoPort: next() })),
     ...(shape.yarn ? { yarn: Object.fromEntries(YARN_PORTS.map((name) => [name, next()])) as YarnPorts } : {}),

@@ -7,6 +7,7 @@ import { isAlive, listRecordedProcesses, type ProcessRecord, stopRecordedProcess
 import { runProgramOrFail } from '../host/run-program.ts';
 import type { HBaseLineName, StorageName } from '../host/versions.ts';
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import type { NetworkPlace } from '../network/hosts.ts';
 import { startRecordingArchives } from './class-archives.ts';
 import {
   type ClusterState,
@@ -15,14 +16,23 @@ import {
   readClusterState,
   writeClusterState,
 } from './cluster-state.ts';
-import { type Properties, toHost, writeConf } from './conf.ts';
-import { type ClusterPlace, getProcesses, isReady, startDaemons, toWhat, waitForDaemons } from './daemons.ts';
+import { type Properties, toDefaultFs, toHost, writeConf } from './conf.ts';
+import {
+  type ClusterPlace,
+  type DaemonProcess,
+  getProcesses,
+  HDFS_USER,
+  isReady,
+  startAndWait,
+  toWhat,
+} from './daemons.ts';
 import { writeGateway } from './gateway.ts';
 import { installHBase } from './install.ts';
-import { installStorageClient } from './install-extras.ts';
+import { installGatewayJruby, installHadoop, installStorageClient } from './install-extras.ts';
 import { getKerberosConf, getKerberosFlags, writeJaas } from './kerberos-conf.ts';
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
 import { createHandle, type StartedHBaseCluster } from './started-cluster.ts';
+import type { ClusterTraits } from './traits.ts';
 import { getYarnConf } from './yarn-conf.ts';
 
 export interface HBaseClusterOptions {
@@ -48,8 +58,12 @@ export interface HBaseClusterOptions {
   nameservice?: string | undefined;
   /** Heaps for thousands of regions. @default false */
   isLarge?: boolean;
+  /** @default a plain installation */
+  traits?: ClusterTraits;
   /** Its servers and clients log in there. @default no login */
   realm?: StartedRealm | undefined;
+  /** The host of its servers and of the sandbox's clients. @default loopback */
+  place?: NetworkPlace | undefined;
   /** What its gateway can use beside HDFS. @default [] */
   storages?: readonly StorageToUse[];
   onProgress?: OnProgress;
@@ -59,6 +73,8 @@ export interface StorageToUse {
   name: StorageName;
   /** Lines of `core-site.xml`. */
   coreSite: Properties;
+  /** URIs of its buckets. */
+  buckets?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -148,8 +164,11 @@ async function startAnew(
 ): Promise<StartedHBaseCluster> {
   await stopRecordedProcesses(place.stateDir, { what: toWhat(options.name) });
   await rm(place.folders.clusterDir, { recursive: true, force: true });
-  const state = await createClusterState(options);
-  await writeFiles(place, state, options);
+  const { storages = [], line, cacheDir, onProgress } = options;
+  const clients = storages.map(({ name }) => installStorageClient(name, line, { cacheDir, onProgress }));
+  const clientJars = (await Promise.all(clients)).flat();
+  const state = placeRoot(await createClusterState(options), { storages, clientJars });
+  await writeFiles(place, state, { ...options, clientJars });
   await writeClusterState(place.folders, state);
   try {
     const records = await reportWhile(report, 'starting', startAll(place, state));
@@ -165,19 +184,29 @@ async function startAnew(
   }
 }
 
+function placeRoot(
+  state: ClusterState,
+  { storages, clientJars }: { storages: readonly StorageToUse[]; clientJars: readonly string[] },
+): ClusterState {
+  if (state.traits?.root === undefined) return state;
+  if (state.traits.root === 'home') return { ...state, rootDir: `${toDefaultFs(state)}/user/${HDFS_USER}` };
+  const bucket = storages.find(({ name }) => name === 's3')?.buckets?.['s3'];
+  if (bucket === undefined)
+    throw new Failure('sandbox.failed', `The root directory of ${state.name} needs the storage s3.`);
+  return { ...state, rootDir: `${bucket}/${state.name}/hbase`, serverJars: clientJars };
+}
+
 async function writeFiles(
   { folders, installation }: ClusterPlace,
   state: ClusterState,
-  options: HBaseClusterOptions,
+  options: HBaseClusterOptions & { clientJars: readonly string[] },
 ): Promise<void> {
-  const { storages = [], cacheDir, onProgress } = options;
-  const { realm } = state;
-  const clients = storages.map(({ name }) => installStorageClient(name, state.line, { cacheDir, onProgress }));
-  const clientJars = (await Promise.all(clients)).flat();
+  const { storages = [], clientJars } = options;
+  const { realm, place } = state;
   const containers = {
     host: toHost(state),
     flags: realm ? getKerberosFlags(realm) : [],
-    jars: [...installation.jars, ...clientJars],
+    jars: state.yarn === undefined ? [] : [...(await installHadoop(state.line, options)), ...clientJars],
   };
   await writeConf({
     folder: folders.confDir,
@@ -188,21 +217,22 @@ async function writeFiles(
     hbaseSite: state.hbaseSite,
     coreSite: Object.assign({}, ...storages.map(({ coreSite }) => coreSite)) as Properties,
     nameservice: state.nameservice,
+    rootDir: state.rootDir,
+    traits: state.traits,
     realm,
+    place,
     secured: realm && getKerberosConf(realm),
     ...(state.yarn === undefined ? {} : { yarn: getYarnConf({ ports: state.yarn, folders, ...containers }) }),
   });
   if (realm !== undefined) await writeJaas(folders.confDir, realm);
-  await writeGateway({ clusterDir: folders.clusterDir, installation, clientJars, realm });
+  const gatewayJruby = await installGatewayJruby(state.line, options);
+  await writeGateway({ clusterDir: folders.clusterDir, installation, gatewayJruby, clientJars, realm, place });
 }
 
-/** All at once: a region server waits for its master by itself, and JVMs start best side by side. */
+/** JVMs start best side by side, and a region server waits for its master. A master does not wait long for HDFS. */
 export async function startAll(place: ClusterPlace, state: ClusterState): Promise<ProcessRecord[]> {
-  return await Promise.all(
-    getProcesses(state).map(async (daemons) => {
-      const record = await startDaemons(place, state, daemons);
-      await waitForDaemons({ folders: place.folders, daemons, record });
-      return record;
-    }),
-  );
+  const start = (some: DaemonProcess[]) => Promise.all(some.map((daemons) => startAndWait(place, state, daemons)));
+  const all = getProcesses(state);
+  const first = all.filter(({ process }) => state.traits?.hasOwnMaster && process === 'control');
+  return [...(await start(first)), ...(await start(all.filter((daemons) => !first.includes(daemons))))];
 }

@@ -3,11 +3,17 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import type { NetworkPlace } from '../network/hosts.ts';
+import { getBucketConf } from './bucket-conf.ts';
 import { getLogging } from './logging-conf.ts';
+import { getNameservice } from './nameservice-conf.ts';
+import type { ClusterTraits } from './traits.ts';
 
 export const CLUSTER_PORTS = [
   'nameNode',
   'nameNodeHttp',
+  'standby',
+  'standbyHttp',
   'dataNode',
   'dataNodeIpc',
   'dataNodeHttp',
@@ -34,8 +40,13 @@ export interface ConfOptions {
   coreSite?: Properties;
   /** Name by which everybody knows the NameNode, as on clusters with two of them. */
   nameservice?: string | undefined;
+  /** @default `/hbase` on its HDFS */
+  rootDir?: string | undefined;
+  traits?: ClusterTraits | undefined;
   /** Absent: everyone is who they say. */
   realm?: StartedRealm | undefined;
+  /** @default loopback */
+  place?: NetworkPlace | undefined;
   /** With a realm only. */
   secured?: SecuredConf | undefined;
   /** Absent: MapReduce runs inside the caller's JVM. */
@@ -61,12 +72,11 @@ export type Properties = Readonly<Record<string, string | number | boolean>>;
 
 /** Writes the conf folder that daemons and gateway commands share. */
 export async function writeConf(options: ConfOptions): Promise<void> {
-  await mkdir(options.folder, { recursive: true });
-  const { secured } = options;
-  const files: Record<string, string> = {
-    'core-site.xml': formatXml({ ...getCoreSite(options), ...secured?.coreSite }),
+  const { folder, secured, traits } = options;
+  const bucket = traits?.root === 'bucket' ? getBucketConf(toRootDir(options), toDefaultFs(options)) : undefined;
+  const ofHadoop: Record<string, string> = {
+    'core-site.xml': formatXml({ ...getCoreSite(options), ...secured?.coreSite, ...bucket?.coreSite }),
     'hdfs-site.xml': formatXml({ ...getHdfsSite(options), ...secured?.hdfsSite }),
-    'hbase-site.xml': formatXml({ ...getHBaseSite(options), ...secured?.hbaseSite }),
     'mapred-site.xml': formatXml({
       ...(options.yarn?.mapredSite ?? getLocalMapredSite(options)),
       ...secured?.mapredSite,
@@ -74,8 +84,22 @@ export async function writeConf(options: ConfOptions): Promise<void> {
     ...(options.yarn === undefined ? {} : formatYarn(options.yarn, secured)),
     ...getLogging(),
   };
-  const writes = Object.entries(files).map(([name, text]) => writeFile(join(options.folder, name), text));
-  await Promise.all(writes);
+  await writeFolder(folder, {
+    ...ofHadoop,
+    'hbase-site.xml': formatXml({ ...getHBaseSite(options), ...secured?.hbaseSite, ...bucket?.hbaseSite }),
+    'hbase-env.sh': (traits?.hbaseEnv ?? []).map((line) => `${line}\n`).join(''),
+  });
+  if (options.yarn !== undefined) await writeFolder(toContainersConf(folder), ofHadoop);
+}
+
+/** The nodes of a YARN have the configuration of Hadoop only. */
+export function toContainersConf(confDir: string): string {
+  return join(confDir, 'containers');
+}
+
+async function writeFolder(folder: string, files: Record<string, string>): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(folder, name), text)));
 }
 
 /** Hadoop's configuration format. */
@@ -98,17 +122,21 @@ function formatYarn(yarn: YarnConf, secured: SecuredConf | undefined): Record<st
 }
 
 /** Without a path. */
-export function toDefaultFs(options: Pick<ConfOptions, 'nameservice' | 'ports' | 'realm'>): string {
+export function toDefaultFs(options: Pick<ConfOptions, 'nameservice' | 'ports' | 'realm' | 'place'>): string {
   return `hdfs://${options.nameservice ?? `${toHost(options)}:${options.ports.nameNode}`}`;
 }
 
-/** By which clients know the servers: the one of their principals has to be the same. */
-export function toHost({ realm }: Pick<ConfOptions, 'realm'>): string {
-  return realm?.host ?? toAddress({ realm });
+export function toRootDir(options: Pick<ConfOptions, 'nameservice' | 'ports' | 'realm' | 'place' | 'rootDir'>): string {
+  return options.rootDir ?? `${toDefaultFs(options)}/hbase`;
 }
 
-export function toAddress({ realm }: Pick<ConfOptions, 'realm'>): string {
-  return realm?.address ?? '127.0.0.1';
+/** By which clients know the servers: the one of their principals has to be the same. */
+export function toHost(options: Pick<ConfOptions, 'realm' | 'place'>): string {
+  return options.realm?.host ?? toAddress(options);
+}
+
+export function toAddress({ realm, place }: Pick<ConfOptions, 'realm' | 'place'>): string {
+  return place?.address ?? realm?.address ?? '127.0.0.1';
 }
 
 function getCoreSite(options: ConfOptions): Properties {
@@ -121,10 +149,12 @@ function getCoreSite(options: ConfOptions): Properties {
   };
 }
 
-function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Properties {
-  const address = toAddress({ realm });
+function getHdfsSite({ ports, dataDir, nameservice, realm, place, traits }: ConfOptions): Properties {
+  const address = toAddress({ realm, place });
   return {
-    ...(nameservice === undefined ? {} : getNameservice(nameservice, `${address}:${ports.nameNode}`)),
+    ...(nameservice === undefined
+      ? {}
+      : getNameservice(nameservice, { address, ports, dataDir, hasStandby: traits?.hasStandby ?? false })),
     'dfs.replication': 1,
     'dfs.namenode.name.dir': pathToFileURL(join(dataDir, 'namenode')).href,
     'dfs.datanode.data.dir': pathToFileURL(join(dataDir, 'datanode')).href,
@@ -151,27 +181,16 @@ function getHdfsSite({ ports, dataDir, nameservice, realm }: ConfOptions): Prope
   };
 }
 
-/** The settings that clients of a pair of NameNodes have. One will do: what matters is that its address is nowhere but here. */
-function getNameservice(name: string, address: string): Properties {
-  return {
-    'dfs.nameservices': name,
-    [`dfs.ha.namenodes.${name}`]: 'nn1',
-    [`dfs.namenode.rpc-address.${name}.nn1`]: address,
-    [`dfs.client.failover.proxy.provider.${name}`]:
-      'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
-  };
-}
-
 function getHBaseSite(options: ConfOptions): Properties {
   return {
-    'hbase.rootdir': `${toDefaultFs(options)}/hbase`,
+    'hbase.rootdir': toRootDir(options),
     'hbase.cluster.distributed': true,
     'hbase.tmp.dir': join(options.dataDir, 'hbase'),
     ...getServerAddresses(options),
     ...getZooKeeper(options),
     ...getWal(options.multiwal),
     ...SMALL,
-    ...QUICK,
+    ...(options.traits?.hasDefaultTimings ? {} : QUICK),
     // The master starts the moment all of them have reported, and spreads the regions over all.
     'hbase.master.wait.on.regionservers.mintostart': options.regionServers,
     'hbase.master.wait.on.regionservers.maxtostart': options.regionServers,
@@ -182,8 +201,8 @@ function getHBaseSite(options: ConfOptions): Properties {
   };
 }
 
-function getServerAddresses({ ports, realm }: ConfOptions): Properties {
-  const [address, host] = [toAddress({ realm }), realm?.host ?? 'localhost'];
+function getServerAddresses({ ports, realm, place }: ConfOptions): Properties {
+  const [address, host] = [toAddress({ realm, place }), place?.address ?? realm?.host ?? 'localhost'];
   return {
     'hbase.master.port': ports.master,
     'hbase.master.info.port': ports.masterInfo,
@@ -198,18 +217,15 @@ function getServerAddresses({ ports, realm }: ConfOptions): Properties {
   };
 }
 
-function getZooKeeper({ ports, dataDir, realm }: ConfOptions): Properties {
+function getZooKeeper({ ports, dataDir, realm, place }: ConfOptions): Properties {
   return {
-    'hbase.zookeeper.quorum': toHost({ realm }),
+    'hbase.zookeeper.quorum': toHost({ realm, place }),
     'hbase.zookeeper.property.clientPort': ports.zooKeeper,
-    'hbase.zookeeper.property.clientPortAddress': toAddress({ realm }),
+    'hbase.zookeeper.property.clientPortAddress': toAddress({ realm, place }),
     'hbase.zookeeper.property.dataDir': join(dataDir, 'zookeeper'),
     'hbase.zookeeper.property.admin.enableServer': false,
     'hbase.zookeeper.property.maxClientCnxns': 1000,
     'zookeeper.znode.parent': '/hbase',
-    // Sandbox only: a killed region server is noticed after 8 s instead of 90. ZooKeeper allows sessions of 2 to 20 ticks.
-    'hbase.zookeeper.property.tickTime': 1000,
-    'zookeeper.session.timeout': 8000,
   };
 }
 
@@ -239,6 +255,9 @@ const SMALL: Properties = {
 
 /** Sandbox only: shorter pauses, so that tests need not wait for what takes minutes on a real cluster. */
 const QUICK: Properties = {
+  // A killed region server is noticed after 8 s instead of 90. ZooKeeper allows sessions of 2 to 20 ticks.
+  'hbase.zookeeper.property.tickTime': 1000,
+  'zookeeper.session.timeout': 8000,
   'hbase.master.wait.on.regionservers.interval': 100,
   'hbase.regionserver.msginterval': 1000,
   'hbase.procedure.remote.dispatcher.delay.msec': 20,

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { isAlive, type ProcessRecord, startRecorded } from '../host/processes.ts';
 import { waitUntil } from '../host/wait-until.ts';
+import { runAt } from '../network/hosts.ts';
 import { getArchiveFlags } from './class-archives.ts';
 import type { ClusterFolders } from './cluster-folders.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -34,8 +35,21 @@ export interface DaemonProcess {
  * One JVM for what is never killed alone, one for each region server, which fault tests kill: less memory and a
  * quicker start than a JVM for each daemon.
  */
-export function getControlProcess({ isLarge }: ClusterState): DaemonProcess {
-  return { process: 'control', roles: ['zookeeper', 'namenode', 'datanode', 'master'], heapMb: isLarge ? 1024 : 448 };
+export function getControlProcess({ isLarge, traits }: ClusterState): DaemonProcess {
+  const roles = [
+    'zookeeper',
+    ...(traits?.hasStandby ? [] : ['namenode']),
+    'datanode',
+    ...(traits?.hasOwnMaster ? [] : ['master']),
+  ];
+  return { process: 'control', roles, heapMb: isLarge ? 1024 : 448 };
+}
+
+export const MASTER_PROCESS: DaemonProcess = { process: 'master', roles: ['master'], heapMb: 384 };
+
+/** One of the two NameNodes of a cluster with a standby. */
+export function getNameNodeProcess(index: number): DaemonProcess {
+  return { process: `namenode-${index}`, roles: [`namenode:nn${index}`], heapMb: 256 };
 }
 
 export function getRegionServerProcess(state: ClusterState, index: number): DaemonProcess {
@@ -54,6 +68,8 @@ export function getYarnProcess(): DaemonProcess {
 export function getProcesses(state: ClusterState): DaemonProcess[] {
   return [
     getControlProcess(state),
+    ...(state.traits?.hasStandby ? [1, 2].map(getNameNodeProcess) : []),
+    ...(state.traits?.hasOwnMaster ? [MASTER_PROCESS] : []),
     ...state.regionServers.map((_, position) => getRegionServerProcess(state, position + 1)),
     ...(state.yarn !== undefined ? [getYarnProcess()] : []),
   ];
@@ -64,9 +80,20 @@ export function toWhat(cluster: string, process?: string): string {
   return process === undefined ? `hbase/${cluster}` : `hbase/${cluster}/${process}`;
 }
 
-export async function startDaemons(
+/** Returns when all daemons of the JVM serve. */
+export async function startAndWait(
   place: ClusterPlace,
-  { name, realm }: Pick<ClusterState, 'name' | 'realm'>,
+  state: ClusterState,
+  daemons: DaemonProcess,
+): Promise<ProcessRecord> {
+  const record = await startDaemons(place, state, daemons);
+  await waitForDaemons({ folders: place.folders, daemons, record });
+  return record;
+}
+
+async function startDaemons(
+  place: ClusterPlace,
+  { name, realm, serverJars = [], place: host }: ClusterState,
   daemons: DaemonProcess,
 ): Promise<ProcessRecord> {
   const { folders, installation, stateDir } = place;
@@ -77,18 +104,17 @@ export async function startDaemons(
   const login = realm === undefined ? [] : getServerFlags(folders.confDir, realm);
   return startRecorded(stateDir, {
     what,
-    command: installation.java.java,
-    args: [
+    ...runAt(host, installation.java.java, [
       ...getJvmFlags(place, daemons),
       ...login,
       `-Dsandbox.process=${what}`,
       'Daemons',
       readyFile,
       ...daemons.roles,
-    ],
+    ]),
     cwd: folders.clusterDir,
     // By environment, not by argument, so that `ps` stays readable.
-    env: { CLASSPATH: [...installation.jars, folders.confDir].join(':'), HADOOP_USER_NAME: HDFS_USER },
+    env: { CLASSPATH: [...installation.jars, folders.confDir, ...serverJars].join(':'), HADOOP_USER_NAME: HDFS_USER },
     logFile: join(folders.logsDir, `${daemons.process}.log`),
     // What they hold is thrown away with them, and an orderly end takes up to a minute.
     stopSignal: daemons.process === 'yarn' ? 'SIGTERM' : 'SIGKILL',
@@ -119,14 +145,14 @@ export function isReady(folders: ClusterFolders, daemons: DaemonProcess): boolea
   return existsSync(getReadyFile(folders, daemons));
 }
 
-export interface DaemonsToAwait {
+interface DaemonsToAwait {
   folders: ClusterFolders;
   daemons: DaemonProcess;
   record: ProcessRecord;
 }
 
 /** Waits until all daemons of the JVM serve. Throws `Failure('sandbox.failed')` with the end of the log. */
-export async function waitForDaemons({ folders, daemons, record }: DaemonsToAwait): Promise<void> {
+async function waitForDaemons({ folders, daemons, record }: DaemonsToAwait): Promise<void> {
   const probe = async (): Promise<true | undefined> => {
     if (isReady(folders, daemons)) return true;
     if (isAlive(record)) return undefined;

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 
 import { quote } from '../../activities/ssh/quote.ts';
 import type { StartedRealm } from '../kerberos/start-realm.ts';
+import type { NetworkPlace } from '../network/hosts.ts';
 import { HDFS_USER } from './daemons.ts';
 import { getAssetPath, type HBaseInstallation } from './install.ts';
-import { JVM_OPENS } from './jvm.ts';
+import { HBASE_OPENS, JVM_OPENS } from './jvm.ts';
 import { getKerberosFlags } from './kerberos-conf.ts';
 
 const LOG_ERRORS = ['-Xlog:disable', '-Xlog:all=error:stderr'];
@@ -14,16 +15,20 @@ const COMMANDS = ['hbase', 'hadoop', 'hdfs', 'yarn', 'record-archives'] as const
 export interface GatewayToWrite {
   clusterDir: string;
   installation: HBaseInstallation;
+  /** The jar of the JRuby that `hbase org.jruby.Main` runs. @default that of the installation */
+  gatewayJruby?: string | undefined;
   /** By which its commands use other storages than HDFS. */
   clientJars: readonly string[];
   realm?: StartedRealm | undefined;
+  /** Where its commands run if no gateway has started them. @default here */
+  place?: NetworkPlace | undefined;
 }
 
 /**
  * Writes `<clusterDir>/bin` with the commands an operator finds on a gateway host. They find their conf by their own
  * place, need nothing of this program, and take the environment variables of the real ones: HBASE_OPTS,
  * HBASE_CLIENT_OPTS, HBASE_HEAPSIZE, HBASE_CLASSPATH, HBASE_CONF_DIR, HBASE_ROOT_LOGGER, HADOOP_OPTS,
- * HADOOP_CLIENT_OPTS, HADOOP_CLASSPATH, JRUBY_OPTS.
+ * HADOOP_CLIENT_OPTS, HADOOP_CLASSPATH, JRUBY_OPTS. As the real one, `hbase` then reads `hbase-env.sh`, which wins.
  */
 export async function writeGateway(gateway: GatewayToWrite): Promise<string> {
   const { clusterDir } = gateway;
@@ -40,10 +45,11 @@ export async function writeGateway(gateway: GatewayToWrite): Promise<string> {
   return binDir;
 }
 
-function formatGatewayEnv({ installation, clientJars, realm }: GatewayToWrite): string {
+function formatGatewayEnv({ installation, gatewayJruby, clientJars, realm, place }: GatewayToWrite): string {
   const login = realm === undefined ? [] : getKerberosFlags(realm);
   const values = {
     SANDBOX_HDFS_USER: HDFS_USER,
+    SANDBOX_ENTER: place?.enter ?? '',
     SANDBOX_JAVA: installation.java.java,
     SANDBOX_TOOL_JAVA: installation.gatewayJava ?? installation.java.java,
     SANDBOX_JARS: installation.jars.join(':'),
@@ -52,11 +58,10 @@ function formatGatewayEnv({ installation, clientJars, realm }: GatewayToWrite): 
     SANDBOX_SHELL: installation.line.shell === undefined ? 'no' : 'yes',
     SANDBOX_ARCHIVES: installation.archivesDir,
     SANDBOX_OPENS: JVM_OPENS.join(' '),
-    // A JDK without modules takes neither these nor a log of its own.
-    SANDBOX_TOOL_FLAGS: [
-      ...(installation.gatewayJava === undefined ? [...LOG_ERRORS, ...JVM_OPENS] : []),
-      ...login,
-    ].join(' '),
+    SANDBOX_GATEWAY_JRUBY: gatewayJruby ?? installation.jruby,
+    SANDBOX_HBASE_OPENS: HBASE_OPENS.join(' '),
+    SANDBOX_LOG_FLAGS: LOG_ERRORS.join(' '),
+    SANDBOX_LOGIN_FLAGS: login.join(' '),
   };
   return Object.entries(values)
     .map(([name, value]) => `${name}=${quote(value)}\n`)

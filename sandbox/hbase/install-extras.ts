@@ -11,7 +11,7 @@ import { withScratch } from '../host/with-scratch.ts';
 import { copyJars } from './copy-jars.ts';
 import type { InstallOptions } from './install.ts';
 import { getJavaTools } from './java.ts';
-import { formatClientPom } from './pom.ts';
+import { formatClientPom, formatHadoopPom } from './pom.ts';
 import { createReporter, reportWhile } from './progress.ts';
 
 /** The jars by which a line uses a storage. */
@@ -30,15 +30,42 @@ export async function installStorageClient(
   return installExtras({ name: `${storage}-client-${hadoop}`, what, artifacts }, options);
 }
 
+/** The jars that a node of YARN has. */
+export function installHadoop(lineName: HBaseLineName, options: InstallOptions = {}): Promise<string[]> {
+  const line = HBASE_LINES[lineName];
+  return installPom(
+    { name: `hadoop-${line.hadoop}`, what: `Hadoop ${line.hadoop}`, pom: formatHadoopPom(line) },
+    options,
+  );
+}
+
+/** The JRuby of the gateway, where it is another one than that of the shell. */
+export async function installGatewayJruby(
+  lineName: HBaseLineName,
+  options: InstallOptions = {},
+): Promise<string | undefined> {
+  const version = HBASE_LINES[lineName].gatewayJruby;
+  if (version === undefined) return undefined;
+  const artifacts = [`org.jruby:jruby-complete:${version}`];
+  const jars = await installExtras({ name: `jruby-${version}`, what: `JRuby ${version}`, artifacts }, options);
+  return jars.find((jar) => jar.endsWith(`jruby-complete-${version}.jar`));
+}
+
 /**
  * Jars beside those of a line, in a folder of their own: clusters without them keep their class path, and so the class
  * archives that are recorded for it.
  */
-export async function installExtras(
+export function installExtras(
   { name, what, artifacts }: { name: string; what: string; artifacts: readonly string[] },
-  { cacheDir = defaultCacheDir(), onProgress }: InstallOptions = {},
+  options: InstallOptions = {},
 ): Promise<string[]> {
-  const pom = formatClientPom(artifacts);
+  return installPom({ name, what, pom: formatClientPom(artifacts) }, options);
+}
+
+async function installPom(
+  { name, what, pom }: { name: string; what: string; pom: string },
+  { cacheDir = defaultCacheDir(), onProgress }: InstallOptions,
+): Promise<string[]> {
   const hash = createHash('sha256').update(pom).digest('hex').slice(0, 12);
   const folder = join(cacheDir, 'hbase', `${name}-${hash}`);
   await withFileLock(`${folder}.lock`, async () => {

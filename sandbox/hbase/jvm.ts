@@ -6,7 +6,7 @@ const OPENED_PACKAGES = [
 
 const EXPORTED_PACKAGES = ['jdk.internal.misc', 'sun.net.dns', 'sun.net.util'];
 
-/** JVM flags of daemons, tools and MapReduce tasks alike. */
+/** JVM flags of daemons, Hadoop's commands and MapReduce tasks. */
 export const JVM_OPENS: readonly string[] = [
   '-XX:+IgnoreUnrecognizedVMOptions',
   ...OPENED_PACKAGES.flatMap((name) => ['--add-opens', `java.base/${name}=ALL-UNNAMED`]),
@@ -18,6 +18,19 @@ export const JVM_OPENS: readonly string[] = [
   '--add-opens',
   'java.security.jgss/sun.security.krb5=ALL-UNNAMED',
   '-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true',
+];
+
+/** The flags that `bin/hbase` of 2.6 passes on JDK 11 and later. The agent and its jobs get no others on a real gateway. */
+export const HBASE_OPENS: readonly string[] = [
+  '-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true',
+  '--add-modules',
+  'jdk.unsupported',
+  ...'java.io java.nio sun.nio.ch java.lang jdk.internal.ref java.lang.reflect java.util java.util.concurrent'
+    .split(' ')
+    .flatMap((name) => ['--add-opens', `java.base/${name}=ALL-UNNAMED`]),
+  ...EXPORTED_PACKAGES.flatMap((name) => ['--add-exports', `java.base/${name}=ALL-UNNAMED`]),
+  '--add-exports',
+  'java.security.jgss/sun.security.krb5=ALL-UNNAMED',
 ];
 
 /** Short lives on few cores: the optimising compiler and G1 cost more start time and memory than they give back. */

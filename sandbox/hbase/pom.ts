@@ -21,6 +21,20 @@ const LOG4J1_BINDINGS = ['ch.qos.reload4j:reload4j', 'org.slf4j:slf4j-reload4j']
 
 /** The Maven project whose runtime class path is one HBase line: its jars are the sandbox's installation. */
 export function formatPom(line: HBaseLine): string {
+  return formatProject(line, getDependencies(line));
+}
+
+/** The Maven project of the line's Hadoop alone. */
+export function formatHadoopPom(line: HBaseLine): string {
+  const hadoop = HADOOP_USED.map((name) => formatHadoop(line, name, []));
+  return formatProject(line, [
+    ...line.extras.map((coordinates) => formatDependency(coordinates)),
+    ...getLogging(line),
+    ...hadoop,
+  ]);
+}
+
+function formatProject(line: HBaseLine, dependencies: readonly string[]): string {
   return [
     '<project xmlns="http://maven.apache.org/POM/4.0.0">',
     '<modelVersion>4.0.0</modelVersion>',
@@ -29,7 +43,7 @@ export function formatPom(line: HBaseLine): string {
     ...getPinned(line),
     '</dependencies></dependencyManagement>',
     '<dependencies>',
-    ...getDependencies(line),
+    ...dependencies,
     '</dependencies>',
     '</project>',
     '',
@@ -75,16 +89,18 @@ function getPinned(line: HBaseLine): string[] {
   ];
 }
 
+function getLogging({ log4j2 }: HBaseLine): string[] {
+  const names = log4j2 === undefined ? [] : ['log4j-slf4j-impl', 'log4j-1.2-api'];
+  return names.map((name) => formatDependency(`org.apache.logging.log4j:${name}:${log4j2}`));
+}
+
 function getDependencies(line: HBaseLine): string[] {
-  const logging = ['log4j-slf4j-impl', 'log4j-1.2-api'].map(
-    (name) => `org.apache.logging.log4j:${name}:${line.log4j2}`,
-  );
   return [
     ...line.extras.map((coordinates) => formatDependency(coordinates)),
     ...line.modules.map((name) => formatDependency(`org.apache.hbase:${name}:${line.hbase}`)),
     ...formatShell(line),
     ...(line.bundle === undefined ? [] : [formatDependency(`org.apache.hbase:${line.bundle}:${line.hbase}`, ['*:*'])]),
-    ...(line.log4j2 === undefined ? [] : logging.map((coordinates) => formatDependency(coordinates))),
+    ...getLogging(line),
     formatDependency(`org.jruby:jruby-complete:${line.jruby}`),
     ...HADOOP_USED.map((name) => formatHadoop(line, name, [])),
     ...(line.phoenix ?? []).map((coordinates) => formatDependency(coordinates, BESIDE_PHOENIX)),

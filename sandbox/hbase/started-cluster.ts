@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -12,8 +12,16 @@ import {
 } from '../host/processes.ts';
 import type { HBaseLineName } from '../host/versions.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { toDefaultFs, toHost } from './conf.ts';
-import { type ClusterPlace, getRegionServerProcess, startDaemons, toWhat, waitForDaemons } from './daemons.ts';
+import { toDefaultFs, toHost, toRootDir } from './conf.ts';
+import {
+  type ClusterPlace,
+  getNameNodeProcess,
+  getRegionServerProcess,
+  MASTER_PROCESS,
+  startAndWait,
+  toWhat,
+} from './daemons.ts';
+import { toActiveFile } from './nameservice-conf.ts';
 
 /** A running cluster of the sandbox. Region servers are numbered from 1. */
 export interface StartedHBaseCluster extends AsyncDisposable {
@@ -29,14 +37,14 @@ export interface StartedHBaseCluster extends AsyncDisposable {
   readonly clusterKey: string;
   /** `hdfs://127.0.0.1:<port>/hbase`. */
   readonly rootDir: string;
-  /** `hdfs://127.0.0.1:<port>`, or its nameservice. */
+  /** Its HDFS: `hdfs://127.0.0.1:<port>`, or its nameservice. */
   readonly defaultFs: string;
   readonly regionServers: number;
   /** The JVMs of this cluster with pid and start time, as they are now. */
   readonly processes: readonly ProcessRecord[];
   /** Stops every process of the cluster and removes its data; logs and conf stay. Idempotent. */
   stop(): Promise<void>;
-  /** kill -9, as a crash. The master notices after the session time-out of 8 s. */
+  /** kill -9, as a crash. The master notices after the session time-out: 8 s, or 90 s with HBase's default timings. */
   killRegionServer(index: number): Promise<void>;
   /** Starts a killed region server again, at the same port; returns when it serves. */
   startRegionServer(index: number): Promise<void>;
@@ -44,6 +52,10 @@ export interface StartedHBaseCluster extends AsyncDisposable {
   pauseRegionServer(index: number): void;
   /** SIGCONT. A server that was taken for dead aborts. */
   resumeRegionServer(index: number): void;
+  /** kill -9 of a master that has a process of its own, and a new start; returns when it serves. */
+  restartMaster(): Promise<void>;
+  /** Kills the active NameNode of a cluster that has two, makes the other one active, and starts the killed one as standby. */
+  failOverNameNode(): Promise<void>;
 }
 
 export function createHandle(place: ClusterPlace, state: ClusterState, records: ProcessRecord[]): StartedHBaseCluster {
@@ -59,7 +71,7 @@ export function createHandle(place: ClusterPlace, state: ClusterState, records: 
     logsDir: place.folders.logsDir,
     zkQuorum,
     clusterKey: `${zkQuorum}:/hbase`,
-    rootDir: `${defaultFs}/hbase`,
+    rootDir: toRootDir(state),
     defaultFs,
     regionServers: state.regionServers.length,
     get processes() {
@@ -67,17 +79,41 @@ export function createHandle(place: ClusterPlace, state: ClusterState, records: 
     },
     stop,
     [Symbol.asyncDispose]: stop,
-    killRegionServer: async (index) => {
-      const record = getRegionServer(state, processes, index);
-      await stopProcess(record, 10_000);
-      await removeRecord(place.stateDir, record);
-    },
+    killRegionServer: async (index) => kill(place, getRegionServer(state, processes, index)),
     startRegionServer: async (index) => {
       processes.push(await startRegionServer({ place, state, processes, index }));
     },
     pauseRegionServer: (index) => signal(getRegionServer(state, processes, index), 'SIGSTOP'),
     resumeRegionServer: (index) => signal(getRegionServer(state, processes, index), 'SIGCONT'),
+    restartMaster: async () => {
+      await kill(place, getLiving(state, processes, MASTER_PROCESS.process));
+      processes.push(await startAndWait(place, state, MASTER_PROCESS));
+    },
+    failOverNameNode: async () => {
+      processes.push(await failOverNameNode(place, state, processes));
+    },
   };
+}
+
+async function failOverNameNode(
+  place: ClusterPlace,
+  state: ClusterState,
+  processes: readonly ProcessRecord[],
+): Promise<ProcessRecord> {
+  if (!state.traits?.hasStandby) {
+    throw new Failure('sandbox.failed', `Cluster ${state.name} has only one NameNode.`, { cluster: state.name });
+  }
+  const activeFile = toActiveFile(place.folders.dataDir);
+  const [active, standby] = (await readFile(activeFile, 'utf8')) === 'nn1' ? [1, 2] : [2, 1];
+  const daemons = getNameNodeProcess(active);
+  await kill(place, getLiving(state, processes, daemons.process));
+  await writeFile(activeFile, `nn${standby}`);
+  return startAndWait(place, state, daemons);
+}
+
+async function kill({ stateDir }: ClusterPlace, record: ProcessRecord): Promise<void> {
+  await stopProcess(record, 10_000);
+  await removeRecord(stateDir, record);
 }
 
 async function stopCluster({ stateDir, folders }: ClusterPlace, state: ClusterState): Promise<void> {
@@ -99,13 +135,15 @@ async function startRegionServer({ place, state, processes, index }: RegionServe
   if (processes.some((record) => record.what === what && isAlive(record))) {
     throw new Failure('sandbox.failed', `${what} is already running; kill it first.`, { cluster: state.name });
   }
-  const record = await startDaemons(place, state, daemons);
-  await waitForDaemons({ folders: place.folders, daemons, record });
-  return record;
+  return startAndWait(place, state, daemons);
 }
 
 function getRegionServer(state: ClusterState, processes: readonly ProcessRecord[], index: number): ProcessRecord {
-  const what = toWhat(state.name, getRegionServerProcess(state, index).process);
+  return getLiving(state, processes, getRegionServerProcess(state, index).process);
+}
+
+function getLiving(state: ClusterState, processes: readonly ProcessRecord[], process: string): ProcessRecord {
+  const what = toWhat(state.name, process);
   const record = processes.findLast((candidate) => candidate.what === what);
   if (record !== undefined && isAlive(record)) return record;
   throw new Failure('sandbox.failed', `${what} is not running.`, { cluster: state.name });

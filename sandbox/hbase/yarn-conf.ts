@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import type { ClusterFolders } from './cluster-folders.ts';
-import type { YarnConf } from './conf.ts';
+import { toContainersConf, type YarnConf } from './conf.ts';
 import { JVM_LIGHT, JVM_OPENS } from './jvm.ts';
 
 export const YARN_PORTS = [
@@ -28,7 +28,7 @@ export interface YarnPlace {
   jars: readonly string[];
 }
 
-/** A YARN of one node whose containers run with the class path of the installation: nothing is shipped. */
+/** A YARN of one node. Its containers have only the jars of Hadoop, so a job has to ship those of HBase. */
 export function getYarnConf(place: YarnPlace): YarnConf {
   return { yarnSite: getYarnSite(place), mapredSite: getMapredSite(place), capacityScheduler: CAPACITY_SCHEDULER };
 }
@@ -91,5 +91,5 @@ const CAPACITY_SCHEDULER: YarnConf['capacityScheduler'] = {
 };
 
 function toContainerClassPath(folders: ClusterFolders, jars: readonly string[]): string {
-  return [...jars, folders.confDir].join(',');
+  return [...jars, toContainersConf(folders.confDir)].join(',');
 }

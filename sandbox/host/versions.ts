@@ -49,7 +49,18 @@ export const STORAGE_CLIENTS: Readonly<Record<StorageName, Readonly<Record<strin
 };
 
 export type HBaseLineName =
-  '2.6.4' | '2.6.1' | '2.6.1-phoenix' | '2.5.13' | '2.4.17' | '2.4.17-phoenix' | '1.7.1' | '1.7.1-jdk8' | '1.4.14';
+  | '2.6.4'
+  | '2.6.1'
+  | '2.6.1-phoenix'
+  | '2.5.13'
+  | '2.4.17'
+  | '2.4.17-phoenix'
+  | '1.7.1'
+  | '1.7.1-jdk8'
+  | '1.4.14'
+  | '2.1.10'
+  | '2.0.6'
+  | '1.2.6';
 
 export interface HBaseLine {
   readonly line: HBaseLineName;
@@ -59,6 +70,8 @@ export interface HBaseLine {
   readonly jruby: string;
   /** The JDK of its gateway, from conda-forge, if the JRuby of the line runs on no newer one. */
   readonly gatewayJdk?: string;
+  /** The JRuby that the line really brings, for the product. The shell and the sandbox's writers need the newer `jruby`. */
+  readonly gatewayJruby?: string;
   /**
    * Version of `hbase-shell` and whether it is one of another line: the jar of 2.6.1-hadoop3 is not published
    * everywhere, and the one of 2.4.17 runs every command. Absent: the Ruby files of 1.x are in no Maven artifact.
@@ -103,6 +116,17 @@ const HBASE_2_4: HBaseLine = {
   modules: ['hbase-server', 'hbase-mapreduce'],
   extras: ['org.apache.hadoop:hadoop-yarn-server-timelineservice:2.10.2'],
   fetchMb: 147,
+};
+
+const JDK_8 = '8.0.412';
+
+const HBASE_2_1: HBaseLine = {
+  ...HBASE_2_4,
+  line: '2.1.10',
+  hbase: '2.1.10',
+  shell: { version: '2.4.17', borrowed: true },
+  gatewayJdk: JDK_8,
+  gatewayJruby: '9.1.13.0',
 };
 
 const PHOENIX_SITE = { 'hbase.regionserver.wal.codec': 'org.apache.hadoop.hbase.regionserver.wal.IndexedWALEditCodec' };
@@ -159,10 +183,13 @@ export const HBASE_LINES: Readonly<Record<HBaseLineName, HBaseLine>> = {
     hbaseSite: PHOENIX_SITE,
     fetchMb: 200,
   },
+  '2.1.10': HBASE_2_1,
+  '2.0.6': { ...HBASE_2_1, line: '2.0.6', hbase: '2.0.6' },
   '1.7.1': HBASE_1,
   '1.4.14': { ...HBASE_1, line: '1.4.14', hbase: '1.4.14' },
   // With the gateway that operators have: JRuby as HBase 1.x brings it, which runs on no JDK after 8.
-  '1.7.1-jdk8': { ...HBASE_1, line: '1.7.1-jdk8', jruby: '1.6.8', gatewayJdk: '8.0.412' },
+  '1.7.1-jdk8': { ...HBASE_1, line: '1.7.1-jdk8', jruby: '1.6.8', gatewayJdk: JDK_8 },
+  '1.2.6': { ...HBASE_1, line: '1.2.6', hbase: '1.2.6', gatewayJdk: JDK_8, gatewayJruby: '1.6.8' },
 };
 
 /** `source:target` lines that are tested. The default has a complete shell on its source, for comparison by hand. */
@@ -171,6 +198,9 @@ export const HBASE_PAIRS = [
   '2.6.1:2.6.1',
   '1.7.1:2.6.1',
   '1.4.14:2.6.1',
+  '1.2.6:2.6.1',
+  '2.0.6:2.6.1',
+  '2.1.10:2.6.1',
   '2.5.13:2.6.4',
   '2.6.1-phoenix:2.6.1-phoenix',
   '2.4.17-phoenix:2.4.17-phoenix',
@@ -190,3 +220,8 @@ export function parseHBasePair(pair: HBasePair): { source: HBaseLineName; target
   const [source, target] = pair.split(':') as [HBaseLineName, HBaseLineName];
   return { source, target };
 }
+
+/** Kinds of installation that the sandbox can imitate. `sandbox/profiles.ts` says what each one has. */
+export const PROFILE_NAMES = ['cdh5', 'cdh6', 'emr', 'bucket', 'secure-ha', 'hosts'] as const;
+/** A kind of installation, such as `cdh6`. */
+export type ProfileName = (typeof PROFILE_NAMES)[number];

@@ -1,6 +1,8 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 
 export interface SshdSettings {
+  /** @default 127.0.0.1 */
+  address?: string;
   port: number;
   user: string;
   hostKeyFile: string;
@@ -13,13 +15,13 @@ export interface SshdSettings {
 }
 
 /**
- * The configuration of a private sshd: keys only, loopback only, no PAM, and the limits of a common production host,
+ * The configuration of a private sshd: keys only, one address only, no PAM, and the limits of a common production host,
  * so that a client that opens too many channels or connections fails here already.
  */
 export function formatSshdConfig(settings: SshdSettings): string {
   const lines = [
     `Port ${settings.port}`,
-    'ListenAddress 127.0.0.1',
+    `ListenAddress ${settings.address ?? '127.0.0.1'}`,
     `HostKey ${quoteValue(settings.hostKeyFile)}`,
     `AuthorizedKeysFile ${quoteValue(settings.authorizedKeysFile)}`,
     `PidFile ${quoteValue(settings.pidFile)}`,

@@ -9,6 +9,7 @@ import { isAlive, removeRecord, startRecorded, stopProcess, type ProcessRecord }
 import { readLogTail } from '../host/read-log-tail.ts';
 import { runProgram, runProgramOrFail } from '../host/run-program.ts';
 import { waitUntil } from '../host/wait-until.ts';
+import { type HostAddress, type NetworkPlace, runAt } from '../network/hosts.ts';
 import { killSshServer } from './cut-connections.ts';
 import { installSshServer, type SshPrograms } from './install-ssh-server.ts';
 import { formatSshdConfig } from './sshd-config.ts';
@@ -25,12 +26,15 @@ export interface SshServerOptions {
   keyFile?: string;
   /** Set in each session. */
   environment?: Record<string, string>;
+  /** @default 127.0.0.1 */
+  place?: NetworkPlace | undefined;
   onProgress?: (line: string) => void;
 }
 
-/** A real OpenSSH server on 127.0.0.1 that lets this process's own user in, by key. */
+/** A real OpenSSH server that lets this process's own user in, by key. */
 export interface StartedSshServer extends AsyncDisposable {
-  readonly host: '127.0.0.1';
+  /** 127.0.0.1, except in the profile `hosts`. */
+  readonly host: '127.0.0.1' | HostAddress;
   readonly port: number;
   readonly user: string;
   readonly keyFile: string;
@@ -53,15 +57,17 @@ export async function startSshServer(options: SshServerOptions): Promise<Started
   await makeKeys({ programs, folder, keyFile });
   const [port] = await findFreePorts(1);
   if (port === undefined) throw new Failure('internal', 'A port was asked for.');
-  const setup = { name, folder, programs, port, stateDir: options.stateDir, environment: options.environment ?? {} };
+  const { stateDir, place, environment = {} } = options;
+  const host: StartedSshServer['host'] = place?.address ?? '127.0.0.1';
+  const setup = { name, folder, programs, host, port, place, stateDir, environment };
   await writeConfig(setup);
   const hostKey = await readHostKey(folder);
   const knownHostsFile = path.join(folder, 'known_hosts');
-  await writeFile(knownHostsFile, `[127.0.0.1]:${port} ${hostKey}\n`);
+  await writeFile(knownHostsFile, `[${host}]:${port} ${hostKey}\n`);
   let server = await launchServer(setup);
   const stop = () => stopServer(options.stateDir, server);
   return {
-    host: '127.0.0.1',
+    host,
     port,
     user: userInfo().username,
     keyFile,
@@ -81,7 +87,9 @@ interface Setup {
   name: string;
   folder: string;
   programs: SshPrograms;
+  host: string;
   port: number;
+  place: NetworkPlace | undefined;
   stateDir: string;
   environment: Record<string, string>;
 }
@@ -127,8 +135,9 @@ function testConfig(setup: Setup, file: string): ReturnType<typeof runProgram> {
   return runProgram([setup.programs.sshd, '-t', '-f', file], { timeoutMs: PROGRAM_TIMEOUT_MS });
 }
 
-function toSettings({ folder, port, environment }: Setup) {
+function toSettings({ folder, host, port, environment }: Setup) {
   return {
+    address: host,
     port,
     user: userInfo().username,
     hostKeyFile: path.join(folder, 'host_key'),
@@ -142,13 +151,15 @@ async function launchServer(setup: Setup): Promise<ProcessRecord> {
   const logFile = toLogFile(setup);
   const server = startRecorded(setup.stateDir, {
     what: `ssh/${setup.name}`,
-    command: setup.programs.sshd,
-    args: ['-D', '-e', '-f', toConfigFile(setup)],
+    ...runAt(setup.place, setup.programs.sshd, ['-D', '-e', '-f', toConfigFile(setup)]),
     cwd: setup.folder,
     logFile,
   });
   const ready = async () => {
     if (!isAlive(server)) throw new Failure('sandbox.failed', `sshd ended at once.\n${await readLogTail(logFile)}`);
+    // This process cannot reach another host. sshd writes its pid when it listens.
+    if (setup.place !== undefined)
+      return Number(await readFile(toSettings(setup).pidFile, 'utf8')) === server.pid || undefined;
     return (await readBanner(setup.port)).startsWith('SSH-2.0') ? true : undefined;
   };
   await waitUntil(ready, { what: 'sshd', timeoutMs: READY_TIMEOUT_MS, describe: () => readLogTail(logFile) });

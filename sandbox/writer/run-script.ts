@@ -1,7 +1,6 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { JRUBY } from '../../activities/hbase/jruby.ts';
 import { getAssetPath } from '../hbase/install.ts';
 import { runProgramOrFail } from '../host/run-program.ts';
 
@@ -13,10 +12,10 @@ export interface ScriptCluster {
 
 export type ScriptName = 'writer.rb' | 'read-rows.rb' | 'load-tables.rb' | 'delete-rows.rb' | 'phoenix.rb';
 
-/** The command of one of our scripts on the JRuby that comes with HBase. */
+/** The command of one of our scripts with the jars and the configuration of a cluster. */
 export function toScriptCommand(cluster: ScriptCluster, script: ScriptName): readonly [string, ...string[]] {
   const file = fileURLToPath(new URL(`./assets/${script}`, import.meta.url));
-  return [path.join(cluster.binDir, 'hbase'), ...JRUBY, '-r', getAssetPath('login.rb'), file];
+  return [path.join(cluster.binDir, 'hbase'), 'client-script', '-r', getAssetPath('login.rb'), file];
 }
 
 /** Runs a script to its end and returns its stdout. */

@@ -15,6 +15,7 @@ import {
 } from '../../sandbox/index.ts';
 import { readLogTail } from '../../sandbox/host/read-log-tail.ts';
 import { waitUntil } from '../../sandbox/host/wait-until.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
 import { DEFAULT_TASK_QUEUE } from '../../workflows/contract/workflow-types.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toldRun } from '../support/describe-run.ts';
@@ -173,7 +174,9 @@ export async function waitForStatus(
   return waitUntil(
     async () => {
       last = await bench.hbase.readStatus(workflowId);
-      return wanted.is(last) ? last : undefined;
+      if (wanted.is(last)) return last;
+      if (last.phase === 'failed') throw new Failure('sandbox.failed', `No ${wanted.what}: ${last.failure?.message}`);
+      return undefined;
     },
     {
       what: wanted.what,
@@ -185,8 +188,13 @@ export async function waitForStatus(
 }
 
 /** Waits for the gate and approves what it shows. */
-export async function approveWhenReady(bench: Bench, workflowId: string): Promise<MigrationStatus> {
+export async function approveWhenReady(
+  bench: Bench,
+  workflowId: string,
+  limit: Pick<Awaited, 'timeoutMs'> = {},
+): Promise<MigrationStatus> {
   const ready = await waitForStatus(bench, workflowId, {
+    ...limit,
     what: `${workflowId} at the gate`,
     is: ({ canCutOver }) => canCutOver,
   });

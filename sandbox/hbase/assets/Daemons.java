@@ -1,27 +1,18 @@
-import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Paths;
-import java.security.PrivilegedExceptionAction;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hbase.HBaseConfiguration;
-import org.apache.hadoop.hdfs.server.datanode.DataNode;
-import org.apache.hadoop.hdfs.server.namenode.NameNode;
 import org.apache.hadoop.metrics2.lib.DefaultMetricsSystem;
-import org.apache.hadoop.security.UserGroupInformation;
 
 /**
  * Runs any mix of the daemons of one sandbox cluster in one JVM: fewer processes, a third of the memory.
  *
- * Usage: Daemons READY_FILE ROLE... with the roles namenode, datanode, zookeeper, master,
+ * Usage: Daemons READY_FILE ROLE... with the roles namenode or namenode:ID, datanode, zookeeper, master,
  * regionserver:PORT:INFO_PORT, resourcemanager, nodemanager. READY_FILE is created when all of them serve: for a
  * master that means a table could be created, written, read and dropped.
  *
- * Configuration comes from the class path. Reflection bridges HBase 1.7 to 2.6 and lines without YARN.
+ * Configuration comes from the class path. Reflection bridges HBase 1.2 to 2.6 and lines without YARN.
  */
 public class Daemons {
   private static final long STARTED_MS = System.currentTimeMillis();
@@ -53,8 +44,8 @@ public class Daemons {
     Configuration conf = HBaseConfiguration.create();
     conf.addResource("hdfs-site.xml");
     switch (role[0]) {
-      case "namenode": return startNameNode(conf);
-      case "datanode": return OnlyReplica.protect(DataNode.createDataNode(new String[] {}, conf));
+      case "namenode": return Hdfs.startNameNode(conf, role.length > 1 ? role[1] : null);
+      case "datanode": return Hdfs.startDataNode(conf);
       case "zookeeper": return startZooKeeper();
       case "master": return startHBase("org.apache.hadoop.hbase.master.HMaster", conf);
       case "regionserver":
@@ -66,25 +57,6 @@ public class Daemons {
       case "nodemanager": return startYarn("org.apache.hadoop.yarn.server.nodemanager.NodeManager", conf);
       default: throw new IllegalArgumentException("unknown role " + role[0]);
     }
-  }
-
-  /** As on real clusters, HDFS belongs to a user of its own, and HBase's is one of many. With Kerberos the keytab decides. */
-  private static Object startNameNode(final Configuration conf) throws Exception {
-    UserGroupInformation.setConfiguration(conf);
-    if (UserGroupInformation.isSecurityEnabled()) return createNameNode(conf);
-    return UserGroupInformation.createRemoteUser("hdfs").doAs(new PrivilegedExceptionAction<Object>() {
-      @Override public Object run() throws Exception { return createNameNode(conf); }
-    });
-  }
-
-  private static Object createNameNode(Configuration conf) throws Exception {
-    File folder = new File(new URI(conf.get("dfs.namenode.name.dir")).getPath());
-    boolean isNew = !new File(folder, "current").exists();
-    if (isNew) NameNode.format(conf);
-    NameNode nameNode = NameNode.createNameNode(new String[] {}, conf);
-    // Everyone may have a folder there, and no one removes that of another.
-    if (isNew) FileSystem.get(conf).setPermission(new Path("/"), new FsPermission((short) 01777));
-    return nameNode;
   }
 
   private static Object startZooKeeper() {

@@ -68,6 +68,7 @@ function toCluster(name: 'old' | 'new', ports: number[]): SandboxCluster {
     binDir: `/sandbox/${name}/bin`,
     clusterKey: `${name}:2181:/hbase`,
     rootDir: `hdfs://${name}:8020/hbase`,
+    hdfs: `hdfs://${name}:8020`,
     gateways: ports.map((port) => `127.0.0.1:${port}`),
   };
 }

@@ -1,0 +1,17 @@
+type Properties = Record<string, string | number>;
+
+const HDFS_BYTES = 8 * 1024 ** 3;
+
+/** What EMR on S3 and HDInsight have: tables in a bucket that is the default file system, and WALs on a small HDFS. */
+export function getBucketConf(rootDir: string, hdfs: string): { coreSite: Properties; hbaseSite: Properties } {
+  const { protocol, host } = new URL(rootDir);
+  return {
+    coreSite: { 'fs.defaultFS': `${protocol}//${host}`, 'sandbox.hdfs.uri': hdfs, 'sandbox.hdfs.bytes': HDFS_BYTES },
+    hbaseSite: {
+      'hbase.wal.dir': `${hdfs}/hbase-wals`,
+      // A rename is a copy in a bucket, so a store lists its files in a file instead of moving them into place.
+      'hbase.store.file-tracker.impl': 'FILE',
+      'hbase.master.store.region.file-tracker.impl': 'FILE',
+    },
+  };
+}

@@ -1,0 +1,16 @@
+/** How a cluster differs from a plain installation of Apache HBase on one NameNode. */
+export interface ClusterTraits {
+  /** Lines of the gateway's `hbase-env.sh`. */
+  hbaseEnv?: readonly string[];
+  /**
+   * The place of the root directory. `home` is the home of the user `hbase`. With `bucket`, that bucket is also the default file
+   * system, and HDFS is small and has only the WALs.
+   */
+  root?: 'home' | 'bucket';
+  /** An active and a standby NameNode, each in a process of its own. The cluster needs a nameservice then. */
+  hasStandby?: boolean;
+  /** The master is in a process of its own, so that it can be killed. */
+  hasOwnMaster?: boolean;
+  /** HBase waits, retries and cleans as slowly as it does by default. */
+  hasDefaultTimings?: boolean;
+}

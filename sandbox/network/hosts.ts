@@ -1,0 +1,49 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+/**
+ * The hosts of the profile `hosts`. Each is a network namespace without a default route, so no packet leaves the sandbox.
+ * The addresses are those that RFC 5737 keeps for examples.
+ */
+export const HOSTS = {
+  old: { address: '192.0.2.1', site: 'old' },
+  'old-gateway': { address: '192.0.2.2', site: 'old' },
+  new: { address: '192.0.2.11', site: 'new' },
+  'new-gateway': { address: '192.0.2.12', site: 'new' },
+  worker: { address: '192.0.2.21', site: 'worker' },
+} as const;
+
+/** A host of the profile `hosts`. */
+export type HostName = keyof typeof HOSTS;
+
+export type HostAddress = (typeof HOSTS)[HostName]['address'];
+
+/** Where a part of the sandbox listens, and how its programs get there. */
+export interface NetworkPlace {
+  address: HostAddress;
+  /** A program that runs its arguments on that host, as the same process. */
+  enter: string;
+}
+
+export function toPlace(stateDir: string, host: HostName): NetworkPlace {
+  return { address: HOSTS[host].address, enter: toEnterFile(stateDir, host) };
+}
+
+/** It is `undefined` in a sandbox whose parts are all on loopback. */
+export function findPlace(stateDir: string, host: HostName): NetworkPlace | undefined {
+  return existsSync(toEnterFile(stateDir, host)) ? toPlace(stateDir, host) : undefined;
+}
+
+/** The namespace `switches` has the bridges and the delays between the hosts. */
+export function toEnterFile(stateDir: string, namespace: HostName | 'switches'): string {
+  return join(stateDir, 'network', `on-${namespace}`);
+}
+
+/** The command and arguments that run a program at a place. */
+export function runAt(
+  place: NetworkPlace | undefined,
+  command: string,
+  args: readonly string[],
+): { command: string; args: readonly string[] } {
+  return place === undefined ? { command, args } : { command: place.enter, args: [command, ...args] };
+}

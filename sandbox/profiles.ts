@@ -1,0 +1,68 @@
+import { Failure } from '../workflows/contract/failure.ts';
+import type { ClusterTraits } from './hbase/traits.ts';
+import type { HBasePair, ProfileName, StorageName } from './host/versions.ts';
+
+/** The options of a sandbox that a profile can set. */
+interface ProfileOptions {
+  pair?: HBasePair;
+  yarn?: boolean;
+  storage?: readonly StorageName[];
+  kerberos?: boolean;
+  twoRealms?: boolean;
+  nameservice?: string;
+  regionServers?: number;
+}
+
+interface Profile {
+  options: ProfileOptions;
+  old?: ClusterTraits;
+  new?: ClusterTraits;
+}
+
+/** The heap is that of the client configuration which Cloudera Manager generates. Many sites also log only warnings. */
+const CLOUDERA_GATEWAY: ClusterTraits = {
+  hbaseEnv: ['export HBASE_HEAPSIZE=256', 'export HBASE_ROOT_LOGGER=WARN,console'],
+};
+
+const onBoth = (traits: ClusterTraits): Pick<Profile, 'old' | 'new'> => ({ old: traits, new: traits });
+
+const PROFILES: Readonly<Record<ProfileName, Profile>> = {
+  cdh5: { options: { pair: '1.2.6:2.6.1' } },
+  cdh6: { options: { pair: '2.1.10:2.6.1' }, old: CLOUDERA_GATEWAY },
+  emr: { options: { yarn: true }, ...onBoth({ root: 'home' }) },
+  bucket: { options: { pair: '2.6.1:2.6.1', storage: ['s3'] }, ...onBoth({ root: 'bucket' }) },
+  'secure-ha': {
+    options: { pair: '2.6.1:2.6.1', kerberos: true, yarn: true, nameservice: 'ns1' },
+    ...onBoth({ hasStandby: true }),
+  },
+  hosts: { options: { regionServers: 3 }, ...onBoth({ hasOwnMaster: true, hasDefaultTimings: true }) },
+};
+
+/** Adds what the profile `like` has. A pair or a nameservice that is given wins, and storages are added. */
+export function applyProfile<Options extends ProfileOptions & { like?: ProfileName }>(given: Options): Options {
+  if (given.like === undefined) return given;
+  const { options } = PROFILES[given.like];
+  if (given.like === 'hosts') assertOnlyClusters(given);
+  return {
+    ...given,
+    pair: given.pair ?? options.pair,
+    nameservice: given.nameservice ?? options.nameservice,
+    regionServers: Math.max(given.regionServers ?? 1, options.regionServers ?? 1),
+    yarn: options.yarn ?? given.yarn,
+    kerberos: options.kerberos ?? given.kerberos,
+    storage: [...new Set([...(options.storage ?? []), ...(given.storage ?? [])])],
+  };
+}
+
+/** Storages, the KDC and YARN listen on loopback, which the other hosts do not reach. */
+function assertOnlyClusters({ yarn, storage = [], kerberos, twoRealms }: ProfileOptions): void {
+  const wanted = Object.entries({ yarn, storage: storage.length > 0, kerberos, twoRealms }).filter(
+    ([, isSet]) => isSet,
+  );
+  if (wanted.length === 0) return;
+  throw new Failure('request.invalid', `The profile hosts cannot have ${wanted.map(([name]) => name).join(' or ')}.`);
+}
+
+export function getTraits(like: ProfileName | undefined, cluster: 'old' | 'new'): ClusterTraits {
+  return (like && PROFILES[like][cluster]) ?? {};
+}
