@@ -18,6 +18,7 @@ import {
   listOthers,
 } from './watch-peers.ts';
 import { isHolderOf } from '../proof-window/window-holders.ts';
+import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
 import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
@@ -28,7 +29,7 @@ const LAGS_EVERY_MS = 30_000;
 const GUARDS_EVERY_MS = 300_000;
 
 /** What one watch knows, as its looks share it. */
-export interface RunWatch extends SchemaWatch, PhoenixWatch {
+export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch {
   input: WatchRunInput;
   world: StepWorld;
   peers: PeerInfo[];
@@ -67,6 +68,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     standing,
     described: {},
     plain: new Set(),
+    brokenLinks: new Set(),
     peers: [],
     disabledSinceMs: new Map(),
     lagsReadAtMs: Number.NEGATIVE_INFINITY,
@@ -86,6 +88,7 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
   'target-schemas': { everyMs: 12_000, look: async (watch) => watchTargetSchemas(watch, await open(watch, 'target')) },
   /** A bulk load is looked for by reading WALs. */
   writes: { everyMs: 30_000, look: lookAtWrites },
+  links: { everyMs: LINKS_EVERY_MS, look: watchLinks },
 };
 
 async function lookAtSourceSchemas(watch: RunWatch): Promise<WatchEvent[]> {

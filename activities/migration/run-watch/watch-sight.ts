@@ -6,7 +6,7 @@ import type { WatchEvent } from '../../../workflows/contract/migration/run-watch
  * What the watch looks at, each in its own time: one that fails or takes long hides nothing of the others. A target that is
  * away least of all hides the source, which begins to keep WALs then.
  */
-export const LOOK_KINDS = ['disk', 'target-disk', 'peers', 'schemas', 'target-schemas', 'writes'] as const;
+export const LOOK_KINDS = ['disk', 'target-disk', 'peers', 'schemas', 'target-schemas', 'writes', 'links'] as const;
 export type LookKind = (typeof LOOK_KINDS)[number];
 
 /** What is known of one kind of look. */
@@ -39,6 +39,7 @@ export const PATIENCE: Record<LookKind, Patience> = {
   'target-schemas': { what: 'the tables of the target', overdueMs: 600_000 },
   // The first one reads every WAL since the plan.
   writes: { what: 'bulk loads and unlogged writes', overdueMs: 1_200_000 },
+  links: { what: 'the state of the network', overdueMs: 300_000 },
 };
 
 export function startSight(kind: LookKind, nowMs: number): Sight {
@@ -73,6 +74,7 @@ const LIFTED: Record<LookKind, RegExp> = {
   schemas: /^(schema-changed|not-replicated):/,
   'target-schemas': /^schema-changed:/,
   writes: /^$/,
+  links: /^link:/,
 };
 
 /** Keys that were told, and that this successful look has not found any more. */

@@ -1,6 +1,6 @@
 import type { RunRef } from '../run.ts';
 import type { HeldWals } from '../progress.ts';
-import type { PeerId, TableName } from '../names.ts';
+import type { ClusterName, PeerId, TableName } from '../names.ts';
 import type { CopiedLoads } from './draining.ts';
 import type { PlannedTable } from './plan.ts';
 
@@ -26,6 +26,15 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   once?: boolean;
   /** Mutations without WAL, by server, that are proven already; without it those before the run. */
   unloggedFrom?: Record<string, number>;
+  /** The flow of 0.2.0 names none, since it does not know their events. */
+  links?: WatchedLink[];
+}
+
+/** The way from the worker to the gateway of one cluster, and from there to the ZooKeeper of the same cluster or of the other one. */
+export interface WatchedLink {
+  from: ClusterName;
+  to: ClusterName;
+  clusterKey: string;
 }
 
 /** The input of `watchClusters`, which reads the rest from the plan in the run record. */
@@ -69,6 +78,8 @@ export type WatchEvent = {
     | 'table-dropped'
     /** New tables match the request of a standing replication, and no peer ships them. */
     | 'not-replicated'
+    /** The worker does not reach a gateway, or a gateway does not reach a cluster. */
+    | 'link'
     /** Looks of a kind failed, or took too long: what they would have shown is unknown. */
     | 'watch-blind'
     /** Everything was looked at; what is new is in `events`. */

@@ -2,6 +2,7 @@ import type { MigrationPlan } from '../../../../workflows/contract/migration/pla
 import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { listLinks } from '../../../migration/run-watch/watch-links.ts';
 import { watchUntilChange } from '../../../migration/run-watch/watch-loop.ts';
 import { requireOpen } from '../../../run-record/require-open.ts';
 import { defineActivity } from '../../../step/define-step.ts';
@@ -36,6 +37,7 @@ function withPlan(
     scoped: allBut(notBegun),
     restored: allBut(notRestored),
     accepted: findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
+    links: listLinks(plan),
     diskLimitPercent: request.diskLimitPercent,
     ...(request.standing && { standing: { patterns: request.tables, known: names, clusterKey: target.clusterKey } }),
   };

@@ -55,6 +55,7 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
     case 'marker-taken':
     case 'tables-taken':
     case 'not-replicated':
+    case 'link':
     case 'watch-blind':
       return showOpenProblems(run, problem);
     case 'looked':
@@ -133,6 +134,7 @@ const FIXES = {
   'marker-taken': 'exclude the table from that peer, which lifts this; the cutover does not wait for it',
   'not-replicated': 'start another replication for them, which lifts this',
   'tables-taken': 'exclude the tables from that peer until the migration has ended, which lifts this',
+  link: 'repair the network, or start what is down; the run continues by itself',
   'watch-blind': 'fix the cause; this is lifted as soon as the watch can read everything again',
 };
 

@@ -1,0 +1,68 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import type { WatchedLink, WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { ClusterName } from '../../../workflows/contract/names.ts';
+import { namePorts } from '../../facts/closed-ports.ts';
+import { parseQuorum } from '../../facts/endpoints.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+
+/** A link is reported when it is broken at two checks in a row. */
+export const LINKS_EVERY_MS = 15_000;
+
+export interface LinksWatch {
+  input: Pick<WatchRunInput, 'links' | 'seen'>;
+  world: StepWorld;
+  /** Keys of the links that were broken at the last check. */
+  brokenLinks: Set<string>;
+}
+
+/** Leaves out the links that the preflight has found closed, since someone has accepted that. */
+export function listLinks({ source, target, findings }: MigrationPlan): WatchedLink[] {
+  const isAccepted = (from: ClusterName, to: ClusterName): boolean => {
+    const wanted = from === to ? 'network.server-unreachable' : 'network.target-unreachable';
+    return findings.some(({ code, cluster }) => code === wanted && cluster === from);
+  };
+  return [
+    { from: source.name, to: source.name, clusterKey: source.clusterKey },
+    { from: target.name, to: target.name, clusterKey: target.clusterKey },
+    { from: source.name, to: target.name, clusterKey: target.clusterKey },
+  ].filter(({ from, to }) => !isAccepted(from, to));
+}
+
+/** A step that waits behind a broken link only sees time-outs. This check names the link. */
+export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
+  const { links = [], seen } = watch.input;
+  const found = (await Promise.all(links.map((link) => checkLink(link, watch.world)))).flat();
+  const broken = [...new Map(found.map((event) => [event.key, event])).values()];
+  const lasting = broken.filter(({ key }) => watch.brokenLinks.has(key) || seen.includes(key));
+  watch.brokenLinks = new Set(broken.map(({ key }) => key));
+  return lasting;
+}
+
+async function checkLink({ from, to, clusterKey }: WatchedLink, { deps }: StepWorld): Promise<WatchEvent[]> {
+  try {
+    const closed = await findClosedQuorum(await deps.cluster(from), clusterKey);
+    if (closed === undefined) return [];
+    const message = `The gateway of ${from} does not reach ${to}: no ZooKeeper answers, at ${closed}.`;
+    return [{ key: `link:${from}:${to}`, kind: 'link', message }];
+  } catch (error) {
+    if (!(error instanceof Failure) || (error.code !== 'ssh.unreachable' && error.code !== 'ssh.failed')) throw error;
+    return [
+      {
+        key: `link:${from}`,
+        kind: 'link',
+        message: `The worker does not reach the gateway of ${from}: ${error.message}.`,
+      },
+    ];
+  }
+}
+
+/** ZooKeeper logs each connection, so the other servers are only tried if the first one does not answer. */
+async function findClosedQuorum(gateway: HBaseCluster, clusterKey: string): Promise<string | undefined> {
+  const quorum = parseQuorum(clusterKey);
+  const probed = await gateway.probePorts(quorum.slice(0, 1));
+  const isClosed = (): boolean => probed.length > 0 && probed.every(({ why }) => why !== undefined);
+  if (isClosed() && quorum.length > 1) probed.push(...(await gateway.probePorts(quorum.slice(1))));
+  return isClosed() ? namePorts(probed) : undefined;
+}
