@@ -17,6 +17,7 @@ import {
   readDroppedLimits,
 } from '../../restoring/replaced-table.ts';
 import { findLostLimits, judgeLostLimits, readLimits, setLimits } from '../../restoring/table-limits.ts';
+import { dropTable } from '../../settling/settle-tables.ts';
 import type { StepContext } from '../../step/context.ts';
 import { waitUntil } from '../../step/wait-until.ts';
 
@@ -35,6 +36,7 @@ export const publishRestore = defineStep({
   on: ({ run }) => run.source,
   plan: ({ table: { table, snapshot, before, failsafe, instant, staysDisabled } }) => ({
     command:
+      (instant ? `drop '${instant.scratch}'; ` : '') +
       (before === 'absent'
         ? `clone_snapshot '${snapshot}', '${table}'`
         : `disable '${table}'; snapshot '${table}', '${failsafe}'; ` +
@@ -51,6 +53,7 @@ export const publishRestore = defineStep({
     const opened = await open(input, world);
     if (planned.reusesRegions) await keepServersAtRestore(opened);
     if (!opened.isChecked) {
+      await dropScratch(planned, opened);
       await (planned.before === 'absent' ? bringBack(planned, opened) : overwrite(planned, opened));
       await waitForCompactions(planned, { ...(await open(input, world)), ctx: world.ctx });
     }
@@ -98,6 +101,17 @@ async function findFlaw(planned: TablePublication, state: PublishState): Promise
     cluster.describeSnapshot({ name: toPublished(planned) }),
   ]);
   return judgePublished({ found, regions, snapshot }) ?? (await findUncompacted(planned, state));
+}
+
+/**
+ * The published table links to the files of the scratch table, and a drop moves them. In a bucket a region cannot read a file
+ * that moves while it is open (HB149), so the drop comes first.
+ */
+async function dropScratch(planned: TablePublication, { cluster }: RunSide): Promise<void> {
+  const scratch = planned.instant?.scratch;
+  if (scratch === undefined || (await cluster.readTable(scratch)) === undefined) return;
+  await requireWhole(cluster, planned);
+  await dropTable(cluster, scratch);
 }
 
 async function bringBack(planned: TablePublication, { cluster, record, note, found }: PublishState): Promise<void> {

@@ -170,3 +170,25 @@ test('publishRestore: a clone of split references is done when it has compacted 
   });
   expect(fixture.clock.nowMs()).toBeGreaterThanOrEqual(compactedMs);
 });
+
+test('publishRestore: the files of a scratch table are archived before a region of the published table opens them', async () => {
+  const fixture = await createStepsFixture();
+  const { old, link, run, settle } = fixture;
+  const instant = { scratch: 'shop:scratch', snapshot: 'ready' };
+  fixture.write('10', 'aa');
+  await settle(old.cluster.takeSnapshot(SNAPSHOT, TABLE));
+  await settle(old.cluster.cloneSnapshot(SNAPSHOT, instant.scratch));
+  await settle(old.cluster.takeSnapshot(instant.snapshot, instant.scratch));
+  const changes: string[] = [];
+  link.decide = ({ verb }) => {
+    if (verb === 'deleteTable' || verb === 'cloneSnapshot') changes.push(verb);
+    return { kind: 'none' };
+  };
+  await fixture.call(publishRestore, {
+    run,
+    table: { ...RESTORE.table, table: 'shop:back', before: 'absent', instant },
+  });
+  expect(changes).toEqual(['deleteTable', 'cloneSnapshot']);
+  expect(await old.cluster.readTable(instant.scratch)).toBeUndefined();
+  expect(await readValues(old.cluster, 'shop:back', '10')).toEqual(['aa']);
+});
