@@ -14,6 +14,7 @@ import type { Jobs } from '../activities/jobs/jobs.ts';
 import { createJobs } from '../activities/jobs/remote-jobs.ts';
 import { readSurvival } from '../activities/jobs/survival.ts';
 import type { RunRecords } from '../activities/run-record/run-record.ts';
+import { toStateDir } from '../activities/run-record/state-folder.ts';
 import { createRunRecords } from '../activities/run-record/run-records.ts';
 import { createConnectionPool } from '../activities/ssh/connection-pool.ts';
 import { createGateway, type Gateway } from '../activities/ssh/gateway.ts';
@@ -95,7 +96,7 @@ function connectParts(gateway: Gateway, neighbours: Neighbours): ClusterParts {
   const cluster = createRealCluster(gateway, { neighbours, readClusterKey });
   const see = remember(async () => {
     const { clusterId, homeDir } = await cluster.readIdentity();
-    return { clusterId, stateDir: config.stateDir ?? `${homeDir}/.temporal-hbase` };
+    return { clusterId, stateDir: toStateDir({ stateDir: config.stateDir, homeDir }) };
   });
   return {
     gateway,
@@ -109,6 +110,7 @@ function connectParts(gateway: Gateway, neighbours: Neighbours): ClusterParts {
         files: cluster.files,
         runsDir: `${(await see()).stateDir}/runs`,
         agentScript: (kind) => loadAgentScript(ENTRIES[kind]),
+        listApplications: (tag) => cluster.listApplications(tag),
         neighbours,
       }),
     ),

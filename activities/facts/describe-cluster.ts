@@ -1,6 +1,7 @@
 import type { ClusterFact } from '../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration } from '../../workflows/contract/quantities.ts';
 import type { ClusterFacts } from '../hbase/cluster.ts';
+import type { DiskSpace } from '../hbase/fact-verbs.ts';
 import { describeNameservices } from '../hbase/nameservices.ts';
 import { isHBaseBackupOn, type SideFacts } from './facts.ts';
 
@@ -36,12 +37,16 @@ export function describeCluster({ facts, wals, clocks, unlogged }: SideFacts): C
   ];
 }
 
-function describeSpace({ capacityBytes, freeBytes, walBytes, rootDir }: ClusterFacts): string {
-  const [fileSystem] = /^\w+:\/\/[^/]*/.exec(rootDir) ?? ['the file system of the root directory'];
-  const wals = `its WALs hold ${formatBytes(walBytes)}, counted once`;
-  if (freeBytes === null || capacityBytes === null) return `${fileSystem} has no known limit; ${wals}`;
-  return (
-    `${formatBytes(freeBytes)} of ${formatBytes(capacityBytes)} of disk are free on ${fileSystem}, ` +
-    `where every replica counts; ${wals}`
-  );
+function describeSpace(facts: ClusterFacts): string {
+  const disks = [
+    describeDisk(facts.rootDir, facts),
+    ...(facts.walDisk ? [describeDisk(facts.walDisk.uri, facts.walDisk)] : []),
+  ];
+  return `${disks.join('; ')}; its WALs hold ${formatBytes(facts.walBytes)}, counted once`;
+}
+
+function describeDisk(uri: string, { capacityBytes, freeBytes }: DiskSpace): string {
+  const [fileSystem] = /^\w+:\/\/[^/]*/.exec(uri) ?? ['the file system of the root directory'];
+  if (freeBytes === null || capacityBytes === null) return `${fileSystem} has no known limit`;
+  return `${formatBytes(freeBytes)} of ${formatBytes(capacityBytes)} of disk are free on ${fileSystem}, where every replica counts`;
 }

@@ -35,7 +35,7 @@ function judgeSurvival(cluster: ClusterName, { host, user, survives, endsAtLogou
 const TAKEN = /Port already in use|Address already in use|BindException|bind failed/i;
 const TAKEN_FIX =
   'The options of hbase-env.sh give each JVM the same port, for JMX or a debugger. Set them for the servers only ' +
-  '(HBASE_MASTER_OPTS, HBASE_REGIONSERVER_OPTS), or set HBASE_OPTS in "environment" of the clusters file.';
+  '(HBASE_MASTER_OPTS, HBASE_REGIONSERVER_OPTS), or set HBASE_CONF_DIR in "environment" of the clusters file to a copy of the configuration without them.';
 
 function judgeJob(cluster: ClusterName, { host, user, failed }: Survival): PreflightFinding[] {
   if (failed === undefined) return [];

@@ -2,19 +2,24 @@ import { formatBytes } from '../../workflows/contract/quantities.ts';
 import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
 import { type Finding, NOT_TRIED } from '../../workflows/contract/findings.ts';
 import { judgeDiskUse } from '../hbase/disk-use.ts';
-import { isTooOld, sayTooOld } from '../hbase/versions.ts';
+import { isTooOld, parseVersion, sayTooOld, TESTED_LINES } from '../hbase/versions.ts';
 import { getStorageKind } from '../inventory/storage-uri.ts';
+import { isStateInRoot, type StateFacts, toStateUri } from '../run-record/state-folder.ts';
 import { findingIf, type SideFacts } from './facts.ts';
 import { judgeWals } from './judge-wals.ts';
 import { findLagging } from './lagging-peers.ts';
 import { findWrongRoot, ROOT_FIX } from './seen-root.ts';
 
 const NAMED = 5;
+/** A JVM reports a little less than `-Xmx512m`, since one part of its heap is always empty. */
+const LEAST_HEAP_BYTES = 450 * 1024 ** 2;
 
 /** What is wrong with a cluster by itself, for a migration and for `check`. */
 export function judgeSide(side: SideFacts): PreflightFinding[] {
   return [
     ...judgeVersion(side),
+    ...judgeHeap(side),
+    ...judgeStatePlace(side),
     ...judgeRoot(side),
     ...judgeWals(side),
     ...judgeMasters(side),
@@ -25,11 +30,34 @@ export function judgeSide(side: SideFacts): PreflightFinding[] {
 
 /** The gateway's own HBase was judged when its agent started; the cluster may be older. */
 function judgeVersion({ name, facts: { version } }: SideFacts): PreflightFinding[] {
-  return findingIf(isTooOld(version), () =>
-    preflightFinding('cluster.too-old', {
+  if (isTooOld(version)) {
+    const fix = `Upgrade ${name} to the newest 1.x or 2.x release first. ${NOT_TRIED}`;
+    return [preflightFinding('cluster.too-old', { cluster: name, message: sayTooOld(name, version), fix })];
+  }
+  const { major, minor } = parseVersion(version);
+  return findingIf(!TESTED_LINES.includes(`${major}.${minor}`), () =>
+    preflightFinding('version.untested', {
       cluster: name,
-      message: sayTooOld(name, version),
-      fix: `Upgrade ${name} to the newest 1.x or 2.x release first. ${NOT_TRIED}`,
+      level: major >= 3 ? 'warn' : 'info',
+      message: `${name} has HBase ${version}, and no test has run on ${major}.${minor}. Tested lines: ${TESTED_LINES.join(', ')}.`,
+    }),
+  );
+}
+
+function judgeHeap({ name, facts: { heapBytes = Infinity } }: SideFacts): PreflightFinding[] {
+  return findingIf(heapBytes < LEAST_HEAP_BYTES, () =>
+    preflightFinding('gateway.small-heap', {
+      cluster: name,
+      message: `The JVMs on the gateway of ${name} have a heap of ${formatBytes(heapBytes)}. If one runs out of it, it is killed with all its jobs.`,
+    }),
+  );
+}
+
+export function judgeStatePlace({ name, facts }: { name: string; facts: StateFacts }): PreflightFinding[] {
+  return findingIf(isStateInRoot(facts), () =>
+    preflightFinding('cluster.state-in-root', {
+      cluster: name,
+      message: `The records of runs on ${name} would be in ${toStateUri(facts)}, inside the root directory ${facts.rootDir}.`,
     }),
   );
 }
@@ -45,22 +73,22 @@ function judgeRoot(side: SideFacts): PreflightFinding[] {
  * (I4). In most object stores a new file is "look, then write": two may both believe that they have created it.
  */
 export function judgeStateStore(
-  { name, facts: { defaultFs } }: Pick<SideFacts, 'name'> & { facts: Pick<SideFacts['facts'], 'defaultFs'> },
+  { name, facts }: Pick<SideFacts, 'name'> & { facts: Pick<SideFacts['facts'], 'defaultFs' | 'stateDir'> },
   // A restore in an emergency must not wait for another configuration: only two that begin at one moment are in danger.
   level: 'warn' | 'error' = 'warn',
 ): (Finding & { code: 'cluster.state-store'; fix: string })[] {
   const about = { cluster: name };
-  const where = `The gateway of ${name} keeps the records of runs on ${defaultFs}`;
+  const store = /^[^/]+\/\/[^/]*/.exec(facts.stateDir ?? '')?.[0] ?? facts.defaultFs;
+  const where = `The gateway of ${name} keeps the records of runs on ${store}`;
   return [
-    ...findingIf(getStorageKind(defaultFs) === 'objects' && !/^abfss?:/.test(defaultFs), () =>
+    ...findingIf(getStorageKind(store) === 'objects' && !/^abfss?:/.test(store), () =>
       preflightFinding('cluster.state-store', {
         ...about,
         level,
         message: `${where}, where two processes can create one file: two runs could hold one table, and after a cutover both clusters could take writes.`,
-        fix: "Give the gateway's user a core-site.xml of its own in which fs.defaultFS is an HDFS.",
       }),
     ),
-    ...findingIf(defaultFs.startsWith('viewfs:'), () =>
+    ...findingIf(store.startsWith('viewfs:'), () =>
       preflightFinding('cluster.state-store', {
         ...about,
         level: 'info',
@@ -159,13 +187,19 @@ export function judgeMetrics({ name, unlogged }: SideFacts): PreflightFinding[] 
 
 /** @param needBytes what is about to be written there, or kept; if omitted, a disk counts as it is. */
 export function judgeNearlyFull({ name, facts }: SideFacts, needBytes = Number.POSITIVE_INFINITY): PreflightFinding[] {
-  const { percent, holds } = judgeDiskUse({ ...facts, needBytes });
-  return findingIf(holds.length > 0, () =>
-    preflightFinding('disk.nearly-full', {
-      cluster: name,
-      message:
-        `${name} is ${percent} % full with ${formatBytes(facts.freeBytes ?? 0)} free: a migration keeps WALs on its source and ` +
-        'copies to its target, and holds before a disk is full.',
-    }),
-  );
+  const disks = [
+    { subject: name, space: facts },
+    ...(facts.walDisk ? [{ subject: `The disk of the WALs of ${name}`, space: facts.walDisk }] : []),
+  ];
+  return disks.flatMap(({ subject, space }) => {
+    const { percent, holds } = judgeDiskUse({ ...space, needBytes });
+    return findingIf(holds.length > 0, () =>
+      preflightFinding('disk.nearly-full', {
+        cluster: name,
+        message:
+          `${subject} is ${percent} % full with ${formatBytes(space.freeBytes ?? 0)} free: a migration keeps WALs on its source and ` +
+          'copies to its target, and holds before a disk is full.',
+      }),
+    );
+  });
 }

@@ -9,6 +9,7 @@ import type { ClusterFacts, HBaseCluster } from '../hbase/cluster.ts';
 import { digestUse } from '../inventory/digest.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { StepDeps } from '../step/deps.ts';
+import { judgeStatePlace } from './judge-side.ts';
 import { requireFittingPlan } from './plan-size.ts';
 import { findWrongRoot, readSeenRoot, ROOT_FIX } from './seen-root.ts';
 
@@ -32,14 +33,16 @@ export async function openPlace(name: string, deps: StepDeps): Promise<Operation
  * The cluster of an operation, as its plan keeps it.
  *
  * @throws Failure `preflight.failed` when its gateway takes another folder for its root: snapshots would be looked for
- * there, and backups told apart from HBase's own files by it.
+ * there, and backups told apart from HBase's own files by it. Also when its record would be in that root.
  */
 export async function proveOperationCluster(cluster: HBaseCluster, facts: ClusterFacts): Promise<OperationCluster> {
   const { name } = cluster;
   const { clusterId, version, rootDir } = facts;
   const wrong = findWrongRoot(await readSeenRoot(cluster, rootDir), { name, facts });
-  if (wrong === undefined) return { name, clusterId, version, rootDir };
-  throw new Failure('preflight.failed', `${wrong}. ${ROOT_FIX}`, { cluster: name });
+  if (wrong !== undefined) throw new Failure('preflight.failed', `${wrong}. ${ROOT_FIX}`, { cluster: name });
+  const [inRoot] = judgeStatePlace({ name, facts });
+  if (inRoot !== undefined) throw new Failure('preflight.failed', `${inRoot.message} ${inRoot.fix}`, { cluster: name });
+  return { name, clusterId, version, rootDir };
 }
 
 /** What `sealPlan` adds. */

@@ -5,6 +5,10 @@ import type { RemoteExit } from '../ssh/start-exec.ts';
 /** Exit code of the line that starts an agent, outside those of JVMs and shells. */
 export const SCRIPT_MISSING = 96;
 
+/** A JVM prints this line on standard output before the `kill -9` that HBase's launcher has asked for (HB146). */
+export const OUT_OF_MEMORY = /^# java\.lang\.OutOfMemoryError/m;
+export const MORE_HEAP = 'Give it more with `_JAVA_OPTIONS: -Xmx1g` in `environment` of the clusters file.';
+
 const MAX_TAIL = 1000;
 const MAX_CAUSE_LINES = 5;
 const MAX_CAUSE_LINE_CHARS = 400;
@@ -22,16 +26,21 @@ export interface AgentEnd {
   stderr: string;
   /** It had said hello, so its configuration is sound. */
   wasReady: boolean;
+  isOutOfMemory?: boolean;
 }
 
 /**
  * Why an agent ended. One that ends by itself before its hello will do so again: a wrong path, Java version or class
  * path. Whatever comes from outside (a signal, a lost connection) may heal.
  */
-export function toAgentEndFailure({ cluster, host, exit, stderr, wasReady }: AgentEnd): Failure {
+export function toAgentEndFailure({ cluster, host, exit, stderr, wasReady, isOutOfMemory }: AgentEnd): Failure {
   if (exit.failure !== undefined) return exit.failure;
   const logTail = stderr.slice(-MAX_TAIL).trim();
   const place = { cluster, host, ...(logTail === '' ? {} : { logTail }) };
+  if (isOutOfMemory) {
+    const message = `The agent of ${cluster} on ${host} ran out of heap, and was killed. ${MORE_HEAP}`;
+    return new Failure(wasReady ? 'agent.unavailable' : 'agent.misconfigured', message, place);
+  }
   const how = exit.signal === undefined ? `with exit code ${exit.exitCode ?? 'unknown'}` : `by signal ${exit.signal}`;
   if (wasReady) return new Failure('agent.unavailable', `The agent of ${cluster} on ${host} ended ${how}.`, place);
   if (exit.exitCode === LOGIN_FAILED) return toLoginFailure({ cluster, host, stderr });

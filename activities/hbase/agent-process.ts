@@ -2,7 +2,7 @@ import { formatDuration } from '../../workflows/contract/quantities.ts';
 import { createInterface } from 'node:readline';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { RemoteChannel } from '../ssh/exec.ts';
-import { SCRIPT_MISSING, toAgentEndFailure } from './agent-end.ts';
+import { OUT_OF_MEMORY, SCRIPT_MISSING, toAgentEndFailure } from './agent-end.ts';
 import { type AgentReply, formatRequest, parseReply, toHBaseVersion } from './agent-protocol.ts';
 import { isTooOld, sayTooOld } from './versions.ts';
 
@@ -38,6 +38,7 @@ export class AgentProcess {
   #nextId = 1;
   #stderr = '';
   #ready = false;
+  #isOutOfMemory = false;
   #ended: Failure | undefined;
   /** The agent's monotonic clock minus ours. Never too high, since a line is read after it was written. */
   #clockOffsetMs = 0;
@@ -132,7 +133,15 @@ export class AgentProcess {
   async #watchEnd(): Promise<void> {
     const exit = await this.#channel.exit;
     if (exit.exitCode === SCRIPT_MISSING) this.#settleHello.resolve('script-missing');
-    this.#lose(toAgentEndFailure({ ...this.#place, exit, stderr: this.#stderr, wasReady: this.#ready }));
+    this.#lose(
+      toAgentEndFailure({
+        ...this.#place,
+        exit,
+        stderr: this.#stderr,
+        wasReady: this.#ready,
+        isOutOfMemory: this.#isOutOfMemory,
+      }),
+    );
   }
 
   #receive(line: string): void {
@@ -150,7 +159,10 @@ export class AgentProcess {
         ),
       );
     }
-    if (reply === undefined) return;
+    if (reply === undefined) {
+      this.#isOutOfMemory ||= OUT_OF_MEMORY.test(line);
+      return;
+    }
     this.#clockOffsetMs = reply.atMs - nowMs;
     if (reply.id !== 0) return this.#pending.get(reply.id)?.resolve(reply);
     this.#ready = true;

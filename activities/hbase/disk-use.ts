@@ -1,4 +1,5 @@
 import type { ClusterFacts } from './cluster.ts';
+import type { DiskSpace } from './fact-verbs.ts';
 
 /** One rule for preflight, migrations and archives, so that what one lets pass is not held by another. */
 
@@ -27,6 +28,15 @@ export interface DiskVerdict {
   isWarning: boolean;
   /** The steps from which on work is held, highest first. */
   holds: number[];
+}
+
+/** The disk that held WALs fill. Where the tables are in a bucket, it is often a small HDFS. */
+export function toWalSpace({
+  walDisk,
+  capacityBytes,
+  freeBytes,
+}: Pick<ClusterFacts, 'walDisk' | keyof DiskSpace>): DiskSpace {
+  return walDisk ?? { capacityBytes, freeBytes };
 }
 
 /** `told`: steps that were told and not taken back, the one of the warning included. */

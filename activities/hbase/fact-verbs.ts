@@ -13,8 +13,10 @@ export interface FactVerbs {
    * nothing else may wait for Ambari.
    */
   readClusterKey(): Promise<string>;
-  /** Space of the file system of the root directory. */
+  /** Space of the file system of the WALs. */
   readSpace(): Promise<DiskSpace>;
+  /** IDs of the YARN applications with this tag that have not ended. There are none where MapReduce is local. */
+  listApplications(tag: string): Promise<string[]>;
   /**
    * Wall clock of each live server. No HBase call tells it, so a row without a time is put into each region of
    * `markerTable` and read back: the server has stamped it. Without a marker table, or for a server without a region of
@@ -27,17 +29,24 @@ export const diskSpace = z.object({ capacityBytes: space, freeBytes: space });
 export type DiskSpace = z.output<typeof diskSpace>;
 
 export const facts = z.object({
+  /** Of the file system of the root directory. */
   ...diskSpace.shape,
+  /** Only where the WALs are on another file system. */
+  walDisk: diskSpace.extend({ uri: text }).optional(),
   clusterId: text,
   version: text,
   hadoopVersion: text,
   javaVersion: text,
   jrubyVersion: text,
+  /** Of the agent, and so of every job on the gateway. */
+  heapBytes: count.optional(),
   /** `quorum:port:znode`. */
   clusterKey: text,
   rootDir: text,
   defaultFs: text,
   homeDir: text,
+  /** As the clusters file has it. */
+  stateDir: text.optional(),
   activeMaster: text,
   backupMasters: texts,
   liveServers: texts,

@@ -1,5 +1,7 @@
 import type { ClusterName } from '../../workflows/contract/names.ts';
 import type { ClusterFacts } from './fact-verbs.ts';
+import { isYarn } from './map-reduce.ts';
+import { isBefore } from './versions.ts';
 
 /** Settings of Hadoop by name. */
 type Settings = Readonly<Record<string, string>>;
@@ -17,6 +19,9 @@ export interface NamedFacts {
 
 /** There in every line of Hadoop, where the class that the other cluster is set to may be missing. */
 const FAILOVER = 'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider';
+/** A pattern of the settings with which a client finds the NameNodes of any nameservice, and logs in to them. */
+const RENEWAL_KEYS =
+  '^dfs[.](nameservices$|ha[.]namenodes[.]|namenode[.]rpc-address[.]|client[.]failover[.]proxy[.]provider[.]|namenode[.]kerberos[.]principal).*';
 const HOST = /^hdfs:\/\/([^/:]+)(?=\/|$)/;
 /** `"hdfs://ns1-of-new/hbase"` as a value in JSON; not inside of a longer text, whose quotes are escaped. */
 const QUALIFIED = /(?<=(?<!\\)"hdfs:\/\/)([A-Za-z0-9.-]+?)-of-([a-z0-9-]+)(?=[/"])/g;
@@ -99,12 +104,31 @@ export async function reachNameservices<T extends object>(
 /** They include the reader's own nameservices, which the setting would take away otherwise. */
 async function mergeSettings(others: Other[], reader: ClusterName, { readSettings }: Neighbours) {
   if (others.length === 0) return {};
-  const own = splitList((await readSettings(reader))['dfs.nameservices']);
-  const names = [...new Set([...own, ...others.map(({ host }) => host)])];
-  return Object.assign({ 'dfs.nameservices': names.join(',') }, ...others.map(toClientSettings)) as Record<
-    string,
-    string
-  >;
+  const settings = await readSettings(reader);
+  const hosts = others.map(({ host }) => host);
+  const names = [...new Set([...splitList(settings['dfs.nameservices']), ...hosts])];
+  const all = [
+    { 'dfs.nameservices': names.join(',') },
+    ...others.map(toClientSettings),
+    toRenewalSettings(settings, hosts),
+  ];
+  return Object.fromEntries(all.flatMap((some) => Object.entries(some)));
+}
+
+/**
+ * A ResourceManager renews the tokens of a job when it is submitted, and its own configuration lacks the names that a run
+ * makes up (HB148). From Hadoop 2.9 on a job can send it these settings. Before, it can only ask to leave the tokens alone.
+ */
+export function getRenewal(settings: Settings): 'not-needed' | 'by-sent-settings' | 'impossible' {
+  if (settings['hadoop.security.authentication'] !== 'kerberos' || !isYarn({ settings })) return 'not-needed';
+  return isBefore(settings['hadoop.version'] ?? '2.9.0', '2.9.0') ? 'impossible' : 'by-sent-settings';
+}
+
+function toRenewalSettings(settings: Settings, hosts: string[]): Settings {
+  const renewal = getRenewal(settings);
+  if (renewal === 'not-needed') return {};
+  if (renewal === 'impossible') return { 'mapreduce.job.hdfs-servers.token-renewal.exclude': hosts.join(',') };
+  return { 'mapreduce.job.send-token-conf': RENEWAL_KEYS };
 }
 
 interface Other {

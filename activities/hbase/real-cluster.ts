@@ -33,7 +33,7 @@ export function createRealCluster(
   const call = createCall(neighbours === undefined ? agent : withNeighbours(agent, neighbours));
   return {
     name: gateway.cluster.name,
-    ...createFactVerbs(call, { overrides: gateway.cluster.overrides, readClusterKey }),
+    ...createFactVerbs(call, { ...gateway.cluster, readClusterKey }),
     ...createTableVerbs(call),
     ...createSnapshotVerbs(call),
     ...createReplicationVerbs(call),
@@ -59,21 +59,30 @@ function withNeighbours(agent: AgentClient, neighbours: Neighbours): Agent {
   };
 }
 
-type Overriding = Pick<ClusterConfig, 'overrides'> & Pick<RealClusterOptions, 'readClusterKey'>;
+type Overriding = Pick<ClusterConfig, 'overrides' | 'stateDir'> & Pick<RealClusterOptions, 'readClusterKey'>;
 
 function createFactVerbs(call: Call, overriding: Overriding): FactVerbs {
   return {
-    readFacts: async () => withOverrides(await call('readFacts'), overriding.overrides),
+    readFacts: async () => withOverrides(await call('readFacts'), overriding),
     readClusterKey: async () =>
-      (await overriding.readClusterKey?.()) ?? withOverrides(await call('readFacts'), overriding.overrides).clusterKey,
+      (await overriding.readClusterKey?.()) ?? withOverrides(await call('readFacts'), overriding).clusterKey,
     readIdentity: () => call('readIdentity'),
     readSpace: () => call('readSpace'),
+    listApplications: (tag) => call('listApplications', { tag }),
     readClocks: (markerTable) => readClocks(call, markerTable),
   };
 }
 
-function withOverrides(facts: ClusterFacts, { clusterKey, rootDir }: ClusterConfig['overrides']): ClusterFacts {
-  return { ...facts, clusterKey: clusterKey ?? facts.clusterKey, rootDir: rootDir ?? facts.rootDir };
+function withOverrides(
+  facts: ClusterFacts,
+  { overrides: { clusterKey, rootDir }, stateDir }: Overriding,
+): ClusterFacts {
+  return {
+    ...facts,
+    ...(stateDir !== undefined && { stateDir }),
+    clusterKey: clusterKey ?? facts.clusterKey,
+    rootDir: rootDir ?? facts.rootDir,
+  };
 }
 
 async function readClocks(call: Call, markerTable: string | undefined): Promise<ServerClock[]> {

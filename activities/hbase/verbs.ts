@@ -52,6 +52,7 @@ export const VERBS = {
   readFacts: read(facts),
   readIdentity: read(identity),
   readSpace: read(diskSpace),
+  listApplications: read(texts),
   readReportedClocks: read(z.array(clock)),
   readUnloggedMutations: read(z.array(unloggedCount)),
   readSurroundings: read(surroundings),

@@ -31,8 +31,11 @@ export function toFixState(version: string, fixes: string[]): FixState {
   return parsed.every((fix) => compareVersions(fix, here) < 0) ? 'fixed' : 'no-fix-in-line';
 }
 
-/** The agent names a scan's first row and bounds it (HB5). */
-const OLDEST = '1.4.0';
+/** A compare reads each family from a time of its own (HB5). */
+const OLDEST = '1.2.0';
+
+/** The lines with a result in docs/compatibility.md. */
+export const TESTED_LINES: readonly string[] = ['1.2', '1.4', '1.7', '2.0', '2.1', '2.4', '2.5', '2.6'];
 
 export function isTooOld(version: string): boolean {
   return isBefore(version, OLDEST);
@@ -40,5 +43,5 @@ export function isTooOld(version: string): boolean {
 
 /** A sentence for `subject`, which is where that version was found. */
 export function sayTooOld(subject: string, version: string): string {
-  return `${subject} has HBase ${version}: HBase 1.4 or later is needed, since older clients cannot read rows in ranges.`;
+  return `${subject} has HBase ${version}: HBase 1.2 or later is needed, since older clients cannot limit a read by the time of each family.`;
 }

@@ -13,7 +13,7 @@ const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const SECRET_VARIABLE = /(?:PASSWORD|PASSPHRASE|SECRET|TOKEN|CREDENTIALS?)$/i;
 const PROGRAM = /^(?:[A-Za-z0-9_][A-Za-z0-9_.+-]*|\/[A-Za-z0-9_.+/-]+)$/;
 const REMOTE_PATH = /^[A-Za-z0-9_./][A-Za-z0-9_.+=@/-]*$/;
-const HDFS_PATH = /^\/[A-Za-z0-9_.+=@/-]+$/;
+const STATE_DIR = /^(?:[a-z][a-z0-9+.-]*:\/\/[A-Za-z0-9_.:@-]+)?\/[A-Za-z0-9_.+=@/-]+$/;
 const URI = /^[a-z][a-z0-9+.-]*:\/\/[^\s?#]*$/i;
 const HTTP_URL = /^https?:\/\/[^\s#]+$/i;
 const SETTING = /^-D[A-Za-z0-9_.-]+=[^\0\n]*$/;
@@ -168,8 +168,11 @@ const clusterSchema = object({
   }).prefault({}),
   /** Folder on the gateway for agents and job folders, 0700. */
   workDir: remotePath("must be a folder on the host, absolute or below the user's home").default('.temporal-hbase'),
-  /** Folder on the cluster's default file system for run records. Default: `.temporal-hbase` in the HDFS home. */
-  stateDir: remotePath("must be an absolute path on the cluster's default file system", HDFS_PATH).optional(),
+  /** Folder for run records, on the cluster's default file system or as a URI. Default: `.temporal-hbase` in the HDFS home. */
+  stateDir: remotePath(
+    "must be an absolute path on the cluster's default file system, or a URI such as hdfs://ns1/temporal-hbase",
+    STATE_DIR,
+  ).optional(),
   /** Never a target. */
   protected: flag().default(false),
   /** Where it is, such as a data centre: a copy of a backup at another site is off-site. */

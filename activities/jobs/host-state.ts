@@ -32,16 +32,23 @@ export function parseHostState(output: Buffer): HostState | undefined {
   const ended = phase === 'exited' || phase === 'lost';
   // More will come only while the job runs.
   const wholeBytes = ended ? chunk.length : countWholeBytes(chunk);
+  const [counters, runnersEnd] = [fields.get('counters'), fields.get('runnersEnd')];
   return {
     phase,
     bootId,
     ...textFields(fields),
     ...numberFields(fields),
     applicationIds: (fields.get('applications') ?? '').split(' ').filter(Boolean),
-    log: chunk.subarray(0, wholeBytes).toString('utf8'),
+    log: chunk.subarray(0, wholeBytes).toString('utf8') + (runnersEnd ? `\n${runnersEnd}\n` : ''),
     logOffset: number('from') + wholeBytes,
-    counters: parseCounters(tail.toString('utf8')),
+    counters: counters === undefined ? parseCounters(tail.toString('utf8')) : parseCounterWords(counters),
   };
+}
+
+/** Java writes a blank in a name as `+`. */
+function parseCounterWords(line: string): Record<string, number> {
+  const pairs = new URLSearchParams(line.replaceAll(' ', '&'));
+  return Object.fromEntries([...pairs].map(([name, value]) => [name, Number(value)]));
 }
 
 function textFields(

@@ -1,6 +1,7 @@
 import { toAsciiJson } from '../hbase/agent-protocol.ts';
 import { JRUBY } from '../hbase/jruby.ts';
 import type { ClusterConfig } from '../inventory/inventory.ts';
+import { addJobTag } from './job-tag.ts';
 import type { AgentJob, JobSpec } from './jobs.ts';
 
 /** What the launcher needs to start a job. */
@@ -15,9 +16,12 @@ export interface JobCommand {
 /** File names below `<workDir>/bin` of what the jobs themselves run. */
 export interface JobScripts {
   runner: string;
+  /** The script of an agent's job, or of a tool that is counted in a JVM of its own. */
   agent: string;
   runnerIdleSeconds: number;
 }
+
+type ToolJob = Extract<JobSpec, { kind: 'tool' }>;
 
 // From the working folders, since the work folder may be known only as "below the home of some user".
 const FROM_JOB = '../../../../../bin';
@@ -26,20 +30,32 @@ const FROM_RUNNER = '../../bin';
 /** argv is built here, from typed parts: queue and options of the clusters file, then the job's own settings, which win. */
 export function toJobCommand(
   job: JobSpec,
-  { cluster, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
+  { cluster: given, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
 ): JobCommand {
-  const { programs } = cluster;
+  const { programs, mapReduce } = given;
+  const cluster = { ...given, mapReduce: { ...mapReduce, options: addJobTag(mapReduce.options, job.key) } };
   if (job.kind === 'program') {
     const program = typeof job.program === 'string' ? programs[job.program] : job.program.path;
-    return { argv: [program, ...job.args], input: '', shared: false };
+    const [command, ...rest] = job.args;
+    const args = command === 'distcp' ? [command, ...addJobTag(rest, job.key)] : job.args;
+    return { argv: [program, ...args], input: '', shared: false };
   }
   if (isAgentJob(job)) {
     const argv = [programs.hbase, ...JRUBY, `${FROM_JOB}/${scripts.agent}`, 'input'];
     return { argv, input: toAsciiJson(toAgentInput(job, cluster)), shared: false };
   }
   if (job.runIn === 'shared') return toSharedCommand(job, { cluster, scripts });
+  if (isCountedTool(job)) {
+    const input = toToolInput(job, toSettings(job.settings, cluster));
+    return { argv: [programs.hbase, ...JRUBY, `${FROM_JOB}/${scripts.agent}`], input, shared: false };
+  }
   const settings = toSettings(job.settings, cluster).map(([name, value]) => `-D${name}=${value}`);
   return { argv: [programs.hbase, job.className, ...settings, ...job.args], input: '', shared: false };
+}
+
+/** The tools whose counters decide about a step. `tools.rb` has the same list, and takes the counters from their jobs. */
+export function isCountedTool({ className }: ToolJob): boolean {
+  return /^org\.apache\.hadoop\.hbase\.mapreduce\.(?:CopyTable|Export|Import|WALPlayer)$/.test(className);
 }
 
 export function isAgentJob(job: JobSpec): job is AgentJob {
@@ -58,21 +74,25 @@ function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
 const SHARED_SETTINGS = { 'snapshot.export.buffer.size': String(4 << 20) };
 
 function toSharedCommand(
-  job: Extract<JobSpec, { kind: 'tool' }>,
+  job: ToolJob,
   { cluster, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
 ): JobCommand {
-  const lines = [
-    ['limit', String(toSeconds(job.timeLimitMs))],
-    ['class', job.className],
-    ...toSettings({ ...SHARED_SETTINGS, ...job.settings }, cluster).map((setting) => ['setting', ...setting]),
-    ...job.args.map((argument) => ['arg', argument]),
-  ];
-  const input = lines.map((words) => words.map(encodeURIComponent).join(' ')).join('\n');
+  const input = toToolInput(job, toSettings({ ...SHARED_SETTINGS, ...job.settings }, cluster));
   return {
     argv: [cluster.programs.hbase, ...JRUBY, `${FROM_RUNNER}/${scripts.runner}`, String(scripts.runnerIdleSeconds)],
     input,
     shared: true,
   };
+}
+
+function toToolInput(job: ToolJob, settings: [string, string][]): string {
+  const lines = [
+    ['limit', String(toSeconds(job.timeLimitMs))],
+    ['class', job.className],
+    ...settings.map((setting) => ['setting', ...setting]),
+    ...job.args.map((argument) => ['arg', argument]),
+  ];
+  return lines.map((words) => words.map(encodeURIComponent).join(' ')).join('\n');
 }
 
 /** Queue and options of the clusters file, then the job's own settings. */

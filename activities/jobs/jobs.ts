@@ -143,7 +143,7 @@ export interface JobState {
   logOffset: number;
   /** 0–100 from `map NN% reduce NN%`. */
   percent?: number;
-  /** Hadoop counters printed at the end, by `Group.NAME` or `NAME`. */
+  /** Hadoop's counters by `NAME`. Those of ExportSnapshot and the copiers come from the log, and may be missing. */
   counters: Record<string, number>;
   applicationId?: string;
 }

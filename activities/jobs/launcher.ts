@@ -6,7 +6,7 @@ import type { ClusterConfig } from '../inventory/inventory.ts';
 import type { ExecResult } from '../ssh/exec.ts';
 import type { Gateway } from '../ssh/gateway.ts';
 import type { JobClaim } from './job-claims.ts';
-import { isAgentJob, toJobCommand, toSeconds } from './job-command.ts';
+import { isAgentJob, isCountedTool, toJobCommand, toSeconds } from './job-command.ts';
 import { parseHostState, type HostState } from './host-state.ts';
 import { parseJobKey } from './job-key.ts';
 import type { AgentJob, JobKey, JobSpec } from './jobs.ts';
@@ -47,7 +47,8 @@ export class Launcher {
   static readonly READY = 'temporal-hbase: ready';
   readonly #gateway: Gateway;
   readonly #launch = loadAsset('launch', 'sh');
-  readonly #runner = loadRunner();
+  readonly #runner = loadToolScript('runner');
+  readonly #oneTool = loadToolScript('one_tool');
   readonly #options: LauncherOptions;
 
   constructor(options: LauncherOptions) {
@@ -137,7 +138,9 @@ export class Launcher {
 
   #scriptOf(job: JobSpec): Script | undefined {
     if (isAgentJob(job)) return this.#options.agentScript(job.kind);
-    return job.kind === 'tool' && job.runIn === 'shared' ? this.#runner : undefined;
+    if (job.kind !== 'tool') return undefined;
+    if (job.runIn === 'shared') return this.#runner;
+    return isCountedTool(job) ? this.#oneTool : undefined;
   }
 
   #folder(key: JobKey): string {
@@ -205,9 +208,14 @@ function loadAsset(name: string, suffix: string): Script {
 }
 
 /** It logs in as the agent does. */
-function loadRunner(): Script {
-  const content = ['../hbase/agent/login.rb', './assets/runner.rb'].map(readAsset).join('\n');
-  return toScript({ name: 'runner', suffix: 'rb', content });
+function loadToolScript(entry: 'runner' | 'one_tool'): Script {
+  const parts = [
+    '../hbase/agent/login.rb',
+    '../hbase/agent/shipped_jars.rb',
+    './assets/tools.rb',
+    `./assets/${entry}.rb`,
+  ];
+  return toScript({ name: entry, suffix: 'rb', content: parts.map(readAsset).join('\n') });
 }
 
 // The packed product holds the assets beside the compiled files: the path must not depend on this file's suffix.

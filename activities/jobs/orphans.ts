@@ -2,10 +2,13 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { Gateway } from '../ssh/gateway.ts';
 import type { HostState } from './host-state.ts';
 import type { JobClaim } from './job-claims.ts';
+import { toJobTag } from './job-tag.ts';
 
 const YARN_TIMEOUT_MS = 120_000;
 const FINAL = /Final-State\s*:\s*(?:SUCCEEDED|FAILED|KILLED)|State\s*:\s*(?:FINISHED|FAILED|KILLED)/;
 const UNKNOWN = /ApplicationNotFoundException|doesn't exist in RM/;
+
+export type ListApplications = (tag: string) => Promise<string[]>;
 
 /**
  * YARN applications whose driver is gone, or has failed, perhaps by its time limit. They copy on, but the driver's last
@@ -14,17 +17,22 @@ const UNKNOWN = /ApplicationNotFoundException|doesn't exist in RM/;
  */
 export class Orphans {
   readonly #gateway: Gateway;
+  readonly #listApplications: ListApplications;
   /** Proven to have ended: an ended application never begins again. */
   readonly #ended = new Set<string>();
 
-  constructor(gateway: Gateway) {
+  constructor(gateway: Gateway, listApplications: ListApplications) {
     this.#gateway = gateway;
+    this.#listApplications = listApplications;
   }
 
   /** @throws Failure `job.unknown` when YARN does not say that the application has ended. */
   async end(claim: JobClaim, { applicationIds, phase, exitCode }: HostState): Promise<void> {
     if (phase === 'exited' && exitCode === 0) return;
-    for (const id of applicationIds.filter((known) => !this.#ended.has(known))) {
+    // A guard submits nothing, and writers may be waiting for its end. A job that a release has started has no tag.
+    const tagged = isGuard(claim) ? [] : await this.#listApplications(toJobTag(claim.key));
+    for (const id of [...applicationIds, ...tagged]) {
+      if (this.#ended.has(id)) continue;
       await this.#yarn(claim, ['application', '-kill', id]);
       const output = await this.#yarn(claim, ['application', '-status', id]);
       if (!FINAL.test(output) && !UNKNOWN.test(output)) throw this.#notEnded(claim, { id, output });
@@ -43,4 +51,8 @@ export class Orphans {
     const message = `YARN does not say that ${id} of job ${key} on ${cluster} has ended, so it is not started again.`;
     return new Failure('job.unknown', message, { cluster, host, logTail: output.slice(-1024) });
   }
+}
+
+function isGuard({ input }: JobClaim): boolean {
+  return typeof input === 'object' && input !== null && 'kind' in input && String(input.kind).endsWith('-guard');
 }

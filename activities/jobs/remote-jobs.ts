@@ -8,7 +8,7 @@ import { JobClaims, requireSameInput, type JobClaim } from './job-claims.ts';
 import type { HostState } from './host-state.ts';
 import type { FenceGuardOrder, JobKey, Jobs, JobSpec, JobState } from './jobs.ts';
 import { type AgentScriptOf, endsAtLogout, Launcher } from './launcher.ts';
-import { Orphans } from './orphans.ts';
+import { type ListApplications, Orphans } from './orphans.ts';
 
 export interface JobsOptions {
   gateway: Gateway;
@@ -17,6 +17,7 @@ export interface JobsOptions {
   /** `<stateDir>/runs`, where the run records are. */
   runsDir: string;
   agentScript: AgentScriptOf;
+  listApplications: ListApplications;
   /** The shared runner ends after this without work. Default 20. */
   runnerIdleSeconds?: number;
   /** Without them, jobs reach what the gateway's own configuration knows. */
@@ -34,12 +35,20 @@ class RemoteJobs implements Jobs {
   readonly #launcher: Launcher;
   readonly #orphans: Orphans;
 
-  constructor({ gateway, files, runsDir, agentScript, neighbours, runnerIdleSeconds = 20 }: JobsOptions) {
+  constructor({
+    gateway,
+    files,
+    runsDir,
+    agentScript,
+    listApplications,
+    neighbours,
+    runnerIdleSeconds = 20,
+  }: JobsOptions) {
     this.cluster = gateway.cluster.name;
     this.#gateway = gateway;
     this.#claims = new JobClaims(files, runsDir);
     this.#launcher = new Launcher({ gateway, agentScript, runnerIdleSeconds, neighbours });
-    this.#orphans = new Orphans(gateway);
+    this.#orphans = new Orphans(gateway, listApplications);
   }
 
   probeLasting(): Promise<void> {

@@ -10,6 +10,7 @@ import { openRecord } from './open-record.ts';
 import { isMigration, parsePlan, type RunPlan } from './record-files.ts';
 import { createRecordPaths } from './record-paths.ts';
 import type { RunRecords, RunSummary } from './run-record.ts';
+import { toStateDir } from './state-folder.ts';
 
 export interface RunRecordsOptions {
   cluster: HBaseCluster;
@@ -20,7 +21,7 @@ export interface RunRecordsOptions {
 
 /** The run records of one cluster, on its HDFS. */
 export async function createRunRecords({ cluster, stateDir, nowMs }: RunRecordsOptions): Promise<RunRecords> {
-  const folder = stateDir ?? `${(await cluster.readFacts()).homeDir}/.temporal-hbase`;
+  const folder = stateDir ?? toStateDir(await cluster.readFacts());
   const store: ClaimStore = {
     cluster: cluster.name,
     files: cluster.files,

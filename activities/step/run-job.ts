@@ -1,6 +1,7 @@
 import type { ClusterName, TableName } from '../../workflows/contract/names.ts';
 import type { StepWorld } from './define-step.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { MORE_HEAP, OUT_OF_MEMORY } from '../hbase/agent-end.ts';
 import { withoutCancellation } from '../hbase/request-scope.ts';
 import type { Jobs, JobSpec, JobState } from '../jobs/jobs.ts';
 
@@ -105,7 +106,11 @@ function requireExited({ job, cluster }: RunJobOptions, ended: EndedJob): Finish
     const message = `Job ${job.key} on ${cluster}: its host ${host ?? ''} does not answer; it is not started again.`;
     throw new Failure('job.unknown', message, place);
   }
-  throw new Failure('job.failed', `Job ${job.key} on ${cluster} ended without an exit code (${phase}).`, place);
+  throw new Failure(
+    'job.failed',
+    `Job ${job.key} on ${cluster} ended without an exit code (${phase}). ${reasonIn(logTail)}`.trim(),
+    place,
+  );
 }
 
 function toProgress({ phase, table, totalBytes }: RunJobOptions, state: JobState) {
@@ -125,6 +130,7 @@ export function endOf(log: string): string {
 
 /** The line of a log that says why: Java names the deepest cause last. */
 export function reasonIn(log: string): string {
+  if (OUT_OF_MEMORY.test(log)) return `Its JVM ran out of heap, and was killed. ${MORE_HEAP}`;
   const errors = log.split('\n').filter((line) => !STACK_FRAME.test(line) && JAVA_ERROR.test(line));
   const line = errors.findLast((each) => each.startsWith('Caused by: ')) ?? errors.at(-1) ?? '';
   return line

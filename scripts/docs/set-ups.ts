@@ -24,6 +24,22 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: '2.5.13 to 2.6.4', files: own('migrate/from-2.5') },
     { title: '2.6.1 to 2.6.1', files: own('migrate/from-2.6') },
   ],
+  'Kinds of installation: a migration under a writer, a backup and a restore to an instant': [
+    { title: 'Like CDH 5 and HDP 2: 1.2.6 on JRuby 1.6 and JDK 8, to 2.6.1', files: own('profiles/cdh5') },
+    {
+      title: 'Like CDH 6 and HDP 3: 2.1.10 and 2.0.6 to 2.6.1, a heap of 256 MB, quiet logs',
+      files: own('profiles/cdh6', 'profiles/cdh6-2.0'),
+    },
+    { title: 'Like EMR on HDFS: the root directory is the home of `hbase`, with YARN', files: own('profiles/emr') },
+    {
+      title: 'Like EMR on S3: 2.6.1 with its root directory in a bucket (MinIO), on both sides',
+      files: own('profiles/bucket'),
+    },
+    {
+      title: 'Kerberos, YARN, and NameNodes that fail over during the copy, on 2.6.1',
+      files: own('profiles/secure-ha'),
+    },
+  ],
   'Clusters and tables': [
     { title: 'Jobs on YARN', files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn') },
     { title: 'Other replication peers', files: own('migrate/beside-other-peers', 'migrate/beside-other-peers-1.7') },

@@ -47,3 +47,14 @@ test('a configuration that is not XML is named, however long the stack is', asyn
     message: expect.stringMatching(/exit code 1\. .*Unexpected close tag.*\n.*hbase-site\.xml.*\nCaused by: /),
   });
 });
+
+test('an agent that is killed for lack of heap says so, and the advice lets it start', async () => {
+  const { folder, hbase, remove } = await createGatewayHost(await installHBase('2.6.1'));
+  await writeFile(path.join(folder, 'conf', 'hbase-env.sh'), 'export HBASE_HEAPSIZE=12\n');
+  const startWith = (environment: Record<string, string>) =>
+    new AgentClient(createLocalGateway({ hbase, workDir: path.join(folder, 'work'), environment }));
+  const [small, advised] = [startWith({ HBASE_HEAPSIZE: '1024' }), startWith({ _JAVA_OPTIONS: '-Xmx1g' })];
+  onTestFinished(() => Promise.all([small.close(), advised.close()]).then(remove));
+  await expect(small.call('ping')).rejects.toThrow(/ran out of heap.*_JAVA_OPTIONS: -Xmx1g/);
+  expect(await advised.call('ping')).toEqual({ clockMs: expect.any(Number) });
+});

@@ -47,6 +47,8 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
       const { capacityBytes, freeBytes } = readFacts(state);
       return { capacityBytes, freeBytes };
     },
+    // The jobs of the model end with their process.
+    listApplications: async () => [],
     readClocks: async (markerTable) => readServerClocks(state, writeToEachRegion(state, markerTable)),
     ...createTableVerbs(state),
     ...createSnapshotVerbs(world),

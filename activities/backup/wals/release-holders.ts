@@ -1,7 +1,7 @@
 import type { PeerId, RunId } from '../../../workflows/contract/names.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import { judgeDiskUse } from '../../hbase/disk-use.ts';
+import { judgeDiskUse, toWalSpace } from '../../hbase/disk-use.ts';
 import { ownName } from '../../names/own-names.ts';
 import { removePeer } from '../../replication/remove-peer.ts';
 import type { NoteValues } from '../../run-record/note-values.ts';
@@ -50,7 +50,7 @@ export async function releaseHolders(
  */
 export async function spareDisk(cluster: HBaseCluster, world: StepWorld): Promise<string | undefined> {
   const facts = await cluster.readFacts();
-  const { percent, isWarning, holds } = judgeDiskUse({ ...facts, needBytes: facts.walBytes });
+  const { percent, isWarning, holds } = judgeDiskUse({ ...toWalSpace(facts), needBytes: facts.walBytes });
   const { name } = cluster;
   const message = `The disk of ${name} is ${percent} % full, with ${facts.walBytes} bytes of WALs.`;
   if (holds.length === 0) return isWarning ? message : undefined;

@@ -18,7 +18,7 @@ module TemporalHBase
       :wal_archive => WalArchive.new(cluster, files, queues, wals), :rows => Rows.new(cluster, tables),
       :wal_rows => WalRows.new(cluster), :digests => Digests.new(cluster), :limits => limits,
       :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
-      :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster),
+      :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster), :applications => Applications.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
       :store_files => StoreFiles.new(cluster, tables)
     }

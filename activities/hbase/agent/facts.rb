@@ -33,6 +33,8 @@ module TemporalHBase
       'compaction-switch' => ['org.apache.hadoop.hbase.client.Admin', :compactionSwitch],
       'snapshot-cleanup-switch' => ['org.apache.hadoop.hbase.client.Admin', :snapshotCleanupSwitch],
       'roll-all-wals' => ['org.apache.hadoop.hbase.client.Admin', :rollAllWALWriters],
+      'peer-table-map' => ['org.apache.hadoop.hbase.replication.ReplicationPeerConfig', :getTableCFsMap],
+      'peer-bandwidth' => ['org.apache.hadoop.hbase.replication.ReplicationPeerConfig', :getBandwidth],
       'peer-namespaces' => ['org.apache.hadoop.hbase.replication.ReplicationPeerConfig', :getNamespaces],
       'peer-serial' => ['org.apache.hadoop.hbase.replication.ReplicationPeerConfig', :isSerial],
       'snapshot-ttl' => ['org.apache.hadoop.hbase.client.SnapshotDescription', :getTtl]
@@ -53,7 +55,8 @@ module TemporalHBase
     def hello
       { 'protocol' => 1, 'hbaseVersion' => HBUtil::VersionInfo.getVersion,
         'hadoopVersion' => Java::OrgApacheHadoopUtil::VersionInfo.getVersion,
-        'javaVersion' => JavaSystem.getProperty('java.version'), 'jrubyVersion' => JRUBY_VERSION }
+        'javaVersion' => JavaSystem.getProperty('java.version'), 'jrubyVersion' => JRUBY_VERSION,
+        'heapBytes' => java.lang.Runtime.getRuntime.maxMemory }
     end
 
     def ping(_request)
@@ -71,10 +74,9 @@ module TemporalHBase
         'settings' => settings }
     end
 
-    # For those who look again and again: nothing of the servers, and no count of files.
+    # The disk that held WALs fill. For those who look again and again: nothing of the servers, and no count of files.
     def read_space(_request)
-      root = @cluster.root_dir
-      space(root.getFileSystem(@cluster.conf), root)
+      space(@cluster.wal_root)
     end
 
     # A server's clock at its last report, so its clock now is at or past this; at most `hbase.regionserver.msginterval`
@@ -109,6 +111,7 @@ module TemporalHBase
     end
 
     def stored_id
+      return nil unless HBUtil::FSUtils.respond_to?(:getClusterId)
       root = @cluster.root_dir
       id = HBUtil::FSUtils.getClusterId(root.getFileSystem(@cluster.conf), root)
       id && id.toString
@@ -136,14 +139,15 @@ module TemporalHBase
 
     def storage
       root = @cluster.root_dir
-      files = root.getFileSystem(@cluster.conf)
+      wals = @cluster.wal_root
+      is_apart = [root, wals].map { |path| path.getFileSystem(@cluster.conf).getUri.to_s }.uniq.size > 1
       { 'rootDir' => root.to_s, 'defaultFs' => @cluster.files.getUri.to_s,
-        'homeDir' => @cluster.files.getHomeDirectory.to_s,
-        'walBytes' => wal_bytes }.merge(space(files, root))
+        'homeDir' => @cluster.files.getHomeDirectory.to_s, 'walBytes' => wal_bytes,
+        'walDisk' => is_apart ? space(wals).merge('uri' => wals.to_s) : nil }.merge(space(root))
     end
 
-    def space(files, root)
-      status = files.getStatus(root)
+    def space(folder)
+      status = folder.getFileSystem(@cluster.conf).getStatus(folder)
       { 'capacityBytes' => Files.space(status.getCapacity), 'freeBytes' => Files.space(status.getRemaining) }
     end
 
@@ -180,7 +184,8 @@ module TemporalHBase
       conf = Java::OrgApacheHadoopConf::Configuration.new(false)
       %w[mapred-site.xml yarn-site.xml].each { |name| conf.addResource(name) }
       value = conf.get(RENEWER)
-      value.nil? ? {} : { RENEWER => value }
+      # How a ResourceManager can renew the token of another nameservice depends on the version (HB148).
+      value.nil? ? {} : { RENEWER => value, 'hadoop.version' => hello['hadoopVersion'] }
     end
 
     def abilities

@@ -39,13 +39,22 @@ module TemporalHBase
 
     def ask(table, family, start_key)
       row = start_key.length == 0 ? Hex.decode('00') : start_key
-      @cluster.table(table) do |open|
-        open.setOperationTimeout(TIMEOUT_MS) if open.respond_to?(:setOperationTimeout)
-        check_and_put(open, row, family)
-      end
+      open = open_impatiently(table)
+      check_and_put(open, row, family)
       :writable
     rescue StandardError, Java::JavaLang::Throwable => e
       read_only?(e) ? :rejected : :unknown
+    ensure
+      open.close if open
+    end
+
+    # 1.x has no builder of tables, and a table of 3.0 has no setter.
+    def open_impatiently(table)
+      connection = @cluster.connection
+      return connection.getTableBuilder(table, nil).setOperationTimeout(TIMEOUT_MS).build if connection.respond_to?(:getTableBuilder)
+      open = connection.getTable(table)
+      open.setOperationTimeout(TIMEOUT_MS) if open.respond_to?(:setOperationTimeout)
+      open
     end
 
     def check_and_put(open, row, family)

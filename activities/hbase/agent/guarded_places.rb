@@ -3,6 +3,7 @@ module TemporalHBase
   class GuardedPlaces
     ROOT_MARKS = %w[hbase.id hbase.version]
     UNMARKED_MS = 10_000
+    OWN_FOLDER = '.temporal-hbase'
 
     def initialize(cluster)
       @cluster = cluster
@@ -11,6 +12,7 @@ module TemporalHBase
 
     # Restored regions link into `archive/` of a root, so nothing below any HBase root is a file to remove (H21).
     def refuse(path, files)
+      return if in_own_folder?(path)
       known_roots.each do |root|
         protect(path, root) if inside?(path, root) || inside?(root, path)
       end
@@ -23,6 +25,12 @@ module TemporalHBase
     end
 
     private
+
+    # On Amazon EMR the root directory is the home of the user `hbase`, and so holds the default folder of run records (HB145).
+    def in_own_folder?(path)
+      own = HadoopFs::Path.new(@cluster.root_dir, OWN_FOLDER)
+      path != own && inside?(path, own)
+    end
 
     # Object stores take several requests for each look, and an expiry moves thousands of files of the same folders.
     def marked?(folder, files)

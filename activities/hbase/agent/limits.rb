@@ -26,7 +26,9 @@ module TemporalHBase
 
     # Without the class on the gateway no one can tell.
     def groups(tables)
-      return [] unless exists?('hbase:rsgroup') && TemporalHBase.java_class?(GROUPS)
+      return [] unless exists?('hbase:rsgroup')
+      return groups_of_admin(tables) if admin_has_groups?
+      return [] unless TemporalHBase.java_class?(GROUPS)
       group_admin.listRSGroups.map do |group|
         { 'name' => group.getName, 'servers' => group.getServers.size, 'tables' => tables.select { |t| group.containsTable(t) }.map { |t| t.getNameAsString } }
       end
@@ -42,11 +44,30 @@ module TemporalHBase
 
     def move_to_group(request)
       tables = java.util.HashSet.new([request.table])
-      request.change { group_admin.moveTables(tables, request.fetch('group')) }
+      group = request.fetch('group')
+      if admin_has_groups?
+        @cluster.admin { |admin| request.change { admin.setRSGroup(tables, group) } }
+      else
+        request.change { group_admin.moveTables(tables, group) }
+      end
       nil
     end
 
     private
+
+    # From 3.0 on the master knows groups by itself, and the older client needs an endpoint that is rarely loaded.
+    def admin_has_groups?
+      @cluster.admin { |admin| admin.respond_to?(:setRSGroup) }
+    end
+
+    def groups_of_admin(tables)
+      @cluster.admin do |admin|
+        admin.listRSGroups.map do |group|
+          members = admin.listTablesInRSGroup(group.getName).to_a
+          { 'name' => group.getName, 'servers' => group.getServers.size, 'tables' => tables.select { |t| members.include?(t) }.map { |t| t.getNameAsString } }
+        end
+      end
+    end
 
     def group_admin
       Java::OrgApacheHadoopHbaseRsgroup::RSGroupAdminClient.new(@cluster.connection)

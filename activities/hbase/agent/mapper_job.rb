@@ -92,14 +92,7 @@ module TemporalHBase
       @conf.set('mapreduce.job.outputformat.class', 'org.apache.hadoop.mapreduce.lib.output.NullOutputFormat')
       @conf.set('mapreduce.job.reduces', '0')
       Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.addHBaseDependencyJars(@conf)
-      add_codec if @settings['mapper'] == 'WalCopies'
-    end
-
-    # WALs name the class that reads them. It may be in a jar that is none of HBase's, as Phoenix's is.
-    def add_codec
-      codec = Java::OrgApacheHadoopHbaseRegionserverWal::WALCellCodec.getWALCellCodecClass(@conf)
-      classes = [codec].to_java(java.lang.Class)
-      Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.addDependencyJarsForClasses(@conf, classes)
+      ShippedJars.add_wal_readers(@conf) if @settings['mapper'] == 'WalCopies'
     end
 
     def limits

@@ -15,7 +15,7 @@ module TemporalHBase
     end
 
     def list
-      line { |peers| peers.list.map { |id, config, enabled| describe(id, config, enabled) } }
+      line { |peers| peers.list.map { |id, config, enabled, tables| describe(id, config, enabled, tables) } }
     end
 
     def add_peer(request)
@@ -27,8 +27,11 @@ module TemporalHBase
     # A peer that ships nothing: its queues keep every WAL from the one being written (HB8).
     def add_holder(request)
       # The servers decide, and not the class path of the gateway.
-      endpoint = HOLDING_ENDPOINTS[Status.read(@cluster).version =~ /\A(1\.4|2\.[01])\./ ? 1 : 0]
-      line { |peers| request.change { peers.add_holder(request.fetch('id'), endpoint, @cluster.conf) } }
+      version = Status.read(@cluster).version
+      endpoint = HOLDING_ENDPOINTS[version =~ /\A(1\.[2-4]|2\.[01])\./ ? 1 : 0]
+      # These lines demand a cluster key of every peer (HB141). The class of a holder never uses it.
+      key = version =~ /\A(1\.|2\.[01]\.)/ ? Java::OrgApacheHadoopHbaseZookeeper::ZKConfig.getZooKeeperClusterKey(@cluster.conf) : nil
+      line { |peers| request.change { peers.add_holder(request.fetch('id'), endpoint, key) } }
       nil
     end
 
@@ -86,8 +89,8 @@ module TemporalHBase
       map
     end
 
-    def describe(id, config, enabled)
-      tables = config.getTableCFsMap
+    def describe(id, config, enabled, tables)
+      bandwidth = option(config, :getBandwidth, 0)
       endpoint = config.getReplicationEndpointImpl
       key = HOLDING_ENDPOINTS.include?(endpoint) ? '' : config.getClusterKey.to_s
       { 'id' => id, 'clusterKey' => key, 'enabled' => enabled, 'tables' => table_list(tables),
@@ -96,7 +99,7 @@ module TemporalHBase
         'excludeTables' => table_list(option(config, :getExcludeTableCFsMap, nil)),
         'excludeNamespaces' => option(config, :getExcludeNamespaces, nil).to_a,
         'endpoint' => endpoint,
-        'bytesPerSecond' => config.getBandwidth.zero? ? nil : config.getBandwidth }
+        'bytesPerSecond' => bandwidth.zero? ? nil : bandwidth }
     end
 
     def option(config, name, absent)
@@ -115,7 +118,7 @@ module TemporalHBase
     end
 
     def list
-      @admin.listReplicationPeers.map { |peer| [peer.getPeerId, peer.getPeerConfig, peer.isEnabled] }
+      @admin.listReplicationPeers.map { |peer| [peer.getPeerId, peer.getPeerConfig, peer.isEnabled, peer.getPeerConfig.getTableCFsMap] }
     end
 
     def add(id, cluster_key, tables)
@@ -124,9 +127,10 @@ module TemporalHBase
     end
 
     # Without tables, so that it buffers nothing (H25) and would ship nothing if it were enabled.
-    def add_holder(id, endpoint, _conf)
-      config = builder.newBuilder.setReplicationEndpointImpl(endpoint).setReplicateAllUserTables(false).build
-      @admin.addReplicationPeer(id, config, false)
+    def add_holder(id, endpoint, cluster_key)
+      config = builder.newBuilder.setReplicationEndpointImpl(endpoint).setReplicateAllUserTables(false)
+      config.setClusterKey(cluster_key) if cluster_key
+      @admin.addReplicationPeer(id, config.build, false)
     end
 
     def enable(id)
@@ -164,7 +168,7 @@ module TemporalHBase
     end
 
     def list
-      @admin.listPeerConfigs.map { |id, config| [id, config, @admin.getPeerState(id)] }
+      @admin.listPeerConfigs.map { |id, config| [id, config, @admin.getPeerState(id), tables_of(id, config)] }
     end
 
     # Born enabled on 1.x (HB1), so it is disabled at once; no family has a scope yet, so nothing ships in between.
@@ -174,11 +178,10 @@ module TemporalHBase
       add_disabled(id, config, tables)
     end
 
-    # A line without replicate_all: no table means all of them. Nor without a cluster key: as the shell of this line does
-    # for a peer of another class, it is given the cluster's own, which the class never uses.
-    def add_holder(id, endpoint, conf)
+    # A line without replicate_all: no table means all of them.
+    def add_holder(id, endpoint, cluster_key)
       config = Java::OrgApacheHadoopHbaseReplication::ReplicationPeerConfig.new
-      config.setClusterKey(Java::OrgApacheHadoopHbaseZookeeper::ZKConfig.getZooKeeperClusterKey(conf))
+      config.setClusterKey(cluster_key)
       config.setReplicationEndpointImpl(endpoint)
       add_disabled(id, config, nil)
     end
@@ -206,11 +209,18 @@ module TemporalHBase
     def change_bandwidth(id, bytes_per_second)
       known(id)
       config = @admin.getPeerConfig(id)
+      raise Refusal.new('not-offered', 'a peer has a bandwidth only from HBase 1.4 on') unless config.respond_to?(:setBandwidth)
       config.setBandwidth(bytes_per_second)
       @admin.updatePeerConfig(id, config)
     end
 
     private
+
+    # Before 1.4 the tables are a text beside the configuration, which the servers read with this method (HB142).
+    def tables_of(id, config)
+      return config.getTableCFsMap if config.respond_to?(:getTableCFsMap)
+      @admin.class.parseTableCFsFromConfig(@admin.getPeerTableCFs(id))
+    end
 
     def add_disabled(id, config, tables)
       @admin.addPeer(id, config, tables)

@@ -3,7 +3,6 @@ module TemporalHBase
   # cannot be read raises: an empty answer would pass for "drained" (H2).
   class Queues
     QUEUE_TABLE = 'org.apache.hadoop.hbase.replication.TableReplicationQueueStorage'
-    LIVE_STATES = %w[INITIALIZING RUNNABLE WAITING WAITING_TIMEOUT]
 
     def initialize(cluster, wals)
       @cluster = cluster
@@ -19,7 +18,7 @@ module TemporalHBase
       found = queues_of(peer)
       gone = folders.zip(listings).reject { |folder, _| live.include?(folder.getPath.getName) }
       { 'liveServers' => live, 'crashingServers' => crash_procedures, 'queues' => found,
-        'peerSinceMs' => @zookeeper.peer_since_ms(peer), 'leftWals' => @wals.left(gone),
+        'peerSinceMs' => store.peer_since_ms(peer), 'leftWals' => @wals.left(gone),
         'hfileRefs' => store.hfile_refs(peer), 'newestWals' => newest(live, folders, listings),
         'bytes' => bytes(found, listings.flatten) }
     end
@@ -36,12 +35,16 @@ module TemporalHBase
     private
 
     def store
-      TemporalHBase.java_class?(QUEUE_TABLE) ? TableQueues.new(@cluster, @wals) : @zookeeper
+      return @zookeeper unless TemporalHBase.java_class?(QUEUE_TABLE)
+      factory = Java::OrgApacheHadoopHbaseReplication::ReplicationStorageFactory
+      TableQueues.new(factory.getReplicationQueueStorage(@cluster.connection, @cluster.conf), @wals) { Status.read_servers(@cluster) }
     end
 
     def crash_procedures
-      listed = @cluster.admin { |admin| admin.respond_to?(:getProcedures) ? Json.parse(admin.getProcedures.to_s) : [] }
-      listed.select { |p| p['className'].to_s =~ /ServerCrashProcedure/ && LIVE_STATES.include?(p['state']) }.
+      listed = @cluster.admin do |admin|
+        admin.respond_to?(:getProcedures) ? Json.parse(TableWork::LiveProcedures.read(@cluster.connection, admin)) : []
+      end
+      listed.select { |p| p['className'].to_s =~ /ServerCrashProcedure/ && TableWork::LIVE_STATES.include?(p['state']) }.
         map { |p| server_of(p) }
     end
 
@@ -215,50 +218,6 @@ module TemporalHBase
 
       def process(_event)
       end
-    end
-  end
-
-  # 3.0 stores an offset per group; the queue is that WAL and every later one of its group. Not run on 3.0 yet.
-  class TableQueues
-    def initialize(cluster, wals)
-      @cluster = cluster
-      @wals = wals
-    end
-
-    # In the same table, not in ZooKeeper, where they would always be none.
-    def hfile_refs(peer)
-      storage.getReplicableHFiles(peer).size
-    end
-
-    def read(peer)
-      files = @wals.server_folders.map { |f| @wals.children(f.getPath) }.flatten + @wals.old_wals
-      # Masters leave the logs of their own region there as well.
-      names = files.map { |s| s.getPath.getName }.select { |name| Wals.wal?(name) }
-      storage.listAllQueues(peer).map { |data| queue(data, names) }
-    end
-
-    private
-
-    def storage
-      factory = Java::OrgApacheHadoopHbaseReplication::ReplicationStorageFactory
-      factory.getReplicationQueueStorage(@cluster.connection, @cluster.conf)
-    end
-
-    def queue(data, names)
-      id = data.getId
-      recovered = id.isRecovered
-      owner = recovered ? id.getSourceServerName.get.to_s : id.getServerName.to_s
-      wals = data.getOffsets.map { |group, offset| later(group, offset.getWal, names) }.flatten.uniq
-      { 'queue' => id.toString, 'server' => id.getServerName.to_s, 'recovered' => recovered, 'owner' => owner,
-        'wals' => wals.map { |name| Wals.parse(name) } }
-    end
-
-    def later(group, first, names)
-      started = Wals.parse(first)['startedMs']
-      names.select do |name|
-        wal = Wals.parse(name)
-        wal['group'] == group && wal['startedMs'] >= started
-      end << first
     end
   end
 end

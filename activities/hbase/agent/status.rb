@@ -11,7 +11,10 @@ module TemporalHBase
     def self.read_servers(cluster)
       cluster.admin do |admin|
         return Status.new(admin.getClusterStatus).servers unless admin.respond_to?(:getClusterMetrics)
-        admin.getClusterMetrics(java.util.EnumSet.of(HB::ClusterMetrics::Option::SERVERS_NAME)).getServersName.to_a
+        names = HB::ClusterMetrics::Option.values.find { |option| option.name == 'SERVERS_NAME' }
+        # HBase 2.0 and 2.1 name their servers only together with the loads (HB140).
+        return read_loads(cluster).servers if names.nil?
+        admin.getClusterMetrics(java.util.EnumSet.of(names)).getServersName.to_a
       end
     end
 

@@ -53,7 +53,7 @@ module TemporalHBase
       newest = owned ? newest_of(queue, places) : {}
       wals = queue['wals'].reject { |wal| wal['group'] =~ /\.meta\z/ }
       told = @cluster.bulk_fan_out.map(wals) do |wal|
-        describe_wal(wal, places[wal['name']], newest[wal['group']] == wal['startedMs'])
+        describe_wal(wal, places[wal['name']], newest[wal['group']] == wal['startedMs'], owned)
       end
       { 'queue' => queue['queue'], 'server' => queue['server'], 'live' => live.include?(queue['server']),
         'recovered' => queue['recovered'], 'wals' => told }
@@ -69,19 +69,11 @@ module TemporalHBase
     end
 
     # The length is read once more after the close: listed before, it was that of a file still written to.
-    def describe_wal(wal, status, newest)
-      closed = !newest && !status.nil? && closed?(status.getPath)
+    def describe_wal(wal, status, newest, owned)
+      closed = !newest && !status.nil? && ClosedWal.closed?(@wals.files, status.getPath, owned)
       status = reread(status) if closed
       wal.merge('newest' => newest, 'closed' => closed && !status.nil?,
                 'path' => status && status.getPath.to_s, 'bytes' => status ? status.getLen : 0)
-    end
-
-    # Only HDFS can tell; elsewhere a file appears when it is closed.
-    def closed?(path)
-      !@wals.files.respond_to?(:isFileClosed) || @wals.files.isFileClosed(path)
-    rescue Java::JavaIo::FileNotFoundException
-      # Moved, which only a closed one is.
-      true
     end
 
     # nil when it has moved meanwhile: it is looked for again.

@@ -8,6 +8,7 @@
 #   tickets   of Kerberos, where the clusters file names a keytab
 #   overdue   it met its time limit: its exit code is then 124, as the shared runner writes it
 #   exit      exit code and time, once
+#   counters  Hadoop's counters as one line of `NAME=value`, if the tool gives out its job
 # and for a job of the shared runner also:
 #   entry     path of its file in the runner's queue; the one who renames that file decides about the job
 #   taken     that file, taken by a runner whose identity is in process.next
@@ -162,6 +163,14 @@ scan_log() {
     END { printf "applications=%s\npercent=%s\n", ids, percent }'
 }
 
+# A JVM that is killed for lack of heap says so in the log of the runner, and not in those of its jobs.
+print_runners_end() {
+  [ -e "$folder/taken" ] || return 0
+  entry=$(cat "$folder/entry")
+  runner=${entry%/queue/*}
+  printf 'runnersEnd=%s\n' "$(grep -h -m 1 '^# java.lang.OutOfMemoryError' "$runner/log" "$runner/log.1" 2>/dev/null | head -n 1)"
+}
+
 print_state() {
   phase=$(phase_now "$1")
   from=$2
@@ -181,7 +190,9 @@ print_state() {
   printf 'phase=%s\nboot=%s\nsize=%s\nfrom=%s\nchunk=%s\ntail=%s\n' "$phase" "$boot" "$size" "$from" "$chunk" "$tail_size"
   read_process "$folder/process" && printf 'pid=%s\npidStart=%s\nstartedAt=%s\n' "$pid" "$pid_start" "$started_at"
   [ -e "$folder/exit" ] && read -r code at <"$folder/exit" && printf 'exitCode=%s\nfinishedAt=%s\n' "$code" "$at"
+  [ -e "$folder/counters" ] && printf 'counters=%s\n' "$(cat "$folder/counters")"
   [ "$size" -gt 0 ] && scan_log "$folder/log"
+  [ "$phase" = lost ] && print_runners_end
   echo
   [ "$chunk" -gt 0 ] && tail -c "+$((from + 1))" "$folder/log" | head -c "$chunk"
   [ "$tail_size" -gt 0 ] && head -c "$size" "$folder/log" | tail -c "$tail_size"

@@ -12,11 +12,6 @@ module JobRunner
   # Threads that serve all jobs of the JVM: an interrupt would hurt the others.
   SHARED_THREADS = /\AIPC |LeaseRenewer|StatisticsDataReferenceCleaner|SendThread|EventThread|Timer|RpcClient|netty/i
 
-  # Only a JobConf reads mapred-site.xml, and from then on every configuration of this JVM has it.
-  def self.local?(conf)
-    org.apache.hadoop.mapred.JobConf.new(conf).get('mapreduce.framework.name', 'local') == 'local'
-  end
-
   def self.now
     Time.now.utc.strftime('%Y-%m-%dT%H:%M:%SZ')
   end
@@ -89,9 +84,9 @@ module JobRunner
       @code = '1'
       log = java.io.FileOutputStream.new(path('log'), true)
       streams.each { |stream| stream.use(log) }
-      read_input
-      @deadline = Time.now + @limit_seconds
-      @code = run_tool(log)
+      tool = Tool.new(@folder)
+      @deadline = Time.now + tool.limit_seconds
+      @code = tool.run(log).to_s
     rescue Exception, java.lang.Throwable => e
       $stderr.puts "#{@folder}: #{e.class}: #{e.message}"
     ensure
@@ -115,35 +110,6 @@ module JobRunner
 
     def write_exit(code)
       write('exit', "#{code} #{JobRunner.now}\n")
-    end
-
-    def read_input
-      @settings = []
-      @args = []
-      File.read(path('input')).split("\n").each do |line|
-        kind, *words = line.split(' ', -1).map { |word| java.net.URLDecoder.decode(word, 'UTF-8') }
-        case kind
-        when 'limit' then @limit_seconds = words[0].to_i
-        when 'class' then @class_name = words[0]
-        when 'setting' then @settings << words
-        when 'arg' then @args << words[0]
-        end
-      end
-    end
-
-    def run_tool(log)
-      conf = org.apache.hadoop.hbase.HBaseConfiguration.create
-      @settings.each { |name, value| conf.set(name, value) }
-      # Local jobs of one JVM that begin in the same millisecond would share a folder of that name (MAPREDUCE-6441).
-      conf.set('mapreduce.cluster.local.dir', path('local')) if JobRunner.local?(conf)
-      # As Hadoop does it: also a class whose constructor is not public, such as DistCp (HB75).
-      tool = org.apache.hadoop.util.ReflectionUtils.newInstance(conf.getClassByName(@class_name), conf)
-      code = org.apache.hadoop.util.ToolRunner.run(conf, tool, @args.to_java(:string))
-      # As a process would end with it.
-      (code & 255).to_s
-    rescue java.lang.Throwable => e
-      e.printStackTrace(java.io.PrintStream.new(log, true))
-      '1'
     end
 
     # The tool's own threads, such as local mappers, are in the group as well.

@@ -1,7 +1,7 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { findWrongRoot } from '../../facts/seen-root.ts';
-import { describeNameservices, toSharedUri } from '../../hbase/nameservices.ts';
+import { describeNameservices, getRenewal, toSharedUri } from '../../hbase/nameservices.ts';
 import { isBefore } from '../../hbase/versions.ts';
 import { judgeSide, judgeStateStore } from '../../facts/judge-side.ts';
 
@@ -14,6 +14,7 @@ export function judgeClusters(facts: PreflightFacts): PreflightFinding[] {
     ...judgeNameservice(facts),
     ...[source, target].flatMap((side) => [...judgeStateStore(side, 'error'), ...judgeSide(side)]),
     ...judgeReplication(source),
+    ...judgeOldPeers(facts),
   ];
 }
 
@@ -49,14 +50,21 @@ function judgeRoots({ source, target, copyRoot }: PreflightFacts): PreflightFind
 function judgeNameservice({ source, target }: PreflightFacts): PreflightFinding[] {
   const { rootDir, settings } = target.facts;
   const shared = toSharedUri(rootDir, { owner: target, reader: source });
-  return findingIf(shared !== rootDir, () =>
+  if (shared === rootDir) return [];
+  return [
     preflightFinding('cluster.nameservice', {
       cluster: source.name,
       message:
         `The gateway of ${source.name} reaches ${rootDir} of ${target.name} as ${shared}, ` +
         `by the NameNodes that the gateway of ${target.name} has: ${describeNameservices(settings)}.`,
     }),
-  );
+    ...findingIf(getRenewal(source.facts.settings) === 'impossible', () =>
+      preflightFinding('cluster.token-expires', {
+        cluster: source.name,
+        message: `The YARN of ${source.name} is older than Hadoop 2.9, and cannot renew a job's token for ${shared}. A copy fails when its token ends, usually after one day.`,
+      }),
+    ),
+  ];
 }
 
 /** Off by an explicit `false` only, on 1.x (HB23). */
@@ -68,4 +76,27 @@ function judgeReplication({ name, facts }: SideFacts): PreflightFinding[] {
       message: `${name} has hbase.replication=false: peers ship nothing, silently.`,
     }),
   );
+}
+
+/** Before 1.4 the servers read `shop:orders` in a peer as the family `orders` of the table `shop`, and ship nothing (HB142). */
+function judgeOldPeers({ source, tables, request }: PreflightFacts): PreflightFinding[] {
+  const { version, abilities } = source.facts;
+  const lacks = (ability: string): boolean => isBefore(version, '1.4.0') && !abilities.includes(ability);
+  const unnamed = lacks('peer-table-map') ? tables.filter(({ table }) => table.includes(':')) : [];
+  return [
+    ...unnamed.map(({ table }) =>
+      preflightFinding('peer.too-old', {
+        cluster: source.name,
+        table,
+        message: `${source.name} has HBase ${version}, whose peers cannot name a table in a namespace, so no write to ${table} would be shipped.`,
+      }),
+    ),
+    ...findingIf(lacks('peer-bandwidth') && Boolean(request.copy?.peerBandwidthMb), () =>
+      preflightFinding('peer.too-old', {
+        cluster: source.name,
+        message: `${source.name} has HBase ${version}, whose peers have no bandwidth.`,
+        fix: 'Omit `copy.peerBandwidthMb`.',
+      }),
+    ),
+  ];
 }

@@ -1,5 +1,5 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import { judgeDiskUse } from '../../hbase/disk-use.ts';
+import { judgeDiskUse, toWalSpace } from '../../hbase/disk-use.ts';
 import { judgeNearlyFull } from '../../facts/judge-side.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
@@ -19,8 +19,14 @@ export function judgeSpace(facts: PreflightFacts): PreflightFinding[] {
 }
 
 /** It would undo itself as soon as it keeps some WALs. */
-function judgeLimit({ source, request: { diskLimitPercent = Infinity } }: PreflightFacts): PreflightFinding[] {
-  const { percent } = judgeDiskUse({ ...source.facts, needBytes: Infinity });
+function judgeLimit({ source, request: { diskLimitPercent } }: PreflightFacts): PreflightFinding[] {
+  if (diskLimitPercent === undefined) return [];
+  const space = toWalSpace(source.facts);
+  if (space.capacityBytes === null || space.freeBytes === null) {
+    const message = `${source.wals.root}, where ${source.name} keeps its WALs, has no known size, and \`diskLimitPercent\` is ${diskLimitPercent}.`;
+    return [preflightFinding('disk.no-size', { cluster: source.name, message })];
+  }
+  const { percent } = judgeDiskUse({ ...space, needBytes: Infinity });
   return findingIf(percent >= diskLimitPercent, () =>
     preflightFinding('disk.over-limit', {
       cluster: source.name,
@@ -33,7 +39,7 @@ function judgeLimit({ source, request: { diskLimitPercent = Infinity } }: Prefli
 function judgeGrowth(facts: PreflightFacts): PreflightFinding[] {
   const { source } = facts;
   const { bytesPerSecond } = source.wals;
-  const freeBytes = source.facts.freeBytes ?? Infinity;
+  const freeBytes = toWalSpace(source.facts).freeBytes ?? Infinity;
   const fullInMs = (freeBytes / (bytesPerSecond * countReplicas(source))) * 1_000;
   const { copyMs, copyBytesPerSecond } = forecastTime(facts);
   return findingIf(fullInMs < copyMs, () =>

@@ -12,6 +12,7 @@ import { judgeClocks } from '../../facts/judge-clocks.ts';
 import { judgeGateways } from '../../facts/judge-gateways.ts';
 import { judgeLags, judgeMetrics, judgeNearlyFull, judgeSide, judgeStateStore } from '../../facts/judge-side.ts';
 import { readRootFindings, requireRootFolder } from '../../root-copy/root-directory.ts';
+import { toStateDir } from '../../run-record/state-folder.ts';
 import { readPhoenixFacts } from '../../facts/phoenix.ts';
 
 /** Every fact of each cluster, and what the preflight would find; one that does not answer hides no other. */
@@ -72,7 +73,7 @@ function toUnanswered(cluster: ClusterName, error: unknown): ClusterReport {
 async function checkStateFolder(name: ClusterName, { deps }: StepWorld): Promise<Finding[]> {
   const cluster = await deps.cluster(name);
   const { homeDir } = await cluster.readFacts();
-  const folder = deps.inventory.clusters.get(name)?.stateDir ?? `${homeDir}/.temporal-hbase`;
+  const folder = toStateDir({ stateDir: deps.inventory.clusters.get(name)?.stateDir, homeDir });
   try {
     await cluster.files.probeWrite(folder);
     return [];

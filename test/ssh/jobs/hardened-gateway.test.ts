@@ -47,7 +47,13 @@ describe('a gateway that prints', () => {
     onTestFinished(() => pool.close());
     const agentScript = () => ({ fileName: 'guard-1.rb', content: '' });
     const gateway = createGateway(pool, cluster);
-    const jobs = createJobs({ gateway, files: createMemoryFiles(), runsDir: '/state/runs', agentScript });
+    const jobs = createJobs({
+      gateway,
+      files: createMemoryFiles(),
+      runsDir: '/state/runs',
+      agentScript,
+      listApplications: async () => [],
+    });
     const job = shellJob('echo one; exit 3');
     await jobs.ensure(job);
     expect(await waitForPhase(jobs, job, 'exited')).toMatchObject({ exitCode: 3, log: 'one\n' });

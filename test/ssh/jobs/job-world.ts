@@ -46,6 +46,7 @@ export async function startJobWorld(shell = '/bin/sh'): Promise<JobWorld> {
       files,
       runsDir: '/state/runs',
       agentScript,
+      listApplications: async () => [],
       ...options,
     });
   };

@@ -67,7 +67,10 @@ function connect(cluster: ClusterConfig, files: FileStore) {
   onTestFinished(() => pool.close());
   const gateway = createGateway(pool, cluster);
   const agentScript = () => ({ fileName: 'guard-1.rb', content: '' });
-  return { pool, jobs: createJobs({ gateway, files, runsDir: '/state/runs', agentScript }) };
+  return {
+    pool,
+    jobs: createJobs({ gateway, files, runsDir: '/state/runs', agentScript, listApplications: async () => [] }),
+  };
 }
 
 test('logout that ends what a session started: a job is lost, and `check` says so with the way out', async () => {

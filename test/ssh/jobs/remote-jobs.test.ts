@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { toJobTag } from '../../../activities/jobs/job-tag.ts';
 import type { JobState } from '../../../activities/jobs/jobs.ts';
 import { startTcpProxy } from '../../support/tcp-proxy.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -225,6 +226,19 @@ test('lost: an application that YARN cannot confirm as ended holds the job', asy
   const { programs, calls } = fakeYarn(world);
   expect(await world.newJobs({ programs }).poll(KEY)).toMatchObject({ phase: 'lost' });
   expect(lines(calls)[0]).toBe(`application -kill ${APPLICATION}`);
+});
+
+test('failed: an application that the log does not name is found by its tag, and killed', async () => {
+  const world = await startJobWorld();
+  const { programs, calls } = fakeYarn(world);
+  const jobs = world.newJobs(
+    { programs },
+    { listApplications: async (tag) => (tag === toJobTag(KEY) ? [APPLICATION] : []) },
+  );
+  const job = shellJob('exit 1');
+  await jobs.ensure(job);
+  await waitForPhase(jobs, job, 'exited');
+  expect(lines(calls)).toEqual([`application -kill ${APPLICATION}`, `application -status ${APPLICATION}`]);
 });
 
 test('remove: refuses a running job, then removes folder and claim', async () => {

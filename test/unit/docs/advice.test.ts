@@ -25,17 +25,21 @@ acl.carried agent.expired agent.misconfigured agent.unavailable alert.undelivere
 backup.conflict backup.damaged backup.failed backup.partial backup.unknown backups.invalid bulk-loads.not-replicated
 bulk-loads.replicated cancelled clock.skew cluster.hbase-backup cluster.nameservice cluster.no-backup-master
 cluster.no-master cluster.no-servers cluster.phoenix cluster.protected cluster.regions-in-transition
-cluster.same-root cluster.state-store cluster.unknown cluster.wrong-root compare.one-process copy.disk copy.has-data
+cluster.same-root cluster.state-in-root cluster.state-store cluster.token-expires
+cluster.unknown cluster.wrong-root compare.one-process copy.disk copy.has-data
 copy.incomplete copy.increment copy.local-jobs copy.name copy.no-base copy.same-table copy.unreachable cutover.failed
-cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit disk.nearly-full disk.over-limit
+cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit disk.nearly-full disk.no-size
+disk.over-limit
 disk.staging-full disk.target-full disk.target-tight disk.wal-growth export.new-base export.unknown
 family.keep-deleted-cells family.left-out family.new-version-behavior family.unknown gate.expired gate.rejected
-gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.work-folder group.carried hbase.failed
+gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.small-heap
+gateway.work-folder group.carried hbase.failed
 hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client import.has-data internal inventory.invalid
 inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left-out message.refused
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
-peer.slow phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried request.expired
+peer.slow peer.too-old
+phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried request.expired
 request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
 restore.schema-unknown restore.ttl root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
@@ -46,7 +50,8 @@ sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos securit
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.mob table.quarantined
 tables.many tables.phoenix-left-out target.empty-table temporal.codec temporal.no-worker temporal.unreachable
-time.forecast verify.mismatch verify.outdated wal.not-found wal.read-limit wave.too-large workflow.not-found
+time.forecast verify.mismatch verify.outdated version.untested
+wal.not-found wal.read-limit wave.too-large workflow.not-found
 workflow.stuck writes.unlogged
 `
   .trim()

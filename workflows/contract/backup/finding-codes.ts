@@ -35,7 +35,7 @@ export const BACKUP_CODES = {
   ),
   'cluster.too-old': untriedRow(
     'error',
-    'The cluster runs HBase before 1.4, whose rows cannot be read in ranges',
+    'The cluster runs HBase before 1.2, whose client cannot limit a read by the time of each family',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
   'cluster.hbase-backup': row(

@@ -16,17 +16,37 @@ export const PREFLIGHT_CODES = {
   'cluster.state-store': row(
     'error; with `viewfs:` info',
     'Records of runs would be in an object store, where a file can be created twice: a cutover needs one that cannot',
-    'Give the gateway a configuration in which `fs.defaultFS` is an HDFS',
+    'Set `stateDir` in the clusters file to a URI on an HDFS, such as that of the WALs',
+  ),
+  'cluster.state-in-root': row(
+    'error',
+    "`stateDir` is inside HBase's root directory, where no record could be removed again",
+    'Set `stateDir` in the clusters file to a folder outside of `hbase.rootdir`',
+  ),
+  'version.untested': row(
+    'warn from HBase 3.0 on; otherwise info',
+    'No test has run on this line of HBase',
+    'Migrate one small table first, and check it with your own client',
   ),
   'cluster.nameservice': row(
     'info',
     "The source's gateway does not know the target's HA nameservice, or has one of the same name. The run adds the target's NameNodes, under a name such as `ns1-of-new`",
     'Nothing to do: every job and agent of the run gets these settings',
   ),
+  'cluster.token-expires': row(
+    'warn',
+    "With Kerberos, a YARN before Hadoop 2.9 cannot renew a job's token for a nameservice that it does not know",
+    'Accept the warning if the copy of each table takes less than a day. A longer copy is started again, and skips the files that are there',
+  ),
   'cluster.too-old': untriedRow(
     'error',
-    'One cluster runs HBase before 1.4, whose rows cannot be read in ranges',
+    'One cluster runs HBase before 1.2, whose client cannot limit a read by the time of each family',
     'Upgrade it to the newest 1.x or 2.x release first',
+  ),
+  'peer.too-old': row(
+    'error',
+    'Before HBase 1.4 a peer cannot name a table in a namespace, and has no bandwidth',
+    'Leave such tables out, and move them with `temporal-hbase backup now` and `backup restore` while their writers are stopped',
   ),
   'cluster.no-master': row('error', 'No active master', 'Start a master and wait until it is active'),
   'cluster.no-backup-master': row('info', 'The migration waits while the only master is down', 'Start a backup master'),
@@ -405,6 +425,11 @@ export const PREFLIGHT_CODES = {
     'Only of `check`: a gateway host ends what a closed ssh session has started, a fence guard too',
     'Let the user linger: `sudo loginctl enable-linger <user>`',
   ),
+  'gateway.small-heap': row(
+    'warn',
+    "The gateway's JVMs have a heap of less than 512 MB, and HBase's launcher kills one that runs out of it",
+    'Set `_JAVA_OPTIONS: -Xmx1g` in `environment` of the clusters file. It wins over `hbase-env.sh`',
+  ),
   'gateway.job-fails': row(
     'error',
     "Only of `check`: HBase's own program does not run as a job on a gateway host, while the agent runs there",
@@ -419,6 +444,11 @@ export const PREFLIGHT_CODES = {
     'warn',
     'There is space for one copy of the tables, but they need twice that until a major compaction',
     'Free space',
+  ),
+  'disk.no-size': row(
+    'error',
+    "The file system of the source's WALs has no known size, so `diskLimitPercent` would never act",
+    'Omit `diskLimitPercent`',
   ),
   'disk.over-limit': row(
     'error',

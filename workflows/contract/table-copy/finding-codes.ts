@@ -4,7 +4,7 @@ import { type CodedFinding, createFindingMaker, type FindingRow, row, untriedRow
 export const TABLE_COPY_CODES = {
   'copy.too-old': untriedRow(
     'error',
-    'A cluster has HBase before 1.4',
+    'A cluster has HBase before 1.2',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
   'copy.no-snapshots': row(

@@ -19,7 +19,7 @@ function findAfter(change: (side: SideFacts) => void): string[] {
 test.each<[string, (side: SideFacts) => void, string[]]>([
   ['nothing', () => {}, []],
   ['no master', (side) => (side.facts.activeMaster = ''), ['error cluster.no-master']],
-  ['HBase before 1.4', (side) => (side.facts.version = '1.2.12'), ['error cluster.too-old']],
+  ['HBase before 1.2', (side) => (side.facts.version = '1.1.13'), ['error cluster.too-old']],
   ['a root that is none', (side) => (side.root = NOT_A_ROOT), ['error cluster.wrong-root']],
   ['no servers', (side) => (side.facts.liveServers = []), ['error cluster.no-servers']],
   ['a dead server', (side) => (side.facts.deadServers = ['r']), ['warn cluster.dead-servers']],

@@ -59,7 +59,7 @@ describe('AgentClient', () => {
     await expect(agent.call('echo')).rejects.toMatchObject({
       code: 'hbase.unsupported',
       retryable: false,
-      message: expect.stringContaining('has HBase 1.1.2.2.6.5.3009-43: HBase 1.4 or later is needed'),
+      message: expect.stringContaining('has HBase 1.1.2.2.6.5.3009-43: HBase 1.2 or later is needed'),
     });
   });
 

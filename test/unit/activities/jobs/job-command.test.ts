@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { toJobTag } from '../../../../activities/jobs/job-tag.ts';
 import { toJobCommand } from '../../../../activities/jobs/job-command.ts';
 import type { JobSpec, MapperWork } from '../../../../activities/jobs/jobs.ts';
 import { clusterOn } from '../../../support/sshd.ts';
@@ -22,9 +23,11 @@ const tool = (overrides: {
   ...overrides,
 });
 
+const TAG = `-Dmapreduce.job.tags=${toJobTag('r/s/t/1')}`;
+
 test('tool: queue and options of the clusters file come first, the job own settings win', () => {
   const { argv, shared } = toJobCommand(tool({ settings: { c: '3' }, args: ['-x', 'y z'] }), { cluster, scripts });
-  expect(argv).toEqual(['hbase', 'x.Tool', '-Dmapreduce.job.queuename=batch', '-Da.b=1=2', '-Dc=3', '-x', 'y z']);
+  expect(argv).toEqual(['hbase', 'x.Tool', '-Dmapreduce.job.queuename=batch', TAG, '-Da.b=1=2', '-Dc=3', '-x', 'y z']);
   expect(shared).toBe(false);
 });
 
@@ -52,4 +55,11 @@ test('input of our own scripts: has table names of any script as ASCII, since a 
   const { input } = toJobCommand(job, { cluster: clusterOn([]), scripts });
   expect(input).toMatch(/^[\x20-\x7e]+$/);
   expect(JSON.parse(input)).toMatchObject(work);
+});
+
+test('DistCp gets the tag of its job before its own options, and keeps the tags of the site', () => {
+  const args = ['distcp', '-Dmapreduce.job.tags=team', '-update', 'from', 'to'];
+  const job: JobSpec = { key: 'r/s/t/1', timeLimitMs: 1, kind: 'program', program: 'hadoop', args };
+  const tags = `-Dmapreduce.job.tags=team,${toJobTag('r/s/t/1')}`;
+  expect(toJobCommand(job, { cluster, scripts }).argv).toEqual(['hadoop', 'distcp', tags, '-update', 'from', 'to']);
 });

@@ -72,9 +72,9 @@ describe('judgeBackup', () => {
     expect(await judge(false)).toEqual([]);
   });
 
-  test('HBase before 1.4: is refused, since its rows cannot be read back', async () => {
+  test('HBase before 1.2: is refused, since its rows cannot be read back', async () => {
     const known = await factsOf({});
-    known.facts.version = '1.2.0-cdh5.16.2';
+    known.facts.version = '1.1.2';
     expect(errorsOf(known)).toEqual(['cluster.too-old']);
   });
 

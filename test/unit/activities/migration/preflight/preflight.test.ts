@@ -264,11 +264,11 @@ describe('runPreflight', () => {
     expect(found).toContain('error table.coprocessor');
   });
 
-  test.each(['1.2.0-cdh5.16.2', '1.1.2.2.6.5.3009-43', '1.3.6'])('HBase %s: is refused on either side', (version) => {
+  test.each(['1.0.0-cdh5.6.1', '1.1.2.2.6.5.3009-43'])('HBase %s: is refused on either side', (version) => {
     const tooOld = 'error cluster.too-old';
     expect(findingsAfter((facts) => (facts.source.facts.version = version))).toContain(tooOld);
     expect(findingsAfter((facts) => (facts.target.facts.version = version))).toContain(tooOld);
-    expect(findingsAfter((facts) => (facts.source.facts.version = '1.4.0'))).not.toContain(tooOld);
+    expect(findingsAfter((facts) => (facts.source.facts.version = '1.2.0-cdh5.16.2'))).not.toContain(tooOld);
   });
 
   test.each<[number, Record<string, string>, string, string[]]>([

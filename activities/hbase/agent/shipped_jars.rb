@@ -1,0 +1,15 @@
+module TemporalHBase
+  # The jars that a job on YARN needs beyond those that HBase ships for it: the nodes may have only Hadoop.
+  module ShippedJars
+    # From 2.5 on every WALFactory creates one, and HBase does not ship its jar (HB147).
+    DATANODE_MANAGER = 'org.apache.hadoop.hbase.io.asyncfs.monitor.ExcludeDatanodeManager'.freeze
+
+    # WALs name the class that reads them. It may be in a jar that is none of HBase's, as Phoenix's is.
+    def self.add_wal_readers(conf)
+      codec = conf.get('hbase.regionserver.wal.codec', 'org.apache.hadoop.hbase.regionserver.wal.WALCellCodec')
+      classes = [conf.getClassByName(codec), conf.getClassByNameOrNull(DATANODE_MANAGER)].compact.to_java(java.lang.Class)
+      util = Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil
+      util.respond_to?(:addDependencyJarsForClasses) ? util.addDependencyJarsForClasses(conf, classes) : util.addDependencyJars(conf, classes)
+    end
+  end
+end

@@ -1,0 +1,23 @@
+import type { ClusterFacts } from '../hbase/cluster.ts';
+import { isInside } from '../inventory/storage-uri.ts';
+
+/** The default folder of run records in the home of the gateway's user. It is the only one that may be in a root directory. */
+export const STATE_FOLDER = '.temporal-hbase';
+
+/** The folder of run records: a path on the default file system, or a URI. */
+export function toStateDir({ stateDir, homeDir }: { stateDir?: string | undefined; homeDir: string }): string {
+  return stateDir ?? `${homeDir}/${STATE_FOLDER}`;
+}
+
+export type StateFacts = Pick<ClusterFacts, 'stateDir' | 'homeDir' | 'defaultFs' | 'rootDir'>;
+
+export function toStateUri(facts: StateFacts): string {
+  const folder = toStateDir(facts);
+  return folder.startsWith('/') ? `${facts.defaultFs.replace(/\/$/, '')}${folder}` : folder;
+}
+
+/** Nothing else in a root directory is ever removed as a file (H21), so no run with its record there could close. */
+export function isStateInRoot(facts: StateFacts): boolean {
+  const uri = toStateUri(facts);
+  return isInside(uri, facts.rootDir) && !isInside(uri, `${facts.rootDir}/${STATE_FOLDER}`);
+}

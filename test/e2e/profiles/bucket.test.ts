@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { openClusters } from '../hbase/open-clusters.ts';
+import { defineProfileTests } from './profile-tests.ts';
+
+const profile = defineProfileTests({ like: 'bucket' }, { accepted: ['table.file-tracker'] });
+
+test('like bucket: the disk that is watched is the small one of the WALs', async () => {
+  await using opened = openClusters(profile.sandbox.clustersFile);
+  const cluster = opened.cluster('old');
+  const small = { capacityBytes: 8 * 1024 ** 3, freeBytes: expect.any(Number) };
+  expect(await cluster.readFacts()).toMatchObject({
+    rootDir: 's3a://sandbox/old/hbase',
+    capacityBytes: null,
+    walDisk: small,
+  });
+  expect(await cluster.readSpace()).toEqual(small);
+});

@@ -1,0 +1,113 @@
+import { describe, expect, test } from 'vitest';
+import type { PreflightFacts } from '../../../../../activities/facts/facts.ts';
+import { parseVersion, TESTED_LINES } from '../../../../../activities/hbase/versions.ts';
+import { judgeClusters } from '../../../../../activities/migration/preflight/judge-clusters.ts';
+import { judgeSpace } from '../../../../../activities/migration/preflight/judge-space.ts';
+import { HBASE_LINES } from '../../../../../sandbox/host/versions.ts';
+import { healthyFacts, tableFacts } from '../../../../support/preflight-facts.ts';
+
+const GB = 1024 ** 3;
+const IN_BUCKET = { rootDir: 's3a://tables/hbase', capacityBytes: null, freeBytes: null };
+
+function judge(source: Partial<PreflightFacts['source']['facts']>, change?: (facts: PreflightFacts) => void) {
+  const facts = healthyFacts();
+  Object.assign(facts.source.facts, source);
+  change?.(facts);
+  return [...judgeClusters(facts), ...judgeSpace(facts)].map(({ level, code }) => `${level} ${code}`);
+}
+
+describe('versions', () => {
+  test.each([
+    ['1.1.2', ['error cluster.too-old']],
+    ['2.1.0-cdh6.3.2', []],
+    ['2.2.7', ['info version.untested']],
+    ['3.0.0', ['warn version.untested']],
+    ['4.0.0-alpha-1', ['warn version.untested']],
+  ])('%s', (version, expected) => {
+    expect(judge({ version }, (facts) => (facts.tables = [tableFacts('orders')]))).toEqual(expected);
+  });
+
+  test('the tested lines are those of the sandbox', () => {
+    const lines = Object.keys(HBASE_LINES)
+      .map(parseVersion)
+      .map(({ major, minor }) => `${major}.${minor}`);
+    expect(new Set(lines)).toEqual(new Set(TESTED_LINES));
+  });
+
+  test('a peer of 1.2 cannot name a table in a namespace, unless the vendor has added that', () => {
+    expect(judge({ version: '1.2.6' })).toEqual(['error peer.too-old']);
+    expect(judge({ version: '1.2.0-cdh5.16.2', abilities: ['peer-table-map'] })).toEqual([]);
+  });
+
+  test('a peer of 1.2 has no bandwidth', () => {
+    const limit = ({ request }: PreflightFacts) => void (request.copy = { ...request.copy, peerBandwidthMb: 5 });
+    expect(judge({ version: '1.2.6', abilities: ['peer-table-map'] }, limit)).toEqual(['error peer.too-old']);
+  });
+});
+
+test.each([
+  [247_500_000, ['warn gateway.small-heap']],
+  [477_626_368, []],
+])('a heap of %d bytes', (heapBytes, expected) => {
+  expect(judge({ heapBytes })).toEqual(expected);
+});
+
+describe('the folder of run records', () => {
+  test.each([
+    ['by default, where the root is the home', { rootDir: 'hdfs://old:8020/user/hbase' }, []],
+    ['elsewhere in the root', { stateDir: '/hbase/runs' }, ['error cluster.state-in-root']],
+    ['beside the root', { stateDir: '/hbase-runs' }, []],
+    [
+      'in a bucket that is the default',
+      { defaultFs: 's3a://tables', stateDir: '/runs' },
+      ['error cluster.state-store'],
+    ],
+    ['on an HDFS beside that bucket', { defaultFs: 's3a://tables', stateDir: 'hdfs://wals/runs' }, []],
+    ['in a bucket beside an HDFS', { stateDir: 's3a://tables/runs' }, ['error cluster.state-store']],
+  ])('%s', (_where, source, expected) => {
+    expect(judge(source)).toEqual(expected);
+  });
+});
+
+describe('tables in a bucket', () => {
+  const withWals = (freeGb: number) => ({
+    ...IN_BUCKET,
+    walDisk: { uri: 'hdfs://wals/', capacityBytes: 100 * GB, freeBytes: freeGb * GB },
+  });
+  const limitAt80 = ({ request }: PreflightFacts) => void (request.diskLimitPercent = 80);
+
+  test('the disk of the WALs is judged', () => {
+    expect(judge(withWals(50), limitAt80)).toEqual([]);
+    expect(judge(withWals(10), limitAt80)).toEqual(['warn disk.nearly-full', 'error disk.over-limit']);
+  });
+
+  test('WALs that would fill it during the copy are found', () => {
+    expect(judge(withWals(50), ({ source }) => (source.wals.bytesPerSecond = 10 * GB))).toEqual([
+      'warn disk.wal-growth',
+    ]);
+  });
+
+  test('a limit that could never act is refused', () => {
+    expect(judge(IN_BUCKET, limitAt80)).toEqual(['error disk.no-size']);
+  });
+});
+
+test.each([
+  ['2.7.3', ['info cluster.nameservice', 'warn cluster.token-expires']],
+  ['3.1.1', ['info cluster.nameservice']],
+])('Kerberos, YARN of Hadoop %s, and a nameservice that it does not know', (version, expected) => {
+  const settings = {
+    'mapreduce.framework.name': 'yarn',
+    'hadoop.security.authentication': 'kerberos',
+    'hadoop.version': version,
+  };
+  const found = judge({ settings }, ({ target }) => {
+    target.facts.rootDir = 'hdfs://ns1/hbase';
+    target.facts.settings = {
+      'dfs.nameservices': 'ns1',
+      'dfs.ha.namenodes.ns1': 'a',
+      'dfs.namenode.rpc-address.ns1.a': 'a:8020',
+    };
+  });
+  expect(found).toEqual(expected);
+});
