@@ -9,7 +9,6 @@ import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.KeyValue;
-import org.apache.hadoop.hbase.KeyValueUtil;
 import org.apache.hadoop.hbase.TableName;
 import org.apache.hadoop.hbase.client.Connection;
 import org.apache.hadoop.hbase.client.ConnectionFactory;
@@ -57,14 +56,11 @@ public final class RangeDigests extends TaskMapper {
   }
 
   private static Scan toScan(String startRow, String stopRow, Configuration conf) throws IOException {
-    Scan scan = new Scan();
-    scan.withStartRow(toBytes(startRow));
-    scan.withStopRow(toBytes(stopRow));
+    Scan scan = Portable.scan(toBytes(startRow), toBytes(stopRow), conf.getInt(PREFIX + "versions", Integer.MAX_VALUE));
     scan.setCacheBlocks(false);
     scan.setAllowPartialResults(true);
     // A server answers with 2 MB at most; a site may have set far fewer rows.
     scan.setCaching(10_000);
-    scan.setMaxVersions(conf.getInt(PREFIX + "versions", Integer.MAX_VALUE));
     long until = conf.getLong(PREFIX + "until", Long.MAX_VALUE);
     scan.setTimeRange(0, until);
     // "family from": what was written before may expire between the reads of the two sides.
@@ -115,7 +111,7 @@ public final class RangeDigests extends TaskMapper {
 
     void add(Cell cell) {
       // Lengths, row, family, qualifier, timestamp, type and value, without tags: the agent digests the same bytes.
-      KeyValue whole = KeyValueUtil.ensureKeyValue(cell);
+      KeyValue whole = Portable.toKeyValue(cell);
       int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
       sha.update(whole.getBuffer(), whole.getOffset(), length);
       bytes += length;

@@ -148,7 +148,7 @@ final class WalEntries implements Closeable {
     return reader;
   }
 
-  private static Method find(Class<?> owner, Class<?>[] taken, String name, String older) throws NoSuchMethodException {
+  static Method find(Class<?> owner, Class<?>[] taken, String name, String older) throws NoSuchMethodException {
     try {
       return owner.getMethod(name, taken);
     } catch (NoSuchMethodException error) {
