@@ -38,6 +38,7 @@ import { planExpiry } from '../activities/steps/backup/expiry/plan-expiry.ts';
 import { planRestore } from '../activities/steps/backup/restore/plan-restore.ts';
 import { previewExpiry } from '../activities/steps/backup/expiry/preview-expiry.ts';
 import { publishRestore } from '../activities/steps/restore/publish-restore.ts';
+import { rewriteMobFiles } from '../activities/steps/restore/rewrite-mob-files.ts';
 import { publishScratch } from '../activities/steps/restore/publish-scratch.ts';
 import { readCatalogue } from '../activities/steps/backup/catalogue/read-catalogue.ts';
 import { readSourceClocks } from '../activities/steps/backup/back-up/read-source-clocks.ts';
@@ -221,6 +222,7 @@ const STEPS = {
   checkBackup,
   importFromRoot,
   publishRestore,
+  rewriteMobFiles,
   recordRestore,
   publishScratch,
   compareScratch,

@@ -28,6 +28,7 @@ const SHARED = [
   'snapshot_schemas',
   'region_folders',
   'store_files',
+  'mob_files',
   'peers',
   'wal_reading',
   'wals',

@@ -99,6 +99,8 @@ function createTableVerbs(call: Call): TableVerbs {
     listRegions: (table) => call('listRegions', { table }),
     listRegionFolders: (table) => call('listRegionFolders', { table }),
     listStoreFiles: (table) => call('listStoreFiles', { table }),
+    findBorrowedMobCell: (page) => call('findBorrowedMobCell', page),
+    compactFamily: (store) => call('compactFamily', store),
     isEveryRegionOpen: (table) => call('isEveryRegionOpen', { table }),
     listNamespaces: () => call('listNamespaces'),
     createNamespace: (namespace, properties) => call('createNamespace', { namespace, properties }),

@@ -7,13 +7,17 @@ export interface TableVerbs {
   listTables(): Promise<TableName[]>;
   /** Asks the master alone: a region server that hangs holds up no one who only wants to know this. */
   readTable(table: TableName): Promise<TableDescription | undefined>;
-  /** Store file bytes, as each region server that has a part of it reports them. */
+  /** The bytes of its store files and MOB files. Those of a region with replicas count once. */
   readTableSize(table: TableName): Promise<number>;
   listRegions(table: TableName): Promise<RegionInfo[]>;
   /** What the file system has of a table, whatever `hbase:meta` says. */
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
   /** What the servers say that each region reads. undefined: the table does not exist, or this HBase cannot be asked. */
   listStoreFiles(table: TableName): Promise<RegionFiles[] | undefined>;
+  /** Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB170). */
+  findBorrowedMobCell(page: RegionFamily & { startRow: string; stopRow: string }): Promise<MobPage>;
+  /** Asks for a major compaction, unless the region is compacting, and does not wait for it. */
+  compactFamily(store: RegionFamily): Promise<void>;
   listNamespaces(): Promise<string[]>;
   createNamespace(namespace: string, properties?: Record<string, string>): Promise<void>;
   deleteNamespace(namespace: string): Promise<void>;
@@ -51,6 +55,11 @@ export const family = z.object({
 });
 export type FamilyDescription = z.output<typeof family>;
 
+/** In such a family a delete hides only what was written before it, whatever the timestamps are (HB173). */
+export function hasNewVersionBehavior({ attributes }: Pick<FamilyDescription, 'attributes'>): boolean {
+  return attributes['NEW_VERSION_BEHAVIOR']?.toLowerCase() === 'true';
+}
+
 export const table = z.object({
   table: text,
   enabled: z.boolean(),
@@ -58,6 +67,7 @@ export const table = z.object({
   durability: text,
   families: z.array(family),
   coprocessors: texts,
+  /** Replicas of regions are not counted. */
   regions: count,
   attributes: fields,
 });
@@ -94,6 +104,17 @@ export const regionFiles = z.object({
   missing: z.array(text),
 });
 export type RegionFiles = z.output<typeof regionFiles>;
+
+export interface RegionFamily {
+  table: TableName;
+  /** The encoded name. */
+  region: string;
+  family: FamilyName;
+}
+
+/** `nextRow` is where to read on. It is absent at the end of the range. */
+export const mobPage = z.object({ isBorrowed: z.boolean(), nextRow: text.optional() });
+export type MobPage = z.output<typeof mobPage>;
 
 export interface CreateTableSpec {
   table: TableName;

@@ -19,7 +19,7 @@ import { bulkLoads, liveWals, peer, queues, walRoot } from './replication-verbs.
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
-import { region, regionFiles, regionFolder, table } from './table-verbs.ts';
+import { mobPage, region, regionFiles, regionFolder, table } from './table-verbs.ts';
 
 /** Kind of the verb, as in `agent/verbs.rb`, the shape of its reply, and its time limit. */
 interface VerbSpec<Reply extends z.ZodType = z.ZodType> {
@@ -71,6 +71,8 @@ export const VERBS = {
   listRegions: read(z.array(region)),
   listRegionFolders: bulk(z.array(regionFolder)),
   listStoreFiles: bulk(z.array(regionFiles).optional()),
+  findBorrowedMobCell: bulk(mobPage),
+  compactFamily: change,
   isEveryRegionOpen: read(flag),
   listNamespaces: read(texts),
   createNamespace: change,

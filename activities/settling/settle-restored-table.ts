@@ -17,6 +17,7 @@ import type { RunSide } from '../step/define-step.ts';
 import { waitUntil } from '../step/wait-until.ts';
 import type { Leftover, Look, Settling } from './settling.ts';
 import { dropTable } from './settle-tables.ts';
+import { lendsMobFiles } from '../restoring/mob-files.ts';
 
 /**
  * Completed: the table is what the run was for, and what it was before stays as a snapshot until someone removes it. Undone:
@@ -113,7 +114,8 @@ async function giveBack(note: RestoredTableNote, settling: Settling): Promise<vo
   if (!found || !(await hasStage(record, table, 'given back'))) await putBack(note, { ...settling, found });
   await setLimits(cluster, table, await readDroppedLimits(record, note));
   const isClone = await hasStage(record, table, 'given back');
-  const isNeeded = isClone && (await countUnsafeReferences(cluster, { table, snapshot: failsafe })) > 0;
+  const hasUnsafeReferences = isClone && (await countUnsafeReferences(cluster, { table, snapshot: failsafe })) > 0;
+  const isNeeded = hasUnsafeReferences || (await lendsMobFiles(cluster, failsafe));
   const isEnabled = (await cluster.readTable(table))?.enabled === true;
   if (isEnabled && !enabledBefore) await cluster.disableTable(table);
   await (isNeeded ? keepStage(record, table, 'failsafe needed') : cluster.deleteSnapshot(failsafe));

@@ -45,11 +45,12 @@ const CAUSES: readonly Cause[] = [
     isTrue: (subject) => hasEverSet(subject, 'COMPACTION_ENABLED', 'false') || subject.life.rest !== undefined,
     advice: { endsRest: true, compacts: true },
   },
-  { name: 'MOB', says: /MOB/, isTrue: (subject) => hasEverSet(subject, ':IS_MOB') },
+  { name: 'MOB', says: /MOB family, which \w+ cannot hold/, isTrue: (subject) => hasEverSet(subject, ':IS_MOB') },
   {
     name: 'NEW_VERSION_BEHAVIOR',
-    says: /NEW_VERSION_BEHAVIOR/,
+    says: /^verification.*rows differ/,
     isTrue: (subject) => hasEverSet(subject, ':NEW_VERSION_BEHAVIOR'),
+    advice: AGAIN,
   },
   {
     name: 'disabled',

@@ -47,7 +47,7 @@ const OF_FAMILIES: Setting[] = [
   {
     name: 'IS_MOB',
     on: 'family',
-    values: ["IS_MOB => true, MOB_THRESHOLD => 100, MOB_COMPACT_PARTITION_POLICY => 'weekly'"],
+    values: ["IS_MOB => true, MOB_THRESHOLD => 2, MOB_COMPACT_PARTITION_POLICY => 'weekly'"],
   },
   attribute('family', 'DATA_BLOCK_ENCODING', 'PREFIX', 'DIFF', 'FAST_DIFF', 'ROW_INDEX_V1'),
   attribute('family', 'COMPRESSION', 'GZ'),

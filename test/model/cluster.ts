@@ -23,6 +23,7 @@ import { hbaseFailed, liveServers, notFound, requireTable, toPeerInfo, type Clus
 import { readTableLocks } from './table-lock.ts';
 import * as tables from './tables.ts';
 import { copyFile, copyWal, listHeldWals, readWalRows } from './wal-archive.ts';
+import { createMobVerbs } from './mob.ts';
 
 const LEAST_REGION_BYTES = 2 * 1024 ** 2;
 
@@ -74,6 +75,7 @@ function createTableVerbs(state: ClusterState) {
         ...(server !== undefined && { files: storeFiles }),
         missing: missingFiles,
       })),
+    ...createMobVerbs(state),
     listNamespaces: async () => [...state.namespaces],
     createNamespace: async (name, properties = {}) => {
       if (state.namespaces.has(name)) throw hbaseFailed(state, `NamespaceExistException: ${name}`);

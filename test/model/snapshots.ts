@@ -239,6 +239,7 @@ function fill(state: ClusterState, table: TableState, manifest: Manifest, cells:
   table.regions.forEach((region, i) => {
     const { path = '', bytes = 0 } = manifest.files[i] ?? {};
     if (table.name === manifest.table) region.encodedName = path.split('/')[5] ?? region.encodedName;
+    region.borrowsMob = manifest.families.some(({ attributes }) => attributes?.['IS_MOB'] === 'true');
     region.origin = { path, bytes, sequence: table.rows.lastSequence(region.startKey, region.endKey) };
   });
 }

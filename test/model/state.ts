@@ -164,6 +164,8 @@ export interface RegionState {
   /** What the open region enforces: it lags behind the table's descriptor until it has reopened. */
   readOnly: boolean;
   scopes: Record<string, number>;
+  /** Its MOB cells name files of the snapshot that it was made from (HB170). */
+  borrowsMob?: boolean;
   /** Waits to be opened again with a changed descriptor. */
   isReopening?: boolean;
   /** Mutations without WAL that are in memory only. */

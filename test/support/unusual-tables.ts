@@ -42,7 +42,7 @@ const ATTRIBUTES: UnusualTable[] = [
   withAttributes('a priority', { PRIORITY: '200' }),
   withAttributes('metadata of its owner', { team: 'orders', 'hbase.acme.note': 'ü' }),
   withAttributes('a region server group', { 'hbase.rsgroup.name': 'gold' }),
-  withAttributes('region replicas', { REGION_REPLICATION: '2' }, ['warn table.region-replicas']),
+  withAttributes('region replicas', { REGION_REPLICATION: '2' }, ['info table.region-replicas']),
   withAttributes('one region replica', { REGION_REPLICATION: '1' }),
   withAttributes('a file tracker', { 'hbase.store.file-tracker.impl': 'FILE' }, ['warn table.file-tracker']),
   withAttributes('the default file tracker', { 'hbase.store.file-tracker.impl': 'DEFAULT' }),
@@ -82,9 +82,10 @@ const FAMILIES: UnusualTable[] = [
   onModel(
     withFamily('PREFIX_TREE', { attributes: { DATA_BLOCK_ENCODING: 'PREFIX_TREE' } }, ['error family.prefix-tree']),
   ),
-  withFamily('MOB', { attributes: { IS_MOB: 'true' } }, ['error family.mob']),
+  // On real clusters its findings depend on the pair, so test/e2e/migrate/mob-tables.test.ts has it.
+  onModel(withFamily('MOB', { attributes: { IS_MOB: 'true' } }, ['info family.mob'])),
   withFamily('NEW_VERSION_BEHAVIOR', { attributes: { NEW_VERSION_BEHAVIOR: 'true' } }, [
-    'error family.new-version-behavior',
+    'warn family.new-version-behavior',
   ]),
   onModel(withFamily('encryption', { attributes: { ENCRYPTION: 'AES' } }, ['warn family.encrypted'])),
   withFamily('bloom filters of columns', { attributes: { BLOOMFILTER: 'ROWCOL' } }),

@@ -10,7 +10,7 @@ export interface TakeSnapshotInput {
   run: RunRef;
   table: TableName;
   snapshot: SnapshotName;
-  /** Nothing exports it: references of splits and merges, and MOB files, do it no harm. */
+  /** Nothing exports it: references of splits and merges do it no harm. */
   isLocal?: true;
 }
 

@@ -96,10 +96,19 @@ export interface TablePublication {
   scopes?: Record<FamilyName, number>;
   /** The WALs of the cluster may have edits for regions with the names that this table gets (H58). */
   reusesRegions?: true;
+  /** The table has a MOB family whose values are written again once it is published (H70). */
+  rewritesMob?: true;
   /** The table is disabled again once it has been checked. */
   staysDisabled?: true;
   /** The table may be dropped although its quotas, group or permissions cannot be read, and so cannot be set again. */
   mayLoseLimits?: true;
+}
+
+export interface RewriteMobInput {
+  run: RunRef;
+  /** The table on the target of the run, and the snapshot that it was made from. */
+  table: TableName;
+  snapshot: SnapshotName;
 }
 
 /** A change of a table's descriptor. An attribute that is null is removed. */
@@ -119,6 +128,8 @@ export interface OperationSteps {
   openRun(input: { plan: OperationPlan }): Promise<StepResult>;
   /** Clones the snapshot, or replaces the table after a failsafe snapshot. Returns when its descriptor and regions are right. */
   publishRestore(input: PublishRestoreInput): Promise<StepResult>;
+  /** Returns when the table needs no MOB file of its snapshot any more (H70). Migrations use it too. */
+  rewriteMobFiles(input: RewriteMobInput): Promise<StepResult>;
   /** Returns when no crash can replay into these tables what was written before they were restored (H58). */
   retireWals(input: { run: RunRef; tables: TableName[] }): Promise<StepResult>;
   /** Clone in the run's own namespace: no scope, writable, without TTL and compactions (H46, H50). */

@@ -10,6 +10,7 @@ import { retireWals } from '../flow/retire-wals.ts';
 import { CLONE_TO_SCRATCH, listScratchTables, READY_SCRATCH } from '../flow/scratch-tables.ts';
 import { step } from '../flow/step-proxies.ts';
 import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
+import { rewriteMobFiles } from '../flow/rewrite-mob-files.ts';
 
 const TABLES_AT_ONCE = 4;
 /** A restore is decided once, when every table is published. */
@@ -80,5 +81,6 @@ async function publish({ ref, live }: TableRun<undefined>, table: PlannedSnapsho
   live.setTable(table.table, { phase: 'restoring' });
   const verb = table.before === 'absent' ? 'clone' : 'restore in place';
   await step('publishRestore', { run: ref, table }, { summary: `${verb} ${table.table} from ${table.snapshot}` });
+  await rewriteMobFiles(ref, table);
   live.setTable(table.table, { phase: 'done' });
 }

@@ -6,6 +6,7 @@ import { TableCopy } from '../flow/migration/copy/table-copy.ts';
 import { mayBeginForMs } from '../flow/open-work.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, isCancelled, rethrowable, toCancellation, toCause } from '../flow/workflow-failure.ts';
+import { rewriteMobFiles } from '../flow/rewrite-mob-files.ts';
 
 /** The recipe of one table. The disabled peer retains what clients write meanwhile. */
 export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> {
@@ -31,6 +32,7 @@ export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> 
     { run, table: planned, snapshot, again },
     { summary: `restore ${table} on ${run.target}`, holdsOn },
   );
+  await rewriteMobFiles(run, { ...planned, snapshot }, { holdsOn });
   copy.enter('restored');
   return { table, sizeBytes, copiedBytes, checksum, durationMs: Date.now() - startedMs, loadedUntilMs };
 }

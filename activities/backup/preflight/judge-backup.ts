@@ -151,10 +151,7 @@ function judgeSkipped({ request: { cluster }, skipped }: BackupFacts): BackupFin
   );
 }
 
-function judgeTable(
-  { table, readOnly, enabled, families }: TableDescription,
-  { request, facts }: BackupFacts,
-): BackupFinding[] {
+function judgeTable({ table, readOnly, enabled }: TableDescription, { request, facts }: BackupFacts): BackupFinding[] {
   const about = { cluster: request.cluster, table };
   return [
     ...findingIf(readOnly && enabled, () =>
@@ -162,15 +159,6 @@ function judgeTable(
         ...about,
         message: `${table} is READONLY: its files are taken as they are, without a flush. It is left out while a migration uses it.`,
       }),
-    ),
-    ...findingIf(
-      families.some(({ mob }) => mob),
-      () =>
-        backupFinding('table.mob', {
-          ...about,
-          message: `${table} has a family for MOB files, whose export was never tested: its backup fails as soon as it has such files.`,
-          fix: `Leave it out with "!${table}", and back it up with another tool.`,
-        }),
     ),
     ...findingIf(hasForeignDigit(table), () =>
       backupFinding('table.name-digits', {

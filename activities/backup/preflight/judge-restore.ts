@@ -15,9 +15,10 @@ import type { NamedTable } from '../../restoring/name-restored.ts';
 import { judgeLostLimits } from '../../restoring/table-limits.ts';
 import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
-import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
+import { FOREVER_SECONDS, hasNewVersionBehavior } from '../../hbase/table-verbs.ts';
 import type { SchemaAtInstant } from '../wals/schema-at-instant.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
+import { findMobObstacle, hasMob, keepsMobFilesByRegion } from '../../restoring/mob-files.ts';
 
 /** The cluster that tables come to. */
 export interface ArrivalFacts {
@@ -67,7 +68,11 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: cluster, facts }),
     ...judgeNamespaces(known),
     ...judgeLost(known),
-    ...tables.flatMap((table) => [...judgeTtl(table, known), ...judgeSchemaDoubt(table, known)]),
+    ...tables.flatMap((table) => [
+      ...judgeTtl(table, known),
+      ...judgeSchemaDoubt(table, known),
+      ...judgeWriteOrder(table, known),
+    ]),
     ...judgeExpansion(known),
     ...judgePhoenixLine(known),
     ...judgeCatalogue(known.forgotten, place),
@@ -123,6 +128,37 @@ function judgeSchemaDoubt(
       }),
     ),
   ];
+}
+
+/** WALs are replayed side by side, and partly over a backup that has their edits already (HB173). */
+function judgeWriteOrder({ as, backedUp }: RestoreFacts['tables'][number], known: RestoreFacts): BackupFinding[] {
+  return findingIf(known.request.toMs !== undefined && backedUp.families.some(hasNewVersionBehavior), () =>
+    backupFinding('restore.write-order', {
+      cluster: known.cluster,
+      table: as,
+      message: `${backedUp.table} has NEW_VERSION_BEHAVIOR, and its WALs are not replayed in their order. A cell that was both written and deleted since the backup may come back wrong.`,
+    }),
+  );
+}
+
+function judgeMob({ table, families }: BringInFacts['tables'][number], known: BringInFacts): BackupFinding[] {
+  if (!hasMob(families)) return [];
+  const { cluster, facts, record } = known;
+  const obstacle = findMobObstacle({ from: record.cluster.version, to: facts.version });
+  if (obstacle !== undefined) {
+    const message = `${table} has a MOB family, which ${cluster} cannot hold: ${obstacle}.`;
+    const fix = `Use a cluster with HBase ${record.cluster.version}.`;
+    return [backupFinding('table.mob', { level: 'error', cluster, table, message, fix })];
+  }
+  return findingIf(keepsMobFilesByRegion(facts.version), () =>
+    backupFinding('table.mob', {
+      level: 'info',
+      cluster,
+      table,
+      message: `${table} has MOB files. A restore makes ${cluster} write them again, by a major compaction.`,
+      fix: 'Nothing to do.',
+    }),
+  );
 }
 
 /** A root that gets full in the middle of a restore stops the archive too. */
@@ -188,7 +224,7 @@ export function judgeBringIn(known: BringInFacts, most: 'warn' | 'error' = 'erro
   return [
     ...judgeArrival(known),
     ...judgeLine(known),
-    ...known.tables.flatMap((table) => judgeName(table, known)),
+    ...known.tables.flatMap((table) => [...judgeName(table, known), ...judgeMob(table, known)]),
     ...judgeArriving(known, most),
   ];
 }

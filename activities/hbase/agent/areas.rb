@@ -20,7 +20,7 @@ module TemporalHBase
       :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
-      :store_files => StoreFiles.new(cluster, tables)
+      :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster)
     }
   end
 

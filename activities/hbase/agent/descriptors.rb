@@ -43,6 +43,10 @@ module TemporalHBase
       descriptor.getCoprocessorDescriptors.map { |c| c.getClassName }
     end
 
+    def self.mob?(family)
+      family.respond_to?(:isMobEnabled) && family.isMobEnabled
+    end
+
     def self.family(family)
       {
         'name' => family.getNameAsString, 'scope' => family.getScope,
@@ -50,7 +54,7 @@ module TemporalHBase
         'ttlSeconds' => family.getTimeToLive, 'keepDeletedCells' => family.getKeepDeletedCells.to_s,
         'compression' => family.getCompressionType.getName, 'dataBlockEncoding' => family.getDataBlockEncoding.to_s,
         'bloomFilter' => family.getBloomFilterType.to_s,
-        'mob' => family.respond_to?(:isMobEnabled) ? family.isMobEnabled : false,
+        'mob' => mob?(family),
         'encryption' => family.getEncryptionType, 'attributes' => attributes(family)
       }
     end

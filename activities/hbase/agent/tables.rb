@@ -34,7 +34,14 @@ module TemporalHBase
     end
 
     def read_table_size(request)
-      @cluster.admin { |admin| size_bytes(admin, request.table) }
+      table = request.table
+      folder = HadoopFs::Path.new(@cluster.root_dir, "data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}")
+      @cluster.admin do |admin|
+        # Servers report nothing of a disabled table, and leave MOB files out.
+        stored = admin.isTableEnabled(table) ? size_bytes(admin, table) : folder_bytes(folder)
+        has_mob = Descriptors.of(admin).read(admin, table).getColumnFamilies.any? { |family| Descriptors.mob?(family) }
+        stored + (has_mob ? folder_bytes(MobFiles.folder(@cluster, table)) : 0)
+      end
     end
 
     def list_regions(request)
@@ -198,15 +205,27 @@ module TemporalHBase
       { 'table' => table.getNameAsString, 'enabled' => admin.isTableEnabled(table),
         'readOnly' => descriptor.isReadOnly, 'durability' => descriptor.getDurability.to_s,
         'families' => descriptor.getColumnFamilies.map { |f| Descriptors.family(f) },
-        'coprocessors' => Descriptors.coprocessors(descriptor), 'regions' => info.size,
+        'coprocessors' => Descriptors.coprocessors(descriptor), 'regions' => info.count { |one| one.getReplicaId == 0 },
         'attributes' => Descriptors.attributes(descriptor) }
+    end
+
+    # A gateway that may not read HBase's root can still compare and copy, by the size that the servers report.
+    def folder_bytes(folder)
+      folder.getFileSystem(@cluster.conf).getContentSummary(folder).getLength
+    rescue Java::JavaIo::FileNotFoundException, Java::OrgApacheHadoopSecurity::AccessControlException
+      0
+    end
+
+    # A replica of a region reports the files of its primary once more.
+    def primary?(region_name)
+      region_name !~ /,\d+_[0-9A-F]{4}\.[0-9a-f]{32}\.\z/
     end
 
     def size_bytes(admin, table)
       return classic_size_bytes(admin, table) unless admin.respond_to?(:getRegionMetrics)
       servers = locations(table).map { |l| l.getServerName }.compact.uniq
       sizes = @cluster.fan_out.map(servers) do |server|
-        metrics = @cluster.admin { |a| a.getRegionMetrics(server, table) }
+        metrics = @cluster.admin { |a| a.getRegionMetrics(server, table) }.select { |m| primary?(m.getNameAsString) }
         metrics.inject(0) { |sum, m| sum + m.getStoreFileSize.get(HB::Size::Unit::BYTE).to_i }
       end
       sizes.inject(0) { |sum, n| sum + n }
@@ -216,7 +235,7 @@ module TemporalHBase
       prefix = table.getNameAsString + ','
       status = admin.getClusterStatus
       status.getServers.inject(0) do |sum, server|
-        loads = status.getLoad(server).getRegionsLoad.values
+        loads = status.getLoad(server).getRegionsLoad.values.select { |l| primary?(l.getNameAsString) }
         sum + loads.inject(0) { |n, l| l.getNameAsString.index(prefix) == 0 ? n + l.getStorefileSizeMB * 1_048_576 : n }
       end
     end

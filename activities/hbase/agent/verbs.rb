@@ -25,6 +25,8 @@ module TemporalHBase
     'listRegions' => [:tables, :list_regions, :read],
     'listRegionFolders' => [:region_folders, :list_region_folders, :bulk],
     'listStoreFiles' => [:store_files, :list_store_files, :bulk],
+    'findBorrowedMobCell' => [:mob_files, :find_borrowed_mob_cell, :bulk],
+    'compactFamily' => [:mob_files, :compact_family, :change],
     'isEveryRegionOpen' => [:tables, :every_region_open?, :read],
     'listNamespaces' => [:tables, :list_namespaces, :read],
     'createNamespace' => [:tables, :create_namespace, :change],

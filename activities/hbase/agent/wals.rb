@@ -176,7 +176,8 @@ module TemporalHBase
       OwnClasses.load
       loads = Java::Temporalhbase::BulkLoads
       read = Json.parse(loads.read(@cluster.conf, path.to_s, known['position']) { request.stop_if_cancelled })
-      events = known['events'] + read['events']
+      loaded = read['events'].reject { |table, _, _, paths| MobFiles.compaction?(@cluster, table, paths) }
+      events = known['events'] + loaded.map { |event| event.first(3) }
       @remembered.put(path.getName, 'events' => events, 'position' => read['position'], 'closed' => closed)
       events
     end

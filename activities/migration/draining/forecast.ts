@@ -85,8 +85,8 @@ export function predictCosts(
   const { fence, unfence } = FENCE_COSTS[request.cutover.fence];
   const { regions, reopenMs } = countReopening(input);
   const isReopened = request.cutover.fence !== 'command';
-  const pauses = tables.map(({ table, regions: count }) =>
-    predictReopenPausesMs({ ...settings, ...ownSettings?.get(table) }, count),
+  const pauses = tables.map((planned) =>
+    predictReopenPausesMs({ ...settings, ...ownSettings?.get(planned.table) }, countWithReplicas(planned)),
   );
   // One table waits beside the other.
   const pausesMs = isReopened ? Math.max(0, ...pauses) : 0;
@@ -101,10 +101,16 @@ export function predictCosts(
   };
 }
 
+function countWithReplicas({ regions, replicas = 1 }: PlannedTable): number {
+  return regions * replicas;
+}
+
 /** Regions for the rule of thumb, and what the others take, in the fence and again in the unfence: the same change. */
 function countReopening({ tables, reopenedMs, settings, ownSettings, request }: ForecastInput) {
   const total = { regions: 0, reopenMs: 0 };
-  for (const { table, regions } of tables) {
+  for (const planned of tables) {
+    const { table } = planned;
+    const regions = countWithReplicas(planned);
     const measuredMs = request.cutover.fence === 'command' ? undefined : reopenedMs?.get(table);
     if (measuredMs === undefined || regions < MANY_REGIONS) total.regions += regions;
     else {

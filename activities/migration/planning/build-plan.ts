@@ -14,6 +14,8 @@ import { findCarried } from '../preflight/judge-limits.ts';
 import { findMarkerTakers, listGrouped } from '../preflight/judge-marker.ts';
 import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts';
 import type { Finding } from '../../../workflows/contract/findings.ts';
+import { planMobRewrite } from '../../restoring/mob-files.ts';
+import { countReplicas } from '../preflight/judge-tables.ts';
 
 export interface PlanParts {
   runId: RunId;
@@ -46,7 +48,11 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
       stagingRoot && toStagingUri(toSharedUri(stagingRoot, { owner: facts.source, reader: facts.target }), runId),
     source,
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
-    tables: facts.tables.map((table) => ({ ...toPlannedTable(table, runId), ...findCarried(facts, table.table) })),
+    tables: facts.tables.map((table) => ({
+      ...toPlannedTable(table, runId),
+      ...planMobRewrite(table.source.families, target.version),
+      ...findCarried(facts, table.table),
+    })),
     findings: parts.findings,
     inventoryDigest: parts.inventoryDigest,
   };
@@ -88,6 +94,7 @@ function toPlannedTable({ table, source, target, leftOut }: TableFacts, runId: R
     })),
     ...(leftOut.length === 0 ? {} : { leftOut: leftOut.map(({ name }) => name) }),
     regions: source.regions,
+    ...(countReplicas(source) > 1 && { replicas: countReplicas(source) }),
     readOnlyBefore: source.readOnly,
     sizeBytes: source.sizeBytes,
     snapshot: mintSnapshotName(runId, { table }),

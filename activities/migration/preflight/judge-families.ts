@@ -6,6 +6,7 @@ import {
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 import { isBefore } from '../../hbase/versions.ts';
+import { hasNewVersionBehavior } from '../../hbase/table-verbs.ts';
 
 /** What a copy or a compare cannot carry. */
 export function judgeFamilies(facts: PreflightFacts): PreflightFinding[] {
@@ -70,7 +71,7 @@ interface Context {
 }
 
 interface Rule {
-  code: Extract<keyof typeof PREFLIGHT_CODES, `family.${string}`>;
+  code: Exclude<Extract<keyof typeof PREFLIGHT_CODES, `family.${string}`>, 'family.mob'>;
   applies: (family: FamilyDescription, context: Context) => boolean;
   message: string;
 }
@@ -83,14 +84,10 @@ const RULES: Rule[] = [
     message: 'is encoded as PREFIX_TREE, which HBase 2 cannot read',
   },
   {
-    code: 'family.mob',
-    applies: ({ mob }) => mob,
-    message: 'is a MOB family: exporting its files was never tested',
-  },
-  {
     code: 'family.new-version-behavior',
-    applies: ({ attributes }) => attributes['NEW_VERSION_BEHAVIOR']?.toLowerCase() === 'true',
-    message: 'has NEW_VERSION_BEHAVIOR: what is visible depends on sequence ids, which replication does not keep',
+    applies: hasNewVersionBehavior,
+    message:
+      'has NEW_VERSION_BEHAVIOR: what is visible depends on the order of writes, which replication does not keep, so rows may differ',
   },
   {
     code: 'family.encrypted',

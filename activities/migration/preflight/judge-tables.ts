@@ -1,5 +1,6 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
+import type { TableAttributes } from '../../facts/table-classes.ts';
 
 /** The state that a snapshot and the replication need. */
 export function judgeTables(facts: PreflightFacts): PreflightFinding[] {
@@ -58,17 +59,20 @@ function formatTrackerChange(table: string, tracker: string): string {
     .join('; ');
 }
 
-/** Both are copied with the descriptor, and neither was ever tried. */
+export function countReplicas({ attributes }: TableAttributes): number {
+  return Number(attributes['REGION_REPLICATION'] ?? 1);
+}
+
+/** Both are copied with the descriptor. */
 function judgeLayout({ table, source: { attributes } }: TableFacts, cluster: string): PreflightFinding[] {
-  const replicas = Number(attributes['REGION_REPLICATION'] ?? 1);
+  const replicas = countReplicas({ attributes });
   const tracker = attributes['hbase.store.file-tracker.impl'] ?? 'DEFAULT';
   return [
     ...findingIf(replicas > 1, () =>
       preflightFinding('table.region-replicas', {
         table,
         cluster,
-        message: `${table} has ${replicas} replicas of each region: they are neither checked nor compared, and this was never tested.`,
-        fix: `Set \`alter '${table}', REGION_REPLICATION => 1\` until the migration is done, then set it back on the target.`,
+        message: `${table} has ${replicas} replicas of each region. The primaries are compared. Reads with TIMELINE consistency can be behind on the target, as on the source.`,
       }),
     ),
     ...findingIf(!/^DEFAULT$|\.DefaultStoreFileTracker$/i.test(tracker), () =>

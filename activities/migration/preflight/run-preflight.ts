@@ -6,6 +6,7 @@ import { judgeCompare } from './judge-compare.ts';
 import { judgeFamilies } from './judge-families.ts';
 import { judgeLimits } from './judge-limits.ts';
 import { judgeMarker } from './judge-marker.ts';
+import { judgeMob } from './judge-mob.ts';
 import { judgeNames } from './judge-names.ts';
 import { judgeNetwork, judgePaths } from './judge-network.ts';
 import { judgeParity } from './judge-parity.ts';
@@ -27,6 +28,7 @@ const CHECKS: Check[] = [
   judgeNames,
   judgeTarget,
   judgeFamilies,
+  judgeMob,
   judgeCells,
   judgeMigratedSchemas,
   judgePhoenix,

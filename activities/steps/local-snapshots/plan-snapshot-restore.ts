@@ -30,6 +30,7 @@ import { canRestoreInPlace } from '../../restoring/replaced-table.ts';
 import { chooseScopes } from '../../restoring/restored-scopes.ts';
 import { defineActivity } from '../../step/define-step.ts';
 import type { StepDeps } from '../../step/deps.ts';
+import { planMobRewrite } from '../../restoring/mob-files.ts';
 
 /** Answers with all reasons at once, or with the plan. Only looks. */
 export const planSnapshotRestore = defineActivity({
@@ -56,7 +57,7 @@ export const planSnapshotRestore = defineActivity({
       workflowId,
       request,
       tables: await inParallel({ items: tables, limit: 8 }, (table) =>
-        toPlanned(table, { request, cluster, runId, peers: facts.peers }),
+        toPlanned(table, { request, cluster, runId, peers: facts.peers, version: facts.version }),
       ),
       claims: tables.map(({ as }) => as),
       findings,
@@ -117,7 +118,13 @@ async function toPlanned(
     cluster,
     runId,
     peers,
-  }: Pick<SnapshotRestoreFacts, 'request'> & { cluster: HBaseCluster; runId: RunId; peers: readonly PeerInfo[] },
+    version,
+  }: Pick<SnapshotRestoreFacts, 'request'> & {
+    cluster: HBaseCluster;
+    runId: RunId;
+    peers: readonly PeerInfo[];
+    version: string;
+  },
 ): Promise<PlannedSnapshotRestore> {
   const scopes = chooseScopes({ as, families: described.families, found }, peers);
   const isScoped = Object.keys(scopes).length > 0;
@@ -136,6 +143,7 @@ async function toPlanned(
     failsafe: mintSnapshotName(runId, { table: as, round: 'failsafe_' }),
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
+    ...planMobRewrite(described.families, version),
     ...(as === info.table && { reusesRegions: true }),
     ...(request.keepDisabled && found?.enabled === false && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),

@@ -1,5 +1,5 @@
 import type { TakeSnapshotInput } from '../../../workflows/contract/copy.ts';
-import type { SnapshotName, TableName } from '../../../workflows/contract/names.ts';
+import type { SnapshotName } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import { type ChangeWorld, defineStep, type StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -63,10 +63,9 @@ async function findFlaw(
   deps: StepWorld['deps'],
 ): Promise<string | undefined> {
   if (!files) return 'is not there';
-  const { references, mobFiles, missing } = files;
+  const { references, missing } = files;
   const why = references > 0 && !isLocal ? await whyNoReferences(run, deps) : undefined;
   if (why !== undefined) return `has ${references} split or merge references${why}`;
-  if (mobFiles > 0 && !isLocal) return `has ${mobFiles} MOB files`;
   return missing > 0 ? `lacks ${missing} files` : undefined;
 }
 
@@ -127,7 +126,6 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
       const sinceMs = await record.keepFirst(flushed, async () => ctx.nowMs());
       // Ours by name and not yet exported: a later one sees the parents compacted away.
       await cluster.deleteSnapshot(snapshot);
-      if (files.mobFiles > 0 && !input.isLocal) throw toMobFailure(table, cluster);
       if (flaw.includes('references')) await requireCompactions(input, { cluster, flaw });
       // The other tables of a backup, and the runs that need its root, do not wait for this one.
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
@@ -156,12 +154,6 @@ async function requireCompactions(
     `Run \`${commands.join('; ')}; major_compact '${table}'\`, and set it back when the compaction has ended.`;
   const code = run.source === run.target ? 'backup.failed' : 'hbase.unsupported';
   throw new Failure(code, message, { cluster: cluster.name, table });
-}
-
-/** No later snapshot is without them. */
-function toMobFailure(table: TableName, { name: cluster }: HBaseCluster): Failure {
-  const message = `${table} on ${cluster} has MOB files, and their export was never tested. Leave the table out, and copy it with another tool.`;
-  return new Failure('preflight.failed', message, { cluster, table });
 }
 
 /** A call that failed may have worked all the same: its caller looks. */

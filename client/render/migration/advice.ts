@@ -34,7 +34,6 @@ const INSTEAD: Partial<Record<string, Way>> & Partial<Record<PreflightFinding['c
   'table.name-digits': 'export',
   'table.name-too-long': 'export',
   'family.mob': 'copy',
-  'family.new-version-behavior': 'copy',
   'replication.off': 'copy',
   'snapshot.disabled': 'export',
   'wal.not-found': 'copy',

@@ -65,7 +65,6 @@ export const FIXES_OF_TABLES: readonly TriedFix[] = [
   { code: 'table.disabled', of: 'migration', onSource: 'disable $T', at: 'source', means: 'enable $T' },
   { code: 'table.read-only', of: 'migration', onSource: "alter $T, READONLY => 'true'", at: 'source' },
   { code: 'table.skip-wal', of: 'migration', onSource: "alter $T, DURABILITY => 'SKIP_WAL'", at: 'source' },
-  { code: 'table.region-replicas', of: 'migration', onSource: 'alter $T, REGION_REPLICATION => 2', at: 'source' },
   {
     code: 'table.file-tracker',
     of: 'migration',
@@ -357,6 +356,7 @@ export const TRIED_ELSEWHERE: Record<string, string> = {
   'cluster.dead-servers': 'advice/follow-cluster-fixes',
   'family.encrypted': 'migrate/encrypted-tables',
   'family.mob': 'advice/follow-fixes',
+  'family.mob-splits': 'migrate/mob-tables',
   'hbase.denied': 'rights/least-rights',
   'restore.needs-snapshot': 'advice/follow-fixes',
   'root.unprotected': 'backup/protected-root',

@@ -26,6 +26,13 @@ async function migrated(stage: Stage): Promise<WorkflowHandle> {
   return ended(handle);
 }
 
+async function withMob(stage: Stage): Promise<WorkflowHandle> {
+  stage.source.state.namespaces.add('shop');
+  const families = [{ name: 'd', attributes: { IS_MOB: 'true' } }];
+  await stage.source.cluster.createTable({ table: 'shop:photos', families, splitKeys: [] });
+  return migrated(stage);
+}
+
 const isBlockedBy = (wanted: string) => (status: MigrationStatus) =>
   status.blockers.some(({ code }) => code === wanted);
 
@@ -199,6 +206,7 @@ export const MIGRATION_STORIES: Stories = {
   },
   bootstrapTable: {
     completed: async (stage) => copyOf(stage, await migrated(stage), 'shop:a'),
+    'completed-with-mob': async (stage) => copyOf(stage, await withMob(stage), 'shop:photos'),
     failed: async (stage) => {
       const handle = await inTheWay(stage);
       await handle.executeUpdate('cancelMigration', { args: [{}] });

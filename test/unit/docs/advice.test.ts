@@ -38,13 +38,14 @@ path.not-readable path.not-writable path.owner-refused peer.changed peer.lags pe
 peer.slow phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried request.expired
 request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
-restore.schema-unknown restore.ttl root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
+restore.schema-unknown restore.ttl restore.write-order
+root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
 root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different
 rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record rootdir.other-files rootdir.protected
 rootdir.too-old rootdir.wals rootdir.wals-apart run.active run.claimed run.ended run.leaks run.unknown sandbox.failed
 sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
-ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.mob table.quarantined
+ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.mob table.quarantined table.region-replicas
 tables.many tables.phoenix-left-out target.empty-table temporal.codec temporal.no-worker temporal.unreachable
 time.forecast verify.mismatch verify.outdated wal.not-found wal.read-limit wave.too-large workflow.not-found
 workflow.stuck writes.unlogged

@@ -65,9 +65,14 @@ export const BACKUP_CODES = {
     'Nothing to do. If a finished migration made it READONLY: `temporal-hbase unfence`',
   ),
   'table.mob': row(
+    'info; error for a restore to HBase 1.x, or from 2.5 or later to 2.4 or older',
+    'The table has MOB files, which its backup contains. A restore on HBase 2.5 or later writes them again, and needs their space twice until it has ended',
+    'If it is an error: restore to a cluster with the HBase that was backed up',
+  ),
+  'restore.write-order': row(
     'warn',
-    'The table has a family for MOB files, and its backup fails as soon as it has such files',
-    'Leave it out, and back it up with another tool',
+    'A family has NEW_VERSION_BEHAVIOR, where the order of writes decides what is visible. A restore to a point in time does not keep that order',
+    'Accept it, or restore the backup itself, which is exact',
   ),
   'table.name-digits': row(
     'warn',

@@ -42,6 +42,10 @@ export interface PlannedTable extends CarriedLimits {
   /** Families that stay on the source alone; absent if none. The copy has them until it is restored. */
   leftOut?: FamilyName[];
   regions: number;
+  /** REGION_REPLICATION, if it is above 1. Each replica reopens too. */
+  replicas?: number;
+  /** It has a MOB family whose values the target writes again after the restore (H70). */
+  rewritesMob?: true;
   readOnlyBefore: boolean;
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;

@@ -103,9 +103,9 @@ export const PREFLIGHT_CODES = {
     'Set `MAX_FILESIZE` on the table, or raise `hbase.hregion.max.filesize` of the target',
   ),
   'table.region-replicas': row(
-    'warn',
-    '`REGION_REPLICATION` above 1: replicas are neither checked nor compared, and this was never tested',
-    'Set it to 1 until the migration is done',
+    'info',
+    'The table has replicas of its regions, and gets them on the target too. Only the primaries are compared, since replicas have no files of their own',
+    'Nothing to do',
   ),
   'table.file-tracker': row(
     'warn',
@@ -144,14 +144,19 @@ export const PREFLIGHT_CODES = {
     'Change DATA_BLOCK_ENCODING and run a major compaction on the source first',
   ),
   'family.mob': row(
-    'error',
-    'The export of MOB files was never tested',
-    'Leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values',
+    'info; error if the target has HBase 1.x, or has 2.4 or older while the source has 2.5 or later',
+    'The family has MOB files. A target with HBase 2.5 or later writes them again after the copy, and needs their space twice until the run has ended',
+    'If it is an error: leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values',
+  ),
+  'family.mob-splits': row(
+    'warn',
+    'Unlike the source, the target deletes the MOB files of a region that has split or merged, although its daughters still read them',
+    'Accept it. On the target, run `major_compact` at once after each split or merge of the table',
   ),
   'family.new-version-behavior': row(
-    'error',
-    'What is visible depends on sequence ids, which replication does not keep',
-    'Leave the table out. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells',
+    'warn',
+    'What is visible depends on the order of writes, which replication does not keep. The compare finds the rows that differ for this reason',
+    'Accept it, and keep `verify.level: cells`. If rows differ, use `retry --repair`. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells',
   ),
   'family.encrypted': row(
     'warn',

@@ -5,6 +5,7 @@ import { splitTableName } from '../../contract/names.ts';
 import { step } from '../step-proxies.ts';
 import type { TableRun, TableTask } from '../table-task.ts';
 import { type ImportSettings, importTable } from './bring-in-backup.ts';
+import { rewriteMobFiles } from '../rewrite-mob-files.ts';
 
 export type RestoreSettings = ImportSettings & Pick<RestorePlan['request'], 'compare'>;
 export type CompareResult = Pick<RestoredTable, 'compared' | 'why'>;
@@ -86,5 +87,6 @@ async function publish({ settings, ref, live }: Restoring, table: PlannedRestore
   const verb = table.before === 'absent' ? 'clone' : 'restore in place';
   const summary = `${verb} ${table.table} from ${settings.backupId}`;
   await step('publishRestore', { run: ref, table }, { summary });
+  await rewriteMobFiles(ref, table);
   live.setTable(table.table, { phase: 'done' });
 }

@@ -15,6 +15,7 @@ export const STEP_TABLE: StepTable<Steps> = {
   ...ROOT_COPY_STEPS,
   openRun: { timeout: 'quick', dryRun: changed },
   publishRestore: { timeout: 'change', dryRun: changed },
+  rewriteMobFiles: { timeout: 'job', dryRun: changed },
   retireWals: { timeout: 'change', dryRun: changed },
   publishScratch: { timeout: 'change', dryRun: changed },
   readyScratch: { timeout: 'change', dryRun: changed },

@@ -14,7 +14,8 @@ public final class BulkLoads {
   private BulkLoads() {}
 
   /**
-   * As JSON: the position to read on from, and for each marker the table, the time of the write and the number of files.
+   * As JSON: the position to read on from, and for each marker the table, the time of the write, the number of files, and
+   * the files as `region/family/name`.
    *
    * @param from `position` of the last reading; 0 for the first.
    */
@@ -24,11 +25,21 @@ public final class BulkLoads {
       while (reading.next(progress)) {
         WalEntries entry = reading.entry();
         if (!entry.isMarker) continue;
-        int files = 0;
-        for (Cell marker : entry.cells) files += entry.countLoaded(marker);
-        if (files > 0) events.add("[\"" + entry.table.getNameAsString() + "\"," + entry.writtenMs + "," + files + "]");
+        List<String> files = new ArrayList<>();
+        for (Cell marker : entry.cells) addFiles(entry.describe(marker, "getBulkLoadDescriptor"), files);
+        if (files.isEmpty()) continue;
+        events.add("[\"" + entry.table.getNameAsString() + "\"," + entry.writtenMs + "," + files.size() + "," + files + "]");
       }
       return "{\"position\":" + reading.position() + ",\"events\":" + events + "}";
+    }
+  }
+
+  private static void addFiles(Object load, List<String> files) throws IOException {
+    if (load == null) return;
+    for (Object store : (List<?>) WalEntries.get(load, "getStoresList")) {
+      String family = (String) WalEntries.get(WalEntries.get(store, "getFamilyName"), "toStringUtf8");
+      for (Object file : (List<?>) WalEntries.get(store, "getStoreFileList"))
+        files.add(WalRows.quote(WalEntries.getRegion(load) + "/" + family + "/" + new Path((String) file).getName()));
     }
   }
 }

@@ -30,6 +30,7 @@ import {
 import type { SchemaAtInstant } from '../../../backup/wals/schema-at-instant.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
+import { planMobRewrite } from '../../../restoring/mob-files.ts';
 
 type WantedTable = Omit<RestoreFacts['tables'][number], 'found'>;
 
@@ -157,7 +158,7 @@ async function toPlanned(
     root,
     cluster,
     runId,
-    facts: { peers },
+    facts: { peers, version },
     isOwnBackup,
   }: Pick<AskedOperation<RestoreRequest>, 'request' | 'root' | 'cluster' | 'runId'> & {
     facts: PeeredFacts;
@@ -188,6 +189,7 @@ async function toPlanned(
     ...(isScoped ? { scopes } : {}),
     ...(schemaChange && { schemaChange }),
     ...(trial && { trial }),
+    ...planMobRewrite(backedUp.families, version),
     ...((found !== undefined || (isOwnBackup && as === backedUp.table)) && { reusesRegions: true }),
     ...(request.keepDisabled && wasDisabled && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),

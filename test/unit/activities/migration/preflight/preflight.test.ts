@@ -51,13 +51,12 @@ describe('runPreflight', () => {
     ['unlogged writes', (f) => (sourceTable(f).durability = 'SKIP_WAL'), 'error table.skip-wal'],
     ['asynchronous WAL', (f) => (sourceTable(f).durability = 'ASYNC_WAL'), 'info table.async-wal'],
     ['PREFIX_TREE', (f) => (sourceFamily(f).dataBlockEncoding = 'PREFIX_TREE'), 'error family.prefix-tree'],
-    ['a MOB family', (f) => (sourceFamily(f).mob = true), 'error family.mob'],
     ['an encrypted family', (f) => (sourceFamily(f).encryption = 'AES'), 'warn family.encrypted'],
     ['kept deletes', (f) => (sourceFamily(f).keepDeletedCells = 'TRUE'), 'info family.keep-deleted-cells'],
     [
       'NEW_VERSION_BEHAVIOR',
       (f) => (sourceFamily(f).attributes['NEW_VERSION_BEHAVIOR'] = 'true'),
-      'error family.new-version-behavior',
+      'warn family.new-version-behavior',
     ],
     ['a coprocessor that the target lacks', (f) => addMissing(f, 'com.acme.Audit'), 'warn table.coprocessor'],
     [
@@ -126,7 +125,7 @@ describe('runPreflight', () => {
       (f) => (f.tables[0]!.target = { ...tableDescription('shop:orders'), families: [family('x')], hasRows: false }),
       'error target.schema-differs',
     ],
-    ['region replicas', (f) => (sourceTable(f).attributes['REGION_REPLICATION'] = '2'), 'warn table.region-replicas'],
+    ['region replicas', (f) => (sourceTable(f).attributes['REGION_REPLICATION'] = '2'), 'info table.region-replicas'],
     [
       'a file tracker',
       (f) => (sourceTable(f).attributes['hbase.store.file-tracker.impl'] = 'FILE'),

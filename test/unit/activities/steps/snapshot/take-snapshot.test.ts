@@ -77,16 +77,6 @@ test('takeSnapshot: a fence that goes up between two tries: no snapshot is begun
   expect(tries).toHaveLength(1);
 });
 
-test('takeSnapshot: a table with MOB files fails at once, with the reason, and leaves no snapshot', async () => {
-  const { call, old, run, settle } = await createStepsFixture();
-  const table = 'shop:photos';
-  const families = [{ name: 'd', attributes: { IS_MOB: 'true' } }];
-  await settle(old.cluster.createTable({ table, families, splitKeys: [] }));
-  const taken = call(takeSnapshot, { run: { ...run, target: 'old' }, table, snapshot: 'thb_run0001_photos' });
-  await expect(taken).rejects.toMatchObject({ retryable: false, message: expect.stringContaining('MOB files') });
-  expect(await old.cluster.listSnapshots()).toEqual([]);
-});
-
 test('takeSnapshot: references of a table that always splits: taken where HBase exports them, but into no backup', async () => {
   const take = async (version: string, target: string) => {
     const { call, old, run, write } = await createStepsFixture({ traits: { version } });

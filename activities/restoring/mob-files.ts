@@ -1,0 +1,36 @@
+import type { SnapshotName } from '../../workflows/contract/names.ts';
+import type { FamilyDescription, HBaseCluster } from '../hbase/cluster.ts';
+import { isBefore } from '../hbase/versions.ts';
+
+type Families = readonly Pick<FamilyDescription, 'attributes'>[];
+
+/** From here on each MOB file has the name of its region in its own, and HBase keeps it only for that region (HB170). */
+const FILES_OF_REGIONS = '2.5.0';
+
+export function hasMob(families: Families): boolean {
+  return families.some(({ attributes }) => attributes['IS_MOB']?.toLowerCase() === 'true');
+}
+
+export function keepsMobFilesByRegion(version: string): boolean {
+  return !isBefore(version, FILES_OF_REGIONS);
+}
+
+/** The part of a planned table that makes its run write the MOB values again after a clone or a restore (H70). Pure. */
+export function planMobRewrite(families: Families, version: string): { rewritesMob?: true } {
+  return hasMob(families) && keepsMobFilesByRegion(version) ? { rewritesMob: true } : {};
+}
+
+/** Why HBase `to` cannot hold the MOB files that HBase `from` has written, or undefined if it can. Pure. */
+export function findMobObstacle({ from, to }: { from: string; to: string }): string | undefined {
+  if (isBefore(to, '2.0.0'))
+    return `HBase ${to} has no MOB files, so clients would read pointers in place of the values`;
+  if (keepsMobFilesByRegion(from) && !keepsMobFilesByRegion(to))
+    return `HBase ${to} does not know the form that the names of MOB files have in HBase ${from}`;
+  return undefined;
+}
+
+/** Whether a table that was just made from this snapshot loses MOB values if the snapshot is deleted. */
+export async function lendsMobFiles(cluster: HBaseCluster, snapshot: SnapshotName): Promise<boolean> {
+  if (((await cluster.readSnapshotFiles(snapshot))?.mobFiles ?? 0) === 0) return false;
+  return keepsMobFilesByRegion((await cluster.readFacts()).version);
+}

@@ -1,0 +1,124 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { FamilyName, TableName } from '../../../workflows/contract/names.ts';
+import type { RewriteMobInput } from '../../../workflows/contract/operation.ts';
+import type { StepResult } from '../../../workflows/contract/run.ts';
+import type { HBaseCluster, RegionInfo, TableDescription } from '../../hbase/cluster.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { compactsByItself } from '../../restoring/cloned-references.ts';
+import type { StepContext } from '../../step/context.ts';
+import { defineActivity, openSide, type StepWorld } from '../../step/define-step.ts';
+import { waitUntil } from '../../step/wait-until.ts';
+
+const STORES_AT_ONCE = 4;
+const LONGEST_PAUSE_MS = 30_000;
+/** A compaction that HBase has begun by itself can come in between, and leaves the values where they are. */
+const MOST_COMPACTIONS = 5;
+
+/**
+ * A table that is made from a snapshot only borrows its MOB files, and loses them when the snapshot is deleted (H70). So each
+ * region writes its values again. The cells themselves show that it has: HBase reports no end of a compaction.
+ */
+export const rewriteMobFiles = defineActivity({
+  name: 'rewriteMobFiles',
+  on: ({ run }) => run.target,
+  plan: ({ table }) => ({
+    command: `major_compact the MOB families of '${table}'`,
+    undo: 'none needed: no cell changes',
+    doneWhen: 'each MOB cell names a file that its own region has written',
+  }),
+  run: rewrite,
+});
+
+async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWorld): Promise<StepResult> {
+  const { cluster, record } = await openSide(run, world, 'target');
+  const found = await requireTable(cluster, table);
+  const before = await record.keepFirst(`switches ${snapshot}`, async () => toSwitches(found));
+  // HBase compacts no table that is disabled or READONLY, or has compactions off (HB134).
+  if (!compactsByItself(found))
+    await cluster.alterTable(table, { readOnly: false, attributes: { COMPACTION_ENABLED: 'true' } });
+  if (!found.enabled) await cluster.enableTable(table);
+  const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
+  const changed = await compactUntilOwn({ cluster, table, families, stores: new Map() }, world.ctx);
+  if (!before.enabled) await cluster.disableTable(table);
+  if (!before.compacts)
+    await cluster.alterTable(table, { readOnly: before.readOnly, attributes: { COMPACTION_ENABLED: before.switch } });
+  return { changed };
+}
+
+function toSwitches(found: TableDescription) {
+  const { enabled, readOnly, attributes } = found;
+  return { enabled, readOnly, compacts: compactsByItself(found), switch: attributes['COMPACTION_ENABLED'] ?? null };
+}
+
+async function requireTable(cluster: HBaseCluster, table: TableName): Promise<TableDescription> {
+  const found = await cluster.readTable(table);
+  if (found) return found;
+  const place = { cluster: cluster.name, table };
+  throw new Failure('hbase.not-found', `${table} does not exist on ${cluster.name} any more.`, place);
+}
+
+interface Rewriting {
+  cluster: HBaseCluster;
+  table: TableName;
+  families: FamilyName[];
+  /** By region and family. The daughters of a split have other names, so they begin again. */
+  stores: Map<string, StoreProgress>;
+}
+
+interface StoreProgress {
+  /** The rows before it have their own files. It is absent when all have. */
+  nextRow: string | undefined;
+  /** The files of the region when a compaction was last asked for. */
+  askedWith?: string[];
+  compactions: number;
+}
+
+const toPauseMs = (look: number): number => Math.min(look * 500, LONGEST_PAUSE_MS);
+
+/** @returns whether a compaction was needed. */
+async function compactUntilOwn(rewriting: Rewriting, ctx: StepContext): Promise<boolean> {
+  const { cluster, table, families } = rewriting;
+  return waitUntil<boolean>({ ctx, everyMs: toPauseMs }, async (look) => {
+    const [regions, listed = []] = await Promise.all([cluster.listRegions(table), cluster.listStoreFiles(table)]);
+    const files = new Map(listed.map((one) => [one.region, one.files ?? []]));
+    const stores = regions.flatMap((region) =>
+      families.map((family) => ({ region, family, files: files.get(region.encodedName) ?? [] })),
+    );
+    const areOwn = await inParallel({ items: stores, limit: STORES_AT_ONCE }, (store) => advance(rewriting, store));
+    const done = areOwn.filter(Boolean).length;
+    if (done === stores.length) return { found: look > 1 };
+    const missing = `waiting for major compactions of ${table} on ${cluster.name}, which write its MOB files`;
+    return { missing, table, done, total: stores.length };
+  });
+}
+
+/** @returns true when all cells of the store have their own files. Otherwise it asks for a compaction. */
+async function advance(
+  { cluster, table, families, stores }: Rewriting,
+  { region, family, files }: { region: RegionInfo; family: FamilyName; files: string[] },
+): Promise<boolean> {
+  const store = { table, region: region.encodedName, family };
+  const key = `${store.region}/${family}`;
+  const progress = stores.get(key) ?? { nextRow: region.startKey, compactions: 0 };
+  stores.set(key, progress);
+  while (progress.nextRow !== undefined) {
+    if (!region.online) return false;
+    const page = await cluster.findBorrowedMobCell({ ...store, startRow: progress.nextRow, stopRow: region.endKey });
+    progress.nextRow = page.nextRow;
+    if (!page.isBorrowed) continue;
+    // The files are those of all families, so the compactions of the others are counted too.
+    if (progress.askedWith?.some((file) => !files.includes(file))) progress.compactions += 1;
+    if (progress.compactions >= MOST_COMPACTIONS * families.length) throw toNotRewritten(cluster, table);
+    progress.askedWith = files;
+    await cluster.compactFamily(store);
+    return false;
+  }
+  return true;
+}
+
+function toNotRewritten({ name }: HBaseCluster, table: TableName): Failure {
+  const message =
+    `${table} on ${name} still reads MOB files of its snapshot after several compactions, and would lose them with it. ` +
+    'With hbase.mob.compaction.type=optimized, HBase does not write large MOB files again.';
+  return new Failure('hbase.refused', message, { cluster: name, table });
+}

@@ -1,0 +1,121 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startSandbox } from '../../../sandbox/index.ts';
+import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import { untilLater } from '../backup/restore-an-instant.ts';
+import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { ACCEPTED, approveWhenReady, type Bench, openBench, runWorkflow, waitForStatus } from '../support.ts';
+
+/** What HBase does within a day, it does here within seconds. No cache hides a file that was deleted. */
+const QUICK_CLEANERS = {
+  'hbase.master.mob.cleaner.period': 3,
+  'hbase.mob.min.age.archive': 10_000,
+  'hbase.master.hfilecleaner.ttl': 1_000,
+  'hbase.master.hfilecleaner.cache.refresh.period': 2_000,
+  'hbase.mob.file.cache.size': 0,
+};
+const MOB = "{ NAME => 'd', IS_MOB => true, MOB_THRESHOLD => 100 }";
+const toFilled = (table: string, rows: string, letter: string): string =>
+  `fill '${table}', 'd', ${rows}, '${letter}' * 50_000; flush '${table}'`;
+
+const stack = new AsyncDisposableStack();
+let bench: Bench;
+let source: PlainClient;
+let target: PlainClient;
+
+beforeAll(async () => {
+  const sandbox = stack.use(await startSandbox({ pinnedTemporal: true, hbaseSite: { new: QUICK_CLEANERS } }));
+  bench = stack.use(await openBench(sandbox.description, 'mob'));
+  source = stack.use(openPlainClient(bench.sandbox.clusters.old));
+  target = stack.use(openPlainClient(bench.sandbox.clusters.new));
+});
+
+afterAll(() => stack.disposeAsync());
+
+/** Returns when the cleaners of the target have taken the values from a clone that was made by hand, and so from any like it. */
+async function waitForCleaners(name: string): Promise<void> {
+  await target.run(
+    `create '${name}', ${MOB}; ${toFilled(name, '1..1', 'c')}; snapshot '${name}', '${name}'`,
+    `disable '${name}'; drop '${name}'; clone_snapshot '${name}', '${name}'; delete_snapshot '${name}'`,
+  );
+  const read = () => target.run('catalogjanitor_run', `cells '${name}'`).catch(String);
+  await expect.poll(read, { timeout: 120_000, interval: 2_000 }).toContain('FileNotFoundException');
+}
+
+test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy: keep their values when the cleaners have run', async () => {
+  const tables = ['mob:photos', 'mob:quiet'];
+  await source.run(
+    `create_namespace 'mob'; create 'mob:photos', ${MOB}, { SPLITS => ['r010'] }`,
+    `create 'mob:quiet', ${MOB}, { COMPACTION_ENABLED => 'false' }`,
+    ...tables.flatMap((table) => [toFilled(table, '1..20', 'a'), toFilled(table, '15..30', 'b')]),
+  );
+  const acceptWarnings = [...ACCEPTED, 'family.mob-splits'];
+  const request = { source: 'old', target: 'new', tables, name: 'mob', acceptWarnings };
+  const { plan } = await bench.hbase.planMigration(request);
+  for (const { sizeBytes } of plan.tables) expect(sizeBytes).toBeGreaterThan(36 * 50_000);
+
+  const cutover = { maxWritePause: '5m', switchClients: 'switch-writers' };
+  const { workflowId } = await bench.hbase.startMigration({ ...request, cutover, verify: { fullInsideFenceCells: 0 } });
+  const isSnapshotTaken = "plain_admin.listSnapshots.any? { |one| one.getTableNameAsString == 'mob:photos' }";
+  await expect.poll(() => source.run(isSnapshotTaken), { timeout: 180_000, interval: 200 }).toBe('true');
+  await source.run("major_compact 'mob:photos', 'd', 'MOB'");
+  await expect.poll(() => source.run("count_store_files 'mob:photos', '*_SeqId_*'"), { timeout: 60_000 }).not.toBe('0');
+  await source.run(toFilled('mob:photos', '25..40', 'c'), "deleteall 'mob:photos', 'r003'");
+  await waitForStatus(bench, workflowId, {
+    what: 'the gate',
+    timeoutMs: 300_000,
+    is: ({ canCutOver, blockers }) => {
+      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
+      return canCutOver;
+    },
+  });
+  await source.run(toFilled('mob:photos', '41..42', 'd'));
+  await approveWhenReady(bench, workflowId);
+  expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+
+  const warning = plan.findings.find(({ code, table }) => code === 'family.mob-splits' && table === 'mob:photos');
+  await target.run(
+    "plain_admin.splitRegionAsync(regions('mob:photos').last.getRegionName, 'r020'.to_java_bytes).get",
+    "sleep 0.2 until plain_admin.getCompactionState(table_name('mob:photos')).to_s == 'NONE'",
+    /`(.+)`/.exec(warning?.fix ?? '')?.[1] ?? '',
+    "close_compacted_files 'mob:photos'",
+  );
+  await waitForCleaners('after_migration');
+  for (const table of tables) expect(await target.readCells(table)).toEqual(await source.readCells(table));
+  expect(await target.readCells('mob:photos')).toHaveLength(41);
+  expect(await target.run("plain_admin.getDescriptor(table_name('mob:quiet')).isCompactionEnabled")).toBe('false');
+});
+
+test('a MOB table on 2.6, restored under another name, to an instant and in place: keeps its values when the cleaners have run', async () => {
+  const table = 'kept:scans';
+  const place = { cluster: 'new', root: 'backups', set: 'kept' };
+  const archive = { ...place, tables: [table] };
+  await target.run(`create_namespace 'kept'; create '${table}', ${MOB}`, toFilled(table, '1..10', 'a'));
+  const { coveredToMs } = await runWorkflow<{ coveredToMs: number }>(bench, 'archiveWals', archive);
+  await untilLater(coveredToMs + 5_000);
+  const { backupId } = await runWorkflow<BackupReport>(bench, 'backUpTables', archive);
+  const backup = { cluster: 'new', root: 'backups', backup: backupId };
+  const { record } = await runWorkflow<BackupDetails>(bench, 'showBackup', backup);
+  await untilLater(record.endMs + record.skewMs);
+  const atBackup = await target.readCells(table);
+  await target.run(toFilled(table, '8..15', 'b'), `major_compact '${table}'`);
+  const atInstant = await target.readCells(table);
+  const instantMs = await untilLater(Date.now());
+  await runWorkflow(bench, 'snapshotTables', { cluster: 'new', set: 'kept', tables: [table] });
+  await target.run(toFilled(table, '1..20', 'c'), `major_compact '${table}'`);
+  await runWorkflow(bench, 'archiveWals', archive);
+
+  await runWorkflow(bench, 'restoreTables', { ...backup, as: { suffix: '_backup' } });
+  const to = new Date(instantMs).toISOString();
+  await runWorkflow(bench, 'restoreTables', { ...backup, to, as: { suffix: '_instant' } });
+  expect(await runWorkflow(bench, 'testRestore', backup)).toMatchObject({ result: 'equal' });
+  await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
+  await runWorkflow(bench, 'restoreSnapshot', { cluster: 'new', set: 'kept', overwrite: true });
+
+  await target.run('plain_admin.listSnapshots.each { |one| plain_admin.deleteSnapshot(one.getName) }');
+  await waitForCleaners('after_restores');
+  const restored = [];
+  for (const suffix of ['_backup', '_instant', '']) restored.push(await target.readCells(table + suffix));
+  expect(restored).toEqual([atBackup, atInstant, atInstant]);
+  expect(await bench.findNewLeaks()).toEqual([]);
+});

@@ -1,0 +1,23 @@
+import type { HBaseCluster } from '../../activities/hbase/cluster.ts';
+import type { RegionFamily } from '../../activities/hbase/table-verbs.ts';
+import { type ClusterState, hbaseFailed, type RegionState, requireTable } from './state.ts';
+
+/** A region borrows MOB files until a major compaction, which only a table that compacts carries out (HB134, HB171). */
+export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBorrowedMobCell' | 'compactFamily'> {
+  function requireOpen({ table, region }: RegionFamily): RegionState {
+    const found = requireTable(state, table).regions.find(({ encodedName }) => encodedName === region);
+    if (found?.server === undefined) throw hbaseFailed(state, `NotServingRegionException: ${region}`);
+    return found;
+  }
+  return {
+    findBorrowedMobCell: async (page) =>
+      requireOpen(page).borrowsMob === true ? { isBorrowed: true, nextRow: page.startRow } : { isBorrowed: false },
+    compactFamily: async (store) => {
+      const region = requireOpen(store);
+      const { readOnly, attributes } = requireTable(state, store.table);
+      if (readOnly || attributes['COMPACTION_ENABLED'] === 'false') return;
+      region.storeFiles = [`compacted-${state.clock.nowMs()}`];
+      region.borrowsMob &&= attributes['hbase.mob.compaction.type'] === 'optimized';
+    },
+  };
+}

@@ -1,0 +1,14 @@
+import type { TablePublication } from '../contract/operation.ts';
+import type { RunRef } from '../contract/run.ts';
+import { step } from './step-proxies.ts';
+
+/** Call it after a table was made from a snapshot. No plan of release 0.2.0 has `rewritesMob`, so its histories replay. */
+export async function rewriteMobFiles(
+  run: RunRef,
+  { table, snapshot, rewritesMob }: Pick<TablePublication, 'table' | 'snapshot' | 'rewritesMob'>,
+  patience: { holdsOn?: RegExp } = {},
+): Promise<void> {
+  if (rewritesMob !== true) return;
+  const summary = `write the MOB files of ${table} again`;
+  await step('rewriteMobFiles', { run, table, snapshot }, { summary, ...patience });
+}
