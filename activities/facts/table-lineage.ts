@@ -21,6 +21,8 @@ export interface TableLineage {
   schema?: string | undefined;
   /** When it was enabled or disabled last; absent on 1.x, which has that in ZooKeeper. */
   stateMs?: number | undefined;
+  /** The number and the bytes of the files of a disabled table without `stateMs`: a write would have changed them. */
+  stored?: string | undefined;
   /** Records of 0.2.0 and earlier lack this field. */
   enabled?: boolean | undefined;
   /** Encoded names, sorted. */
@@ -65,12 +67,22 @@ export async function readDescribedLineage(
         schema: description.schemaDigest,
         stateMs,
         enabled,
+        ...(!enabled && stateMs === undefined && { stored: await readStored(cluster, { table, rootDir }) }),
         regions: regions.map(({ encodedName }) => encodedName).toSorted(),
       };
       return { lineage, description };
     },
   );
   return found.filter((one) => one !== undefined);
+}
+
+async function readStored(
+  cluster: HBaseCluster,
+  { table, rootDir }: { table: TableName; rootDir: string },
+): Promise<string> {
+  const { namespace, qualifier } = splitTableName(table);
+  const { files, bytes } = await cluster.files.measure(`${rootDir}/data/${namespace}/${qualifier}`);
+  return `${files} files, ${bytes} bytes`;
 }
 
 /** The newest version of the cell that says whether a table is enabled (HB100). */

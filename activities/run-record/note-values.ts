@@ -19,8 +19,8 @@ export interface NoteValues {
   peer: PeerRef;
   /** Subject: the table. REPLICATION_SCOPE of every family before the change. */
   scope: { table: TableName; scopes: Record<FamilyName, number> };
-  /** Subject: the snapshot. */
-  snapshot: { snapshot: SnapshotName; table: TableName };
+  /** Subject: the snapshot. `scratchUri`: the folder of links by which its files are read. */
+  snapshot: { snapshot: SnapshotName; table: TableName; scratchUri?: string };
   /** Subject: the snapshot exported there. `uri` is the run's own folder. */
   staging: { uri: string };
   /** Subject: the snapshot, on the target. */

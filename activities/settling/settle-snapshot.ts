@@ -16,8 +16,16 @@ const LONGEST_TAKING_MS = 60_000;
  * Deletes a snapshot only through HBase's Admin: no file under an HBase root is ever removed (H21). If the snapshot is
  * still being taken, its end is waited for. Otherwise it would appear later, and stay. One that was left for a set stays.
  */
-export const lookAtSnapshot: Look<NoteValues['snapshot']> = async ({ subject }, settling) => {
+export const lookAtSnapshot: Look<NoteValues['snapshot']> = async ({ subject, value }, settling) => {
   const { cluster, record, outcome } = settling;
+  const { scratchUri } = value;
+  if (scratchUri !== undefined && (await cluster.files.list(scratchUri)).length > 0) {
+    const act = async (): Promise<void> => {
+      await cluster.closeSnapshotReading(scratchUri);
+      await deleteSnapshotIfThere(cluster, subject);
+    };
+    return { state: 'there', action: `remove ${scratchUri}, and delete ${subject}`, act };
+  }
   if (outcome === 'completed' && hasKept(await record.readKeptSnapshots(), subject)) return { state: 'settled' };
   const taking = await waitWhileTaken(subject, settling);
   const found = await lookAtListed(cluster, subject);

@@ -53,6 +53,11 @@ const CAUSES: readonly Cause[] = [
     advice: AGAIN,
   },
   {
+    name: 'enabled after the plan',
+    says: /was disabled when the run was planned/,
+    isTrue: ({ life, last }) => life.rest?.name === 'disabled' && last.isEnabled,
+  },
+  {
     name: 'disabled',
     says: /is disabled/,
     isTrue: (subject) => !subject.last.isEnabled || subject.hasHad('disables', 'replaces-files'),

@@ -26,6 +26,8 @@ export interface RoundPlan {
 
 /** The tables that a command has made of those of the lives. */
 export interface Copies {
+  /** The copy of a disabled table must be disabled. The judge enables it then, to read it. */
+  keepsState?: true;
   cluster: ClusterName;
   suffix?: string;
   truthOf(subject: Subject): Truth;
@@ -111,8 +113,16 @@ export class Round {
   }
 
   /** Judges the copies now, and again after HBase has rewritten their files and cleaned up. */
-  async judge({ cluster, suffix = '', truthOf }: Copies): Promise<void> {
+  async judge({ cluster, suffix = '', truthOf, keepsState }: Copies): Promise<void> {
     const shell = this.stage.shells[cluster];
+    await this.forEach(keepsState ? this.open : [], async (subject) => {
+      const copy = subject.table + suffix;
+      const found = await readState(shell, copy);
+      if (found === undefined) return;
+      if (found.isEnabled !== subject.last.isEnabled)
+        subject.end('wrong', `${copy} on ${cluster} is ${found.isEnabled ? 'enabled' : 'disabled'}`);
+      await shell.run(`ensure_enabled '${copy}'`);
+    });
     const look = async (subject: Subject, when: string) => {
       const problems = judgeTable(await readState(shell, subject.table + suffix), truthOf(subject));
       if (problems.length > 0)

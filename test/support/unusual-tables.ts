@@ -131,7 +131,6 @@ const NAMES: UnusualTable[] = [
 ];
 
 const STATES: UnusualTable[] = [
-  { ...withAttributes('disabled on the source', {}, ['error table.disabled']), make: { disabled: true } },
   withAttributes('READONLY on the source', { READONLY: 'true' }, ['error table.read-only']),
   onTarget('empty on the target', { cells: [] }, ['info target.empty-table']),
   onTarget('empty and disabled on the target', { cells: [], disabled: true }, ['info target.empty-table']),

@@ -3,7 +3,7 @@ import { NO_ACCESS } from '../../../workflows/contract/failures.ts';
 import type { RunId, SnapshotName } from '../../../workflows/contract/names.ts';
 import type { HBaseCluster, RangeDigest } from '../../hbase/cluster.ts';
 import type { RunSide } from '../../step/define-step.ts';
-import { findScratchPlace } from '../roots/scratch-place.ts';
+import { findScratchPlace } from '../../comparing/scratch-place.ts';
 
 export type Page = Omit<Parameters<HBaseCluster['digestSnapshot']>[0], 'scratchUri'>;
 
@@ -51,7 +51,7 @@ export class FileReading {
   async #open(): Promise<string> {
     const { cluster, record } = this.#side;
     const { rootDir } = await cluster.readFacts();
-    const folder = await findScratchPlace(cluster, { name: cluster.name, uri: rootDir });
+    const folder = await findScratchPlace(cluster, { uri: rootDir });
     const place = { scratchUri: `${folder}/${this.#runId}/${this.#snapshot}` };
     const { scratchUri } = await record.note('root-scratch', this.#snapshot, place);
     this.#scratchUri = scratchUri;

@@ -269,7 +269,8 @@ module TemporalHBase
       return false if info.nil?
       scan = Digests.scan_of(@range[0], @range[1])
       @from_ms_by_family.each do |family, from_ms|
-        scan.setColumnFamilyTimeRange(Descriptors.bytes(family), from_ms, java.lang.Long::MAX_VALUE)
+        latest = java.lang.Long::MAX_VALUE
+        scan.setColumnFamilyTimeRange(Descriptors.bytes(family), from_ms == Digests::WHOLE_FAMILY ? latest : from_ms, latest)
       end
       @scanner = @reading.scanner(info, scan)
       true

@@ -34,6 +34,7 @@ export async function compareFencedRows(input: FencedWindow, world: StepWorld): 
   const tables = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs }) => ({
     comparison: await startComparison({ run, table, level }, world),
     sinceMs: sinceMs - HELD_UP_MS,
+    isDisabled: table.disabled,
   }));
   const [{ looks }] = await Promise.all([
     compareTouched({ ctx: world.ctx, sides, tables, memory }),

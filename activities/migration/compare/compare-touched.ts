@@ -19,7 +19,7 @@ const MOST_REMEMBERED = 1_000_000;
 export interface TouchedCompare {
   ctx: StepContext;
   sides: readonly { side: WindowSide; wals: readonly WindowWal[] }[];
-  tables: readonly { comparison: Comparison; sinceMs: number }[];
+  tables: readonly { comparison: Comparison; sinceMs: number; isDisabled?: true | undefined }[];
   memory?: WalMemory;
 }
 
@@ -75,7 +75,8 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
   };
   const question = {
     ctx,
-    tables: [...open.keys()],
+    // Nothing can be read of a disabled table. `findReplaced` says whether it has stayed so.
+    tables: tables.flatMap(({ comparison, isDisabled }) => (isDisabled ? [] : [comparison.table.table])),
     sinceMs: Math.min(...tables.map(({ sinceMs }) => sinceMs)),
   };
   const takeFrom =

@@ -16,6 +16,7 @@ import { findReplaced } from './replaced-tables.ts';
 import { toRates } from '../proof-window/predict-window.ts';
 import { openSides } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
+import { isLive } from '../../../workflows/contract/migration/plan.ts';
 
 const TABLES_AT_ONCE = 4;
 
@@ -28,7 +29,8 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   const { run, window } = input;
   const sides = await readWindow(input, world);
   const { request } = await readPlan(run, world.deps);
-  const listing = { tables: input.tables.map(({ table }) => table.table), next: window.next, world };
+  const live = input.tables.map(({ table }) => table).filter(isLive);
+  const listing = { tables: live.map(({ table }) => table), next: window.next, world };
   const files = await Promise.all(sides.map(({ side }) => listAfterWindow(side, listing)));
   const startedMs = world.ctx.nowMs();
   const tables = await inParallel(
@@ -37,7 +39,11 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
       const table = request.standing ? await withPresentTtl(planned, { run, world }) : planned;
       const comparison = await startComparison({ run, table, level: input.level }, world);
       const provenUntilMs = Math.min(comparison.provenUntilMs, window.heldFromMs);
-      return { comparison: { ...comparison, provenUntilMs }, sinceMs: sinceMs - HELD_UP_MS };
+      return {
+        comparison: { ...comparison, provenUntilMs },
+        sinceMs: sinceMs - HELD_UP_MS,
+        isDisabled: table.disabled,
+      };
     },
   );
   const [{ looks, readMs }, replaced] = await Promise.all([

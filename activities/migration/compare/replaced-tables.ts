@@ -86,6 +86,8 @@ function judgeChange(
   before: TableLineage,
   { after, fences }: { after: TableLineage; fences: Parameters<typeof isOnlyFenced>[0] },
 ): string | undefined {
+  const hasChangedState = after.enabled || after.stateMs !== before.stateMs || after.stored !== before.stored;
+  if (before.enabled === false && hasChangedState) return 'it was enabled';
   const [was, now] = [before.descriptorFile, after.descriptorFile];
   const isSeen = was !== undefined && now !== undefined;
   if (isSeen && isOnlyFenced(fences, { table: before.table, was, now })) return undefined;

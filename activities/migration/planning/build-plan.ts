@@ -95,6 +95,7 @@ function toPlannedTable({ table, source, target, leftOut }: TableFacts, runId: R
     ...(leftOut.length === 0 ? {} : { leftOut: leftOut.map(({ name }) => name) }),
     regions: source.regions,
     ...(countReplicas(source) > 1 && { replicas: countReplicas(source) }),
+    ...(!source.enabled && { disabled: true }),
     readOnlyBefore: source.readOnly,
     sizeBytes: source.sizeBytes,
     snapshot: mintSnapshotName(runId, { table }),

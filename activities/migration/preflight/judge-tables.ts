@@ -11,13 +11,11 @@ export function judgeTables(facts: PreflightFacts): PreflightFinding[] {
 function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
   const { table, source } = found;
   const place = { table, cluster };
+  if (!source.enabled) {
+    const message = `${table} is disabled on ${cluster}. It is copied as it is, and its copy is disabled too. One process on each gateway reads its files to compare them.`;
+    return [preflightFinding('table.disabled', { message, ...place }), ...judgeLayout(found, cluster)];
+  }
   return [
-    ...findingIf(!source.enabled, () =>
-      preflightFinding('table.disabled', {
-        message: `${table} is disabled on ${cluster}.`,
-        ...place,
-      }),
-    ),
     ...findingIf(source.readOnly, () =>
       preflightFinding('table.read-only', {
         message: `${table} is READONLY on ${cluster}: a snapshot of it would hang for ever, holding the table's lock.`,

@@ -113,7 +113,9 @@ function watchSource(watch: SchemaWatch, planned: PlannedTable, found: TableDesc
   if (unshipped.length === 0) scoped.add(table);
   return [
     ...findDrift(watch, planned, { side: 'source', digest: schemaDigest }),
-    ...(unshipped.length === 0 || !scoped.has(table) ? [] : [toUnshipped(run.source, table, unshipped)]),
+    ...(unshipped.length === 0 || !scoped.has(table) || planned.disabled
+      ? []
+      : [toUnshipped(run.source, table, unshipped)]),
   ];
 }
 

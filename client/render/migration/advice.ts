@@ -28,7 +28,6 @@ type Way = keyof typeof WAYS;
 
 /** What a migration refuses for good; everything else can be fixed. */
 const INSTEAD: Partial<Record<string, Way>> & Partial<Record<PreflightFinding['code'], Way>> = {
-  'table.disabled': 'backup',
   'table.read-only': 'backup',
   'table.skip-wal': 'backup',
   'table.name-digits': 'export',

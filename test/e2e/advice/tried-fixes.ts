@@ -62,7 +62,6 @@ const SHIPPED = "create $T, { NAME => 'd', REPLICATION_SCOPE => 1 }";
 
 /** Only HBase 2.6 has file trackers, so it is the source of these. */
 export const FIXES_OF_TABLES: readonly TriedFix[] = [
-  { code: 'table.disabled', of: 'migration', onSource: 'disable $T', at: 'source', means: 'enable $T' },
   { code: 'table.read-only', of: 'migration', onSource: "alter $T, READONLY => 'true'", at: 'source' },
   { code: 'table.skip-wal', of: 'migration', onSource: "alter $T, DURABILITY => 'SKIP_WAL'", at: 'source' },
   {

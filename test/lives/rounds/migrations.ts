@@ -154,7 +154,7 @@ export async function migrate(round: Round): Promise<void> {
     await attend(round, handle, { until: ({ phase }) => phase === 'done', approves: true });
     if (round.open.length === 0) await cancel(handle);
   }
-  await round.judge({ cluster: round.away, truthOf: toCopyTruth });
+  await round.judge({ cluster: round.away, truthOf: toCopyTruth, keepsState: true });
   await round.judgeHarm(round.open, FENCED);
   await round.judgeHarm(round.refused, SCOPE);
 }
@@ -177,7 +177,7 @@ export async function replicate(round: Round): Promise<void> {
     const until = (status: MigrationStatus) =>
       isCalm(status) && round.open.every((subject) => isProven(status, subject));
     await attend(round, handle, { until, limitMs: 2 * COMPARE_EVERY_MS + RUN_LIMIT_MS });
-    await round.judge({ cluster: round.away, truthOf: toCopyTruth });
+    await round.judge({ cluster: round.away, truthOf: toCopyTruth, keepsState: true });
     await cancel(handle);
   }
   await round.forEach(round.open, async (subject) => {

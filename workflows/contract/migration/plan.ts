@@ -46,6 +46,8 @@ export interface PlannedTable extends CarriedLimits {
   replicas?: number;
   /** It has a MOB family whose values the target writes again after the restore (H70). */
   rewritesMob?: true;
+  /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H71). */
+  disabled?: true;
   readOnlyBefore: boolean;
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;
@@ -54,6 +56,10 @@ export interface PlannedTable extends CarriedLimits {
   targetBefore: 'absent' | 'empty';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
+}
+
+export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {
+  return disabled !== true;
 }
 
 /** What will be done, minted once: every name a run uses. Stored in the run record before the first other write. */

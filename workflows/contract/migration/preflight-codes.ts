@@ -53,9 +53,9 @@ export const PREFLIGHT_CODES = {
     'Raise hbase.master.snapshot.ttl above the time of the longest copy',
   ),
   'table.disabled': row(
-    'error',
-    'The table is disabled, so it needs no online migration',
-    'Enable it, or leave it out: a disabled table needs no online migration',
+    'info',
+    'The table is disabled. It is copied and compared by its files, and stays disabled on both clusters',
+    'Leave it disabled until the run has ended',
   ),
   'table.read-only': row(
     'error',

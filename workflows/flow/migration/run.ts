@@ -1,6 +1,6 @@
 import { type CancellationScope, condition } from '@temporalio/workflow';
 import type { BootstrapTableInput, BootstrapTableResult } from '../../contract/migration/bootstrap.ts';
-import type { MigrationPlan, PlannedTable } from '../../contract/migration/plan.ts';
+import { type MigrationPlan, type PlannedTable, isLive } from '../../contract/migration/plan.ts';
 import type { RunData, RunState } from '../../contract/migration/run-state.ts';
 import type { TableStatus } from '../../contract/migration/status.ts';
 import type { TableName } from '../../contract/names.ts';
@@ -63,7 +63,7 @@ export function createRun({ continued, ...start }: RunStart): Run {
 function toFirstState({ peerId, tables }: MigrationPlan): RunState {
   return {
     finishedPhases: [],
-    peers: [{ id: peerId, tables: tables.map(({ table }) => table), state: 'held' }],
+    peers: [{ id: peerId, tables: tables.filter(isLive).map(({ table }) => table), state: 'held' }],
     idlePeers: [],
     restoredTables: [],
     loadedUntilMs: {},
@@ -81,6 +81,11 @@ function toWaitingTable({ table, sizeBytes }: PlannedTable): TableStatus {
 export function getWave({ plan, tracker }: Run): PlannedTable[] {
   const wave = new Set(waveTables(tracker.status).map(({ table }) => table));
   return plan.tables.filter(({ table }) => wave.has(table));
+}
+
+/** The tables of the wave that clients can write to: only these are shipped, fenced and opened. */
+export function getLiveWave(run: Run): PlannedTable[] {
+  return getWave(run).filter(isLive);
 }
 
 export function getPlannedTable({ plan }: Run, table: TableName): PlannedTable {

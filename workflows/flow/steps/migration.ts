@@ -34,7 +34,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     creates: ['target-table', 'namespace', 'imported-snapshot', 'purge-hold'],
     dryRun: changed,
   },
-  compareTable: { timeout: 'job', creates: ['job'], dryRun: ({ table }) => toEqual(table.table, 'table') },
+  compareTable: { timeout: 'job', creates: ['job', 'snapshot'], dryRun: ({ table }) => toEqual(table.table, 'table') },
   sealEvidence: { timeout: 'quick', dryRun: () => ({ digest: '' }) },
   watchClusters: {
     timeout: 'idleWatch',

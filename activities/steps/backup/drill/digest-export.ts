@@ -1,7 +1,7 @@
 import type { DigestExportInput } from '../../../../workflows/contract/backup/drill.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { findScratchPlace } from '../../../backup/roots/scratch-place.ts';
+import { findScratchPlace } from '../../../comparing/scratch-place.ts';
 import { digestContent } from '../../../comparing/content-digest.ts';
 import type { ContentDigest } from '../../../../workflows/contract/comparing/compare-tables.ts';
 

@@ -11,7 +11,7 @@ import { scratchNamespace } from '../../../names/own-names.ts';
 import { mintScratchName, mintSnapshotName } from '../../../names/mint-names.ts';
 import { judgeBringIn } from '../../../backup/preflight/judge-restore.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
-import { findScratchPlace } from '../../../backup/roots/scratch-place.ts';
+import { findScratchPlace } from '../../../comparing/scratch-place.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
 import { compareAge } from '../../../backup/retention/backup-order.ts';
 

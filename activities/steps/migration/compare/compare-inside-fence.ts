@@ -11,6 +11,7 @@ import { judgeTable } from '../../../migration/compare/judge-table.ts';
 import { type FenceMemory, openFenceMemory } from '../../../migration/compare/fence-memory.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { type CompareInsideFenceInput, isComparedWhole } from '../../../../workflows/contract/migration/compare.ts';
+import { isLive } from '../../../../workflows/contract/migration/plan.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -54,7 +55,8 @@ async function compareTables(input: CompareInsideFenceInput, world: FenceWorld):
   const { run, tables, fullInsideFenceCells } = input;
   const source = await world.deps.cluster(run.source);
   await inParallel({ items: tables, limit: TABLES_AT_ONCE }, (fenced) => requireReadable(source, fenced));
-  const isByWals = (fenced: FencedTable): boolean => !isComparedWhole(fenced, fullInsideFenceCells);
+  const isByWals = (fenced: FencedTable): boolean =>
+    !isLive(fenced.table) || !isComparedWhole(fenced, fullInsideFenceCells);
   const [whole, touched] = await Promise.all([
     inParallel({ items: tables.filter((fenced) => !isByWals(fenced)), limit: TABLES_AT_ONCE }, (fenced) =>
       world.memory.once(fenced.table.table, () => compareSmall(input, { fenced, world })),
@@ -75,8 +77,8 @@ async function compareSmall(
 }
 
 /** A disabled table answers no reader: nothing could be proven of it, and nothing is cut over on hope. */
-async function requireReadable(source: HBaseCluster, { table: { table } }: FencedTable): Promise<void> {
-  if ((await source.readTable(table))?.enabled) return;
+async function requireReadable(source: HBaseCluster, { table: { table, disabled } }: FencedTable): Promise<void> {
+  if (disabled || (await source.readTable(table))?.enabled) return;
   const message = `${source.name}: ${table} is disabled, so its last writes cannot be compared.`;
   throw new Failure('cutover.failed', message, { cluster: source.name, table });
 }

@@ -10,6 +10,7 @@ import { withPresentTtl } from '../../../comparing/present-ttl.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
+import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While writers run, a difference
@@ -18,9 +19,10 @@ import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
 export const compareTable = defineActivity({
   name: 'compareTable',
   on: ({ run }) => run.target,
-  plan: ({ run, table: { table }, level, method }) => ({
-    command:
-      method === 'jobs'
+  plan: ({ run, table: { table, disabled }, level, method }) => ({
+    command: disabled
+      ? `take a snapshot of ${table} on ${run.source} and ${run.target}, and read the ${level} from their files`
+      : method === 'jobs'
         ? `read the ${level} of ${table} by a MapReduce job on ${run.source} and one on ${run.target}`
         : `read the ${level} of ${table} on ${run.source} and ${run.target} by the agents on their gateways`,
     undo: 'none needed: it only looks',
@@ -37,6 +39,7 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const { record } = await openSide(run, world);
   const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run) } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
+  if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
   const comparison = await startComparison(input, world);
   const look = await lookOnce(input, { comparison, world });

@@ -20,15 +20,18 @@ export const restoreTable = defineStep({
       input.table.targetBefore === 'absent'
         ? 'the table is kept and labelled as stale, or dropped with --drop-target-tables'
         : 'the table is kept, since it existed before, and is labelled as stale',
-    doneWhen:
-      'the table is enabled, every region is open, and replication scopes and delete markers are kept as planned',
+    doneWhen: input.table.disabled
+      ? 'the table is restored, and disabled as on the source'
+      : 'the table is enabled, every region is open, and replication scopes and delete markers are kept as planned',
   }),
   observe: async ({ table, snapshot }, { cluster }) => {
-    const why = findUnrestored(await cluster.readTable(table.table), { table, snapshot });
+    const found = await cluster.readTable(table.table);
+    const why = findUnrestored(found, { table, snapshot });
     if (why !== undefined) return { done: false, why };
     const lacking = await findLostLimits(cluster, table.table, toEarly(table));
     if (lacking.length > 0) return { done: false, why: `${table.table} lacks its group or permissions` };
-    return observeOpen(cluster, table.table);
+    if (!table.disabled) return observeOpen(cluster, table.table);
+    return found?.enabled ? { done: false, why: `${table.table} is not disabled` } : { done: true, result: {} };
   },
   apply: async (input, { cluster, record, deps }) => {
     const { run, table, snapshot } = input;
@@ -40,8 +43,9 @@ export const restoreTable = defineStep({
       await keepTombstonesAndMark({ ...target, snapshot });
     }
     const restored = await cluster.readTable(table.table);
-    if (restored && !restored.enabled) await cluster.enableTable(table.table);
+    if (restored?.enabled === false && !table.disabled) await cluster.enableTable(table.table);
     await setLimits(cluster, table.table, toEarly(table));
+    if (restored?.enabled && table.disabled) await cluster.disableTable(table.table);
   },
 });
 
@@ -63,5 +67,5 @@ function toCommand({ table: planned, snapshot, again }: RestoreTableInput): stri
     again || targetBefore === 'empty'
       ? `disable '${table}'; restore_snapshot '${snapshot}'; enable '${table}'`
       : `clone_snapshot '${snapshot}', '${table}'`;
-  return restoring + dropping + moving + granting.join('');
+  return restoring + dropping + moving + granting.join('') + (planned.disabled ? `; disable '${table}'` : '');
 }

@@ -1,4 +1,4 @@
-import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { type MigrationPlan, isLive } from '../../../../workflows/contract/migration/plan.ts';
 import { describeEnded, type StepResult } from '../../../../workflows/contract/run.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { StepDeps } from '../../../step/deps.ts';
@@ -51,7 +51,7 @@ async function requireAsPlanned(plan: MigrationPlan, deps: StepDeps): Promise<vo
   const changed = await inParallel({ items: tables, limit: READERS }, async (planned) => {
     const { table, readOnlyBefore, targetBefore } = planned;
     const [here, there] = await Promise.all([from.readTable(table), to.readTable(table)]);
-    if (!here?.enabled || here.readOnly !== readOnlyBefore) return [`${table} on ${source.name}`];
+    if (here?.enabled !== isLive(planned) || here.readOnly !== readOnlyBefore) return [`${table} on ${source.name}`];
     const isAsBefore =
       there === undefined ? targetBefore === 'absent' : targetBefore === 'empty' && !(await to.hasRows(table));
     return isAsBefore ? [] : [`${table} on ${target.name}`];

@@ -39,6 +39,10 @@ async function copyAgain(run: Run, table: TableName): Promise<void> {
     { run: ref, table, attempt },
     { summary: `new names for ${table}` },
   );
+  if (getPlannedTable(run, table).disabled) {
+    await copyByChild(run, { table, snapshot, again: true });
+    return tracker.enter('verifying');
+  }
   // An attempt that failed before its copy gets the same peer again.
   state.idlePeers = state.idlePeers.filter((id) => id !== peerId);
   state.peers = [...state.peers.filter(({ id }) => id !== peerId), { id: peerId, tables: [table], state: 'held' }];

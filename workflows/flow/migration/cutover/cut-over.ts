@@ -9,7 +9,7 @@ import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { provenTables, watchBlockers } from '../status/readiness.ts';
 import { getOldestNeededHolder } from '../verify/proof-windows.ts';
-import { getWave, type Run } from '../run.ts';
+import { getWave, type Run, getLiveWave } from '../run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { recordVerdict } from '../verify/verdicts.ts';
@@ -83,7 +83,7 @@ async function predictShortest(run: Run, { findLapse, proveAgain }: ApprovalChec
       'predictCutover',
       {
         run: run.ref,
-        tables: getWave(run),
+        tables: getLiveWave(run),
         cells: countCells(run),
         request,
         peerIds: getPeerIds(run),
@@ -180,7 +180,7 @@ async function proveAndMark(run: Run, attempt: Attempt, leftMs: () => number): P
 }
 
 function listNames(run: Run): string {
-  return getWave(run)
+  return getLiveWave(run)
     .map(({ table }) => table)
     .join(', ');
 }

@@ -2,7 +2,7 @@ import { METRICS } from '../../../contract/metrics.ts';
 import type { CutoverStep } from '../../../contract/migration/status.ts';
 import type { FenceInput } from '../../../contract/migration/fencing.ts';
 import { recordMetric } from '../../metrics.ts';
-import { getWave, type Run } from '../run.ts';
+import { getLiveWave, type Run } from '../run.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
 import { toIso } from '../../../contract/quantities.ts';
 
@@ -155,6 +155,6 @@ export function toFenceInput(run: Run, epoch = run.state.epoch): FenceInput {
     epoch,
     fence,
     command: fenceCommand,
-    tables: getWave(run).map(({ table, readOnlyBefore }) => ({ table, readOnlyBefore })),
+    tables: getLiveWave(run).map(({ table, readOnlyBefore }) => ({ table, readOnlyBefore })),
   };
 }

@@ -7,7 +7,7 @@ import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { isCancelled } from '../../workflow-failure.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
-import { getWave, type Run } from '../run.ts';
+import { getWave, type Run, getLiveWave } from '../run.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
 import { hasRemovedPeers } from './marks.ts';
 
@@ -18,7 +18,7 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
   const { epoch } = run.state;
   const attempt = reopenAttempt(run);
   const tables = getWave(run).map(({ table }) => table);
-  const input = { run: ref, markerTable: plan.markerTable, tables };
+  const input = { run: ref, markerTable: plan.markerTable, tables: getLiveWave(run).map(({ table }) => table) };
   await retryOnResume(tracker, { what: 'open the target', policy }, () =>
     attempt.time('open', () => step('openTarget', input, { summary: `open ${ref.target} for writes` })),
   );

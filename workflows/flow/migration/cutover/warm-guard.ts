@@ -1,7 +1,7 @@
 import { condition, sleep } from '@temporalio/workflow';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
-import { getWave, type Run } from '../run.ts';
+import { getLiveWave, type Run } from '../run.ts';
 
 /** A warm guard ends by itself an hour after the last call. */
 const RENEWED_EVERY = '45 minutes';
@@ -11,7 +11,7 @@ export function keepGuardWarm(run: Run): void {
   const { plan, ref, tracker } = run;
   run.background.start('warm-guard', async () => {
     for (let lastNotice = ''; ;) {
-      const tables = getWave(run).map(({ table, readOnlyBefore }) => ({ table, readOnlyBefore }));
+      const tables = getLiveWave(run).map(({ table, readOnlyBefore }) => ({ table, readOnlyBefore }));
       const input = { run: ref, fence: plan.request.cutover.fence, tables };
       try {
         await step('warmFenceGuard', input, { summary: 'keep a fence guard warm' });

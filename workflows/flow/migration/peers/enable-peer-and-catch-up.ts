@@ -2,6 +2,7 @@ import { definePhase, type Phase } from '../define-phase.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { waitWhilePaused } from '../run.ts';
 import { catchUp, enablePeer, listLeftOut, setPeerTables } from './peers.ts';
+import { isLive } from '../../../contract/migration/plan.ts';
 
 /** Enables the peer, which ships all that was written since it was added. Tables that were left out leave the peer first (H1). */
 export const enablePeerAndCatchUp: Phase = definePhase(
@@ -13,7 +14,7 @@ export const enablePeerAndCatchUp: Phase = definePhase(
     for (const peer of state.peers.filter((one) => one.state === 'held')) {
       const leftOut = listLeftOut(run, peer);
       peer.tables = peer.tables.filter((table) => !leftOut.includes(table));
-      if (peer.tables.length < plan.tables.length)
+      if (peer.tables.length < plan.tables.filter(isLive).length)
         await retryOnResume(tracker, { what: `tables of peer ${peer.id}` }, () => setPeerTables(run, peer.id, leftOut));
       await retryOnResume(tracker, { what: `enable peer ${peer.id}` }, () => enablePeer(run, peer.id));
     }

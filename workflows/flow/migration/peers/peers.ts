@@ -4,7 +4,7 @@ import type { PeerId, TableName } from '../../../contract/names.ts';
 import type { ReplicationBacklog } from '../../../contract/progress.ts';
 import { step } from '../../step-proxies.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
-import type { Run } from '../run.ts';
+import { type Run, getLiveWave } from '../run.ts';
 import { waveTables } from '../status/readiness.ts';
 import { needsBandwidthChange, setPeerBandwidth } from './peer-bandwidth.ts';
 
@@ -24,8 +24,10 @@ export function getPeerIdOf(run: Run, table: TableName): PeerId {
 /** The peer as HBase gets it. The marker table is named without families, which means all of them. */
 export function toPeerRef({ plan, state }: Run, id: PeerId): PeerRef {
   const shipped = new Set(state.peers.find((peer) => peer.id === id)?.tables);
+  // On HBase 1.x a peer without tables would ship all of them. Alone in a peer, disabled tables can hold up no other.
+  const isEmpty = shipped.size === 0 && plan.markerTable === undefined;
   const tables = plan.tables
-    .filter(({ table }) => shipped.has(table))
+    .filter(({ table, disabled }) => shipped.has(table) || (isEmpty && disabled))
     .map(({ table, families }) => ({ table, families: families.map(({ name }) => name) }));
   if (id === plan.peerId && plan.markerTable !== undefined) tables.push({ table: plan.markerTable, families: [] });
   return { id, clusterKey: plan.target.clusterKey, tables };
@@ -65,7 +67,9 @@ export async function takeTablesFromPeer(run: Run, peer: Peer, tables: readonly 
   peer.tables = peer.tables.filter((table) => !tables.includes(table));
   // On HBase 1.x a peer without tables would ship all of them.
   const shipsMarkerTable = id === plan.peerId && plan.markerTable !== undefined;
-  if (peer.tables.length === 0 && !shipsMarkerTable) {
+  // The proofs of a wave in which only disabled tables are left still ask a peer.
+  const isLast = state.peers.length === 1 && id === plan.peerId && getLiveWave(run).length === 0;
+  if (peer.tables.length === 0 && !shipsMarkerTable && !isLast) {
     state.peers = state.peers.filter((other) => other !== peer);
     state.idlePeers.push(id);
     return;

@@ -19,7 +19,8 @@ export const setReplicationScopes: Phase = definePhase(
   },
 );
 
-export async function setReplicationScope({ ref }: Run, { table, families }: PlannedTable): Promise<void> {
+export async function setReplicationScope({ ref }: Run, { table, families, disabled }: PlannedTable): Promise<void> {
+  if (disabled) return;
   const input = { run: ref, table, families: families.map(({ name }) => name) };
   await step('setReplicationScope', input, { summary: `replication scope of ${table}`, holdsOn });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findScratchPlace } from '../../../../../activities/backup/roots/scratch-place.ts';
+import { findScratchPlace } from '../../../../../activities/comparing/scratch-place.ts';
 import { Failure } from '../../../../../workflows/contract/failure.ts';
 import { createModelFixture } from '../../../../model/model-fixture.ts';
 

@@ -46,7 +46,7 @@ describe('runPreflight', () => {
     ['a dead server', (f) => (f.source.facts.deadServers = ['r3']), 'warn cluster.dead-servers'],
     ['a region in transition', (f) => (f.target.facts.regionsInTransition = 1), 'warn cluster.regions-in-transition'],
     ['snapshots off', (f) => (f.source.facts.settings['hbase.snapshot.enabled'] = 'false'), 'error snapshot.disabled'],
-    ['a disabled table', (f) => (sourceTable(f).enabled = false), 'error table.disabled'],
+    ['a disabled table', (f) => (sourceTable(f).enabled = false), 'info table.disabled'],
     ['a READONLY table', (f) => (sourceTable(f).readOnly = true), 'error table.read-only'],
     ['unlogged writes', (f) => (sourceTable(f).durability = 'SKIP_WAL'), 'error table.skip-wal'],
     ['asynchronous WAL', (f) => (sourceTable(f).durability = 'ASYNC_WAL'), 'info table.async-wal'],

@@ -1,8 +1,7 @@
-import type { RootRef } from '../../../workflows/contract/operation.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
-import { tryProbe } from '../../facts/probe-paths.ts';
-import type { HBaseCluster } from '../../hbase/cluster.ts';
-import { getStorageKind, isWholeStorage } from '../../inventory/storage-uri.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { tryProbe } from '../facts/probe-paths.ts';
+import type { HBaseCluster } from '../hbase/cluster.ts';
+import { getStorageKind, isWholeStorage } from '../inventory/storage-uri.ts';
 
 /** File system of a URI: HBase wants the links for a reading on that of the root, and outside of the root. */
 const FILE_SYSTEM = /^[a-z][a-z0-9+.-]*:(\/\/[^/]*)?/i;
@@ -13,7 +12,10 @@ const FILE_SYSTEM = /^[a-z][a-z0-9+.-]*:(\/\/[^/]*)?/i;
  *
  * @throws Failure `root.unusable` when the user may write to neither.
  */
-export async function findScratchPlace({ name, files, readFacts }: HBaseCluster, { uri }: RootRef): Promise<string> {
+export async function findScratchPlace(
+  { name, files, readFacts }: HBaseCluster,
+  { uri }: { uri: string },
+): Promise<string> {
   // "Beside" a whole bucket would be another bucket, which may be anyone's.
   if (isWholeStorage(uri)) {
     const message = `The files of ${uri} cannot be read back from ${name}: links to them need a folder outside of the root, and the root is a whole bucket. Use a root such as ${uri}/backups.`;

@@ -1,0 +1,57 @@
+import { afterAll, beforeAll, expect, test as inOrder } from 'vitest';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { ModelMember } from '../../model/world.ts';
+import { listOurs, type ModelEnvironment, requestFor, startModelEnvironment } from '../model-environment.ts';
+import { approve, until } from '../workflow-environment.ts';
+
+const test = inOrder.concurrent;
+let env: ModelEnvironment;
+
+beforeAll(async () => {
+  env = await startModelEnvironment();
+});
+
+afterAll(() => env.stop());
+
+const put = (row: string, family = 'd') => ({ row, family, qualifier: '61', type: 'put', value: 'aa' }) as const;
+const listRows = ({ state }: ModelMember, table: string) => state.tables.get(table)?.rows.keys();
+const isEnabled = ({ state }: ModelMember, table: string) => state.tables.get(table)?.enabled;
+const isBlockedBy = (wanted: string) => (status: MigrationStatus) =>
+  status.blockers.some(({ code }) => code === wanted);
+
+test.for([[['shop:a', 'shop:old']], [['shop:old']]])(
+  'a disabled table in the wave %j: is copied, and is disabled on both clusters',
+  async ([tables = []]) => {
+    await env.withWorld(async ({ addTables, start, source, target }) => {
+      await addTables(tables);
+      await source.cluster.disableTable('shop:old');
+      const before = await source.cluster.readTable('shop:old');
+      const handle = await start(requestFor(tables));
+      await approve(handle);
+      const report = await handle.result();
+      expect(report.tables.at(-1)).toMatchObject({ phase: 'cut-over', verification: { rowsTarget: 3 } });
+      expect(await source.cluster.readTable('shop:old')).toEqual(before);
+      expect([isEnabled(target, 'shop:old'), listRows(target, 'shop:old')]).toEqual([false, ['10', '20', '90']]);
+      expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
+    });
+  },
+);
+
+test('a disabled table that someone has enabled and written to: is not cut over until it is copied again', async () => {
+  await env.withWorld(async ({ addTables, start, source, target }) => {
+    await addTables(['shop:a', 'shop:old']);
+    await source.cluster.disableTable('shop:old');
+    const handle = await start(requestFor(['shop:*']));
+    await until(handle, ({ canCutOver }) => canCutOver);
+    await source.cluster.enableTable('shop:old');
+    source.mutate('shop:old', put('30'));
+    await source.cluster.disableTable('shop:old');
+    await approve(handle);
+    const { cutovers, tables } = await until(handle, isBlockedBy('verification'));
+    expect([cutovers, tables.map(({ phase }) => phase)]).toEqual([[], ['verified', 'mismatch']]);
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:old' }] });
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    expect([isEnabled(target, 'shop:old'), listRows(target, 'shop:old')]).toEqual([false, ['10', '20', '30', '90']]);
+  });
+});
