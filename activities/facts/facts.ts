@@ -24,6 +24,8 @@ export interface PreflightFacts extends SchemaDoubts {
   source: SideFacts;
   target: SideFacts;
   tables: TableFacts[];
+  /** Codecs of the tables that the target lacks, as far as its gateway can tell. */
+  missingCodecs: string[];
   /** Why a place could not be written or read, by what was probed. */
   failedProbes: FailedProbe[];
   surroundings: { source: Surroundings; target: Surroundings };

@@ -12,7 +12,7 @@ import { findHBaseRoot } from './find-hbase-root.ts';
 import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
 import { readListedTable } from './read-sized-table.ts';
-import { readSchemaDoubts } from './table-classes.ts';
+import { readSchemaDoubts, findMissingCodecs, toTargetSchema } from './table-classes.ts';
 import { addPeers } from './add-peers.ts';
 import { findClosedPorts } from './closed-ports.ts';
 import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts.ts';
@@ -51,10 +51,11 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   const copyFacts = await COPY_FACTS[request.copy.via]({ input, targetRoot, failedProbes }, world);
   const phoenixLeftOut = await findPhoenixLeftOut(input, tableFacts, world);
   const schemas = tableFacts.map(({ source: whole, leftOut }) => ({
-    ...whole,
+    ...toTargetSchema(whole, request.coprocessors, target.facts),
     families: [...whole.families, ...leftOut],
   }));
   const doubts = await readSchemaDoubts(await world.deps.cluster(target.name), schemas);
+  const missingCodecs = await findMissingCodecs(await world.deps.cluster(target.name), schemas);
   const peerClusters = await readPeerClusters({ source, target, tables: tableFacts }, world);
   const found = {
     tables: tableFacts,
@@ -63,6 +64,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     closedPorts,
     peerClusters,
     phoenixLeftOut,
+    missingCodecs,
     ...doubts,
   };
   return { request, source, target, ...found, ...copyFacts };

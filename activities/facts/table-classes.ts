@@ -4,6 +4,7 @@ import type { ClusterFacts, HBaseCluster, RefusedSchema, TableDescription } from
 import { COPROCESSOR_ATTRIBUTE } from '../hbase/schema-digest.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
 import { inParallel } from '../in-parallel.ts';
+import { withCoprocessors } from '../restoring/fitted-schema.ts';
 
 export type TableAttributes = Pick<TableDescription, 'attributes'>;
 
@@ -55,9 +56,50 @@ export function getSplitPolicy({ attributes }: TableAttributes): string | undefi
   return attributes['SPLIT_POLICY'] || undefined;
 }
 
-function listClasses(table: TableAttributes): TableClass[] {
-  const policy = getSplitPolicy(table);
-  return [...listCoprocessors(table), ...(policy === undefined ? [] : [{ name: policy, jar: '' }])];
+/** The table as a migration restores it. Phoenix's tables do not work without their coprocessors. */
+export function toTargetSchema<T extends TableAttributes>(
+  table: T,
+  choice: Parameters<typeof withCoprocessors>[1],
+  target: Pick<ClusterFacts, 'defaultFs'>,
+): T {
+  const isOfPhoenix = listCoprocessors(table).some(({ name }) => name.startsWith('org.apache.phoenix.'));
+  return isOfPhoenix ? table : withCoprocessors(table, choice, target);
+}
+
+/** Settings of a table or a family whose value is a class that a region loads when it opens. */
+const CLASS_SETTING =
+  /^(FLUSH_POLICY|hbase\.regionserver\.(flush\.policy|region\.split\.policy|memstore\.class)|hbase\.hstore\.(engine|defaultengine\.\w+)\.class)$/;
+
+type Families = { families?: readonly TableAttributes[] };
+
+/** The classes that a table names beside its coprocessors and its `SPLIT_POLICY`. */
+export function listClassSettings(table: TableAttributes & Families): { setting: string; name: string }[] {
+  const entries = [table, ...(table.families ?? [])].flatMap(({ attributes }) => Object.entries(attributes));
+  return entries.flatMap(([setting, name]) => (CLASS_SETTING.test(setting) && name !== '' ? [{ setting, name }] : []));
+}
+
+function listClasses(table: TableAttributes & Families): TableClass[] {
+  const names = [getSplitPolicy(table) ?? [], listClassSettings(table).map(({ name }) => name)].flat();
+  return [...listCoprocessors(table), ...names.map((name) => ({ name, jar: '' }))];
+}
+
+/** The codecs that a table needs beside those of Java itself. */
+export function listCodecs({ families = [] }: Families): string[] {
+  const codecs = families.flatMap(({ attributes }) =>
+    Object.entries(attributes).flatMap(([key, value]) =>
+      /^COMPRESSION(_COMPACT\w*)?$/.test(key) ? [value.toUpperCase()] : [],
+    ),
+  );
+  return [...new Set(codecs)].filter((codec) => codec !== 'NONE' && codec !== 'GZ');
+}
+
+/** As with classes, a codec that an open table of the cluster uses is there, whatever its gateway has. */
+export async function findMissingCodecs(cluster: HBaseCluster, tables: readonly Families[]): Promise<string[]> {
+  const codecs = [...new Set(tables.flatMap(listCodecs))];
+  const lacking = codecs.length === 0 ? [] : await cluster.findMissingCodecs(codecs);
+  if (lacking.length === 0) return [];
+  const used = new Set((await listOpen(cluster, [])).flatMap(listCodecs));
+  return lacking.filter((codec) => !used.has(codec));
 }
 
 /**
@@ -75,7 +117,7 @@ async function findMissingClasses(
   const lacking = onPath.size === 0 ? [] : await cluster.findMissingClasses([...onPath]);
   const missing = [...lacking.map((name) => ({ name, jar: '' })), ...(await findLostJars(cluster, classes))];
   if (missing.length === 0) return [];
-  const loaded = new Set((await listLoaded(cluster, replaced)).map(toKey));
+  const loaded = new Set((await listOpen(cluster, replaced)).flatMap(listClasses).map(toKey));
   return [...new Set(missing.filter((one) => !loaded.has(toKey(one))).map(({ name }) => name))];
 }
 
@@ -112,11 +154,8 @@ async function hasFiles(files: HBaseCluster['files'], jar: string): Promise<bool
   }
 }
 
-async function listLoaded(cluster: HBaseCluster, replaced: readonly TableName[]): Promise<TableClass[]> {
+async function listOpen(cluster: HBaseCluster, replaced: readonly TableName[]): Promise<TableDescription[]> {
   const tables = (await cluster.listTables()).filter((table) => !isHBaseTable(table));
   const found = await inParallel({ items: tables, limit: READERS }, (table) => cluster.readTable(table));
-  const known = found
-    .filter((one) => one !== undefined)
-    .filter(({ table, enabled }) => enabled || replaced.includes(table));
-  return known.flatMap(listClasses);
+  return found.filter((one) => one !== undefined).filter(({ table, enabled }) => enabled || replaced.includes(table));
 }

@@ -168,6 +168,7 @@ export function createSurroundingVerbs(call: Call): SurroundingVerbs {
     readUnloggedMutations: () => call('readUnloggedMutations'),
     readSurroundings: (tables) => call('readSurroundings', { tables }),
     readLimits: (tables) => call('readLimits', { tables }),
+    findMissingCodecs: (names) => call('findMissingCodecs', { names }),
     findMissingClasses: (names) => call('findMissingClasses', { names }),
     findRefusedSchemas: (tables) => call('findRefusedSchemas', { tables }),
     readPeerLags: () => call('readPeerLags'),

@@ -14,6 +14,8 @@ export interface SurroundingVerbs {
   readLimits(tables: TableName[]): Promise<Pick<Surroundings, 'quotas' | 'groups' | 'grants'>>;
   /** Those of these Java classes that are not on the class path of HBase on the gateway. */
   findMissingClasses(names: string[]): Promise<string[]>;
+  /** Those of these codecs, such as `SNAPPY`, that HBase on the gateway cannot load. */
+  findMissingCodecs(names: string[]): Promise<string[]>;
   /**
    * Why a master of this HBase would not clone a snapshot of such a table, for each: absent where it would, and on HBase
    * before 2.3, which cannot be asked.

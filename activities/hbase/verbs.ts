@@ -57,6 +57,7 @@ export const VERBS = {
   readSurroundings: read(surroundings),
   readLimits: read(limits),
   findMissingClasses: read(texts),
+  findMissingCodecs: read(texts),
   findRefusedSchemas: read(z.array(refusedSchema)),
   readPeerLags: read(z.array(peerLag)),
   readPhoenix: read(phoenix),

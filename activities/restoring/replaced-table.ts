@@ -6,8 +6,7 @@ import type { RestoredTableNote } from '../run-record/note-values.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import type { RunSide } from '../step/define-step.ts';
 import { readLimits } from './table-limits.ts';
-
-const FILE_TRACKER = 'hbase.store.file-tracker.impl';
+import { FILE_TRACKER } from './fitted-schema.ts';
 
 /**
  * Whether HBase's `restore_snapshot` gives the right table. Each folder of a region must describe that region (HB125), neither

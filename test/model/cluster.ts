@@ -183,6 +183,7 @@ function createSurroundingVerbs(state: ClusterState) {
       namespaces: [...state.namespaceProperties].map(([name, properties]) => ({ name, properties })),
       unread: [],
     }),
+    findMissingCodecs: async (names) => names.filter((name) => name === 'LZO'),
     findMissingClasses: async (names) =>
       names.filter((name) => !name.startsWith('org.apache.hadoop.hbase.') || GONE.test(name)),
     findRefusedSchemas: async (tables) =>

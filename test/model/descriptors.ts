@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { listCoprocessors } from '../../activities/facts/table-classes.ts';
 import type { FamilyDescription, TableChange, TableDescription } from '../../activities/hbase/cluster.ts';
 import { hbaseFailed, type ClusterState, type FamilyState, type TableState } from './state.ts';
+import { getSchemaDigest } from '../../activities/hbase/schema-digest.ts';
 
 /** What a table's descriptor says, and how it is changed. */
 
@@ -45,7 +45,7 @@ function requireFamily(state: ClusterState, table: Pick<TableState, 'name' | 'fa
 
 export function describeTable(table: TableState): TableDescription {
   const families = [...table.families.values()].map(describeFamily);
-  return {
+  const described = {
     table: table.name,
     enabled: table.enabled,
     readOnly: table.readOnly,
@@ -54,8 +54,8 @@ export function describeTable(table: TableState): TableDescription {
     coprocessors: listCoprocessors(table).map(({ name }) => name),
     regions: table.regions.length,
     attributes: { ...table.attributes },
-    schemaDigest: digestSchema(table),
   };
+  return { ...described, schemaDigest: getSchemaDigest(described) };
 }
 
 function describeFamily({ name, scope, maxVersions, ttlSeconds, attributes = {} }: FamilyState): FamilyDescription {
@@ -76,12 +76,3 @@ function describeFamily({ name, scope, maxVersions, ttlSeconds, attributes = {} 
 }
 
 export const PURGE_HOLD_ATTRIBUTE = 'hbase.hstore.time.to.purge.deletes';
-const SWITCHES = new Set([PURGE_HOLD_ATTRIBUTE, 'COMPACTION_ENABLED', 'READONLY']);
-
-function digestSchema(table: TableState): string {
-  const families = [...table.families.values()].map((family) => ({ ...family, scope: undefined }));
-  const attributes = Object.entries(table.attributes).filter(([key]) => !SWITCHES.has(key));
-  const sorted = attributes.toSorted(([a], [b]) => a.localeCompare(b));
-  const parts = [families, sorted, table.durability];
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
-}

@@ -17,6 +17,7 @@ export function healthyFacts(): PreflightFacts {
     copyRoot: { from: 'old', uri: 'hdfs://new:8020/hbase', clusterId: 'id-new' },
     peerClusters: [],
     missingClasses: [],
+    missingCodecs: [],
     phoenixLeftOut: [],
     refusedSchemas: [],
   };

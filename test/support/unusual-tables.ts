@@ -44,7 +44,7 @@ const ATTRIBUTES: UnusualTable[] = [
   withAttributes('a region server group', { 'hbase.rsgroup.name': 'gold' }),
   withAttributes('region replicas', { REGION_REPLICATION: '2' }, ['info table.region-replicas']),
   withAttributes('one region replica', { REGION_REPLICATION: '1' }),
-  withAttributes('a file tracker', { 'hbase.store.file-tracker.impl': 'FILE' }, ['warn table.file-tracker']),
+  withAttributes('a file tracker', { 'hbase.store.file-tracker.impl': 'FILE' }),
   withAttributes('the default file tracker', { 'hbase.store.file-tracker.impl': 'DEFAULT' }),
   withAttributes('large cells', { 'hbase.server.keyvalue.maxsize': '41943040' }, ['warn cells.too-large']),
   withAttributes('small cells', { 'hbase.server.keyvalue.maxsize': '1048576' }),

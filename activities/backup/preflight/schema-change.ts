@@ -1,7 +1,6 @@
 import type { BackedUpTable } from '../../../workflows/contract/backup/record.ts';
 import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
-import { COPROCESSOR_ATTRIBUTE } from '../../hbase/schema-digest.ts';
 import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
 
 export type RecordedSchema = Pick<BackedUpTable, 'families' | 'attributes' | 'schemaDigest'>;
@@ -38,18 +37,4 @@ function diff(
 
 export function withoutTtl(schema: RecordedSchema): RecordedSchema {
   return { ...schema, families: schema.families.map((family) => ({ ...family, ttlSeconds: FOREVER_SECONDS })) };
-}
-
-export function withoutCoprocessors(schema: RecordedSchema): RecordedSchema {
-  const others = Object.entries(schema.attributes).filter(([key]) => !COPROCESSOR_ATTRIBUTE.test(key));
-  return { ...schema, attributes: Object.fromEntries(others) };
-}
-
-/** Each coprocessor whose jar is on an HDFS loads it from the same path of `fileSystem`. */
-export function withJarsOn(schema: RecordedSchema, fileSystem: string): RecordedSchema {
-  const moved = Object.entries(schema.attributes).map(([key, value]): [string, string] => [
-    key,
-    COPROCESSOR_ATTRIBUTE.test(key) ? value.replace(/^\s*hdfs:\/\/[^/|]+/, () => fileSystem.replace(/\/$/, '')) : value,
-  ]);
-  return { ...schema, attributes: Object.fromEntries(moved) };
 }

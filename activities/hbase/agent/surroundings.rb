@@ -44,6 +44,10 @@ module TemporalHBase
       request.fetch('names').reject { |name| loadable?(name) }
     end
 
+    def find_missing_codecs(request)
+      request.fetch('names').reject { |name| codec?(name) }
+    end
+
     # Schemas with which a master of this HBase would not clone a snapshot, by its own check; only 2.3 and later offer it.
     def find_refused_schemas(request)
       return [] unless TemporalHBase.java_class?(CHECKER)
@@ -97,6 +101,13 @@ module TemporalHBase
       cipher = javax.crypto.Cipher.getInstance('AES/ECB/NoPadding')
       cipher.init(javax.crypto.Cipher::ENCRYPT_MODE, javax.crypto.spec.SecretKeySpec.new(key.getEncoded, 'AES'))
       Hex.encode(cipher.doFinal(Java::byte[16].new))[0, 6]
+    end
+
+    # The masters make the same test. A name that this line does not know is an IllegalArgumentException.
+    def codec?(name)
+      HBUtil::CompressionTest.testCompression(name)
+    rescue Java::JavaLang::IllegalArgumentException, Java::JavaLang::LinkageError
+      false
     end
 
     # A class whose parent is gone is there, and cannot be used.

@@ -10,6 +10,7 @@ module TemporalHBase
     'readUnloggedMutations' => [:facts, :read_unlogged_mutations, :read],
     'readSurroundings' => [:surroundings, :read_surroundings, :read],
     'readLimits' => [:surroundings, :read_limits, :read],
+    'findMissingCodecs' => [:surroundings, :find_missing_codecs, :read],
     'findMissingClasses' => [:surroundings, :find_missing_classes, :read],
     'findRefusedSchemas' => [:surroundings, :find_refused_schemas, :read],
     'readPeerLags' => [:surroundings, :read_peer_lags, :read],

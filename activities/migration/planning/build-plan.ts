@@ -16,6 +16,7 @@ import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts
 import type { Finding } from '../../../workflows/contract/findings.ts';
 import { planMobRewrite } from '../../restoring/mob-files.ts';
 import { countReplicas } from '../preflight/judge-tables.ts';
+import { planTargetSchema } from './target-schema.ts';
 
 export interface PlanParts {
   runId: RunId;
@@ -48,11 +49,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
       stagingRoot && toStagingUri(toSharedUri(stagingRoot, { owner: facts.source, reader: facts.target }), runId),
     source,
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
-    tables: facts.tables.map((table) => ({
-      ...toPlannedTable(table, runId),
-      ...planMobRewrite(table.source.families, target.version),
-      ...findCarried(facts, table.table),
-    })),
+    tables: facts.tables.map((table) => planTable(table, { facts, runId })),
     findings: parts.findings,
     inventoryDigest: parts.inventoryDigest,
   };
@@ -80,6 +77,16 @@ function toPlannedCluster({ name, facts }: SideFacts, { clusters }: Inventory): 
     clusterKey: overrides.clusterKey ?? facts.clusterKey,
     rootDir: overrides.rootDir ?? facts.rootDir,
     regionServers: facts.liveServers.length,
+  };
+}
+
+export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, 'facts' | 'runId'>): PlannedTable {
+  const target = facts.target.facts;
+  return {
+    ...toPlannedTable(table, runId),
+    ...planMobRewrite(table.source.families, target.version),
+    ...planTargetSchema(table.source, { request: facts.request, target }),
+    ...findCarried(facts, table.table),
   };
 }
 

@@ -1,23 +1,42 @@
-import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import type { PreflightFacts } from '../../facts/facts.ts';
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import type { PreflightFacts, TableFacts } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { isPhoenixClass } from '../../facts/phoenix.ts';
+import { listClassSettings, listCodecs, toTargetSchema } from '../../facts/table-classes.ts';
 
-/** Classes of Phoenix are judged with its other needs. */
-export function judgeMigratedSchemas({ tables, target, ...doubts }: PreflightFacts): PreflightFinding[] {
+/** What the target cannot hold. Classes of Phoenix are judged with its other needs. */
+export function judgeMigratedSchemas(facts: PreflightFacts): PreflightFinding[] {
+  const { tables, target, request, refusedSchemas } = facts;
   const { version } = target.facts;
-  const missingClasses = doubts.missingClasses.filter((name) => !isPhoenixClass(name));
-  return judgeSchemas(
-    tables.map(({ source }) => source),
-    { ...doubts, missingClasses },
-    {
-      cluster: target.name,
-      version,
-      level: toClassLevel(version),
-      fixes: {
-        classes: `Install what is missing on every server of ${target.name}, or take it off the table on the source first.`,
-        refused: 'Correct the attribute on the source first.',
-      },
-    },
-  );
+  const missingClasses = facts.missingClasses.filter((name) => !isPhoenixClass(name));
+  const schemas = tables.map(({ source }) => toTargetSchema(source, request.coprocessors, target.facts));
+  const fixes = {
+    classes: `Install what is missing on every server of ${target.name}, or take it off the table on the source first. "coprocessors": "none" leaves out all coprocessors.`,
+    jars: `Copy the jar to the same path on ${target.name}, and use "coprocessors": "local". Or use "coprocessors": "none".`,
+    refused: 'Correct the attribute on the source first.',
+  };
+  const place = { cluster: target.name, version, level: toClassLevel(version), fixes };
+  return [
+    ...judgeSchemas(schemas, { missingClasses, refusedSchemas }, place),
+    ...tables.flatMap((table) => judgeStores(table, facts)),
+  ];
+}
+
+/** The clone has the families that stay on the source too, until it is open. */
+function judgeStores(
+  { table, source, leftOut }: TableFacts,
+  { target: { name: cluster }, missingClasses, missingCodecs }: PreflightFacts,
+): PreflightFinding[] {
+  const whole = { ...source, families: [...source.families, ...leftOut] };
+  const codecs = listCodecs(whole).filter((codec) => missingCodecs.includes(codec));
+  const classes = listClassSettings(whole).filter(({ name }) => missingClasses.includes(name));
+  const lacks = `which HBase on the gateway of ${cluster} does not have. Without it the region servers cannot open the table.`;
+  return [
+    ...codecs.map((codec) =>
+      preflightFinding('family.codec', { table, cluster, message: `${table} needs the codec ${codec}, ${lacks}` }),
+    ),
+    ...classes.map(({ setting, name }) =>
+      preflightFinding('table.class', { table, cluster, message: `${table} sets ${setting} to ${name}, ${lacks}` }),
+    ),
+  ];
 }

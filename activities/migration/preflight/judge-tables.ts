@@ -1,11 +1,15 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
+import { findingIf, type PreflightFacts, type TableFacts, type SideFacts } from '../../facts/facts.ts';
 import type { TableAttributes } from '../../facts/table-classes.ts';
+import { fitTracker, toTracker } from '../../restoring/fitted-schema.ts';
 
 /** The state that a snapshot and the replication need. */
 export function judgeTables(facts: PreflightFacts): PreflightFinding[] {
   const cluster = facts.source.name;
-  return [...facts.tables.flatMap((table) => judgeTable(table, cluster)), ...judgeClaims(facts)];
+  return [
+    ...facts.tables.flatMap((table) => [...judgeTable(table, cluster), ...judgeTracker(table, facts.target)]),
+    ...judgeClaims(facts),
+  ];
 }
 
 function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
@@ -13,7 +17,7 @@ function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
   const place = { table, cluster };
   if (!source.enabled) {
     const message = `${table} is disabled on ${cluster}. It is copied as it is, and its copy is disabled too. One process on each gateway reads its files to compare them.`;
-    return [preflightFinding('table.disabled', { message, ...place }), ...judgeLayout(found, cluster)];
+    return [preflightFinding('table.disabled', { message, ...place }), ...judgeReplicas(found, cluster)];
   }
   return [
     ...findingIf(source.readOnly, () =>
@@ -24,7 +28,7 @@ function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
       }),
     ),
     ...judgeDurability(found, cluster),
-    ...judgeLayout(found, cluster),
+    ...judgeReplicas(found, cluster),
   ];
 }
 
@@ -48,40 +52,36 @@ function judgeDurability({ table, source }: TableFacts, cluster: string): Prefli
   ];
 }
 
-/** The shell has `change_sft` for this, but HBase 2.6.1 refuses it for the way from FILE to DEFAULT. */
-function formatTrackerChange(table: string, tracker: string): string {
-  const key = 'hbase.store.file-tracker';
-  const migration = `'${key}.impl' => 'MIGRATION', '${key}.migration.src.impl' => '${tracker}', '${key}.migration.dst.impl' => 'DEFAULT'`;
-  return [migration, `'${key}.impl' => 'DEFAULT'`]
-    .map((values) => `alter '${table}', CONFIGURATION => {${values}}`)
-    .join('; ');
+function judgeTracker({ table, source }: TableFacts, { name: cluster, facts }: SideFacts): PreflightFinding[] {
+  const own = toTracker(source.attributes);
+  if (own !== 'DEFAULT' && own !== 'FILE') {
+    const message = `${table} uses the file tracker ${own}, which its copy keeps. ${cluster} may refuse to restore it.`;
+    return [preflightFinding('table.file-tracker', { level: 'warn', table, cluster, message })];
+  }
+  return findingIf(fitTracker(source, facts) !== undefined, () =>
+    preflightFinding('table.file-tracker', {
+      level: 'info',
+      table,
+      cluster,
+      message: `${table} uses the file tracker ${own}. Its copy gets the default of ${cluster}, ${own === 'FILE' ? 'DEFAULT' : 'FILE'}.`,
+      fix: 'Nothing to do.',
+    }),
+  );
 }
 
 export function countReplicas({ attributes }: TableAttributes): number {
   return Number(attributes['REGION_REPLICATION'] ?? 1);
 }
 
-/** Both are copied with the descriptor. */
-function judgeLayout({ table, source: { attributes } }: TableFacts, cluster: string): PreflightFinding[] {
-  const replicas = countReplicas({ attributes });
-  const tracker = attributes['hbase.store.file-tracker.impl'] ?? 'DEFAULT';
-  return [
-    ...findingIf(replicas > 1, () =>
-      preflightFinding('table.region-replicas', {
-        table,
-        cluster,
-        message: `${table} has ${replicas} replicas of each region. The primaries are compared. Reads with TIMELINE consistency can be behind on the target, as on the source.`,
-      }),
-    ),
-    ...findingIf(!/^DEFAULT$|\.DefaultStoreFileTracker$/i.test(tracker), () =>
-      preflightFinding('table.file-tracker', {
-        table,
-        cluster,
-        message: `${table} uses the file tracker ${tracker}: a restore needs the same tracker on the target.`,
-        fix: `Leave the table out, or change its tracker first: \`${formatTrackerChange(table, tracker)}\`.`,
-      }),
-    ),
-  ];
+function judgeReplicas({ table, source }: TableFacts, cluster: string): PreflightFinding[] {
+  const replicas = countReplicas(source);
+  return findingIf(replicas > 1, () =>
+    preflightFinding('table.region-replicas', {
+      table,
+      cluster,
+      message: `${table} has ${replicas} replicas of each region. The primaries are compared. Reads with TIMELINE consistency can be behind on the target, as on the source.`,
+    }),
+  );
 }
 
 /** H30: the claim itself is taken later, atomically; this only tells early. */

@@ -42,11 +42,21 @@ export async function watchTargetSchemas(watch: SchemaWatch, target: HBaseCluste
 async function describeAll(watch: SchemaWatch, side: Side, cluster: HBaseCluster): Promise<Descriptions> {
   const rows = await inParallel({ items: watch.tables, limit: 8 }, async (planned) => {
     const now = await cluster.readTable(planned.table);
-    return [planned.table, now && side === 'target' ? withoutOwnGroup(watch, planned, now) : now] as const;
+    return [
+      planned.table,
+      now && side === 'target' ? withoutOwnGroup(watch, planned, withLeftOut(planned, now)) : now,
+    ] as const;
   });
   const found = new Map(rows);
   watch.described[side] = found;
   return found;
+}
+
+/** The copy counts as having the coprocessors that the request has left out. */
+function withLeftOut({ leftOutCoprocessors = [] }: PlannedTable, onTarget: TableDescription): TableDescription {
+  if (leftOutCoprocessors.length === 0) return onTarget;
+  const whole = { ...onTarget, coprocessors: [...new Set([...onTarget.coprocessors, ...leftOutCoprocessors])] };
+  return { ...whole, schemaDigest: getSchemaDigest(whole) };
 }
 
 /** HBase 2.6 writes the region server group into the descriptor, also where the source keeps it elsewhere or has none. */

@@ -65,12 +65,6 @@ export const FIXES_OF_TABLES: readonly TriedFix[] = [
   { code: 'table.read-only', of: 'migration', onSource: "alter $T, READONLY => 'true'", at: 'source' },
   { code: 'table.skip-wal', of: 'migration', onSource: "alter $T, DURABILITY => 'SKIP_WAL'", at: 'source' },
   {
-    code: 'table.file-tracker',
-    of: 'migration',
-    onSource: "flush $T; plain_admin.modifyTableStoreFileTracker(table_name($T), 'FILE')",
-    at: 'source',
-  },
-  {
     code: 'table.coprocessor',
     of: 'migration',
     onSource: withUnchecked("'coprocessor' => '|org.example.Audit|1001|'"),

@@ -330,6 +330,7 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     await cluster.deleteNamespace(name);
     const names = ['org.apache.hadoop.hbase.coprocessor.MultiRowMutationEndpoint', 'com.acme.Audit'];
     expect(await cluster.findMissingClasses(names)).toEqual(['com.acme.Audit']);
+    expect(await cluster.findMissingCodecs(['GZ', 'LZO'])).toEqual(['LZO']);
   });
 
   test("ports: a server's own answers, a closed one and an unknown name say why", async () => {

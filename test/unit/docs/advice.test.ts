@@ -45,7 +45,7 @@ rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record 
 rootdir.too-old rootdir.wals rootdir.wals-apart run.active run.claimed run.ended run.leaks run.unknown sandbox.failed
 sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
-ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.mob
+ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
 table.quarantined table.region-replicas
 tables.many tables.phoenix-left-out target.empty-table temporal.codec temporal.no-worker temporal.unreachable
 time.forecast verify.mismatch verify.outdated wal.not-found wal.read-limit wave.too-large workflow.not-found

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test as inOrder } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { ModelMember } from '../../model/world.ts';
 import { listOurs, type ModelEnvironment, requestFor, startModelEnvironment } from '../model-environment.ts';
-import { approve, until } from '../workflow-environment.ts';
+import { approve, until, readFailure } from '../workflow-environment.ts';
 
 const test = inOrder.concurrent;
 let env: ModelEnvironment;
@@ -53,5 +53,23 @@ test('a disabled table that someone has enabled and written to: is not cut over 
     await approve(handle);
     expect(await handle.result()).toMatchObject({ phase: 'done' });
     expect([isEnabled(target, 'shop:old'), listRows(target, 'shop:old')]).toEqual([false, ['10', '20', '30', '90']]);
+  });
+});
+
+test.for([
+  ['local', 'hdfs://new:8020/jars/audit.jar|com.acme.Audit|1001|'],
+  ['none', undefined],
+] as const)('a coprocessor whose jar is on the source, with "coprocessors": "%s"', async ([coprocessors, onTarget]) => {
+  await env.withWorld(async ({ addTables, start, source, target }) => {
+    await addTables(['shop:a']);
+    const attributes = { coprocessor$1: 'hdfs://old:8020/jars/audit.jar|com.acme.Audit|1001|' };
+    await source.cluster.alterTable('shop:a', { attributes });
+    await target.cluster.files.create('/jars/audit.jar', 'jar');
+    const refusal = await readFailure(await start(requestFor(['shop:a'])));
+    expect(refusal.message).toContain('com.acme.Audit from hdfs://old:8020/jars/audit.jar');
+    const handle = await start({ ...requestFor(['shop:a']), coprocessors });
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    expect(target.state.tables.get('shop:a')?.attributes['coprocessor$1']).toBe(onTarget);
   });
 });

@@ -46,6 +46,10 @@ export interface PlannedTable extends CarriedLimits {
   replicas?: number;
   /** It has a MOB family whose values the target writes again after the restore (H70). */
   rewritesMob?: true;
+  /** Attributes that the copy has in place of those of the source: coprocessors and the file tracker. null removes one. */
+  targetAttributes?: Record<string, string | null>;
+  /** The classes of the coprocessors that the copy lacks. */
+  leftOutCoprocessors?: string[];
   /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H71). */
   disabled?: true;
   readOnlyBefore: boolean;

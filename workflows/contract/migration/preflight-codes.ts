@@ -90,12 +90,22 @@ export const PREFLIGHT_CODES = {
   'table.coprocessor': row(
     'warn; error before target 2.2',
     "The target's servers cannot open the table without these classes",
-    'Install them there, or remove the coprocessor first',
+    'Install them there, or remove the coprocessor first. `"coprocessors": "local"` loads jars from the same paths on the target, and `"none"` leaves all out',
   ),
   'table.split-policy': row(
     'warn',
     "The target's servers cannot open the table without the class that splits its regions",
     'Install it there, or take `SPLIT_POLICY` off the table',
+  ),
+  'table.class': untriedRow(
+    'warn',
+    'The table names a class for its stores, flushes or compactions that the gateway of the target does not have',
+    'Install it on every server of the target, or remove the setting on the source. If only the gateway lacks it, accept it',
+  ),
+  'family.codec': untriedRow(
+    'warn',
+    'The gateway of the target cannot load a codec of the table, and no open table there uses it',
+    'Install it on every server of the target. Or change `COMPRESSION` on the source, and run a major compaction. If only the gateway lacks it, accept it',
   ),
   'table.would-split': row(
     'warn',
@@ -108,9 +118,9 @@ export const PREFLIGHT_CODES = {
     'Nothing to do',
   ),
   'table.file-tracker': row(
-    'warn',
-    'The table does not use the file tracker `DEFAULT`. A restore would need the same tracker on the target',
-    'Leave it out, or change its tracker first, by the commands of the finding',
+    'info; warn for a tracker other than `DEFAULT` and `FILE`',
+    'The copy gets the file tracker `FILE` if that is the default of the target, and `DEFAULT` on a target before 2.5. Otherwise it keeps its tracker',
+    'If it is a warning: wait until the change of its tracker has ended, or accept it if the target has that class',
   ),
   'target.has-data': row(
     'error',

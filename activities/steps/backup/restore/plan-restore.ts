@@ -20,17 +20,12 @@ import { type ResolvedRequest, toRequestFailure } from '../../../backup/roots/ch
 import { judgeRestore, type RestoreFacts } from '../../../backup/preflight/judge-restore.ts';
 import { type NamedTable, nameRestored } from '../../../restoring/name-restored.ts';
 import { canRestoreInPlace } from '../../../restoring/replaced-table.ts';
-import {
-  type RecordedSchema,
-  toSchemaChange,
-  withJarsOn,
-  withoutCoprocessors,
-  withoutTtl,
-} from '../../../backup/preflight/schema-change.ts';
+import { type RecordedSchema, toSchemaChange, withoutTtl } from '../../../backup/preflight/schema-change.ts';
 import type { SchemaAtInstant } from '../../../backup/wals/schema-at-instant.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
 import { planMobRewrite } from '../../../restoring/mob-files.ts';
+import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
 
 type WantedTable = Omit<RestoreFacts['tables'][number], 'found'>;
 
@@ -53,11 +48,11 @@ async function plan(
   const { tables: named, problems } = nameRestored(record, request);
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const facts = await addPeers(cluster, own);
+  const isOwnBackup = record.cluster.clusterId === facts.clusterId;
   const tables = named.map((table) =>
-    withSchema(table, { request, facts, atInstant: schemas?.get(table.backedUp.table) }),
+    withSchema(table, { request, facts, isOwnBackup, atInstant: schemas?.get(table.backedUp.table) }),
   );
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
-  const isOwnBackup = record.cluster.clusterId === facts.clusterId;
   const expansion = await readExpansion({ root, cluster }, instant?.expandedBytes);
   const findings = judgeRestore({ ...known, expansion, nowMs: deps.nowMs() });
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
@@ -103,13 +98,20 @@ async function choose(
 /** From here on `backedUp` has the schema that the table gets, so that every check judges that one. */
 function withSchema(
   { as, backedUp }: NamedTable<BackedUpTable>,
-  { request, facts, atInstant }: Pick<RestoreFacts, 'request' | 'facts'> & { atInstant: SchemaAtInstant | undefined },
+  {
+    request,
+    facts,
+    atInstant,
+    isOwnBackup,
+  }: Pick<RestoreFacts, 'request' | 'facts'> & { isOwnBackup: boolean; atInstant: SchemaAtInstant | undefined },
 ): WantedTable {
   let schema: RecordedSchema = atInstant?.schema ?? backedUp;
   if (request.withoutTtl) schema = withoutTtl(schema);
-  if (request.coprocessors === 'none') schema = withoutCoprocessors(schema);
-  if (request.coprocessors === 'local') schema = withJarsOn(schema, facts.defaultFs);
-  const schemaChange = toSchemaChange(backedUp, schema);
+  schema = withCoprocessors(schema, request.coprocessors, facts);
+  // On its own cluster a table has the tracker that its owner has chosen.
+  const tracker = isOwnBackup ? undefined : fitTracker(backedUp, facts);
+  const asked = toSchemaChange(backedUp, schema);
+  const schemaChange = tracker ? { ...asked, attributes: { ...asked?.attributes, ...tracker } } : asked;
   // The scopes are chosen by those that the snapshot has.
   const families = schema.families.map((family) => {
     const scope = backedUp.families.find(({ name }) => name === family.name)?.attributes['REPLICATION_SCOPE'] ?? '0';

@@ -39,6 +39,7 @@ export const restoreTable = defineStep({
     const target = { cluster, record, table };
     if (findUnrestored(await cluster.readTable(table.table), { table, snapshot }) !== undefined) {
       await ensureNamespace({ ...target, like: await deps.cluster(run.source) });
+      if (table.targetAttributes) await cluster.alterSnapshot(snapshot, { attributes: table.targetAttributes });
       await bringBack({ ...input, ...target });
       await keepTombstonesAndMark({ ...target, snapshot });
     }

@@ -140,6 +140,11 @@ export const requestSchema = z.strictObject({
     .describe(
       'Also bring quotas, membership in region server groups, and permissions of the tables and their namespaces.',
     ),
+  coprocessors: oneOf(['keep', 'local', 'none'])
+    .optional()
+    .describe(
+      'Keep the coprocessors as they are, load their jars from the same paths on the target, or leave them out (default: keep).',
+    ),
   alerts: alertsSchema.optional().describe('Alert targets that are notified when the run waits and when it ends.'),
 });
 

@@ -127,9 +127,30 @@ describe('runPreflight', () => {
     ],
     ['region replicas', (f) => (sourceTable(f).attributes['REGION_REPLICATION'] = '2'), 'info table.region-replicas'],
     [
-      'a file tracker',
-      (f) => (sourceTable(f).attributes['hbase.store.file-tracker.impl'] = 'FILE'),
+      'a file tracker that is being changed',
+      (f) => (sourceTable(f).attributes['hbase.store.file-tracker.impl'] = 'MIGRATION'),
       'warn table.file-tracker',
+    ],
+    [
+      'a target whose file tracker is FILE',
+      (f) => (f.target.facts.settings['hbase.store.file-tracker.impl'] = 'FILE'),
+      'info table.file-tracker',
+    ],
+    [
+      'a codec that the target lacks',
+      (f) => {
+        sourceFamily(f).attributes['COMPRESSION'] = 'lzo';
+        f.missingCodecs = ['LZO'];
+      },
+      'warn family.codec',
+    ],
+    [
+      'a store engine that the target lacks',
+      (f) => {
+        sourceFamily(f).attributes['hbase.hstore.engine.class'] = 'com.acme.Engine';
+        f.missingClasses = ['com.acme.Engine'];
+      },
+      'warn table.class',
     ],
     [
       'a split policy',

@@ -1,0 +1,56 @@
+/** What is changed in the descriptor of a snapshot, so that another cluster can hold its table. */
+import type { SchemaChange } from '../../workflows/contract/operation.ts';
+import type { ClusterFacts, TableDescription } from '../hbase/cluster.ts';
+import { COPROCESSOR_ATTRIBUTE } from '../hbase/schema-digest.ts';
+import { isBefore } from '../hbase/versions.ts';
+
+type Schema = Pick<TableDescription, 'attributes'>;
+
+export const FILE_TRACKER = 'hbase.store.file-tracker.impl';
+
+export function withoutCoprocessors<S extends Schema>(schema: S): S {
+  const others = Object.entries(schema.attributes).filter(([key]) => !COPROCESSOR_ATTRIBUTE.test(key));
+  return { ...schema, attributes: Object.fromEntries(others) };
+}
+
+/** Each coprocessor whose jar is on an HDFS loads it from the same path of `fileSystem`. */
+function withJarsOn<S extends Schema>(schema: S, fileSystem: string): S {
+  const moved = Object.entries(schema.attributes).map(([key, value]): [string, string] => [
+    key,
+    COPROCESSOR_ATTRIBUTE.test(key) ? value.replace(/^\s*hdfs:\/\/[^/|]+/, () => fileSystem.replace(/\/$/, '')) : value,
+  ]);
+  return { ...schema, attributes: Object.fromEntries(moved) };
+}
+
+/** The schema as the field `coprocessors` of a request wants it. */
+export function withCoprocessors<S extends Schema>(
+  schema: S,
+  choice: 'keep' | 'local' | 'none' | undefined,
+  { defaultFs }: Pick<ClusterFacts, 'defaultFs'>,
+): S {
+  if (choice === 'none') return withoutCoprocessors(schema);
+  return choice === 'local' ? withJarsOn(schema, defaultFs) : schema;
+}
+
+/** `DEFAULT`, `FILE`, `MIGRATION`, or the name of someone's own class. */
+export function toTracker(values: Record<string, string>): string {
+  const value = values[FILE_TRACKER] ?? 'DEFAULT';
+  if (/^DEFAULT$|\.DefaultStoreFileTracker$/i.test(value)) return 'DEFAULT';
+  return /^FILE$|\.FileBasedStoreFileTracker$/i.test(value) ? 'FILE' : value;
+}
+
+/**
+ * A clone keeps the tracker of its snapshot, and `DEFAULT` commits files by renames, which a bucket cannot do at once. So a
+ * table gets `FILE` where that is the cluster's default. Before 2.5 no one writes its lists, which a later upgrade would
+ * believe (HB174).
+ *
+ * @returns undefined if the tracker stays.
+ */
+export function fitTracker(
+  { attributes }: Schema,
+  { version, settings }: Pick<ClusterFacts, 'version' | 'settings'>,
+): SchemaChange['attributes'] {
+  const own = toTracker(attributes);
+  if (isBefore(version, '2.5.0')) return own === 'FILE' ? { [FILE_TRACKER]: null } : undefined;
+  return own === 'DEFAULT' && toTracker(settings) === 'FILE' ? { [FILE_TRACKER]: 'FILE' } : undefined;
+}
