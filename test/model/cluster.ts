@@ -23,6 +23,7 @@ import { hbaseFailed, liveServers, notFound, requireTable, toPeerInfo, type Clus
 import { readTableLocks } from './table-lock.ts';
 import * as tables from './tables.ts';
 import { copyFile, copyWal, listHeldWals, readWalRows } from './wal-archive.ts';
+import { createMobVerbs } from './mob.ts';
 
 const LEAST_REGION_BYTES = 2 * 1024 ** 2;
 
@@ -76,6 +77,7 @@ function createTableVerbs(state: ClusterState) {
         ...(server !== undefined && { files: storeFiles }),
         missing: missingFiles,
       })),
+    ...createMobVerbs(state),
     listNamespaces: async () => [...state.namespaces],
     createNamespace: async (name, properties = {}) => {
       if (state.namespaces.has(name)) throw hbaseFailed(state, `NamespaceExistException: ${name}`);
@@ -183,6 +185,7 @@ function createSurroundingVerbs(state: ClusterState) {
       namespaces: [...state.namespaceProperties].map(([name, properties]) => ({ name, properties })),
       unread: [],
     }),
+    findMissingCodecs: async (names) => names.filter((name) => name === 'LZO'),
     findMissingClasses: async (names) =>
       names.filter((name) => !name.startsWith('org.apache.hadoop.hbase.') || GONE.test(name)),
     findRefusedSchemas: async (tables) =>

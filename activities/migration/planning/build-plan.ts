@@ -14,6 +14,9 @@ import { findCarried } from '../preflight/judge-limits.ts';
 import { findMarkerTakers, listGrouped } from '../preflight/judge-marker.ts';
 import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts';
 import type { Finding } from '../../../workflows/contract/findings.ts';
+import { planMobRewrite } from '../../restoring/mob-files.ts';
+import { countReplicas } from '../preflight/judge-tables.ts';
+import { planTargetSchema } from './target-schema.ts';
 
 export interface PlanParts {
   runId: RunId;
@@ -46,7 +49,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
       stagingRoot && toStagingUri(toSharedUri(stagingRoot, { owner: facts.source, reader: facts.target }), runId),
     source,
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
-    tables: facts.tables.map((table) => ({ ...toPlannedTable(table, runId), ...findCarried(facts, table.table) })),
+    tables: facts.tables.map((table) => planTable(table, { facts, runId })),
     findings: parts.findings,
     inventoryDigest: parts.inventoryDigest,
   };
@@ -77,6 +80,16 @@ function toPlannedCluster({ name, facts }: SideFacts, { clusters }: Inventory): 
   };
 }
 
+export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, 'facts' | 'runId'>): PlannedTable {
+  const target = facts.target.facts;
+  return {
+    ...toPlannedTable(table, runId),
+    ...planMobRewrite(table.source.families, target.version),
+    ...planTargetSchema(table.source, { request: facts.request, target }),
+    ...findCarried(facts, table.table),
+  };
+}
+
 function toPlannedTable({ table, source, target, leftOut }: TableFacts, runId: RunId): PlannedTable {
   return {
     table,
@@ -88,6 +101,8 @@ function toPlannedTable({ table, source, target, leftOut }: TableFacts, runId: R
     })),
     ...(leftOut.length === 0 ? {} : { leftOut: leftOut.map(({ name }) => name) }),
     regions: source.regions,
+    ...(countReplicas(source) > 1 && { replicas: countReplicas(source) }),
+    ...(!source.enabled && { disabled: true }),
     readOnlyBefore: source.readOnly,
     sizeBytes: source.sizeBytes,
     snapshot: mintSnapshotName(runId, { table }),

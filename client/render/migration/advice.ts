@@ -28,13 +28,11 @@ type Way = keyof typeof WAYS;
 
 /** What a migration refuses for good; everything else can be fixed. */
 const INSTEAD: Partial<Record<string, Way>> & Partial<Record<PreflightFinding['code'], Way>> = {
-  'table.disabled': 'backup',
   'table.read-only': 'backup',
   'table.skip-wal': 'backup',
   'table.name-digits': 'export',
   'table.name-too-long': 'export',
   'family.mob': 'copy',
-  'family.new-version-behavior': 'copy',
   'replication.off': 'copy',
   'snapshot.disabled': 'export',
   'wal.not-found': 'copy',

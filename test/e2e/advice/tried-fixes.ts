@@ -62,16 +62,8 @@ const SHIPPED = "create $T, { NAME => 'd', REPLICATION_SCOPE => 1 }";
 
 /** Only HBase 2.6 has file trackers, so it is the source of these. */
 export const FIXES_OF_TABLES: readonly TriedFix[] = [
-  { code: 'table.disabled', of: 'migration', onSource: 'disable $T', at: 'source', means: 'enable $T' },
   { code: 'table.read-only', of: 'migration', onSource: "alter $T, READONLY => 'true'", at: 'source' },
   { code: 'table.skip-wal', of: 'migration', onSource: "alter $T, DURABILITY => 'SKIP_WAL'", at: 'source' },
-  { code: 'table.region-replicas', of: 'migration', onSource: 'alter $T, REGION_REPLICATION => 2', at: 'source' },
-  {
-    code: 'table.file-tracker',
-    of: 'migration',
-    onSource: "flush $T; plain_admin.modifyTableStoreFileTracker(table_name($T), 'FILE')",
-    at: 'source',
-  },
   {
     code: 'table.coprocessor',
     of: 'migration',
@@ -357,6 +349,7 @@ export const TRIED_ELSEWHERE: Record<string, string> = {
   'cluster.dead-servers': 'advice/follow-cluster-fixes',
   'family.encrypted': 'migrate/encrypted-tables',
   'family.mob': 'advice/follow-fixes',
+  'family.mob-splits': 'migrate/mob-tables',
   'hbase.denied': 'rights/least-rights',
   'restore.needs-snapshot': 'advice/follow-fixes',
   'root.unprotected': 'backup/protected-root',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { defineProfileTests } from './profile-tests.ts';
 
-const profile = defineProfileTests({ like: 'bucket' }, { accepted: ['table.file-tracker'] });
+const profile = defineProfileTests({ like: 'bucket' });
 
 test('like bucket: the disk that is watched is the small one of the WALs', async () => {
   await using opened = openClusters(profile.sandbox.clustersFile);

@@ -42,6 +42,16 @@ export interface PlannedTable extends CarriedLimits {
   /** Families that stay on the source alone; absent if none. The copy has them until it is restored. */
   leftOut?: FamilyName[];
   regions: number;
+  /** REGION_REPLICATION, if it is above 1. Each replica reopens too. */
+  replicas?: number;
+  /** It has a MOB family whose values the target writes again after the restore (H70). */
+  rewritesMob?: true;
+  /** Attributes that the copy has in place of those of the source: coprocessors and the file tracker. null removes one. */
+  targetAttributes?: Record<string, string | null>;
+  /** The classes of the coprocessors that the copy lacks. */
+  leftOutCoprocessors?: string[];
+  /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H71). */
+  disabled?: true;
   readOnlyBefore: boolean;
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;
@@ -50,6 +60,10 @@ export interface PlannedTable extends CarriedLimits {
   targetBefore: 'absent' | 'empty';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
+}
+
+export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {
+  return disabled !== true;
 }
 
 /** What will be done, minted once: every name a run uses. Stored in the run record before the first other write. */

@@ -73,9 +73,9 @@ export const PREFLIGHT_CODES = {
     'Raise hbase.master.snapshot.ttl above the time of the longest copy',
   ),
   'table.disabled': row(
-    'error',
-    'The table is disabled, so it needs no online migration',
-    'Enable it, or leave it out: a disabled table needs no online migration',
+    'info',
+    'The table is disabled. It is copied and compared by its files, and stays disabled on both clusters',
+    'Leave it disabled until the run has ended',
   ),
   'table.read-only': row(
     'error',
@@ -110,12 +110,22 @@ export const PREFLIGHT_CODES = {
   'table.coprocessor': row(
     'warn; error before target 2.2',
     "The target's servers cannot open the table without these classes",
-    'Install them there, or remove the coprocessor first',
+    'Install them there, or remove the coprocessor first. `"coprocessors": "local"` loads jars from the same paths on the target, and `"none"` leaves all out',
   ),
   'table.split-policy': row(
     'warn',
     "The target's servers cannot open the table without the class that splits its regions",
     'Install it there, or take `SPLIT_POLICY` off the table',
+  ),
+  'table.class': untriedRow(
+    'warn',
+    'The table names a class for its stores, flushes or compactions that the gateway of the target does not have',
+    'Install it on every server of the target, or remove the setting on the source. If only the gateway lacks it, accept it',
+  ),
+  'family.codec': untriedRow(
+    'warn',
+    'The gateway of the target cannot load a codec of the table, and no open table there uses it',
+    'Install it on every server of the target. Or change `COMPRESSION` on the source, and run a major compaction. If only the gateway lacks it, accept it',
   ),
   'table.would-split': row(
     'warn',
@@ -123,14 +133,14 @@ export const PREFLIGHT_CODES = {
     'Set `MAX_FILESIZE` on the table, or raise `hbase.hregion.max.filesize` of the target',
   ),
   'table.region-replicas': row(
-    'warn',
-    '`REGION_REPLICATION` above 1: replicas are neither checked nor compared, and this was never tested',
-    'Set it to 1 until the migration is done',
+    'info',
+    'The table has replicas of its regions, and gets them on the target too. Only the primaries are compared, since replicas have no files of their own',
+    'Nothing to do',
   ),
   'table.file-tracker': row(
-    'warn',
-    'The table does not use the file tracker `DEFAULT`. A restore would need the same tracker on the target',
-    'Leave it out, or change its tracker first, by the commands of the finding',
+    'info; warn for a tracker other than `DEFAULT` and `FILE`',
+    'The copy gets the file tracker `FILE` if that is the default of the target, and `DEFAULT` on a target before 2.5. Otherwise it keeps its tracker',
+    'If it is a warning: wait until the change of its tracker has ended, or accept it if the target has that class',
   ),
   'target.has-data': row(
     'error',
@@ -164,14 +174,19 @@ export const PREFLIGHT_CODES = {
     'Change DATA_BLOCK_ENCODING and run a major compaction on the source first',
   ),
   'family.mob': row(
-    'error',
-    'The export of MOB files was never tested',
-    'Leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values',
+    'info; error if the target has HBase 1.x, or has 2.4 or older while the source has 2.5 or later',
+    'The family has MOB files. A target with HBase 2.5 or later writes them again after the copy, and needs their space twice until the run has ended',
+    'If it is an error: leave the table out, and move it with `temporal-hbase copy`. Do not turn MOB off: clients would read pointers in place of the values',
+  ),
+  'family.mob-splits': row(
+    'warn',
+    'Unlike the source, the target deletes the MOB files of a region that has split or merged, although its daughters still read them',
+    'Accept it. On the target, run `major_compact` at once after each split or merge of the table',
   ),
   'family.new-version-behavior': row(
-    'error',
-    'What is visible depends on sequence ids, which replication does not keep',
-    'Leave the table out. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells',
+    'warn',
+    'What is visible depends on the order of writes, which replication does not keep. The compare finds the rows that differ for this reason',
+    'Accept it, and keep `verify.level: cells`. If rows differ, use `retry --repair`. Do not turn NEW_VERSION_BEHAVIOR off: clients would see other cells',
   ),
   'family.encrypted': row(
     'warn',

@@ -46,18 +46,17 @@ describe('runPreflight', () => {
     ['a dead server', (f) => (f.source.facts.deadServers = ['r3']), 'warn cluster.dead-servers'],
     ['a region in transition', (f) => (f.target.facts.regionsInTransition = 1), 'warn cluster.regions-in-transition'],
     ['snapshots off', (f) => (f.source.facts.settings['hbase.snapshot.enabled'] = 'false'), 'error snapshot.disabled'],
-    ['a disabled table', (f) => (sourceTable(f).enabled = false), 'error table.disabled'],
+    ['a disabled table', (f) => (sourceTable(f).enabled = false), 'info table.disabled'],
     ['a READONLY table', (f) => (sourceTable(f).readOnly = true), 'error table.read-only'],
     ['unlogged writes', (f) => (sourceTable(f).durability = 'SKIP_WAL'), 'error table.skip-wal'],
     ['asynchronous WAL', (f) => (sourceTable(f).durability = 'ASYNC_WAL'), 'info table.async-wal'],
     ['PREFIX_TREE', (f) => (sourceFamily(f).dataBlockEncoding = 'PREFIX_TREE'), 'error family.prefix-tree'],
-    ['a MOB family', (f) => (sourceFamily(f).mob = true), 'error family.mob'],
     ['an encrypted family', (f) => (sourceFamily(f).encryption = 'AES'), 'warn family.encrypted'],
     ['kept deletes', (f) => (sourceFamily(f).keepDeletedCells = 'TRUE'), 'info family.keep-deleted-cells'],
     [
       'NEW_VERSION_BEHAVIOR',
       (f) => (sourceFamily(f).attributes['NEW_VERSION_BEHAVIOR'] = 'true'),
-      'error family.new-version-behavior',
+      'warn family.new-version-behavior',
     ],
     ['a coprocessor that the target lacks', (f) => addMissing(f, 'com.acme.Audit'), 'warn table.coprocessor'],
     [
@@ -126,11 +125,32 @@ describe('runPreflight', () => {
       (f) => (f.tables[0]!.target = { ...tableDescription('shop:orders'), families: [family('x')], hasRows: false }),
       'error target.schema-differs',
     ],
-    ['region replicas', (f) => (sourceTable(f).attributes['REGION_REPLICATION'] = '2'), 'warn table.region-replicas'],
+    ['region replicas', (f) => (sourceTable(f).attributes['REGION_REPLICATION'] = '2'), 'info table.region-replicas'],
     [
-      'a file tracker',
-      (f) => (sourceTable(f).attributes['hbase.store.file-tracker.impl'] = 'FILE'),
+      'a file tracker that is being changed',
+      (f) => (sourceTable(f).attributes['hbase.store.file-tracker.impl'] = 'MIGRATION'),
       'warn table.file-tracker',
+    ],
+    [
+      'a target whose file tracker is FILE',
+      (f) => (f.target.facts.settings['hbase.store.file-tracker.impl'] = 'FILE'),
+      'info table.file-tracker',
+    ],
+    [
+      'a codec that the target lacks',
+      (f) => {
+        sourceFamily(f).attributes['COMPRESSION'] = 'lzo';
+        f.missingCodecs = ['LZO'];
+      },
+      'warn family.codec',
+    ],
+    [
+      'a store engine that the target lacks',
+      (f) => {
+        sourceFamily(f).attributes['hbase.hstore.engine.class'] = 'com.acme.Engine';
+        f.missingClasses = ['com.acme.Engine'];
+      },
+      'warn table.class',
     ],
     [
       'a split policy',
