@@ -61,7 +61,7 @@ const BESIDE_PHOENIX = [
 const PRESENT = ['io.netty:*', 'org.slf4j:*', 'commons-logging:*', 'commons-codec:*', 'org.apache.httpcomponents:*'];
 
 /** These come without their dependencies: a line has all that are not named beside them. */
-const IS_ALONE = /^(org\.apache\.hadoop|com\.microsoft\.azure):/;
+const IS_ALONE = /^(org\.apache\.hadoop|com\.microsoft\.azure):|:tests$/;
 
 /** Artifacts for the class path of a line, without what it has already. */
 export function formatClientPom(coordinates: readonly string[]): string {
@@ -119,13 +119,14 @@ function formatHadoop(line: HBaseLine, name: string, exclusions: readonly string
 }
 
 function formatDependency(coordinates: string, exclusions: readonly string[] = []): string {
-  const [group, artifact, version] = coordinates.split(':');
+  const [group, artifact, version, classifier] = coordinates.split(':');
   const excluded = exclusions.map((exclusion) => {
     const [excludedGroup, excludedArtifact] = exclusion.split(':');
     return `<exclusion><groupId>${excludedGroup}</groupId><artifactId>${excludedArtifact}</artifactId></exclusion>`;
   });
   return (
     `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version>` +
+    (classifier === undefined ? '' : `<classifier>${classifier}</classifier>`) +
     (excluded.length === 0 ? '' : `<exclusions>${excluded.join('')}</exclusions>`) +
     '</dependency>'
   );
