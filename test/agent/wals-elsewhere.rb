@@ -32,6 +32,8 @@ end
 queues = TemporalHBase::TableQueues.new(ReplicationQueueStorage.new(stored), wals) { given['live'] }.read('peer')
 
 written = org.apache.hadoop.fs.Path.new(root, 'WALs/written/written.1')
+place.conf.setBoolean('hbase.unsafe.stream.capability.enforce', false)
+wals.files.mkdirs(written.getParent)
 writer = org.apache.hadoop.hbase.wal.FSHLogProvider.createWriter(place.conf, wals.files, written, false)
 is_closed = lambda { |has_live_writer| TemporalHBase::ClosedWal.closed?(wals.files, written, has_live_writer) }
 closed = { 'whileOpen' => is_closed.call(true), 'ofDeadServer' => is_closed.call(false) }

@@ -44,6 +44,8 @@ export function takeEvent(run: Run, event: WatchEvent, standing: readonly WatchE
     case 'watch-blind':
       restate(run, standing);
       return;
+    // This flow asks for no check of the links.
+    case 'link':
     case 'looked':
       return;
   }
