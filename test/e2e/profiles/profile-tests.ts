@@ -14,13 +14,15 @@ interface ProfileTests {
   accepted?: string[];
   /** The peers of HBase 1.2 cannot name a table in a namespace. */
   hasNamespaces?: boolean;
+  /** A backup root that both clusters reach. */
+  root?: string;
   /** Runs beside the migration, from its start. */
   meanwhile?: (profile: Profile, workflowId: string) => Promise<void>;
 }
 
 /** Starts the sandbox of a profile for the file, and defines what every profile has to pass. */
 export function defineProfileTests(options: SandboxOptions, tests: ProfileTests = {}): Profile {
-  const { accepted = [], hasNamespaces = true, meanwhile } = tests;
+  const { accepted = [], hasNamespaces = true, root = 'backups', meanwhile } = tests;
   const profile = {} as Profile;
 
   beforeAll(async () => {
@@ -58,7 +60,7 @@ export function defineProfileTests(options: SandboxOptions, tests: ProfileTests 
   });
 
   test(`like ${options.like}: a backup and archived WALs bring a table back as it was at an instant`, async () => {
-    await expectInstantRestored(profile.bench, 'backups');
+    await expectInstantRestored(profile.bench, root);
     expect(await profile.bench.findNewLeaks()).toEqual([]);
   });
 

@@ -16,4 +16,5 @@ async function failOverDuringCopy({ sandbox, bench }: Profile, workflowId: strin
   await Promise.all([old.failOverNameNode(), target.failOverNameNode()]);
 }
 
-defineProfileTests({ like: 'secure-ha' }, { meanwhile: failOverDuringCopy });
+// Both clusters call their own HDFS `ns1`, so a root on one of them would be another one for each.
+defineProfileTests({ like: 'secure-ha' }, { root: 'files', meanwhile: failOverDuringCopy });
