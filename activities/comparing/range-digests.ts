@@ -54,6 +54,7 @@ export function toRangeWork(read: RangesToRead): MapperWork {
       ...(untilMs === undefined ? {} : { until: String(untilMs) }),
       ...(from.length === 0 ? {} : { from: from.join(',') }),
       ...(expiring.length === 0 ? {} : { expiring: expiring.join(',') }),
+      ...(read.withTags && { tags: 'true' }),
       ...(versions === undefined ? {} : { versions: String(versions) }),
     },
     tasks: ranges.map(({ name, startRow, stopRow }) => ({

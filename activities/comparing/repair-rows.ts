@@ -68,7 +68,7 @@ async function repairRow(options: RepairOptions, { row }: DifferentRow): Promise
 }
 
 /**
- * Puts with the times of the source, and deletes of single versions. A cell whose value alone differs is put over: its
+ * Puts with the times of the source, and deletes of single versions. A cell of which only the value or the tags differ is put over: its
  * delete marker would hide the put too, whatever order they come in.
  */
 export function planRepair({ onSource, onTarget }: { onSource: StoredCell[]; onTarget: StoredCell[] }): {
@@ -76,13 +76,17 @@ export function planRepair({ onSource, onTarget }: { onSource: StoredCell[]; onT
   deletes: StoredCell[];
 } {
   const wanted = new Set(onSource.map(toPlace));
-  const values = new Map(onTarget.map((cell) => [toPlace(cell), cell.value]));
+  const values = new Map(onTarget.map((cell) => [toPlace(cell), toContent(cell)]));
   return {
-    puts: onSource.filter((cell) => values.get(toPlace(cell)) !== cell.value),
+    puts: onSource.filter((cell) => values.get(toPlace(cell)) !== toContent(cell)),
     deletes: onTarget.filter((cell) => !wanted.has(toPlace(cell))),
   };
 }
 
 function toPlace({ family, qualifier, time }: StoredCell): string {
   return JSON.stringify([family, qualifier, time]);
+}
+
+function toContent({ value, tags = '' }: StoredCell): string {
+  return `${value} ${tags}`;
 }

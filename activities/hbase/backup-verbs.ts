@@ -45,7 +45,9 @@ export interface BackupVerbs {
    * @throws Failure `backup.damaged` when a file is missing or does not hold what its checksums say.
    */
   digestSnapshot(
-    page: Omit<DigestRange, 'table' | Exclude<keyof CellBounds, 'ignoreBeforeMs'>> & { scratchUri: string },
+    page: Omit<DigestRange, 'table' | Exclude<keyof CellBounds, 'ignoreBeforeMs' | 'withTags'>> & {
+      scratchUri: string;
+    },
   ): Promise<RangeDigest>;
   /** Removes the scratch folder, if it carries the mark of a reading. True when something was removed. */
   closeSnapshotReading(scratchUri: string): Promise<boolean>;

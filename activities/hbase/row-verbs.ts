@@ -24,8 +24,8 @@ export interface RowVerbs {
 export const cell = z.object({ family: text, qualifier: text, timestampMs: count, value: text });
 export type CellData = z.output<typeof cell>;
 
-/** Exact, to be written elsewhere: the qualifier and the value are hex, `time` is the timestamp as text. */
-export const storedCell = z.object({ family: text, qualifier: text, time: text, value: text });
+/** Exact, to be written elsewhere: the qualifier, the value and the tags are hex, `time` is the timestamp as text. */
+export const storedCell = z.object({ family: text, qualifier: text, time: text, value: text, tags: text.optional() });
 export type StoredCell = z.output<typeof storedCell>;
 
 /** Used in `ignoreBeforeMs`. Clients that reverse their timestamps have later ones, so the agent knows this number. */
@@ -41,6 +41,8 @@ export interface CellBounds {
   beforeMs?: number;
   /** Reads only this many of the newest ones of each column. */
   versions?: number;
+  /** The ACL, the visibility and the TTL of a cell count too. The digests in the records of backups are without them. */
+  withTags?: true;
 }
 
 export interface DigestRange extends CellBounds {

@@ -88,6 +88,8 @@ export const surroundings = z.object({
   hasGrants: z.boolean(),
   /** The table of visibility labels exists. */
   hasLabels: z.boolean(),
+  /** The number of each visibility label; absent if there is no such table, or if it cannot be read. */
+  labels: z.record(text, count).optional(),
   /** The table of region server groups exists. */
   hasGroups: z.boolean(),
   /** Properties of the namespaces of the tables, of those that have any. */

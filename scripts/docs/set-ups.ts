@@ -46,6 +46,11 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: 'The same HDFS nameservice on both clusters', files: own('migrate/one-nameservice') },
     { title: 'Region server groups and quotas', files: own('migrate/region-server-groups') },
     { title: 'MOB tables, with MOB compactions and cleaners', files: own('migrate/mob-tables') },
+    {
+      title:
+        'Disabled tables, region replicas, NEW_VERSION_BEHAVIOR, cell tags and visibility labels; coprocessor jars; a target with the file tracker FILE',
+      files: own('migrate/everyday-tables'),
+    },
     { title: 'Phoenix 5.2.1 on 2.6.1; a standing replication of 5.1.3 on 2.4.17', files: own('migrate/phoenix') },
     {
       title: 'Tables with unusual settings, names, keys and timestamps',

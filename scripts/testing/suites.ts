@@ -52,7 +52,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   phoenix: e2e('migrate/phoenix'),
   'lost-servers': e2e('faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway}'),
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
-  mob: e2e('migrate/mob-tables'),
+  tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),
   installs: e2e('package/{demo-from-*,pages}'),
   sandbox: e2e('sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}', 'ui/{backup-page,find-runs}'),

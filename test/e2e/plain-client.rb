@@ -34,6 +34,32 @@ def cells(name)
   end.join(' ')
 end
 
+# The row and the tags of each cell that has any. Only this codec brings them to a client.
+def tags(name)
+  conf = org.apache.hadoop.hbase.HBaseConfiguration.create
+  conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
+  connection = org.apache.hadoop.hbase.client.ConnectionFactory.createConnection(conf)
+  found = connection.getTable(table_name(name)).getScanner(org.apache.hadoop.hbase.client.Scan.new.readAllVersions).flat_map { |row| row.rawCells.to_a }
+  bytes = org.apache.hadoop.hbase.util.Bytes
+  found.reject { |cell| cell.getTagsLength.zero? }.map do |cell|
+    "#{bytes.toString(org.apache.hadoop.hbase.CellUtil.cloneRow(cell))}=#{bytes.toHex(cell.getTagsArray, cell.getTagsOffset, cell.getTagsLength)}"
+  end.join(' ')
+ensure
+  connection&.close
+end
+
+# Answers the URI of an empty jar at that path of the cluster's file system.
+def put_jar(path)
+  jar = org.apache.hadoop.fs.Path.new(path)
+  files = jar.getFileSystem(plain_connection.getConfiguration)
+  java.util.jar.JarOutputStream.new(files.create(jar), java.util.jar.Manifest.new).close
+  files.makeQualified(jar).to_s
+end
+
+def setting(name, key)
+  plain_admin.getDescriptor(table_name(name)).getValue(key)
+end
+
 def regions(name)
   plain_admin.getRegions(table_name(name)).sort_by { |region| String.from_java_bytes(region.getStartKey) }
 end

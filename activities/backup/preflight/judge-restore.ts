@@ -19,6 +19,7 @@ import { FOREVER_SECONDS, hasNewVersionBehavior } from '../../hbase/table-verbs.
 import type { SchemaAtInstant } from '../wals/schema-at-instant.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import { findMobObstacle, hasMob, keepsMobFilesByRegion } from '../../restoring/mob-files.ts';
+import { findLabelDifference } from '../../restoring/visibility-labels.ts';
 
 /** The cluster that tables come to. */
 export interface ArrivalFacts {
@@ -44,8 +45,8 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   namespaces: string[];
   /** Phoenix tables that the catalogue of the backup does not know. */
   forgotten: TableName[];
-  /** Only for a point in time. */
-  surroundings?: Pick<Surroundings, 'unread'> | undefined;
+  /** Only for a point in time, or a backup with visibility labels. */
+  surroundings?: Pick<Surroundings, 'unread' | 'hasLabels' | 'labels'> | undefined;
   /** Only for compressed WALs: the root in which they are expanded. */
   expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & {
@@ -68,6 +69,7 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: cluster, facts }),
     ...judgeNamespaces(known),
     ...judgeLost(known),
+    ...judgeLabels(known),
     ...tables.flatMap((table) => [
       ...judgeTtl(table, known),
       ...judgeSchemaDoubt(table, known),
@@ -209,9 +211,20 @@ function judgeDrill({ cluster, record, lastDrill }: RestoreFacts): BackupFinding
   );
 }
 
+function judgeLabels({ cluster, record, surroundings }: RestoreFacts): BackupFinding[] {
+  const isUnread = surroundings?.hasLabels === true && surroundings.labels === undefined;
+  const difference = isUnread ? undefined : findLabelDifference(record.labels, surroundings?.labels);
+  return findingIf(difference !== undefined, () =>
+    backupFinding('cells.labels-differ', {
+      cluster,
+      message: `The visibility labels of ${record.id} have other numbers on ${cluster}, so the wrong people could read the restored cells: ${difference}.`,
+    }),
+  );
+}
+
 /** A restore to a point in time drops each table that it replaces. */
-function judgeLost({ cluster, tables, surroundings }: RestoreFacts): BackupFinding[] {
-  const replaced = tables.flatMap(({ as, found }) => (found ? [as] : []));
+function judgeLost({ cluster, tables, surroundings, request }: RestoreFacts): BackupFinding[] {
+  const replaced = tables.flatMap(({ as, found }) => (found && request.toMs !== undefined ? [as] : []));
   return judgeLostLimits(replaced, { cluster, unread: surroundings?.unread ?? [] });
 }
 

@@ -166,6 +166,8 @@ module TemporalHBase
 
     def initialize
       @conf = bounded(HB::HBaseConfiguration.create)
+      # Without it a cell that is read or written loses its tags (HB175).
+      @conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
       Login.start(@conf)
       @nameservices = Nameservices.new(@conf)
       @fan_out = Pool.growing(24)

@@ -1,7 +1,7 @@
 module TemporalHBase
   # Digests of what a reader can see: every visible cell and version. A cell enters sha-256 as its KeyValue bytes
   # without tags and sequence id (lengths, row, family, qualifier, timestamp, type, value), which are the same in every
-  # line, so equal content has equal digests across versions.
+  # line, so equal content has equal digests across versions. With `withTags` its tags follow.
   class Digests
     CACHING = 1000
     MAX_RANGE_ROWS = 20_000
@@ -32,10 +32,15 @@ module TemporalHBase
       query
     end
 
+    def self.tags_of(cell)
+      OwnClasses.load
+      Java::Temporalhbase::CellTags.of(HB::KeyValueUtil.ensureKeyValue(cell))
+    end
+
     def digest_range(request)
       limit = request.fetch('limit')
       RowParts.patiently do |cell_by_cell|
-        page = Page.new(limit, request['expiring'])
+        page = Page.new(limit, request['expiring'], request['withTags'])
         read_range(request, range_scan(request, request, limit), limit, page, cell_by_cell)
         page.answer
       end
@@ -43,7 +48,7 @@ module TemporalHBase
 
     def digest_rows(request)
       RowParts.patiently do |cell_by_cell|
-        each = EachRow.new(request['expiring'])
+        each = EachRow.new(request['expiring'], request['withTags'])
         if request['rows'].nil?
           read_range(request, range_scan(request, request.fetch('range'), MAX_RANGE_ROWS), MAX_RANGE_ROWS, each, cell_by_cell)
         elsif cell_by_cell
@@ -160,9 +165,9 @@ module TemporalHBase
 
     # One digest of all rows of a page, however they are read.
     class Page
-      def initialize(limit, expiring = nil)
+      def initialize(limit, expiring = nil, with_tags = false)
         @limit = limit
-        @sha = Sha.new(expiring)
+        @sha = Sha.new(expiring, with_tags)
         @rows = 0
       end
 
@@ -185,8 +190,8 @@ module TemporalHBase
     class EachRow
       attr_reader :found
 
-      def initialize(expiring)
-        @sha = Sha.new(expiring)
+      def initialize(expiring, with_tags)
+        @sha = Sha.new(expiring, with_tags)
         @found = []
       end
 
@@ -204,11 +209,12 @@ module TemporalHBase
       attr_reader :cells
 
       # `expiring` has, by family, the time before which only the newest `minVersions` versions of a column count.
-      def initialize(expiring)
+      def initialize(expiring, with_tags)
         @digest = java.security.MessageDigest.getInstance('SHA-256')
         @cells = 0
         @key_values = HB::KeyValueUtil
         @expiring = expiring
+        @with_tags = with_tags
       end
 
       def add(result)
@@ -216,6 +222,7 @@ module TemporalHBase
           next if @expiring && expiring?(cell)
           cell = @key_values.ensureKeyValue(cell) unless cell.is_a?(HB::KeyValue)
           @digest.update(cell.getBuffer, cell.getOffset, FIXED_BYTES + cell.getKeyLength + cell.getValueLength)
+          @digest.update(Digests.tags_of(cell)) if @with_tags && cell.getTagsLength > 0
           @cells += 1
         end
       end

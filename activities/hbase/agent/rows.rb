@@ -20,7 +20,8 @@ module TemporalHBase
         part.rawCells.each do |cell|
           @found << { 'family' => HBUtil::Bytes.toString(HB::CellUtil.cloneFamily(cell)),
                       'qualifier' => Hex.encode(HB::CellUtil.cloneQualifier(cell)),
-                      'time' => cell.getTimestamp.to_s, 'value' => Hex.encode(HB::CellUtil.cloneValue(cell)) }
+                      'time' => cell.getTimestamp.to_s, 'value' => Hex.encode(HB::CellUtil.cloneValue(cell)),
+                      'tags' => cell.getTagsLength > 0 ? Hex.encode(Digests.tags_of(cell)) : nil }
         end
       end
 
@@ -76,7 +77,7 @@ module TemporalHBase
     def write_versions(request)
       row = Hex.decode(request.fetch('row'))
       put = HBClient::Put.new(row)
-      request.fetch('puts').each { |cell| put.addColumn(*(place(cell) + [Hex.decode(cell['value'])])) }
+      request.fetch('puts').each { |cell| put.add(to_key_value(row, cell)) }
       delete = HBClient::Delete.new(row)
       request.fetch('deletes').each { |cell| delete.addColumn(*place(cell)) }
       mutations = HBClient::RowMutations.new(row)
@@ -105,6 +106,11 @@ module TemporalHBase
 
     def place(cell)
       [Descriptors.bytes(cell['family']), Hex.decode(cell['qualifier']), Integer(cell['time'])]
+    end
+
+    def to_key_value(row, cell)
+      family, qualifier, time = place(cell)
+      HB::KeyValue.new(row, family, qualifier, time, HB::KeyValue::Type::Put, Hex.decode(cell['value']), Hex.decode(cell['tags'] || ''))
     end
 
     def write_each_region(request, suffix, value)

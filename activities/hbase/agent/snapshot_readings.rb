@@ -30,7 +30,7 @@ module TemporalHBase
     end
 
     def digest_snapshot(request)
-      page = Digests::Page.new(request.fetch('limit'))
+      page = Digests::Page.new(request.fetch('limit'), nil, request['withTags'])
       reading(request).each_row(request, request.fetch('limit')) do |result|
         page.add(result)
         page.end_row(result)

@@ -7,6 +7,7 @@ module TemporalHBase
     CHECKER = 'org.apache.hadoop.hbase.util.TableDescriptorChecker'
     # Codecs, keys and classes of the servers, which a gateway need not have.
     OF_SERVERS = ['hbase.master.check.compression', 'hbase.master.check.encryption']
+    LABELS = 'hbase:labels'
     CLASS_ATTRIBUTE = /\Acoprocessor|SPLIT_POLICY/i
 
     def initialize(cluster, limits, permissions)
@@ -24,7 +25,8 @@ module TemporalHBase
         'quotas' => look.call('quotas', [], :quotas, tables), 'hasQuotas' => look.call('quotas', false, :exists?, 'hbase:quota'),
         'groups' => look.call('region server groups', [], :groups, tables), 'grants' => look.call('permissions', [], :grants, tables),
         'hasGrants' => look.call('permissions', false, :authorized?),
-        'hasLabels' => look.call('visibility labels', false, :exists?, 'hbase:labels'),
+        'hasLabels' => look.call('visibility labels', false, :exists?, LABELS),
+        'labels' => look.call('visibility labels', nil, :labels),
         'hasGroups' => look.call('region server groups', false, :exists?, 'hbase:rsgroup'),
         'namespaces' => look.call('namespaces', [], :namespace_properties, tables),
         'encryptionZone' => look.call('the encryption zone of the root', nil, :encryption_zone),
@@ -148,6 +150,24 @@ module TemporalHBase
 
     def exists?(system_table)
       @limits.exists?(system_table)
+    end
+
+    # The key of a row is the number by which cells name the label in its column 0 (HB176).
+    def labels
+      return nil unless exists?(LABELS)
+      scan = HBClient::Scan.new.addColumn(Descriptors.bytes('f'), Java::byte[1].new)
+      @cluster.table(HB::TableName.valueOf(LABELS)) do |table|
+        scanner = table.getScanner(scan)
+        begin
+          found = {}
+          while (row = scanner.next)
+            found[HBUtil::Bytes.toString(row.value)] = HBUtil::Bytes.toInt(row.getRow)
+          end
+          found
+        ensure
+          scanner.close
+        end
+      end
     end
 
     def encryption_zone

@@ -4,13 +4,14 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { findScratchPlace } from '../../comparing/scratch-place.ts';
 import { isSameRange } from '../../comparing/compare-ranges.ts';
-import { type Comparison, emptyTally, listRanges, startComparison } from '../../comparing/comparison.ts';
+import { type Comparison, emptyTally, listRanges } from '../../comparing/comparison.ts';
 import { type KeyRange, nextKey } from '../../comparing/key-ranges.ts';
 import { deleteSnapshotIfThere } from '../../hbase/delete-snapshot.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { mintSnapshotName } from '../../names/mint-names.ts';
 import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
 import { digestVerdict, toVerdict } from './verdict.ts';
+import { startProof } from './start-proof.ts';
 
 const PAGE_ROWS = 5_000;
 const RANGES_AT_ONCE = 4;
@@ -24,7 +25,7 @@ export async function compareDisabled(input: CompareTableInput, world: StepWorld
   const { table } = input.table;
   const sides = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
   for (const side of sides) await requireDisabled(side, table);
-  const comparison = await startComparison(input, world);
+  const comparison = await startProof(input, world);
   const snapshot = mintSnapshotName(run.runId, { table, round: 'read_' });
   const [source, target] = await Promise.all([
     openReading(sides[0], { table, snapshot }),

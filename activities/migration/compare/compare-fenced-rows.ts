@@ -4,13 +4,13 @@ import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { closeWals, readWalFolders } from '../../replication/close-wals.ts';
 import { compareTouched, type TouchedLook, type WalMemory } from './compare-touched.ts';
-import { startComparison } from '../../comparing/comparison.ts';
 import { HELD_UP_MS } from '../../facts/read-clocks.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { judgeTable } from './judge-table.ts';
 import { findReplaced } from './replaced-tables.ts';
 import { openSides, type WindowSide } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
+import { startProof } from './start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -32,7 +32,7 @@ export async function compareFencedRows(input: FencedWindow, world: StepWorld): 
     }),
   );
   const tables = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs }) => ({
-    comparison: await startComparison({ run, table, level }, world),
+    comparison: await startProof({ run, table, level }, world),
     sinceMs: sinceMs - HELD_UP_MS,
     isDisabled: table.disabled,
   }));

@@ -6,7 +6,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
 import { compareTouched, type TouchedLook } from './compare-touched.ts';
 import { compareChangedRegions, listAfterWindow, type WindowFiles } from './changed-files.ts';
-import { startComparison, sumTallies } from '../../comparing/comparison.ts';
+import { sumTallies } from '../../comparing/comparison.ts';
 import { withPresentTtl } from '../../comparing/present-ttl.ts';
 import { HELD_UP_MS } from '../../facts/read-clocks.ts';
 import { inParallel } from '../../in-parallel.ts';
@@ -17,6 +17,7 @@ import { toRates } from '../proof-window/predict-window.ts';
 import { openSides } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
 import { isLive } from '../../../workflows/contract/migration/plan.ts';
+import { startProof } from './start-proof.ts';
 
 const TABLES_AT_ONCE = 4;
 
@@ -37,7 +38,7 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
     { items: input.tables, limit: TABLES_AT_ONCE },
     async ({ table: planned, sinceMs }) => {
       const table = request.standing ? await withPresentTtl(planned, { run, world }) : planned;
-      const comparison = await startComparison({ run, table, level: input.level }, world);
+      const comparison = await startProof({ run, table, level: input.level }, world);
       const provenUntilMs = Math.min(comparison.provenUntilMs, window.heldFromMs);
       return {
         comparison: { ...comparison, provenUntilMs },

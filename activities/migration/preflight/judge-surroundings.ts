@@ -4,12 +4,14 @@ import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/fact
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { judgeMetrics } from '../../facts/judge-side.ts';
 import { isBefore } from '../../hbase/versions.ts';
+import { findLabelDifference } from '../../restoring/visibility-labels.ts';
 
 /** What stands around the tables, and is not carried with them. */
 export function judgeSurroundings(facts: PreflightFacts): PreflightFinding[] {
   return [
     ...judgeGrants(facts),
     ...judgeLabels(facts),
+    ...judgeCodecs(facts),
     ...judgeSecurity(facts),
     ...judgeRenewer(facts),
     ...judgeEncryption(facts),
@@ -20,18 +22,31 @@ export function judgeSurroundings(facts: PreflightFacts): PreflightFinding[] {
   ];
 }
 
-function judgeLabels({ source, surroundings }: PreflightFacts): PreflightFinding[] {
-  const codec = source.facts.settings['hbase.replication.rpc.codec'] ?? '';
-  const stripped =
-    codec === '' || codec.endsWith('WithTags')
-      ? ''
-      : ' Replication strips them: hbase.replication.rpc.codec carries no tags.';
-  return findingIf(surroundings.source.hasLabels, () =>
-    preflightFinding('cells.visibility-labels', {
-      cluster: source.name,
-      message: `${source.name} has visibility labels, which are tags of cells, and the compare does not see tags.${stripped}`,
-    }),
-  );
+function judgeLabels({ source, target, surroundings }: PreflightFacts): PreflightFinding[] {
+  const { source: here, target: there } = surroundings;
+  if (!here.hasLabels) return [];
+  const isUnread = [here, there].some(({ hasLabels, labels }) => hasLabels && labels === undefined);
+  const difference = isUnread ? undefined : findLabelDifference(here.labels, there.labels);
+  if (difference !== undefined) {
+    const message = `The visibility labels of ${source.name} have other numbers on ${target.name}, so the wrong people could read the copied cells: ${difference}.`;
+    return [preflightFinding('cells.labels-differ', { cluster: target.name, message })];
+  }
+  const numbers = isUnread ? 'Their numbers cannot be read, and must be' : 'Their numbers are';
+  const message = `${source.name} has visibility labels. ${numbers} the same on ${target.name}. The compare sees only the cells that the users of the gateways may read.`;
+  return [preflightFinding('cells.visibility-labels', { cluster: source.name, message })];
+}
+
+/** The source sends edits with its codec, and the target writes them with its own. */
+function judgeCodecs({ source, target }: PreflightFacts): PreflightFinding[] {
+  return [source, target].flatMap(({ name, facts: { settings } }) => {
+    const codec = settings['hbase.replication.rpc.codec'] ?? '';
+    return findingIf(codec !== '' && !codec.endsWith('WithTags'), () =>
+      preflightFinding('cells.tags-lost', {
+        cluster: name,
+        message: `${name} replicates with ${codec}, which drops the ACL, the visibility and the TTL of each cell. The compare then finds these rows different.`,
+      }),
+    );
+  });
 }
 
 function isSecure({ facts: { settings } }: SideFacts): boolean {

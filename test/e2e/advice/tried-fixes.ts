@@ -346,6 +346,7 @@ export const STAGES_OF_CLUSTERS = {
 
 /** The codes of findings and failures whose advice is a part of another test, with its file in test/e2e. */
 export const TRIED_ELSEWHERE: Record<string, string> = {
+  'cells.labels-differ': 'migrate/everyday-tables',
   'cluster.dead-servers': 'advice/follow-cluster-fixes',
   'family.encrypted': 'migrate/encrypted-tables',
   'family.mob': 'advice/follow-fixes',

@@ -69,6 +69,11 @@ export const BACKUP_CODES = {
     'The table has MOB files, which its backup contains. A restore on HBase 2.5 or later writes them again, and needs their space twice until it has ended',
     'If it is an error: restore to a cluster with the HBase that was backed up',
   ),
+  'cells.labels-differ': row(
+    'error',
+    'Cells name visibility labels by numbers, and the cluster lacks a label of the backup or has another number for it',
+    'Run `add_labels` for each missing label in the order of the numbers. A number that is taken cannot be changed',
+  ),
   'restore.write-order': row(
     'warn',
     'A family has NEW_VERSION_BEHAVIOR, where the order of writes decides what is visible. A restore to a point in time does not keep that order',

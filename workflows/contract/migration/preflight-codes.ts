@@ -208,10 +208,20 @@ export const PREFLIGHT_CODES = {
     'The source accepts larger cells than the target. One such cell stops replication',
     'Set `hbase.client.keyvalue.maxsize` and `hbase.server.keyvalue.maxsize` on the target as on the source',
   ),
-  'cells.visibility-labels': untriedRow(
+  'cells.visibility-labels': row(
     'warn',
-    'The source has visibility labels: they are tags, which the compare does not see',
-    'Leave labelled tables out; or set KeyValueCodecWithTags on both clusters, define the labels on the target, and check by hand',
+    'The source has visibility labels. The compare sees only the cells that the users of the gateways may read',
+    'Accept it if both users are superusers of HBase, or have every label',
+  ),
+  'cells.labels-differ': row(
+    'error',
+    'Cells name visibility labels by numbers, and the target lacks a label or has another number for it',
+    'On the target, run `add_labels` for each missing label in the order of the numbers. A number that is taken cannot be changed',
+  ),
+  'cells.tags-lost': untriedRow(
+    'warn',
+    '`hbase.replication.rpc.codec` names a codec that drops the tags of cells',
+    'Remove the setting, and restart the region servers. Accept it if no cell has an ACL, a visibility or a TTL of its own',
   ),
   'cluster.phoenix': row('info', 'The source runs Phoenix', 'Nothing to do'),
   'phoenix.incomplete': row(

@@ -26,10 +26,13 @@ import org.apache.hadoop.hbase.util.Bytes;
 public final class RangeDigests extends TaskMapper {
   /** As a bound: no cell of the family is read. */
   private static final long WHOLE_FAMILY = (1L << 53) - 1;
+  private static final String PLAIN_CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodec";
 
   @Override
   void run(String[] words, Writer out, Context context) throws IOException {
-    Configuration conf = context.getConfiguration();
+    Configuration conf = new Configuration(context.getConfiguration());
+    // Without this codec no cell comes with tags, and so none is digested.
+    conf.set("hbase.client.rpc.codec", conf.getBoolean(PREFIX + "tags", false) ? CellTags.CODEC : PLAIN_CODEC);
     try (Connection connection = ConnectionFactory.createConnection(conf);
         Table table = connection.getTable(TableName.valueOf(conf.get(PREFIX + "table")))) {
       try {
@@ -110,10 +113,11 @@ public final class RangeDigests extends TaskMapper {
     }
 
     void add(Cell cell) {
-      // Lengths, row, family, qualifier, timestamp, type and value, without tags: the agent digests the same bytes.
+      // Lengths, row, family, qualifier, timestamp, type and value, and then tags: the agent digests the same bytes.
       KeyValue whole = Portable.toKeyValue(cell);
       int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
       sha.update(whole.getBuffer(), whole.getOffset(), length);
+      if (whole.getTagsLength() > 0) sha.update(CellTags.of(whole));
       bytes += length;
       cells += 1;
     }

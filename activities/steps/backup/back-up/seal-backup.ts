@@ -51,7 +51,9 @@ async function seal(input: SealBackupInput, world: StepWorld): Promise<SealedBac
     return described;
   });
   const record = toRecord(input, { tables, follows: toFollowed(backups), nowMs: world.deps.nowMs() });
-  return toAnswer(await writeOrFind(catalogue, input, record));
+  // An adopted snapshot may come from another cluster.
+  const labels = plan.adopted ? undefined : (await cluster.readSurroundings([])).labels;
+  return toAnswer(await writeOrFind(catalogue, input, { ...record, ...(labels && { labels }) }));
 }
 
 /** If an earlier attempt of this run has written the record after all, that record counts. */

@@ -6,12 +6,12 @@ import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import { BULK_LOAD_LOOKBACK_MS, requireNoBulkLoads } from '../../../migration/draining/bulk-loads.ts';
 import { compareFencedRows, type FencedTable } from '../../../migration/compare/compare-fenced-rows.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
-import { startComparison } from '../../../comparing/comparison.ts';
 import { judgeTable } from '../../../migration/compare/judge-table.ts';
 import { type FenceMemory, openFenceMemory } from '../../../migration/compare/fence-memory.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { type CompareInsideFenceInput, isComparedWhole } from '../../../../workflows/contract/migration/compare.ts';
 import { isLive } from '../../../../workflows/contract/migration/plan.ts';
+import { startProof } from '../../../migration/compare/start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -70,7 +70,7 @@ async function compareSmall(
   { run, level, showKeys }: CompareInsideFenceInput,
   { fenced: { table }, world }: { fenced: FencedTable; world: FenceWorld },
 ): Promise<VerificationVerdict> {
-  const comparison = { ...(await startComparison({ run, table, level }, world)), memory: world.memory.ranges };
+  const comparison = { ...(await startProof({ run, table, level }, world)), memory: world.memory.ranges };
   const tally = await compareWhole(comparison);
   const method = level === 'rows' ? 'counts' : 'agents';
   return judgeTable({ run, scope: 'table', showKeys, comparison, tally, method }, world.deps);

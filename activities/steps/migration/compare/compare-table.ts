@@ -3,7 +3,7 @@ import type { VerificationVerdict } from '../../../../workflows/contract/migrati
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
-import { type Comparison, startComparison } from '../../../comparing/comparison.ts';
+import type { Comparison } from '../../../comparing/comparison.ts';
 import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
@@ -11,6 +11,7 @@ import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
 import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
+import { startProof } from '../../../migration/compare/start-proof.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While writers run, a difference
@@ -41,7 +42,7 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
-  const comparison = await startComparison(input, world);
+  const comparison = await startProof(input, world);
   const look = await lookOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };

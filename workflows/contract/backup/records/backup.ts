@@ -62,6 +62,8 @@ export const backupRecord = z.looseObject({
   by: z.string().optional(),
   tags: texts,
   cluster: backedUpCluster,
+  /** The number of each visibility label of that cluster, if it has any. */
+  labels: z.record(z.string(), z.number()).optional(),
   /** The worker's clock. */
   startedAt: time,
   finishedAt: time,

@@ -189,6 +189,24 @@ describe('runPreflight', () => {
     ['grants', (f) => f.surroundings.source.grants.push(GRANT), 'warn acl.not-carried'],
     ['Apache Ranger', (f) => Object.assign(f.target.facts.settings, RANGER), 'warn acl.ranger'],
     ['visibility labels', (f) => (f.surroundings.source.hasLabels = true), 'warn cells.visibility-labels'],
+    [
+      'a label with another number',
+      (f) => {
+        Object.assign(f.surroundings.source, { hasLabels: true, labels: { system: 1, staff: 2, secret: 3 } });
+        Object.assign(f.surroundings.target, { hasLabels: true, labels: { system: 1, secret: 2, staff: 3 } });
+      },
+      'error cells.labels-differ',
+    ],
+    [
+      'a label that the target cannot have',
+      (f) => Object.assign(f.surroundings.source, { hasLabels: true, labels: { system: 1, staff: 2 } }),
+      'error cells.labels-differ',
+    ],
+    [
+      'a codec without tags',
+      (f) => (f.target.facts.settings['hbase.replication.rpc.codec'] = 'a.KeyValueCodec'),
+      'warn cells.tags-lost',
+    ],
     ['an encrypted root', (f) => (f.surroundings.target.encryptionZone = '/hbase'), 'warn hdfs.encryption-zone'],
     ['an HDFS quota', (f) => (f.surroundings.target.spaceLeftBytes = 2e9), 'error disk.target-quota'],
     [

@@ -1,0 +1,37 @@
+package temporalhbase;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+import org.apache.hadoop.hbase.KeyValue;
+import org.apache.hadoop.hbase.util.Bytes;
+
+/** The tags that say who may read a cell, and for how long (HB175). For RangeDigests, digests.rb and rows.rb. */
+public final class CellTags {
+  /** A client gets tags, and sends them, only with this codec. */
+  static final String CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodecWithTags";
+
+  /** The types of ACL, visibility, the format of visibility, and TTL. The others differ between two copies of a cell. */
+  private static final List<Integer> KEPT = Arrays.asList(1, 2, 4, 8);
+  private static final int LENGTH_BYTES = 2;
+
+  private CellTags() {}
+
+  /** They are sorted, and in the form in which a cell stores them. */
+  public static byte[] of(KeyValue cell) {
+    byte[] bytes = cell.getTagsArray();
+    List<byte[]> tags = new ArrayList<>();
+    int end = cell.getTagsOffset() + cell.getTagsLength();
+    for (int at = cell.getTagsOffset(); at < end;) {
+      int next = at + LENGTH_BYTES + ((bytes[at] & 0xff) << 8 | bytes[at + 1] & 0xff);
+      if (KEPT.contains((int) bytes[at + LENGTH_BYTES])) tags.add(Arrays.copyOfRange(bytes, at, next));
+      at = next;
+    }
+    tags.sort(Bytes.BYTES_COMPARATOR);
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (byte[] tag : tags) all.write(tag, 0, tag.length);
+    return all.toByteArray();
+  }
+}
