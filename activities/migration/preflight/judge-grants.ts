@@ -5,7 +5,6 @@ import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/fact
 import { isSameGrant } from '../../restoring/table-limits.ts';
 
 const NAMED = 5;
-const CELLS = 'ACLs of single cells are not copied.';
 
 /** What is given to the target: with tables and namespaces that the run creates there, so that it goes with them. */
 export function findCarriedGrants(facts: PreflightFacts): CarriedGrant[] {
@@ -37,13 +36,13 @@ export function judgeGrants(facts: PreflightFacts): PreflightFinding[] {
     ...findingIf(carried.length > 0, () =>
       preflightFinding('acl.carried', {
         cluster: target.name,
-        message: `${target.name} gets permissions of ${source.name}: ${list(carried)}. ${CELLS}`,
+        message: `${target.name} gets permissions of ${source.name}: ${list(carried)}.`,
       }),
     ),
     ...findingIf(others.length > 0, () =>
       preflightFinding('acl.not-carried', {
         cluster: source.name,
-        message: `${source.name} has permissions that ${target.name} lacks, and does not get: ${list(others)}. ${CELLS}`,
+        message: `${source.name} has permissions that ${target.name} lacks, and does not get: ${list(others)}.`,
         fix: `${isCarried ? 'Grant' : 'Add "carry": ["acls"], or grant'} them on the target before the cutover (\`user_permission\` lists them).`,
       }),
     ),

@@ -7,7 +7,7 @@ import { describeEnded } from '../../../contract/run.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
 import { listPossibleCopies } from '../copy/forgotten-copies.ts';
-import { getWave, isClaimed, type Run } from '../run.ts';
+import { getWave, isClaimed, type Run, getPlannedTable } from '../run.ts';
 import { toFenceInput } from './cutover-attempt.ts';
 
 /** If an attempt has cut over, the run takes the state that it had at that mark. */
@@ -84,7 +84,10 @@ function adoptCutover(run: Run, { marks, fenced, peerIds }: RunMarks, epoch: num
   state.peers = peerIds.map(
     (id) => state.peers.find((peer) => peer.id === id) ?? { id, tables: [], state: 'shipping' },
   );
-  const leftOut = tracker.status.tables.filter(({ table }) => fenced.length > 0 && !fenced.includes(table));
+  // A disabled table has no fence, so only its proof says that it belongs to the wave.
+  const leftOut = tracker.status.tables.filter(({ table, phase }) =>
+    getPlannedTable(run, table).disabled ? phase !== 'verified' : fenced.length > 0 && !fenced.includes(table),
+  );
   for (const { table, leftOutBy = 'an earlier decision' } of leftOut) tracker.setTable(table, { leftOutBy });
   if (hasRemovedPeers(run)) for (const { table } of getWave(run)) tracker.setTable(table, { phase: 'cut-over' });
   tracker.update({ blockers: [], canCutOver: false, paused: false });
