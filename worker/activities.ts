@@ -141,6 +141,7 @@ import { compareCluster } from '../activities/steps/root-copy/compare-cluster.ts
 import { openCluster } from '../activities/steps/root-copy/open-cluster.ts';
 import { protectRoot } from '../activities/steps/backup/back-up/protect-root.ts';
 import { copyExports } from '../activities/steps/backup/export/copy-exports.ts';
+import { dropOldNames } from '../activities/steps/migration/cutover/drop-old-names.ts';
 
 /** Every step there is. CONTRIBUTING names all that a new one touches. */
 const STEPS = {
@@ -194,6 +195,7 @@ const STEPS = {
   compareInsideFence,
   setMark,
   openTarget,
+  dropOldNames,
   switchClients,
   liftFence,
   planBackup,

@@ -10,6 +10,8 @@ import { runShortWorkflow } from './flow/check-input.ts';
 import { requireFresh } from './flow/require-fresh.ts';
 import { step } from './flow/step-proxies.ts';
 import { failWith } from './flow/workflow-failure.ts';
+import { isRenamed } from './contract/migration/plan.ts';
+import { finishRenames } from './flow/finish-renames.ts';
 
 const FINAL_DRAIN_LIMIT_MS = 3_600_000;
 
@@ -103,17 +105,22 @@ async function finishForward({ run, plan, notes }: RunOverview): Promise<CleanRe
   const onSource = (wanted: NoteKind): string[] =>
     notes.filter(({ side, kind }) => side === 'source' && kind === wanted).map(({ subject }) => subject);
   const peerIds = onSource('peer');
-  // Peers are the first that a completion removes, after this very proof.
-  if (plan === undefined || peerIds.length === 0) return [];
+  if (plan === undefined) return [];
   const { markerTable } = plan;
   const fenced = new Set(onSource('fence'));
-  const tables = plan.tables.map(({ table }) => table).filter((table) => fenced.has(table));
-  await step('openTarget', { run, markerTable, tables }, { summary: `open ${run.target} for writes` });
+  const wave = plan.tables.filter(({ table }) => fenced.has(table));
+  const tables = wave.map(({ table }) => table);
+  const renamed = wave.filter(isRenamed);
+  // Peers are the first that a completion removes, after this very proof.
+  if (peerIds.length === 0) return finishRenames(run, renamed).then(() => []);
+  const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }) };
+  await step('openTarget', opening, { summary: `open ${run.target} for writes` });
   const sentinel = `${run.runId}-clean`;
   const proof = await step(
     'proveDrained',
     { run, peerIds, markerTable, sentinel, timeLimitMs: FINAL_DRAIN_LIMIT_MS, lateLoadsInto: tables },
     { summary: 'prove that every write has arrived', kind: 'change' },
   );
+  await finishRenames(run, renamed);
   return toLateResidues(run, proof);
 }

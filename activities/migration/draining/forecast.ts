@@ -1,4 +1,4 @@
-import type { MigrationRequest, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
+import { type MigrationRequest, type PlannedTable, isRenamed } from '../../../workflows/contract/migration/plan.ts';
 import { isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { CutoverForecast } from '../../../workflows/contract/migration/fencing.ts';
@@ -11,6 +11,8 @@ export interface CutoverCosts {
   clocksMs: number;
   compareMs: number;
   openMs: number;
+  /** Tables get their new names. Absent if none has one. */
+  renameMs?: number;
   unfenceMs: number;
   /** The part of the fence, and again of the unfence, in which the master only waits. */
   pausesMs: number;
@@ -41,6 +43,8 @@ const BYTES_PER_CELL = 100;
 /** A window compare of a table that is too large to be compared whole. */
 const WINDOW_COMPARE_MS = 1_000;
 const OPEN_MS = 500;
+/** Fixed and per-region cost of a disable, a snapshot and a clone. */
+const RENAME_COSTS = [4_000, 200] as const;
 
 const REOPEN = 'hbase.reopen.table.regions.progressive.batch';
 
@@ -69,6 +73,8 @@ export interface ForecastInput {
   tables: readonly PlannedTable[];
   /** What reopening all regions of a table took, in this run. */
   reopenedMs?: ReadonlyMap<TableName, number>;
+  /** What the clone of a table took on the target, in this run. */
+  clonedMs?: ReadonlyMap<TableName, number>;
   /** Cells of those tables that were counted. */
   cells?: Record<TableName, number>;
   request: MigrationRequest;
@@ -88,6 +94,10 @@ export function predictCosts(
   const pauses = tables.map((planned) =>
     predictReopenPausesMs({ ...settings, ...ownSettings?.get(planned.table) }, countWithReplicas(planned)),
   );
+  // A master may take only one snapshot at a time (HB40).
+  const renames = tables
+    .filter(isRenamed)
+    .map((planned) => predictRenameMs(planned, input.clonedMs?.get(planned.table)));
   // One table waits beside the other.
   const pausesMs = isReopened ? Math.max(0, ...pauses) : 0;
   return {
@@ -96,12 +106,18 @@ export function predictCosts(
     clocksMs: Math.max(measured.clocksMs, 0),
     compareMs: Math.max(predictCompareMs(input), windowCompareMs),
     openMs: OPEN_MS,
+    ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
     unfenceMs: pausesMs + Math.max(unfence[0] + unfence[1] * regions + reopenMs, measured.reopenMs),
     pausesMs,
   };
 }
 
-function countWithReplicas({ regions, replicas = 1 }: PlannedTable): number {
+/** The first clone of the table was its rehearsal. Closing the regions and taking the snapshot count as much again. */
+export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'>, clonedMs = 0): number {
+  return Math.max(RENAME_COSTS[0] + RENAME_COSTS[1] * countWithReplicas(table), 2 * clonedMs);
+}
+
+function countWithReplicas({ regions, replicas = 1 }: Pick<PlannedTable, 'regions' | 'replicas'>): number {
   return regions * replicas;
 }
 
@@ -133,14 +149,14 @@ function predictCompareMs({ tables, cells = {}, request: { verify } }: ForecastI
 
 /** The guard must have given writes back within the bound even when all goes wrong, so the unfence counts too. */
 export function toForecast(costs: CutoverCosts, boundMs: number): CutoverForecast {
-  const { fenceMs, drainMs, clocksMs, compareMs, openMs, unfenceMs, pausesMs } = costs;
-  const predictedPauseMs = Math.round(fenceMs + drainMs + clocksMs + compareMs + openMs);
+  const { fenceMs, drainMs, clocksMs, compareMs, openMs, renameMs = 0, unfenceMs, pausesMs } = costs;
+  const predictedPauseMs = Math.round(fenceMs + drainMs + clocksMs + compareMs + renameMs + openMs);
   const marginMs = Math.max(1_000, Math.round(boundMs * 0.05));
   const guardDeadlineMs = Math.max(0, Math.round(boundMs - unfenceMs - marginMs));
   const fits = predictedPauseMs <= guardDeadlineMs;
   const parts =
     `fence ${seconds(fenceMs)} + drain ${seconds(drainMs)} + clocks ${seconds(clocksMs)} + ` +
-    `compare ${seconds(compareMs)} + open ${seconds(openMs)} = ${seconds(predictedPauseMs)}`;
+    `compare ${seconds(compareMs)} + ${renameMs > 0 ? `rename ${seconds(renameMs)} + ` : ''}open ${seconds(openMs)} = ${seconds(predictedPauseMs)}`;
   const bound =
     `${seconds(guardDeadlineMs)} are left of maxWritePause ${seconds(boundMs)} after ` +
     `${seconds(unfenceMs)} to give writes back and a margin of ${seconds(marginMs)}`;

@@ -3,7 +3,10 @@ import { digestOf } from '../../digest.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 
-/** The change of the scope reopens each region of a table, as the fence will: what it took tells what the fence takes. */
+/**
+ * The change of the scope reopens each region of a table, as the fence will: what it took tells what the fence takes. The record
+ * on the target has the time of the clone instead, which a table with another name needs once more.
+ */
 export async function keepReopenMs(record: RunRecord, table: TableName, reopenMs: number): Promise<void> {
   await record.keepFirst(toName(table), () => Promise.resolve(reopenMs));
 }

@@ -82,11 +82,17 @@ function toPlannedCluster({ name, facts }: SideFacts, { clusters }: Inventory): 
 
 export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, 'facts' | 'runId'>): PlannedTable {
   const target = facts.target.facts;
+  const as = facts.request.as?.[table.table];
   return {
     ...toPlannedTable(table, runId),
     ...planMobRewrite(table.source.families, target.version),
     ...planTargetSchema(table.source, { request: facts.request, target }),
     ...findCarried(facts, table.table),
+    // A quota names its table in bytes that only HBase reads.
+    ...(as !== undefined && {
+      renamed: { as, snapshot: mintSnapshotName(runId, { table: table.table, round: 'as_' }) },
+      quotas: [],
+    }),
   };
 }
 

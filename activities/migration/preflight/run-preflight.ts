@@ -20,6 +20,7 @@ import { judgeTarget } from './judge-target.ts';
 import { judgeTime } from './judge-time.ts';
 import type { Check, PreflightFacts } from '../../facts/facts.ts';
 import { compareLevels, type Finding } from '../../../workflows/contract/findings.ts';
+import { judgeRenames } from './judge-renames.ts';
 
 const CHECKS: Check[] = [
   judgeWave,
@@ -27,6 +28,7 @@ const CHECKS: Check[] = [
   judgeTables,
   judgeNames,
   judgeTarget,
+  judgeRenames,
   judgeFamilies,
   judgeMob,
   judgeCells,

@@ -2,12 +2,12 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FamilyName, TableName } from '../../../workflows/contract/names.ts';
 import type { RewriteMobInput } from '../../../workflows/contract/operation.ts';
 import type { StepResult } from '../../../workflows/contract/run.ts';
-import type { HBaseCluster, RegionInfo, TableDescription } from '../../hbase/cluster.ts';
+import type { HBaseCluster, RegionInfo } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
-import { compactsByItself } from '../../restoring/cloned-references.ts';
 import type { StepContext } from '../../step/context.ts';
 import { defineActivity, openSide, type StepWorld } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
+import { whileCompacting } from '../../restoring/while-compacting.ts';
 
 const STORES_AT_ONCE = 4;
 const LONGEST_PAUSE_MS = 30_000;
@@ -30,31 +30,13 @@ export const rewriteMobFiles = defineActivity({
 });
 
 async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWorld): Promise<StepResult> {
-  const { cluster, record } = await openSide(run, world, 'target');
-  const found = await requireTable(cluster, table);
-  const before = await record.keepFirst(`switches ${snapshot}`, async () => toSwitches(found));
-  // HBase compacts no table that is disabled or READONLY, or has compactions off (HB134).
-  if (!compactsByItself(found))
-    await cluster.alterTable(table, { readOnly: false, attributes: { COMPACTION_ENABLED: 'true' } });
-  if (!found.enabled) await cluster.enableTable(table);
-  const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
-  const changed = await compactUntilOwn({ cluster, table, families, stores: new Map() }, world.ctx);
-  if (!before.enabled) await cluster.disableTable(table);
-  if (!before.compacts)
-    await cluster.alterTable(table, { readOnly: before.readOnly, attributes: { COMPACTION_ENABLED: before.switch } });
-  return { changed };
-}
-
-function toSwitches(found: TableDescription) {
-  const { enabled, readOnly, attributes } = found;
-  return { enabled, readOnly, compacts: compactsByItself(found), switch: attributes['COMPACTION_ENABLED'] ?? null };
-}
-
-async function requireTable(cluster: HBaseCluster, table: TableName): Promise<TableDescription> {
-  const found = await cluster.readTable(table);
-  if (found) return found;
-  const place = { cluster: cluster.name, table };
-  throw new Failure('hbase.not-found', `${table} does not exist on ${cluster.name} any more.`, place);
+  const target = await openSide(run, world, 'target');
+  return whileCompacting(target, { table, name: snapshot }, async (found) => {
+    const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
+    return {
+      changed: await compactUntilOwn({ cluster: target.cluster, table, families, stores: new Map() }, world.ctx),
+    };
+  });
 }
 
 interface Rewriting {

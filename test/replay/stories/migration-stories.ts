@@ -185,6 +185,13 @@ export const MIGRATION_STORIES: Stories = {
     'completed-after-pause-and-rejection': afterPauseAndRejection,
     'completed-after-reset': afterReset,
     'completed-with-tables-left-out': withTablesLeftOut,
+    'completed-with-another-name': async (stage) => {
+      await stage.addTables(TABLES);
+      await stage.source.cluster.disableTable('shop:b');
+      const handle = await stage.start({ ...requestFor([]), tables: [{ table: 'shop:a', as: 'store:a' }, 'shop:b'] });
+      await approve(handle);
+      return ended(handle);
+    },
     failed,
     'failed-cancelled-by-message': async (stage) => {
       const handle = await atTheGate(stage);

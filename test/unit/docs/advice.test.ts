@@ -39,8 +39,8 @@ hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client import.has-dat
 inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left-out message.refused
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
-peer.slow peer.too-old
-phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried request.expired
+peer.slow peer.too-old phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
+rename.planned rename.refused request.expired
 request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
 restore.schema-unknown restore.ttl restore.write-order

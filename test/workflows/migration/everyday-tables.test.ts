@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, expect, test as inOrder } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { ModelMember } from '../../model/world.ts';
-import { listOurs, type ModelEnvironment, requestFor, startModelEnvironment } from '../model-environment.ts';
+import {
+  listOurs,
+  type ModelEnvironment,
+  requestFor,
+  startModelEnvironment,
+  isWritable,
+} from '../model-environment.ts';
 import { approve, until, readFailure } from '../workflow-environment.ts';
 
 const test = inOrder.concurrent;
@@ -71,5 +77,47 @@ test.for([
     await approve(handle);
     expect(await handle.result()).toMatchObject({ phase: 'done' });
     expect(target.state.tables.get('shop:a')?.attributes['coprocessor$1']).toBe(onTarget);
+  });
+});
+
+const renaming = (cutover = {}) => ({ ...requestFor([], cutover), tables: [{ table: 'shop:a', as: 'store:b' }] });
+
+function expectRenamed(target: ModelMember): void {
+  expect([[...target.state.tables.keys()], listRows(target, 'store:b')]).toEqual([
+    ['store:b'],
+    ['10', '20', '30', '90'],
+  ]);
+  expect([isWritable(target, 'store:b'), target.state.tables.get('store:b')?.attributes]).toEqual([true, {}]);
+  expect([target.state.namespaces.has('shop'), listOurs(target)]).toEqual([false, []]);
+}
+
+test('another name: is refused before the fence while someone has taken it, and is given after the mark', async () => {
+  await env.withWorld(async ({ addTables, start, source, target }) => {
+    await addTables(['shop:a']);
+    const handle = await start(renaming());
+    await until(handle, ({ canCutOver }) => canCutOver);
+    await target.cluster.createTable({ table: 'store:b', families: [{ name: 'x' }], splitKeys: [] });
+    await approve(handle);
+    const [refused] = (await until(handle, ({ cutovers }) => cutovers[0]?.outcome !== undefined)).cutovers;
+    expect([refused?.failure?.code, refused?.pausedAt]).toEqual(['target.has-data', undefined]);
+    await target.cluster.disableTable('store:b');
+    await target.cluster.deleteTable('store:b');
+    source.mutate('shop:a', put('30'));
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done', leaks: [] });
+    expectRenamed(target);
+  });
+});
+
+test('another name: `clean` finishes a run that was terminated after the clone, and keeps what clients wrote since', async () => {
+  await env.withWorld(async ({ addTables, start, run, target }) => {
+    await addTables(['shop:a']);
+    const handle = await start(renaming({ switchClients: undefined }));
+    await approve(handle);
+    const { runId } = await until(handle, isBlockedBy('clients'));
+    target.mutate('store:b', put('30'));
+    await handle.terminate();
+    expect(await run('cleanRun', { runId })).toMatchObject({ outcome: 'completed', leaks: [] });
+    expectRenamed(target);
   });
 });

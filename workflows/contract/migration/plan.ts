@@ -50,6 +50,8 @@ export interface PlannedTable extends CarriedLimits {
   targetAttributes?: Record<string, string | null>;
   /** The classes of the coprocessors that the copy lacks. */
   leftOutCoprocessors?: string[];
+  /** After the mark the copy is cloned under this name, by way of this snapshot (H72). */
+  renamed?: { as: TableName; snapshot: SnapshotName };
   /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H71). */
   disabled?: true;
   readOnlyBefore: boolean;
@@ -60,6 +62,12 @@ export interface PlannedTable extends CarriedLimits {
   targetBefore: 'absent' | 'empty';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
+}
+
+export type RenamedTable = PlannedTable & Required<Pick<PlannedTable, 'renamed'>>;
+
+export function isRenamed(table: PlannedTable): table is RenamedTable {
+  return table.renamed !== undefined;
 }
 
 export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {

@@ -142,6 +142,21 @@ export const PREFLIGHT_CODES = {
     'The copy gets the file tracker `FILE` if that is the default of the target, and `DEFAULT` on a target before 2.5. Otherwise it keeps its tracker',
     'If it is a warning: wait until the change of its tracker has ended, or accept it if the target has that class',
   ),
+  'rename.planned': row(
+    'info',
+    'The table gets another name after the mark, which makes the write pause longer',
+    'Nothing to do',
+  ),
+  'rename.refused': row(
+    'error',
+    'The table cannot get this name: its old or its new name is taken on the target, it is disabled, or it belongs to Phoenix',
+    'Choose another name, or migrate it without `as`',
+  ),
+  'rename.not-carried': untriedRow(
+    'warn',
+    '`carry` brings no quotas to a table with another name, and no permissions to another namespace',
+    'Set them on the target yourself',
+  ),
   'target.has-data': row(
     'error',
     'The table exists on the target and has rows, or is disabled with stored files',

@@ -1,5 +1,12 @@
 import type { StepResult, Side, RunRef } from '../run.ts';
-import type { PeerRef, PlanMigrationInput, MigrationPlan, MigrationRequest, PlannedTable } from './plan.ts';
+import type {
+  PeerRef,
+  PlanMigrationInput,
+  MigrationPlan,
+  MigrationRequest,
+  PlannedTable,
+  RenamedTable,
+} from './plan.ts';
 import type {
   RunMarks,
   CutoverForecast,
@@ -156,9 +163,16 @@ export interface MigrationSteps {
   setMark(input: { run: RunRef; epoch: number; decision: MarkDecision; by: string }): Promise<Omit<Mark, 'at'>>;
   /**
    * Switches back, and a probe written to and read from the marker table on the target; without one, every region takes
-   * a write that changes nothing.
+   * a write that changes nothing. The tables of `renamed` get their new names first.
    */
-  openTarget(input: { run: RunRef; markerTable?: TableName | undefined; tables: TableName[] }): Promise<StepResult>;
+  openTarget(input: {
+    run: RunRef;
+    markerTable?: TableName | undefined;
+    tables: TableName[];
+    renamed?: RenamedTable[];
+  }): Promise<StepResult>;
+  /** Drops the copies with the old names, and returns when the renamed tables need no split references of their snapshots. */
+  dropOldNames(input: { run: RunRef; renamed: RenamedTable[] }): Promise<StepResult>;
   switchClients(input: { run: RunRef; command: string; tables: TableName[] }): Promise<StepResult>;
   /** Lifts the fence that a finished migration left on the source, by name. */
   liftFence(input: { cluster: ClusterName; table: TableName }): Promise<StepResult>;

@@ -6,6 +6,7 @@ import { bringBack } from '../../../restoring/bring-back.ts';
 import { ensureNamespace } from '../../../restoring/ensure-namespace.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
+import { keepReopenMs } from '../../../migration/draining/reopen-times.ts';
 
 /**
  * Makes the table on the target what the snapshot says, whatever an earlier attempt left behind: only the last change
@@ -33,14 +34,17 @@ export const restoreTable = defineStep({
     if (!table.disabled) return observeOpen(cluster, table.table);
     return found?.enabled ? { done: false, why: `${table.table} is not disabled` } : { done: true, result: {} };
   },
-  apply: async (input, { cluster, record, deps }) => {
+  apply: async (input, { cluster, record, deps, ctx }) => {
     const { run, table, snapshot } = input;
     await requireNotCutOver((await openSide(run, { deps })).record, run);
     const target = { cluster, record, table };
     if (findUnrestored(await cluster.readTable(table.table), { table, snapshot }) !== undefined) {
       await ensureNamespace({ ...target, like: await deps.cluster(run.source) });
       if (table.targetAttributes) await cluster.alterSnapshot(snapshot, { attributes: table.targetAttributes });
+      if (table.renamed) await ensureNamespace({ ...target, table: { table: table.renamed.as } });
+      const startedMs = ctx.nowMs();
       await bringBack({ ...input, ...target });
+      if (table.renamed) await keepReopenMs(record, table.table, ctx.nowMs() - startedMs);
       await keepTombstonesAndMark({ ...target, snapshot });
     }
     const restored = await cluster.readTable(table.table);

@@ -1,5 +1,5 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import { defineActivity } from '../../../step/define-step.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { StepContext } from '../../../step/context.ts';
@@ -7,6 +7,8 @@ import { inParallel } from '../../../in-parallel.ts';
 import { TABLES_AT_ONCE } from '../../../fences/fence-one-table.ts';
 import { listMissingSentinels, toHex } from '../../../migration/draining/sentinels.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
+import { renameTable } from '../../../migration/fencing/rename-table.ts';
+import type { RenamedTable } from '../../../../workflows/contract/migration/plan.ts';
 
 const POLL_MS = 75;
 const OPEN_LIMIT_MS = 10 * 60_000;
@@ -15,15 +17,19 @@ const OPEN_LIMIT_MS = 10 * 60_000;
 export const openTarget = defineActivity({
   name: 'openTarget',
   on: ({ run }) => run.target,
-  plan: ({ markerTable }) => ({
-    command: `Admin.enableTable and READONLY => false where needed; ${describeProbe(markerTable)}`,
+  plan: ({ markerTable, renamed = [] }) => ({
+    command: `${renamed.map(describeRename).join('')}Admin.enableTable and READONLY => false where needed; ${describeProbe(markerTable)}`,
     undo: 'none: after the mark it only goes forward',
     doneWhen: `every region is open, and ${markerTable === undefined ? 'takes a write that changes nothing' : 'the probe rows are read back'}`,
   }),
   run: async (input, world) => {
     const target = await world.deps.cluster(input.run.target);
-    const opening = { target, tables: input.tables, ctx: world.ctx };
-    const { markerTable } = input;
+    const { markerTable, renamed = [] } = input;
+    await inParallel({ items: renamed, limit: TABLES_AT_ONCE }, async (table) =>
+      renameTable(await openSide(input.run, world, 'target'), table),
+    );
+    const tables = input.tables.map((name) => renamed.find(({ table }) => table === name)?.renamed.as ?? name);
+    const opening = { target, tables, ctx: world.ctx };
     try {
       return { changed: await openAll({ ...opening, markerTable }) };
     } catch (error) {
@@ -50,6 +56,10 @@ async function openAll({ target, tables, ctx, markerTable }: Opening): Promise<b
     isProbed ? undefined : probeWrites({ target, table: markerTable, ctx }),
   ]);
   return opened.includes(true);
+}
+
+function describeRename({ table, renamed: { as, snapshot } }: RenamedTable): string {
+  return `disable '${table}'; snapshot '${table}', '${snapshot}'; clone_snapshot '${snapshot}', '${as}'; `;
 }
 
 function describeProbe(markerTable: TableName | undefined): string {

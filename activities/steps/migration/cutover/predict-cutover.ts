@@ -2,7 +2,7 @@ import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { Steps } from '../../../../workflows/contract/both/steps.ts';
 import type { CutoverForecast } from '../../../../workflows/contract/migration/fencing.ts';
-import type { PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
+import { type PlannedTable, isRenamed } from '../../../../workflows/contract/migration/plan.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -16,6 +16,7 @@ import { drain } from '../../../migration/draining/drain.ts';
 import { predictCosts, toForecast } from '../../../migration/draining/forecast.ts';
 import { readReopenMs } from '../../../migration/draining/reopen-times.ts';
 import { readNewestClockMs, readOldestClockMs } from '../../../facts/read-clocks.ts';
+import { requireFreeName } from '../../../migration/fencing/rename-table.ts';
 
 type PredictInput = Parameters<Steps['predictCutover']>[0];
 
@@ -36,6 +37,7 @@ export const predictCutover = defineActivity({
   }),
   run: async (input, world) => {
     const { maxWritePauseMs } = input.request.cutover;
+    const clonedMs = await readClones(input, world);
     const measured = await rehearse(input, world);
     if ('tooSlow' in measured) return toHopeless(maxWritePauseMs, measured.tooSlow);
     const windowCompareMs = Math.max(input.windowCompareMs, await predictWindowMs(input, world));
@@ -47,10 +49,21 @@ export const predictCutover = defineActivity({
       record,
       input.tables.map(({ table }) => table),
     );
-    const known = { ...input, settings, ownSettings, reopenedMs, windowCompareMs };
+    const known = { ...input, settings, ownSettings, reopenedMs, clonedMs, windowCompareMs };
     return toForecast(predictCosts(known, measured), maxWritePauseMs);
   },
 });
+
+/** After the mark it would be too late to find that someone has taken a new name. */
+async function readClones({ run, tables }: PredictInput, world: StepWorld): Promise<Map<TableName, number>> {
+  const { cluster, record } = await openSide(run, world, 'target');
+  const renamed = tables.filter(isRenamed);
+  for (const table of renamed) await requireFreeName(cluster, table);
+  return readReopenMs(
+    record,
+    renamed.map(({ table }) => table),
+  );
+}
 
 /** From here on masters ask a table first how to reopen its regions (HB92). */
 const READS_OWN_SETTINGS = '2.6.3';

@@ -24,13 +24,14 @@ async function claim(
 ): Promise<StepResult> {
   if (wasReset) await requireAsPlanned(plan, deps);
   const tables = plan.tables.map(({ table }) => table);
+  const newNames = plan.tables.flatMap(({ renamed }) => renamed?.as ?? []);
   const opened: RunRecord[] = [];
   try {
     for (const { name } of [plan.source, plan.target]) {
       const record = (await deps.runs(name)).of(plan.runId);
       await record.create(plan);
       opened.push(record);
-      await record.claimTables(tables);
+      await record.claimTables(name === plan.target.name ? [...tables, ...newNames] : tables);
       ctx.progress({ phase: `claimed on ${name}`, done: tables.length, total: tables.length });
     }
   } catch (error) {

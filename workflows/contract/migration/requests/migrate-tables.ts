@@ -25,6 +25,7 @@ import {
   setPattern,
   tablePattern,
   wholeNumber,
+  findRepeats,
 } from '../../requests/fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { quietHours } from '../../requests/quiet-hours.ts';
@@ -94,12 +95,18 @@ const alertsSchema = z.strictObject(
   { error: 'must be a group such as {"to": ["on-call"]}' },
 );
 
-const someFamilies = z.strictObject({
-  table: tablePattern.refine((name) => !/[!*]/.test(name), { error: 'must be the name of one table' }),
-  families: z
-    .array(z.string().min(1), { error: 'must be a list of column families, such as ["a"]' })
-    .min(1, { error: 'must name at least one column family' }),
-});
+const oneTable = tablePattern.refine((name) => !/[!*]/.test(name), { error: 'must be the name of one table' });
+
+const tableInDetail = z
+  .strictObject({
+    table: oneTable,
+    families: z
+      .array(z.string().min(1), { error: 'must be a list of column families, such as ["a"]' })
+      .min(1, { error: 'must name at least one column family' })
+      .optional(),
+    as: oneTable.optional(),
+  })
+  .refine(({ families, as }) => families !== undefined || as !== undefined, { error: 'needs "families" or "as"' });
 
 /** Zod only says that neither form fits. */
 const inWordsOfItsForm: z.core.$ZodErrorMap<z.core.$ZodIssueInvalidUnion> = ({ input, errors }) => {
@@ -112,12 +119,12 @@ export const requestSchema = z.strictObject({
   source: cluster('source cluster'),
   target: cluster('target cluster'),
   tables: z
-    .array(z.union([setPattern, someFamilies], { error: inWordsOfItsForm }), {
+    .array(z.union([setPattern, tableInDetail], { error: inWordsOfItsForm }), {
       error: 'must be a list of tables and patterns, such as ["shop:*"]',
     })
     .min(1, atLeastOne)
     .describe(
-      'Tables and patterns that cut over together. {"table": "shop:events", "families": ["a"]}: only these column families.',
+      'Tables and patterns that cut over together. {"table": "shop:events", "families": ["a"]}: only these column families. {"table": "a", "as": "ns:b"}: another name on the target.',
     ),
   name: z
     .string({ error: 'must be text' })
@@ -184,6 +191,10 @@ export function findSameCluster({ source, target }: { source?: unknown; target?:
 export function findContradictions({ cutover, copy, tables }: CheckedRequest): Problem[] {
   return [
     ...findTableContradictions(tables.map(toPattern)),
+    ...findRepeats(listNewNames(tables).map(([, as]) => as)).map(({ name }) => ({
+      field: 'tables',
+      message: `${JSON.stringify(name)} is the new name of two tables`,
+    })),
     ...problem(cutover.fence === 'command' && cutover.fenceCommand === undefined, {
       field: 'cutover.fenceCommand',
       message: 'is missing; "fence": "command" needs the name of a command that fences the application',
@@ -202,17 +213,28 @@ export function findContradictions({ cutover, copy, tables }: CheckedRequest): P
 /** The families of each table of which only some are migrated. */
 function toFamilies(tables: CheckedRequest['tables']): { families?: Record<TableName, FamilyName[]> } {
   const some = tables.flatMap((table): [TableName, FamilyName[]][] =>
-    typeof table === 'string' ? [] : [[toCanonicalName(table.table), table.families]],
+    typeof table === 'string' || table.families === undefined ? [] : [[toCanonicalName(table.table), table.families]],
   );
   return some.length === 0 ? {} : { families: Object.fromEntries(some) };
+}
+
+/** Each table that gets another name on the target, with that name. */
+export function listNewNames(tables: CheckedRequest['tables']): [table: TableName, as: TableName][] {
+  return tables.flatMap((table) =>
+    typeof table === 'string' || table.as === undefined
+      ? []
+      : [[toCanonicalName(table.table), toCanonicalName(table.as)]],
+  );
 }
 
 export function toRequest({ cutover, name, alerts, ...rest }: CheckedRequest) {
   const { approvalExpires, maxWritePause, ...asGiven } = cutover;
   const tables = rest.tables.map(toPattern);
+  const newNames = listNewNames(rest.tables);
   return {
     ...rest,
     ...toFamilies(rest.tables),
+    ...(newNames.length > 0 && { as: Object.fromEntries(newNames) }),
     alerts: alerts && { to: alerts.to, blockerAfterMs: alerts.blockerAfter },
     tables: tables.map(toCanonicalName),
     name: name ?? toTablesName(tables, `${rest.source}-to-${rest.target}-`),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { durationSchema } from '../../requests/duration.ts';
-import { group, oneOf } from '../../requests/fields.ts';
+import { group, oneOf, problem } from '../../requests/fields.ts';
 import { defineRequest } from '../../requests/parse-request.ts';
 import {
   type CheckedRequest,
@@ -9,10 +9,14 @@ import {
   requestSchema,
   toRequest,
   verifySchema,
+  listNewNames,
 } from './migrate-tables.ts';
 
 /** The fields of a migration, without what only a cutover needs. */
 const replicationSchema = requestSchema.omit({ cutover: true }).extend({
+  tables: requestSchema.shape.tables.describe(
+    'Tables and patterns. {"table": "shop:events", "families": ["a"]}: only these column families.',
+  ),
   verify: group(verifySchema.omit({ fullInsideFenceCells: true })),
   carry: z
     .array(oneOf(['groups', 'acls']), { error: 'must be a list of "groups" and "acls"' })
@@ -33,7 +37,13 @@ export const REPLICATION = defineRequest({
   schema: replicationSchema,
   example: { source: 'old', target: 'new', tables: ['shop:*'], compareEvery: '1h' },
   findRawContradictions: (input) => findSameCluster(input, 'a replication'),
-  findContradictions: (checked) => findContradictions(toMigration(checked)),
+  findContradictions: (checked) => [
+    ...findContradictions(toMigration(checked)),
+    ...problem(listNewNames(checked.tables).length > 0, {
+      field: 'tables',
+      message: 'has "as", which only a migration can do: HBase replicates a table only to a table of the same name',
+    }),
+  ],
   toRequest: (checked) => ({
     ...toRequest(toMigration(checked)),
     standing: { compareEveryMs: checked.compareEvery },

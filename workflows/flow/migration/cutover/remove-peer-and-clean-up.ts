@@ -7,6 +7,8 @@ import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run } from '../run.ts';
 import { hasRemovedPeers } from './marks.ts';
+import { isRenamed } from '../../../contract/migration/plan.ts';
+import { finishRenames } from '../../finish-renames.ts';
 
 /** After this time the status shows the drain as blocked, and `resume` repeats it. */
 const FINAL_DRAIN_LIMIT_MS = 15 * 60_000;
@@ -22,6 +24,9 @@ export async function removePeerAndCleanUp(run: Run): Promise<MigrationReport> {
   const { tracker, ref } = run;
   tracker.enter('completing');
   if (!hasRemovedPeers(run)) await retryOnResume(tracker, { what: DRAINING, policy }, () => drainAgain(run));
+  const renamed = getWave(run).filter(isRenamed);
+  if (renamed.length > 0)
+    await retryOnResume(tracker, { what: 'drop the old names', policy }, () => finishRenames(ref, renamed));
   const { residues, failures } = await settleAll(ref, { outcome: 'completed' });
   const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));
   const { leaks } = audit;

@@ -1,0 +1,45 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { RenamedTable } from '../../../workflows/contract/migration/plan.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { setLimits } from '../../restoring/table-limits.ts';
+import type { NoteValues } from '../../run-record/note-values.ts';
+import type { RunSide } from '../../step/define-step.ts';
+
+/** @throws Failure `target.has-data` if someone has created a table with the new name. */
+export async function requireFreeName(cluster: HBaseCluster, { table, renamed: { as } }: RenamedTable): Promise<void> {
+  if ((await cluster.readTable(as)) === undefined) return;
+  const message = `${as} on ${cluster.name} was created after the plan, by someone else, so ${table} cannot get that name. Drop it or rename it.`;
+  throw new Failure('target.has-data', message, { cluster: cluster.name, table });
+}
+
+/**
+ * HBase has no rename, so the copy is disabled, and its snapshot is cloned. Clients may write to the clone as soon as it exists,
+ * so it is never made twice (H72).
+ */
+export async function renameTable(target: RunSide, planned: RenamedTable): Promise<void> {
+  const { cluster, record } = target;
+  const { table, renamed, group, grants = [] } = planned;
+  const { as, snapshot } = renamed;
+  const cloning = `cloning ${snapshot}`;
+  if ((await record.readKept(cloning)) === undefined || (await cluster.readTable(as)) === undefined) {
+    await requireFreeName(cluster, planned);
+    await takeLastSnapshot(target, planned);
+    await record.keepFirst(cloning, async () => true);
+    await cluster.cloneSnapshot(snapshot, as);
+  }
+  const own = grants.filter(({ subject }) => subject === `table ${table}`);
+  await setLimits(cluster, as, { group, grants: own.map((grant) => ({ ...grant, subject: `table ${as}` })) });
+}
+
+/** Everything has arrived, so the clone need not keep delete markers. Taking that off later would reopen its regions. */
+async function takeLastSnapshot(
+  { cluster, record }: RunSide,
+  { table, renamed: { snapshot } }: RenamedTable,
+): Promise<void> {
+  if ((await cluster.readTable(table))?.enabled) await cluster.disableTable(table);
+  await record.note('imported-snapshot', snapshot, { snapshot, table });
+  if (!(await cluster.findSnapshots(snapshot)).includes(snapshot)) await cluster.takeSnapshot(snapshot, table);
+  const note = (await record.readNotes('purge-hold')).find(({ subject }) => subject === table);
+  const hold = note?.value as NoteValues['purge-hold'] | undefined;
+  if (hold) await cluster.alterSnapshot(snapshot, { attributes: { [hold.attribute]: hold.before } });
+}

@@ -1,0 +1,62 @@
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { splitTableName, type TableName } from '../../../workflows/contract/names.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
+import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
+import { isOfPhoenix } from '../../facts/phoenix.ts';
+import { hasForeignDigit, judgeCloneName } from '../../names/clone-limits.ts';
+import { predictRenameMs } from '../draining/forecast.ts';
+import { countReplicas } from './judge-tables.ts';
+
+/** Judges the tables that get another name on the target. */
+export function judgeRenames(facts: PreflightFacts): PreflightFinding[] {
+  return facts.tables.flatMap((found) => {
+    const as = facts.request.as?.[found.table];
+    return as === undefined ? [] : judgeRename(found, as, facts);
+  });
+}
+
+function judgeRename(found: TableFacts, as: TableName, facts: PreflightFacts): PreflightFinding[] {
+  const { table, source } = found;
+  const place = { table, cluster: facts.target.name };
+  const obstacle = findObstacle(found, as, facts);
+  if (obstacle !== undefined)
+    return [preflightFinding('rename.refused', { ...place, message: `${table} cannot become ${as}: ${obstacle}.` })];
+  const pauseMs = predictRenameMs({ regions: source.regions, replicas: countReplicas(source) });
+  const lost = listLost(table, as, facts);
+  return [
+    preflightFinding('rename.planned', {
+      ...place,
+      message: `${table} is migrated under its old name, and becomes ${as} after the mark. That adds about ${formatDuration(pauseMs)} to the write pause.`,
+    }),
+    ...findingIf(lost.length > 0, () =>
+      preflightFinding('rename.not-carried', { ...place, message: `${as} does not get ${lost.join(', nor ')}.` }),
+    ),
+  ];
+}
+
+function findObstacle(found: TableFacts, as: TableName, { target, tables }: PreflightFacts): string | undefined {
+  const { table, source } = found;
+  if (isOfPhoenix(source)) return "Phoenix's catalogue names its tables";
+  if (!source.enabled) return 'it is disabled';
+  if (tables.some((one) => one.table === as)) return 'that is the name of a table of this wave';
+  if (target.tableNames.includes(as)) return `that table exists on ${target.name}`;
+  if (found.target) return `${table} exists on ${target.name}, and the run needs that name until the cutover`;
+  const claim = target.claims.find((one) => one.table === as);
+  if (claim) return `workflow ${claim.workflowId} uses that name on ${target.name}`;
+  if (hasForeignDigit(as)) return 'HBase cannot read the snapshots of a table whose name has other digits than 0 to 9';
+  return judgeCloneName({ table, as }, target.facts) === 'too-long'
+    ? 'the names of its files would be too long'
+    : undefined;
+}
+
+function listLost(table: TableName, as: TableName, { surroundings: { source }, request }: PreflightFacts): string[] {
+  const { namespace } = splitTableName(table);
+  const ofNamespace = `namespace ${namespace}`;
+  const hasQuotas = source.quotas.some(({ subject }) => subject === `table ${table}` || subject === ofNamespace);
+  const losesGrants =
+    splitTableName(as).namespace !== namespace && source.grants.some(({ subject }) => subject === ofNamespace);
+  return [
+    ...(hasQuotas && request.carry?.includes('quotas') ? [`the quotas of ${table} and of its namespace`] : []),
+    ...(losesGrants && request.carry?.includes('acls') ? [`the permissions on the ${ofNamespace}`] : []),
+  ];
+}

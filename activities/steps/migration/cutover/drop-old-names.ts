@@ -1,0 +1,64 @@
+import type { RenamedTable } from '../../../../workflows/contract/migration/plan.ts';
+import { splitTableName } from '../../../../workflows/contract/names.ts';
+import { countUnsafeReferences } from '../../../restoring/cloned-references.ts';
+import { whileCompacting } from '../../../restoring/while-compacting.ts';
+import { dropTable } from '../../../settling/settle-tables.ts';
+import type { StepContext } from '../../../step/context.ts';
+import { defineActivity, openSide, type RunSide } from '../../../step/define-step.ts';
+import { waitUntil } from '../../../step/wait-until.ts';
+
+const POLL_MS = 5_000;
+
+/** Afterwards the snapshots by which the tables were renamed may be deleted (H72). */
+export const dropOldNames = defineActivity({
+  name: 'dropOldNames',
+  on: ({ run }) => run.target,
+  plan: ({ renamed }) => ({
+    command: renamed.map(({ table }) => `drop '${table}'`).join('; '),
+    undo: 'none: the tables with the new names have all of their files',
+    doneWhen: 'the old names are free, and no new table has a split reference that only its snapshot keeps',
+  }),
+  run: async ({ run, renamed }, world) => {
+    const target = await openSide(run, world, 'target');
+    let changed = false;
+    for (const table of renamed) {
+      await waitForOwnFiles(target, table, world.ctx);
+      if ((await target.cluster.readTable(table.table)) === undefined) continue;
+      await dropTable(target.cluster, table.table);
+      changed = true;
+    }
+    await dropEmptyNamespaces(target, renamed);
+    return { changed };
+  },
+});
+
+/** A region compacts its references when it opens (HB128). */
+async function waitForOwnFiles(target: RunSide, { renamed }: RenamedTable, ctx: StepContext): Promise<void> {
+  const { as: table, snapshot } = renamed;
+  const name = `references of ${snapshot}`;
+  const count = (): Promise<number> => countUnsafeReferences(target.cluster, { table, snapshot });
+  // An earlier attempt may have switched compactions on, and has then noted how they were.
+  if ((await count()) === 0 && (await target.record.readKept(`switches ${name}`)) === undefined) return;
+  await whileCompacting(target, { table, name }, () =>
+    waitUntil<void>({ ctx, everyMs: POLL_MS }, async () => {
+      const references = await count();
+      return references === 0
+        ? { found: undefined }
+        : { missing: `${table} has not compacted ${references} references yet`, table };
+    }),
+  );
+}
+
+/** The run has created such a namespace only for the old names. */
+async function dropEmptyNamespaces({ cluster, record }: RunSide, renamed: readonly RenamedTable[]): Promise<void> {
+  const [notes, namespaces, tables] = await Promise.all([
+    record.readNotes('namespace'),
+    cluster.listNamespaces(),
+    cluster.listTables(),
+  ]);
+  const used = new Set(tables.map((table) => splitTableName(table).namespace));
+  const former = new Set(renamed.map(({ table }) => splitTableName(table).namespace));
+  for (const { subject } of notes)
+    if (former.has(subject) && namespaces.includes(subject) && !used.has(subject))
+      await cluster.deleteNamespace(subject);
+}

@@ -1,0 +1,30 @@
+import type { RenamedTable } from '../contract/migration/plan.ts';
+import type { RunRef } from '../contract/run.ts';
+import { rewriteMobFiles } from './rewrite-mob-files.ts';
+import { step } from './step-proxies.ts';
+
+/**
+ * Call it after the last drain, before the snapshots of a run are deleted. Compactions may take hours, so both clusters release
+ * their WALs first. No plan of release 0.2.0 has a renamed table, so its histories replay.
+ */
+export async function finishRenames(run: RunRef, renamed: RenamedTable[]): Promise<void> {
+  if (renamed.length === 0) return;
+  for (const [side, kind] of HOLDERS)
+    await step(
+      'settleNotes',
+      { run, side, kind, outcome: 'completed' },
+      { summary: `complete ${kind} on ${run[side]}` },
+    );
+  for (const {
+    renamed: { as, snapshot },
+    rewritesMob,
+  } of renamed)
+    await rewriteMobFiles(run, { table: as, snapshot, ...(rewritesMob && { rewritesMob }) });
+  await step('dropOldNames', { run, renamed }, { summary: `drop ${renamed.length} copies with their old names` });
+}
+
+const HOLDERS = [
+  ['source', 'peer'],
+  ['source', 'wal-holder'],
+  ['target', 'wal-holder'],
+] as const;
