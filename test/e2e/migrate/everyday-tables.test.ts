@@ -40,6 +40,7 @@ beforeAll(async () => {
   source = stack.use(openPlainClient(bench.sandbox.clusters.old));
   target = stack.use(openPlainClient(bench.sandbox.clusters.new));
   const [jar] = await Promise.all([source, target].map((shell) => shell.run("put_jar '/jars/hook.jar'")));
+  await target.run("create_namespace 'day'");
   await source.run(
     "create_namespace 'day'; add_labels ['staff']; add_labels ['secret']",
     `create 'day:hooked', 'd'; alter 'day:hooked', METHOD => 'table_att', 'coprocessor' => '${jar}|${ENDPOINT}|1001|'`,

@@ -50,10 +50,10 @@ async function seal(input: SealBackupInput, world: StepWorld): Promise<SealedBac
     world.ctx.progress({ phase: 'checked', table: exported.table });
     return described;
   });
-  const record = toRecord(input, { tables, follows: toFollowed(backups), nowMs: world.deps.nowMs() });
   // An adopted snapshot may come from another cluster.
   const labels = plan.adopted ? undefined : (await cluster.readSurroundings([])).labels;
-  return toAnswer(await writeOrFind(catalogue, input, { ...record, ...(labels && { labels }) }));
+  const record = toRecord(input, { tables, labels, follows: toFollowed(backups), nowMs: world.deps.nowMs() });
+  return toAnswer(await writeOrFind(catalogue, input, record));
 }
 
 /** If an earlier attempt of this run has written the record after all, that record counts. */
@@ -120,7 +120,7 @@ async function describeTable(
 
 function toRecord(
   input: SealBackupInput,
-  { tables, follows, nowMs }: Pick<BackupRecord, 'tables' | 'follows'> & { nowMs: number },
+  { tables, labels, follows, nowMs }: Pick<BackupRecord, 'tables' | 'labels' | 'follows'> & { nowMs: number },
 ): BackupRecord {
   const { plan, exported, failed } = input;
   const { request, adopted } = plan;
@@ -139,6 +139,7 @@ function toRecord(
     by: request.by,
     tags: request.tags,
     cluster: { name: cluster.name, clusterId: cluster.clusterId, version: cluster.version },
+    ...(labels && { labels }),
     ...toTimes(input, nowMs),
     tables,
     failed,
