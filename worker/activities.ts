@@ -142,6 +142,8 @@ import { openCluster } from '../activities/steps/root-copy/open-cluster.ts';
 import { protectRoot } from '../activities/steps/backup/back-up/protect-root.ts';
 import { copyExports } from '../activities/steps/backup/export/copy-exports.ts';
 import { dropOldNames } from '../activities/steps/migration/cutover/drop-old-names.ts';
+import { replanTable } from '../activities/steps/migration/plan/replan-table.ts';
+import { adoptCopy } from '../activities/steps/migration/copy/adopt-copy.ts';
 
 /** Every step there is. CONTRIBUTING names all that a new one touches. */
 const STEPS = {
@@ -167,6 +169,8 @@ const STEPS = {
   disablePeer,
   waitForCatchUp,
   mintRetry,
+  replanTable,
+  adoptCopy,
   takeSnapshot,
   exportSnapshot,
   transferStaging,

@@ -48,7 +48,7 @@ export interface Tally {
 }
 
 /** Beyond this a table is not judged row by row. */
-const MOST_SUSPECTS = 50_000;
+export const MOST_SUSPECTS = 50_000;
 
 export async function startComparison(
   { run, table, level, targetTable }: Pick<Comparison, 'table' | 'level'> & { run: RunRef; targetTable?: TableName },

@@ -12,6 +12,8 @@ const ROWS_AT_ONCE = 8;
 const MOST_ROUNDS = 3;
 
 export interface RepairOptions extends JudgeOptions {
+  /** @default 1,000 */
+  mostRows?: number | undefined;
   /** Called before each write: throws when the target may not be changed any more. */
   requireWritable?(): Promise<void>;
 }
@@ -28,7 +30,7 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   const found = await judgeSuspects(tally, options);
   const { different } = found;
   if (different.length === 0) return { ...found, repairedRows: 0 };
-  const whyNotRepaired = await whyNotRepair(options.comparison, different.length + tally.moreSuspects);
+  const whyNotRepaired = await whyNotRepair(options, different.length + tally.moreSuspects);
   if (whyNotRepaired !== undefined) return { ...found, repairedRows: 0, whyNotRepaired };
   await inParallel({ items: different, limit: ROWS_AT_ONCE }, (one) => repairRow(options, one));
   // Whatever was compared before, these rows were written cell by cell.
@@ -38,9 +40,12 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   return { different: left.different, healed: found.healed, repairedRows: different.length - left.different.length };
 }
 
-async function whyNotRepair(comparison: Comparison, rows: number): Promise<string | undefined> {
+async function whyNotRepair(
+  { comparison, mostRows = MOST_ROWS }: RepairOptions,
+  rows: number,
+): Promise<string | undefined> {
   const { source, target, table, targetTable } = comparison;
-  if (rows > MOST_ROWS) return `${rows} rows differ, and at most ${MOST_ROWS} are repaired: copy the table again`;
+  if (rows > mostRows) return `${rows} rows differ, and at most ${mostRows} are repaired: copy the table again`;
   const [here, there] = await Promise.all([source.readTable(table.table), target.readTable(targetTable)]);
   if (here?.readOnly)
     return `${table.table} is READONLY on ${source.name}, as it is after a cutover: then the target is right`;

@@ -7,6 +7,7 @@ import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
 import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
 import { setLimits } from './table-limits.ts';
 import { isPlaceholder } from './placeholder.ts';
+import { STALE_ATTRIBUTE } from '../settling/settle-tables.ts';
 
 type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
 
@@ -21,8 +22,7 @@ export async function bringBack(input: BringBack): Promise<void> {
   const { table } = planned;
   const found = await cluster.readTable(table);
   if (found) await requireOurs(input, found);
-  const { targetBefore: before, quotas } = planned;
-  await record.note('target-table', table, { table, before, ...(quotas ? { quotas } : {}) });
+  await noteTargetTable(input);
   if (found?.enabled) await cluster.disableTable(table);
   if (found && (await canRestoreInPlace(cluster, { table, snapshot: { name: snapshot } })))
     await cluster.restoreSnapshot(snapshot);
@@ -33,9 +33,19 @@ export async function bringBack(input: BringBack): Promise<void> {
   await setLimits(cluster, table, await readDroppedLimits(record, { table }));
 }
 
+/** Only a table that the run has created is ever dropped. */
+export async function noteTargetTable({
+  record,
+  table: { table, targetBefore, quotas },
+}: RestoreTarget): Promise<void> {
+  const before = targetBefore === 'absent' ? 'absent' : 'empty';
+  await record.note('target-table', table, { table, before, ...(quotas ? { quotas } : {}) });
+}
+
 async function requireOurs(input: BringBack, found: TableDescription): Promise<void> {
   const { cluster, record, table: planned, snapshot } = input;
   if (isPlaceholder(found, input.run.runId)) return;
+  if (planned.targetBefore === 'copy' && found.attributes[STALE_ATTRIBUTE] !== undefined) return;
   const notes = await record.readNotes();
   // A try before this one has its own snapshot, and what it restored is held for that one.
   const snapshots = notes.filter(({ kind }) => kind === 'imported-snapshot').map(({ subject }) => subject);

@@ -3,6 +3,7 @@ import type { FamilyName, SnapshotName } from '../../workflows/contract/names.ts
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
+import { STALE_ATTRIBUTE } from '../settling/settle-tables.ts';
 
 /** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
 const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
@@ -54,7 +55,10 @@ export async function keepTombstonesAndMark({
     ...(Object.keys(scopes).length > 0 ? { scopes } : {}),
     ...(found.readOnly === table.readOnlyBefore ? {} : { readOnly: table.readOnlyBefore }),
     ...(left.length > 0 ? { dropFamilies: left } : {}),
-    attributes: { [PURGE_HOLD]: String(toKeepMs(snapshot, before)) },
+    attributes: {
+      [PURGE_HOLD]: String(toKeepMs(snapshot, before)),
+      ...(STALE_ATTRIBUTE in found.attributes && { [STALE_ATTRIBUTE]: null }),
+    },
   });
 }
 

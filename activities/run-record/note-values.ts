@@ -26,7 +26,7 @@ export interface NoteValues {
   /** Subject: the snapshot, on the target. */
   'imported-snapshot': { snapshot: SnapshotName; table: TableName };
   /**
-   * Subject: the table. `empty`: it stood there before, without a row, and is never dropped. `quotas`: to set once it is done.
+   * Subject: the table. `empty`: it existed before, without a row or as an earlier copy, and is never dropped. `quotas`: to set once it is done.
    * `isPlaceholder`: of another subject, for what a peer still ships of a table that has left it.
    */
   'target-table': {

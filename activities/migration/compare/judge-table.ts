@@ -19,6 +19,7 @@ export interface FirstLook {
   live?: { peerId: PeerId; markerTable?: TableName | undefined };
   /** Repair the target, as long as this does not throw. */
   repair?: RepairOptions['requireWritable'];
+  mostRows?: RepairOptions['mostRows'];
 }
 
 /** Looks again at the rows that differed, and says what is proven. */
@@ -30,7 +31,7 @@ export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<Verif
     isCaughtUp: () => (live ? isCaughtUp({ comparison, ...live }) : Promise.resolve(true)),
   };
   const recheck = repair
-    ? await judgeAndRepair(tally, { ...options, requireWritable: repair })
+    ? await judgeAndRepair(tally, { ...options, requireWritable: repair, mostRows: look.mostRows })
     : await judgeSuspects(tally, options);
   return toVerdict({ ...look, recheck }, deps);
 }

@@ -16,7 +16,7 @@ import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts
 import type { Finding } from '../../../workflows/contract/findings.ts';
 import { planMobRewrite } from '../../restoring/mob-files.ts';
 import { countReplicas } from '../preflight/judge-tables.ts';
-import { planTargetSchema } from './target-schema.ts';
+import { planTargetSchema, isEarlierCopy } from './target-schema.ts';
 
 export interface PlanParts {
   runId: RunId;
@@ -85,6 +85,7 @@ export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, '
   const as = facts.request.as?.[table.table];
   return {
     ...toPlannedTable(table, runId),
+    ...(isEarlierCopy(table, facts) && { targetBefore: 'copy' }),
     ...planMobRewrite(table.source.families, target.version),
     ...planTargetSchema(table.source, { request: facts.request, target }),
     ...findCarried(facts, table.table),

@@ -2,6 +2,9 @@ import type { MigrationRequest, PlannedTable } from '../../../workflows/contract
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { fitTracker } from '../../restoring/fitted-schema.ts';
 import { toTargetSchema } from '../../facts/table-classes.ts';
+import type { PreflightFacts, TableFacts } from '../../facts/facts.ts';
+import { getSchemaDigest, GROUP_ATTRIBUTE } from '../../hbase/schema-digest.ts';
+import { STALE_ATTRIBUTE } from '../../settling/settle-tables.ts';
 
 /** How the descriptor of the copy differs from that of the source. Pure. */
 export function planTargetSchema(
@@ -19,4 +22,27 @@ export function planTargetSchema(
     ...(Object.keys(targetAttributes).length > 0 && { targetAttributes }),
     ...(isLeftOut && { leftOutCoprocessors: source.coprocessors }),
   };
+}
+
+/** Whether the target's table has the state and the schema that a copy made now would have. Pure. */
+export function isLikeSource(
+  { source, target }: Pick<TableFacts, 'source' | 'target'>,
+  { request, target: { facts } }: Pick<PreflightFacts, 'request' | 'target'>,
+): boolean {
+  if (target?.enabled !== source.enabled) return false;
+  const { leftOutCoprocessors } = planTargetSchema(source, { request, target: facts });
+  const wanted = leftOutCoprocessors ? { ...source, coprocessors: [] } : source;
+  return toDigest(wanted) === toDigest(target);
+}
+
+/** A standing replication continues from the copy that an earlier run has labelled as stale (H73). Pure. */
+export function isEarlierCopy(table: TableFacts, facts: Pick<PreflightFacts, 'request' | 'target'>): boolean {
+  const isLabelled = table.target?.attributes[STALE_ATTRIBUTE] !== undefined;
+  return facts.request.standing !== undefined && isLabelled && isLikeSource(table, facts);
+}
+
+/** The group of region servers is a matter of each cluster. */
+function toDigest(table: TableDescription): string {
+  const { [STALE_ATTRIBUTE]: _label, [GROUP_ATTRIBUTE]: _group, ...attributes } = table.attributes;
+  return getSchemaDigest({ ...table, attributes });
 }

@@ -106,7 +106,7 @@ function judgeClaims({ source, target, tables }: PreflightFacts): PreflightFindi
  * tables the wave ends near 8,000 events and 3 MB, below the 10,240 events and 10 MB at which Temporal warns, and can be
  * approved twenty times before the 51,200 at which it terminates a workflow: inside the fence, if it comes to that.
  */
-const MOST_TABLES = 300;
+export const MOST_TABLES = 300;
 
 export function judgeWave({ tables, source }: PreflightFacts): PreflightFinding[] {
   return findingIf(tables.length > MOST_TABLES, () =>

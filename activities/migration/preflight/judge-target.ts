@@ -2,11 +2,14 @@ import { splitTableName } from '../../../workflows/contract/names.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
+import { isEarlierCopy } from '../planning/target-schema.ts';
 
 /** What stands on the target already is never overwritten. */
 export function judgeTarget(facts: PreflightFacts): PreflightFinding[] {
   const cluster = facts.target.name;
-  const existing = facts.tables.flatMap((table) => judgeExisting(table, cluster));
+  const existing = facts.tables.flatMap((table) =>
+    isEarlierCopy(table, facts) ? [toEarlierCopy(table, cluster)] : judgeExisting(table, cluster),
+  );
   return [...judgeNamespaces(facts), ...existing];
 }
 
@@ -19,6 +22,11 @@ function judgeNamespaces({ tables, source, target }: PreflightFacts): PreflightF
       message: `Namespace ${namespace} does not exist on ${target.name} and will be created, with its properties on ${source.name}.`,
     }),
   );
+}
+
+function toEarlierCopy({ table }: TableFacts, cluster: string): PreflightFinding {
+  const message = `${table} on ${cluster} is the copy of an earlier run. It is compared, and each row that differs is made equal to the source. What clients have written to the copy is lost.`;
+  return preflightFinding('target.earlier-copy', { table, cluster, message });
 }
 
 function judgeExisting({ table, source, target }: TableFacts, cluster: string): PreflightFinding[] {

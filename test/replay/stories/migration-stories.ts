@@ -176,6 +176,21 @@ async function firstRunOf({ env }: Stage, handle: Handle): Promise<WorkflowHandl
   return env.temporal.client.workflow.getHandle(handle.workflowId, raw.workflowExecutionInfo?.firstRunId ?? '');
 }
 
+/** The target has an earlier copy of the table that comes later. */
+async function withLaterTable(stage: Stage): Promise<WorkflowHandle> {
+  const handle = await inStep(stage, { acceptWarnings: [...ACCEPTED, 'target.earlier-copy'] });
+  const later = { table: 'shop:c', families: [{ name: 'd' }], splitKeys: [] };
+  await stage.target.cluster.createTable({ ...later, attributes: { thb_stale: 'run0' } });
+  await stage.source.cluster.createTable(later);
+  await until(handle, isBlockedBy('not-replicated'));
+  const { runId } = await handle.describe();
+  await handle.executeUpdate('retryTable', { args: [{ table: 'shop:c' }] });
+  await until(handle, ({ tables }) => tables[2]?.phase === 'verified');
+  await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
+  await ended(handle);
+  return stage.env.temporal.client.workflow.getHandle(handle.workflowId, runId);
+}
+
 export const MIGRATION_STORIES: Stories = {
   migrateTables: {
     completed: migrated,
@@ -238,6 +253,7 @@ export const MIGRATION_STORIES: Stories = {
       return firstRunOf(stage, handle);
     },
     failed: launched('replicateTables', { source: 'old' }),
+    'continued-with-a-later-table': withLaterTable,
     'failed-cancelled-by-message': async (stage) => {
       const handle = await inStep(stage);
       await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });

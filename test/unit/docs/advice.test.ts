@@ -52,7 +52,8 @@ sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos securit
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
 table.quarantined table.region-replicas
-tables.many tables.phoenix-left-out target.empty-table temporal.codec temporal.no-worker temporal.unreachable
+tables.many tables.phoenix-left-out target.earlier-copy
+target.empty-table temporal.codec temporal.no-worker temporal.unreachable
 time.forecast verify.mismatch verify.outdated version.untested
 wal.not-found wal.read-limit wave.too-large workflow.not-found
 workflow.stuck writes.unlogged

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test as inOrder } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { ModelMember } from '../../model/world.ts';
 import {
@@ -10,7 +10,6 @@ import {
 } from '../model-environment.ts';
 import { approve, until, readFailure } from '../workflow-environment.ts';
 
-const test = inOrder.concurrent;
 let env: ModelEnvironment;
 
 beforeAll(async () => {

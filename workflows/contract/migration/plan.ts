@@ -58,8 +58,8 @@ export interface PlannedTable extends CarriedLimits {
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;
   snapshot: SnapshotName;
-  /** State of the table on the target before the run. `empty`: it exists, and has no row. */
-  targetBefore: 'absent' | 'empty';
+  /** State of the table on the target before the run. `empty`: it exists, and has no row. `copy`: an earlier run has left it (H73). */
+  targetBefore: 'absent' | 'empty' | 'copy';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
 }
@@ -68,6 +68,12 @@ export type RenamedTable = PlannedTable & Required<Pick<PlannedTable, 'renamed'>
 
 export function isRenamed(table: PlannedTable): table is RenamedTable {
   return table.renamed !== undefined;
+}
+
+/** The list with this table in place of its earlier plan, or at the end. */
+export function withTable(tables: PlannedTable[], planned: PlannedTable): PlannedTable[] {
+  const at = tables.findIndex(({ table }) => table === planned.table);
+  return at < 0 ? [...tables, planned] : tables.with(at, planned);
 }
 
 export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {
@@ -137,4 +143,10 @@ export interface PlanReport {
   plan: MigrationPlan;
   /** What would be done, in order, with the remote commands. */
   steps: PlannedStep[];
+}
+
+export interface ReplannedTable {
+  planned: PlannedTable;
+  /** The target has the table with the schema that it has now, so its rows can be compared and repaired. */
+  isOnTarget: boolean;
 }

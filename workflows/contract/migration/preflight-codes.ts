@@ -162,6 +162,11 @@ export const PREFLIGHT_CODES = {
     'The table exists on the target and has rows, or is disabled with stored files',
     'Drop or rename it there, or choose another target',
   ),
+  'target.earlier-copy': row(
+    'warn',
+    'A standing replication finds the copy of an earlier run, and continues from it by a compare and a repair',
+    'Accept it if no client has written to the copy',
+  ),
   'target.schema-differs': row(
     'error',
     'The table exists on the target, empty, with a different schema',

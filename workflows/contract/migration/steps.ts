@@ -6,6 +6,7 @@ import type {
   MigrationRequest,
   PlannedTable,
   RenamedTable,
+  ReplannedTable,
 } from './plan.ts';
 import type {
   RunMarks,
@@ -94,7 +95,12 @@ export interface MigrationSteps {
     attempt: number;
   }): Promise<{ peerId: PeerId; snapshot: SnapshotName }>;
 
+  /** Checks and claims a table that a standing replication gets later, or whose schema has changed, and adds it to the plan. */
+  replanTable(input: { run: RunRef; table: TableName }): Promise<ReplannedTable>;
+
   // --- one table's bootstrap
+  /** Makes the table that the target has already the run's copy, as if it were restored from `snapshot`. */
+  adoptCopy(input: Omit<RestoreTableInput, 'again'>): Promise<StepResult>;
   exportSnapshot(input: CopySnapshotInput): Promise<CopyResult>;
   /** DistCp (or JindoDistCp) of the staging folder to the target's side, run on the target's gateway. */
   transferStaging(input: CopySnapshotInput): Promise<CopyResult>;

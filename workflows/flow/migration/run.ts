@@ -73,7 +73,7 @@ function toFirstState({ peerId, tables }: MigrationPlan): RunState {
   };
 }
 
-function toWaitingTable({ table, sizeBytes }: PlannedTable): TableStatus {
+export function toWaitingTable({ table, sizeBytes }: PlannedTable): TableStatus {
   return { table, phase: 'waiting', since: toIso(Date.now()), sizeBytes, copiedBytes: 0, attempts: 0 };
 }
 

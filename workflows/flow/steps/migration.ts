@@ -26,6 +26,8 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   disablePeer: { timeout: 'change', creates: ['peer'] },
   waitForCatchUp: { timeout: 'wait', dryRun: () => ({ wals: 0, bytes: 0, oldestMs: 0, asOf: toIso(Date.now()) }) },
   mintRetry: { timeout: 'quick', creates: ['snapshot'] },
+  replanTable: { timeout: 'attempt' },
+  adoptCopy: { timeout: 'change', creates: ['target-table', 'purge-hold'], dryRun: changed },
   exportSnapshot: { timeout: 'job', creates: ['job', 'snapshot', 'staging', 'imported-snapshot'], dryRun: copied },
   transferStaging: { timeout: 'job', creates: ['job', 'staging'], dryRun: copied },
   importSnapshot: { timeout: 'job', creates: ['job', 'imported-snapshot'], dryRun: copied },

@@ -3,7 +3,7 @@ import type { VerificationVerdict } from '../../../../workflows/contract/migrati
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
-import type { Comparison } from '../../../comparing/comparison.ts';
+import { type Comparison, MOST_SUSPECTS } from '../../../comparing/comparison.ts';
 import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
@@ -38,7 +38,9 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
   const input = { ...asked, table };
   const { record } = await openSide(run, world);
-  const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run) } : {};
+  // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it knows.
+  const mostRows = request.standing && MOST_SUSPECTS;
+  const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run), mostRows } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);

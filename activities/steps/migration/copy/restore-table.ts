@@ -69,7 +69,7 @@ function toCommand({ table: planned, snapshot, again }: RestoreTableInput): stri
     return `; grant '${user}', '${actions}', ${place.map((part) => `'${part}'`).join(', ')}`;
   });
   const restoring =
-    again || targetBefore === 'empty'
+    again || targetBefore !== 'absent'
       ? `disable '${table}'; restore_snapshot '${snapshot}'; enable '${table}'`
       : `clone_snapshot '${snapshot}', '${table}'`;
   return restoring + dropping + moving + granting.join('') + (planned.disabled ? `; disable '${table}'` : '');

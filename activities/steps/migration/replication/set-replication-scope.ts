@@ -25,7 +25,10 @@ export const setReplicationScope = defineStep({
     const lacking = listLacking(description, families);
     if (lacking.length === 0) return;
     const scopes = Object.fromEntries(description.families.map(({ name, scope }) => [name, scope]));
-    await record.note('scope', table, { table, scopes });
+    const noted = await record.note('scope', table, { table, scopes });
+    // The first note of a table stays, and a standing replication may get further families years later.
+    for (const name of lacking.filter((one) => !(one in noted.scopes)))
+      await record.note('scope', `${table} ${name}`, { table, scopes: { [name]: scopes[name] ?? 0 } });
     const startedMs = ctx.nowMs();
     await cluster.alterTable(table, { scopes: Object.fromEntries(lacking.map((name) => [name, REPLICATED])) });
     await keepReopenMs(record, table, ctx.nowMs() - startedMs);

@@ -54,7 +54,9 @@ async function requireAsPlanned(plan: MigrationPlan, deps: StepDeps): Promise<vo
     const [here, there] = await Promise.all([from.readTable(table), to.readTable(table)]);
     if (here?.enabled !== isLive(planned) || here.readOnly !== readOnlyBefore) return [`${table} on ${source.name}`];
     const isAsBefore =
-      there === undefined ? targetBefore === 'absent' : targetBefore === 'empty' && !(await to.hasRows(table));
+      there === undefined
+        ? targetBefore === 'absent'
+        : targetBefore === 'copy' || (targetBefore === 'empty' && !(await to.hasRows(table)));
     return isAsBefore ? [] : [`${table} on ${target.name}`];
   });
   if (changed.flat().length === 0) return;

@@ -9,6 +9,7 @@ import { waveTables } from '../status/readiness.ts';
 import { copyByChild } from './copy-by-child.ts';
 import { getCopyLimits } from './copy-limits.ts';
 import { quarantineOnFailure } from './quarantine.ts';
+import { adoptCopy } from './adopt-copy.ts';
 
 /**
  * Copies every table by a child workflow, `copy.parallelTables` at a time. The wave then waits until each quarantined table
@@ -64,6 +65,7 @@ async function copyOrQuarantine(run: Run, table: TableName): Promise<void> {
     await quarantineOnFailure(run, table, async () => {
       // The scope may be what failed before.
       if (isRetry) await setReplicationScope(run, planned);
+      if (planned.targetBefore === 'copy' && !isRetry) return adoptCopy(run, planned);
       await copyByChild(run, { table, snapshot: planned.snapshot, again: state.restoredTables.includes(table) });
     });
   } catch (error) {

@@ -1,4 +1,4 @@
-import type { TableName } from '../../../contract/names.ts';
+import type { TableName, PeerId, SnapshotName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { requireNotCutOver } from '../cutover/marks.ts';
 import { addPeer, catchUp, enablePeer, getPeerOf, takeTablesFromPeer } from '../peers/peers.ts';
@@ -7,10 +7,17 @@ import { getPlannedTable, type Run } from '../run.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
 import { copyByChild } from './copy-by-child.ts';
 import { quarantineOnFailure } from './quarantine.ts';
+import { adoptCopy } from './adopt-copy.ts';
+import { needsNewPlan, replanTable } from '../standing/replan-table.ts';
+import { restartWatch } from '../monitor/watch.ts';
 
-/** Carries out `retryTable` after the peer has shipped: it copies the table again, repairs its rows, or only compares it. */
+/**
+ * Carries out `retryTable` after the peer has shipped: it copies the table again, repairs its rows, or only compares it. A
+ * standing replication also takes a new table, or a new schema, this way.
+ */
 export async function retryTable(run: Run, table: TableName, { repair }: { repair: boolean }): Promise<void> {
   const { tracker } = run;
+  if (needsNewPlan(run, table)) return followSource(run, table);
   const row = tracker.getTable(table);
   if (row === undefined || row.leftOutBy !== undefined) return;
   const isBlockedByWatch = tracker.status.blockers.some((one) => one.table === table && one.code !== 'verification');
@@ -22,36 +29,82 @@ export async function retryTable(run: Run, table: TableName, { repair }: { repai
   });
 }
 
+async function followSource(run: Run, table: TableName): Promise<void> {
+  const { tracker } = run;
+  if (tracker.getTable(table)?.leftOutBy !== undefined) return;
+  const replanned = await replanTable(run, table);
+  if (replanned === undefined) return;
+  const { planned, isOnTarget } = replanned;
+  await quarantineOnFailure(run, table, async () => {
+    // The watch that is running has the former plan, and would report the new schema.
+    await run.background.stop('watch');
+    tracker.unblockTable(table);
+    tracker.setTable(table, { phase: 'waiting' });
+    try {
+      await setReplicationScope(run, planned);
+    } finally {
+      await restartWatch(run, { copiedAgain: table });
+    }
+    await (isOnTarget ? keepCopy(run, table) : copyAgain(run, table));
+    await verifyTable(run, planned, { repair: isOnTarget });
+  });
+}
+
 /**
  * The edits that were shipped have left the peer's queue, and a restore would wipe them. So the table moves to a disabled peer
  * of its own before its new snapshot (H1).
  */
 async function copyAgain(run: Run, table: TableName): Promise<void> {
-  const { ref, tracker, state } = run;
+  const { tracker } = run;
   await requireNotCutOver(run);
   tracker.enter('copying');
-  const attempt = (tracker.getTable(table)?.attempts ?? 0) + 1;
   tracker.setTable(table, { phase: 'waiting', verification: undefined, failure: undefined });
+  // An attempt that has failed in `keepCopy` may have left the table in two peers.
+  for (const former of run.state.peers.filter(({ tables }) => tables.includes(table)))
+    await takeTablesFromPeer(run, former, [table]);
+  const { peerId, snapshot } = await moveToOwnPeer(run, table);
+  // The table may differ because someone has set its scope back.
+  await setReplicationScope(run, getPlannedTable(run, table));
+  await copyByChild(run, { table, snapshot, again: true });
+  await shipBy(run, { table, peerId });
+}
+
+/** The new peer retains the table's edits before the former one loses it, so only the rows of new families need a repair. */
+async function keepCopy(run: Run, table: TableName): Promise<void> {
+  run.tracker.enter('copying');
   const former = getPeerOf(run, table);
-  if (former) await takeTablesFromPeer(run, former, [table]);
+  const { peerId, snapshot } = await moveToOwnPeer(run, table);
+  if (former && former.id !== peerId) {
+    // Edits of a family that was dropped may be what stops the queue (HB16).
+    if (former.state === 'shipping' && !run.tracker.isBlockedBy('replication-lag')) await catchUp(run, table);
+    await takeTablesFromPeer(run, former, [table]);
+  }
+  await adoptCopy(run, { table, snapshot });
+  await shipBy(run, { table, peerId });
+}
+
+/** @returns no peer for a disabled table. */
+async function moveToOwnPeer(run: Run, table: TableName): Promise<{ peerId?: PeerId; snapshot: SnapshotName }> {
+  const { ref, tracker, state } = run;
+  const attempt = (tracker.getTable(table)?.attempts ?? 0) + 1;
   const { peerId, snapshot } = await step(
     'mintRetry',
     { run: ref, table, attempt },
     { summary: `new names for ${table}` },
   );
-  if (getPlannedTable(run, table).disabled) {
-    await copyByChild(run, { table, snapshot, again: true });
-    return tracker.enter('verifying');
-  }
+  if (getPlannedTable(run, table).disabled) return { snapshot };
   // An attempt that failed before its copy gets the same peer again.
   state.idlePeers = state.idlePeers.filter((id) => id !== peerId);
   state.peers = [...state.peers.filter(({ id }) => id !== peerId), { id: peerId, tables: [table], state: 'held' }];
   await addPeer(run, peerId, `add peer ${peerId} for ${table}, disabled`);
-  // The table may differ because someone has set its scope back.
-  await setReplicationScope(run, getPlannedTable(run, table));
-  await copyByChild(run, { table, snapshot, again: true });
-  tracker.enter('catching-up');
-  await enablePeer(run, peerId);
-  await catchUp(run, table);
-  tracker.enter('verifying');
+  return { peerId, snapshot };
+}
+
+async function shipBy(run: Run, { table, peerId }: { table: TableName; peerId: PeerId | undefined }): Promise<void> {
+  if (peerId !== undefined) {
+    run.tracker.enter('catching-up');
+    await enablePeer(run, peerId);
+    await catchUp(run, table);
+  }
+  run.tracker.enter('verifying');
 }

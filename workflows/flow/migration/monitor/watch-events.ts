@@ -126,13 +126,13 @@ const FIXES = {
   'source-schema-changed': 'change it back, which lifts this; or cutOverWithout, and migrate the table in another run',
   'peer-changed': 'set it back, which lifts this, or cancelMigration and start again',
   'schema-differs':
-    'make both sides equal again, which lifts this; if the column families are others now, cancelMigration with {"dropTargetTables": true} and start again',
+    'make both sides equal again, which lifts this; if the column families are others now, then send retryTable',
   'peer-lost': 'send resume to add it again; or cancelMigration',
   'peer-removed': 'cancelMigration and start again: the WALs that the peer held are lost',
   'hfile-refs':
     'let the target fetch them, which lifts this; or cancelMigration, which removes the queue, and start again',
   'marker-taken': 'exclude the table from that peer, which lifts this; the cutover does not wait for it',
-  'not-replicated': 'start another replication for them, which lifts this',
+  'not-replicated': 'send retryTable for each of them, which adds it; or start another replication for them',
   'tables-taken': 'exclude the tables from that peer until the migration has ended, which lifts this',
   link: 'repair the network, or start what is down; the run continues by itself',
   'watch-blind': 'fix the cause; this is lifted as soon as the watch can read everything again',

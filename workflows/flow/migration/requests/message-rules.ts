@@ -88,7 +88,8 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     accept: (requests, resume) => requests.resume(resume),
   }),
   retryTable: defineRule<RetryTable>({
-    description: 'Try one quarantined, different or blocked table again.',
+    description:
+      'Try one quarantined, different or blocked table again. A replication also takes a new table this way.',
     body: readBody.retryTable,
     refuse: (requests, retry) =>
       refusePastMark(requests) ??
@@ -215,13 +216,15 @@ const RETRY_PHASES = new Set(['preparing', 'copying', 'verifying', 'awaiting-app
 
 function refuseRetry(requests: OperatorRequests, table: string): string | undefined {
   const row = requests.tracker.getTable(table);
-  if (row === undefined) return `${table} is not in this migration`;
-  if (row.leftOutBy !== undefined) return `${table} was left out by ${row.leftOutBy}`;
+  if (row === undefined && !requests.tracker.isBlockedBy('not-replicated')) return `${table} is not in this migration`;
+  if (row?.leftOutBy !== undefined) return `${table} was left out by ${row.leftOutBy}`;
   if (requests.retries.includes(table)) return `${table} will be tried again already`;
   if (!RETRY_PHASES.has(requests.tracker.status.phase))
     return `not while the phase is ${requests.tracker.status.phase}`;
   const isCopying = ['preparing', 'copying'].includes(requests.tracker.status.phase);
-  if (isCopying && row.phase !== 'quarantined') return `${table} can be tried again once the other tables are copied`;
+  if (isCopying && row?.phase !== 'quarantined') return `${table} can be tried again once the other tables are copied`;
+  // The run checks whether it is one of the new tables when it carries this out.
+  if (row === undefined) return undefined;
   return stuckTables(requests.tracker.status).includes(table)
     ? undefined
     : `${table} is ${row.phase}: there is nothing to try again`;

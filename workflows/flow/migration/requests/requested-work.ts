@@ -35,7 +35,11 @@ async function retryNextTable(run: Run): Promise<string | undefined> {
   const repair = repairs.delete(table);
   try {
     await retryTable(run, table, { repair });
-    return table;
+    // A table that was refused keeps its blockers, which only the watch that knows them can lift.
+    return run.tracker.status.blockers.some((one) => one.table === table && one.code === 'schema-changed') &&
+      run.plan.request.standing
+      ? undefined
+      : table;
   } catch (error) {
     // A new run of the workflow continues with the retry, so that the operator need not ask again.
     if (repair) repairs.add(table);

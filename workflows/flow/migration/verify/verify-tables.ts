@@ -21,7 +21,9 @@ export const verifyTables: Phase = definePhase({ name: 'verify', what: 'compare 
   tracker.enter('verifying');
   await openFirstWindow(run);
   const withoutVerdict = getWave(run).filter(({ table }) => tracker.getTable(table)?.verification === undefined);
-  await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) => verifyTable(run, table));
+  await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) =>
+    verifyTable(run, table, { repair: table.targetBefore === 'copy' }),
+  );
   run.proofs.recordRenewal();
 });
 

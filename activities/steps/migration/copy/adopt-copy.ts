@@ -1,0 +1,34 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import { noteTargetTable } from '../../../restoring/bring-back.ts';
+import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
+import { STALE_ATTRIBUTE } from '../../../settling/settle-tables.ts';
+import { defineStep, observeOpen } from '../../../step/define-step.ts';
+
+/** The table keeps its rows. From here on it keeps delete markers like a restored one, and a retry may replace it (H73). */
+export const adoptCopy = defineStep({
+  name: 'adoptCopy',
+  on: ({ run }) => run.target,
+  plan: ({ table: { table } }) => ({
+    command: `alter '${table}', METHOD => 'table_att_unset', NAME => '${STALE_ATTRIBUTE}'`,
+    undo: 'the table is kept, and labelled as stale again',
+    doneWhen: 'the table keeps its delete markers, and every region is open',
+  }),
+  observe: async (input, { cluster }) => {
+    const { table, disabled } = input.table;
+    const why = findUnrestored(await cluster.readTable(table), input);
+    if (why !== undefined) return { done: false, why };
+    return disabled ? { done: true, result: {} } : observeOpen(cluster, table);
+  },
+  apply: async (input, { cluster, record }) => {
+    const { table } = input.table;
+    const [found, notes] = await Promise.all([cluster.readTable(table), record.readNotes('target-table')]);
+    const isCopy = found?.attributes[STALE_ATTRIBUTE] !== undefined || notes.some(({ subject }) => subject === table);
+    if (!found || !isCopy) {
+      const message = `${table} on ${cluster.name} is not the copy that the plan has found any more: it is not changed.`;
+      throw new Failure('target.has-data', message, { cluster: cluster.name, table });
+    }
+    const target = { ...input, cluster, record };
+    await noteTargetTable(target);
+    if (findUnrestored(found, input) !== undefined) await keepTombstonesAndMark(target);
+  },
+});

@@ -1,0 +1,91 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { MigrationPlan, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
+import type { RunId, TableName } from '../../../../workflows/contract/names.ts';
+import type { RunRef } from '../../../../workflows/contract/run.ts';
+import type { PreflightFacts, SideFacts } from '../../../facts/facts.ts';
+import { withoutStatistics } from '../../../facts/phoenix.ts';
+import { readPreflightFacts } from '../../../facts/read-facts.ts';
+import { requireAcceptable } from '../../../facts/require-acceptable.ts';
+import { resolveTables } from '../../../facts/resolve-tables.ts';
+import { keepReplanned, readPlan } from '../../../migration/compare/read-plan.ts';
+import { planTable } from '../../../migration/planning/build-plan.ts';
+import { isLikeSource } from '../../../migration/planning/target-schema.ts';
+import { MOST_TABLES } from '../../../migration/preflight/judge-tables.ts';
+import { runPreflight } from '../../../migration/preflight/run-preflight.ts';
+import { isOwnName } from '../../../names/own-names.ts';
+import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
+
+/** The preflight of one table of a standing replication. Its warnings count as accepted only if the request has accepted them. */
+export const replanTable = defineActivity({
+  name: 'replanTable',
+  run: async ({ run, table }, world) => {
+    const plan = await readPlan(run, world.deps);
+    const { request } = plan;
+    await requireWanted(plan, table, world);
+    const stagingRoot = world.deps.inventory.storageRoots.get(request.copy.staging ?? '')?.uri;
+    const read = await readPreflightFacts({ request, tables: [table], stagingRoot }, world);
+    const before = plan.tables.find((one) => one.table === table);
+    const facts = withoutOwn(read, { runId: run.runId, hasCopy: before !== undefined });
+    const findings = runPreflight(facts).filter((finding) => finding.table === table);
+    requireAcceptable(findings, { refusal: `This replication cannot take ${table} as it is now`, ...request });
+    const [found] = read.tables;
+    const [judged] = facts.tables;
+    if (!found || !judged) throw new Failure('internal', `The facts of ${table} were not read.`);
+    const now = planTable(judged, { facts, runId: run.runId });
+    if (!before) await claim(run, { plan, table }, world);
+    const planned = before ? withPast(now, before) : now;
+    await keepReplanned(await openSide(run, world), planned);
+    return { planned, isOnTarget: before ? isLikeSource(found, read) : now.targetBefore === 'copy' };
+  },
+});
+
+async function requireWanted({ request, tables }: MigrationPlan, table: TableName, { deps }: StepWorld): Promise<void> {
+  const cluster = request.source;
+  const existing = await (await deps.cluster(cluster)).listTables();
+  if (!resolveTables(withoutStatistics(request.tables), { existing, cluster }).tables.includes(table)) {
+    const message = `${cluster} has no table ${table} that matches ${request.tables.join(', ')}.`;
+    throw new Failure('request.invalid', message, { cluster, table });
+  }
+  if (tables.length < MOST_TABLES || tables.some((one) => one.table === table)) return;
+  const message = `This replication has ${MOST_TABLES} tables already. Start another one for ${table}.`;
+  throw new Failure('preflight.failed', message, { cluster, table });
+}
+
+/** The claims, the peers and the copy of this run are not in its own way. */
+function withoutOwn(facts: PreflightFacts, { runId, hasCopy }: { runId: RunId; hasCopy: boolean }): PreflightFacts {
+  const toSide = (side: SideFacts): SideFacts => ({
+    ...side,
+    claims: side.claims.filter((one) => one.runId !== runId),
+    facts: { ...side.facts, peers: side.facts.peers.filter(({ id }) => !isOwnName(id, runId)) },
+  });
+  const tables = facts.tables.map(({ target, ...table }) => ({ ...table, ...(target && !hasCopy && { target }) }));
+  return { ...facts, source: toSide(facts.source), target: toSide(facts.target), tables };
+}
+
+/** The run has changed the scopes and the target since, so what they were before comes from the first plan. */
+function withPast(now: PlannedTable, before: PlannedTable): PlannedTable {
+  const scopes = new Map(before.families.map(({ name, scopeBefore }) => [name, scopeBefore]));
+  const families = now.families.map((family) => ({
+    ...family,
+    scopeBefore: scopes.get(family.name) ?? family.scopeBefore,
+  }));
+  return { ...now, families, targetBefore: before.targetBefore };
+}
+
+/** A claim that is refused releases all claims of the run on that cluster, so the others are taken again. */
+async function claim(
+  run: RunRef,
+  { plan, table }: { plan: MigrationPlan; table: TableName },
+  world: StepWorld,
+): Promise<void> {
+  const others = plan.tables.map((one) => one.table);
+  for (const side of ['source', 'target'] as const) {
+    const { record } = await openSide(run, world, side);
+    try {
+      await record.claimTables([...others, table]);
+    } catch (error) {
+      if (error instanceof Failure && error.code === 'run.claimed') await record.claimTables(others);
+      throw error;
+    }
+  }
+}

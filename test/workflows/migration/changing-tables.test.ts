@@ -1,0 +1,129 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { ModelMember } from '../../model/world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { ACCEPTED, listOurs, type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
+import { type Handle, readFailure, until } from '../workflow-environment.ts';
+
+let env: ModelEnvironment;
+
+beforeAll(async () => {
+  env = await startModelEnvironment({ hasShortHistories: true });
+});
+
+afterAll(() => env.stop());
+
+const REPLICATION = { source: 'old', target: 'new', tables: ['shop:*'], acceptWarnings: ACCEPTED };
+const put = (row: string, family = 'd') => ({ row, family, qualifier: '61', type: 'put', value: 'aa' }) as const;
+const isBlockedBy = (wanted: string) => (status: MigrationStatus) =>
+  status.blockers.some(({ code }) => code === wanted);
+const isInStep = (attempts: number[]) => (status: MigrationStatus) =>
+  status.phase === 'replicating' &&
+  status.blockers.length === 0 &&
+  status.tables.map((row) => row.attempts).join() === attempts.join();
+
+async function readAll({ cluster }: ModelMember, table: string): Promise<string> {
+  return (await cluster.digestRange({ table, startRow: '', stopRow: '', limit: 100 })).digest;
+}
+
+function untilEqual({ source, target }: Site, table: string): Promise<void> {
+  return waitUntil(
+    `${table} is equal`,
+    async () => (await readAll(source, table)) === (await readAll(target, table)),
+    30_000,
+  );
+}
+
+/** Counts the snapshots that are taken from now on, by table. */
+function listCopies({ faults }: Site): unknown[] {
+  const copied: unknown[] = [];
+  faults.decide = ({ verb, args }) => {
+    if (verb === 'takeSnapshot') copied.push(args[1]);
+    return { kind: 'none' };
+  };
+  return copied;
+}
+
+async function cancel(handle: Handle): Promise<void> {
+  await handle.executeUpdate('cancelMigration', { args: [{}] });
+  expect((await readFailure(handle)).type).toBe('cancelled');
+}
+
+test.for([
+  ['on both clusters', []],
+  ['on the source alone', ['shop:a']],
+] as const)(
+  'a family that is added %s: is replicated after a retry, and these are copied: %j',
+  async ([where, copies]) => {
+    await env.withWorld(async (site) => {
+      const { source, target } = site;
+      await site.addTables(['shop:a', 'shop:b']);
+      const handle = await site.launch('replicateTables', REPLICATION);
+      await until(handle, isInStep([1, 1]));
+      const copied = listCopies(site);
+      for (const { state, cluster } of where === 'on both clusters' ? [target, source] : [source]) {
+        const families = state.tables.get('shop:a')!.families;
+        families.set('x', { ...families.get('d')!, name: 'x', scope: 0 });
+        await cluster.alterTable('shop:a', { scopes: { x: 0 } });
+      }
+      source.mutate('shop:a', put('15', 'x'));
+      await until(handle, isBlockedBy('schema-changed'));
+      await handle.executeUpdate('retryTable', { args: [{ table: 'shop:a' }] });
+      await until(handle, isInStep([2, 1]));
+      source.mutate('shop:a', put('16', 'x'));
+      await untilEqual(site, 'shop:a');
+      expect(copied).toEqual(copies);
+      await cancel(handle);
+      expect(source.state.tables.get('shop:a')?.families.get('x')?.scope).toBe(0);
+      expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
+    });
+  },
+);
+
+test('a new table: is added by a retry, unless its preflight refuses it', async () => {
+  await env.withWorld(async (site) => {
+    const { source, target } = site;
+    await site.addTables(['shop:a']);
+    const handle = await site.launch('replicateTables', REPLICATION);
+    await until(handle, isInStep([1]));
+    const copied = listCopies(site);
+    await site.addTables(['shop:b']);
+    await source.cluster.alterTable('shop:b', { readOnly: true });
+    await until(handle, isBlockedBy('not-replicated'));
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
+    await until(handle, ({ notices }) => notices.some(({ message }) => message.includes('table.read-only')));
+    await source.cluster.alterTable('shop:b', { readOnly: false });
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
+    await until(handle, isInStep([1, 1]));
+    source.mutate('shop:b', put('16'));
+    await untilEqual(site, 'shop:b');
+    expect(copied).toEqual(['shop:b']);
+    await cancel(handle);
+    expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
+  });
+});
+
+test('a replication that is started again: needs consent, copies nothing, and repairs what has changed on both sides', async () => {
+  await env.withWorld(async (site) => {
+    const { source, target } = site;
+    await site.addTables(['shop:a']);
+    const first = await site.launch('replicateTables', REPLICATION);
+    await until(first, isInStep([1]));
+    await cancel(first);
+    source.mutate('shop:a', put('15'));
+    target.mutate('shop:a', put('16'));
+    expect((await readFailure(await site.launch('replicateTables', REPLICATION))).message).toContain(
+      'target.earlier-copy',
+    );
+    const copied = listCopies(site);
+    const handle = await site.launch('replicateTables', {
+      ...REPLICATION,
+      acceptWarnings: [...ACCEPTED, 'target.earlier-copy'],
+    });
+    const { tables } = await until(handle, isInStep([1]));
+    expect([copied, tables[0]?.verification?.repairedRows]).toEqual([[], 2]);
+    await untilEqual(site, 'shop:a');
+    await cancel(handle);
+    expect(target.state.tables.get('shop:a')?.attributes).toEqual({ thb_stale: expect.any(String) });
+  });
+});

@@ -1,0 +1,31 @@
+import { type ReplannedTable, withTable } from '../../../contract/migration/plan.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { step } from '../../step-proxies.ts';
+import { endsTheRun, toCause } from '../../workflow-failure.ts';
+import { type Run, toWaitingTable } from '../run.ts';
+
+/** Whether a retry of this table has to plan it first: it is new, has another schema, or may not be disabled any more. */
+export function needsNewPlan({ plan, tracker, state }: Run, table: TableName): boolean {
+  if (!plan.request.standing) return false;
+  const planned = plan.tables.find((one) => one.table === table);
+  if (planned === undefined || (planned.disabled && tracker.getTable(table)?.failure !== undefined)) return true;
+  return state.watched.seen.some(
+    (seen) => seen.table === table && seen.kind === 'schema-changed' && !seen.key.endsWith(':scope'),
+  );
+}
+
+/** @returns undefined if the table is refused. Nothing has changed then, and a notice says why. */
+export async function replanTable({ ref, plan, tracker }: Run, table: TableName): Promise<ReplannedTable | undefined> {
+  try {
+    const replanned = await step('replanTable', { run: ref, table }, { summary: `check ${table} as it is now` });
+    plan.tables = withTable(plan.tables, replanned.planned);
+    if (tracker.getTable(table) === undefined)
+      tracker.update({ tables: [...tracker.status.tables, toWaitingTable(replanned.planned)] });
+    return replanned;
+  } catch (error) {
+    if (endsTheRun(error)) throw error;
+    const { code, message } = toCause(error);
+    tracker.notice(`${table} stays as it is: ${code}: ${message}`);
+    return undefined;
+  }
+}
