@@ -144,6 +144,7 @@ import { copyExports } from '../activities/steps/backup/export/copy-exports.ts';
 import { dropOldNames } from '../activities/steps/migration/cutover/drop-old-names.ts';
 import { replanTable } from '../activities/steps/migration/plan/replan-table.ts';
 import { adoptCopy } from '../activities/steps/migration/copy/adopt-copy.ts';
+import { carryBulkLoads } from '../activities/steps/migration/copy/carry-bulk-loads.ts';
 
 /** Every step there is. CONTRIBUTING names all that a new one touches. */
 const STEPS = {
@@ -171,6 +172,7 @@ const STEPS = {
   mintRetry,
   replanTable,
   adoptCopy,
+  carryBulkLoads,
   takeSnapshot,
   exportSnapshot,
   transferStaging,

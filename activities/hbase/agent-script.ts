@@ -33,6 +33,7 @@ const SHARED = [
   'peers',
   'wal_reading',
   'wals',
+  'loaded_files',
   'queues',
   'table_queues',
   'row_parts',

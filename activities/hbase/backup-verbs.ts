@@ -114,8 +114,8 @@ export const walRows = z.object({
     z.object({
       table: text,
       rows: texts,
-      /** Files were bulk-loaded into it, whose rows no WAL has. */
-      isLoaded: z.boolean(),
+      /** Encoded names of regions into which files were bulk-loaded, whose rows no WAL has. */
+      loadedRegions: texts,
       /** Encoded names of regions that opened without a file, as after `truncate_region` (HB130). */
       emptyRegions: texts,
       fileEvents: z.array(fileEvent),

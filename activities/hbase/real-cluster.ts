@@ -155,6 +155,8 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     listLiveWals: () => call('listLiveWals'),
     flushServer: (server) => call('flushServer', { server }),
     findBulkLoads: (tables, sinceMs) => call('findBulkLoads', { tables, sinceMs }),
+    listLoadedFiles: (table, sinceMs) => call('listLoadedFiles', { table, sinceMs }),
+    loadFiles: (table, folder) => call('loadFiles', { table, folder }),
   };
 }
 

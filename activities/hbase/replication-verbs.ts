@@ -24,7 +24,15 @@ export interface ReplicationVerbs {
   flushServer(server: string): Promise<void>;
   /** Tables with bulk-load markers in WALs written since `sinceMs` (H12); empty when there is none. */
   findBulkLoads(tables: TableName[], sinceMs: number): Promise<BulkLoads[]>;
+  /** The files that those markers name. */
+  listLoadedFiles(table: TableName, sinceMs: number): Promise<LoadedFile[]>;
+  /** Bulk-loads the files in `<folder>/<family>/`, and may move them away. */
+  loadFiles(table: TableName, folder: string): Promise<void>;
 }
+
+/** `uri` is where the file is now. It is absent when the file was compacted and deleted since. */
+export const loadedFile = z.object({ region: text, family: text, name: text, atMs: count, uri: text.optional() });
+export type LoadedFile = z.output<typeof loadedFile>;
 
 export interface TableFamilies {
   table: TableName;

@@ -15,7 +15,7 @@ import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
 import { fileEntry, folderRights, measure } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
-import { bulkLoads, liveWals, peer, queues, walRoot } from './replication-verbs.ts';
+import { bulkLoads, liveWals, peer, queues, walRoot, loadedFile } from './replication-verbs.ts';
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
@@ -123,6 +123,8 @@ export const VERBS = {
   listLiveWals: read(z.array(liveWals)),
   flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),
+  listLoadedFiles: bulk(z.array(loadedFile)),
+  loadFiles: { ...change, kind: 'bulk_change' },
 
   // Where all rows were deleted, the whole table is scanned.
   hasRows: { ...read(flag), limitMs: BULK_LIMIT_MS },

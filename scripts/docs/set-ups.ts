@@ -51,6 +51,11 @@ export const SET_UPS: Record<string, SetUp[]> = {
         'Disabled tables, region replicas, NEW_VERSION_BEHAVIOR, cell tags and visibility labels; coprocessor jars; a target with the file tracker FILE',
       files: own('migrate/everyday-tables'),
     },
+    {
+      title:
+        'Bulk loads; another name on the target; a standing replication that gets a family and a table, and starts again',
+      files: shared('migrate/changing-tables'),
+    },
     { title: 'Phoenix 5.2.1 on 2.6.1; a standing replication of 5.1.3 on 2.4.17', files: own('migrate/phoenix') },
     {
       title: 'Tables with unusual settings, names, keys and timestamps',

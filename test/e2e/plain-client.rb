@@ -60,6 +60,23 @@ def setting(name, key)
   plain_admin.getDescriptor(table_name(name)).getValue(key)
 end
 
+# Bulk-loads one file with these rows of the family d. HBase splits it by the regions.
+def load_rows(name, numbers, value)
+  conf = plain_connection.getConfiguration
+  hfile = org.apache.hadoop.hbase.io.hfile
+  folder = org.apache.hadoop.fs.Path.new("/loads/#{java.util.UUID.randomUUID}")
+  writer = hfile.HFile.getWriterFactory(conf, hfile.CacheConfig.new(conf))
+                .withPath(folder.getFileSystem(conf), org.apache.hadoop.fs.Path.new("#{folder}/d/cells"))
+                .withFileContext(hfile.HFileContextBuilder.new.build).create
+  time_ms = java.lang.System.currentTimeMillis
+  numbers.each do |number|
+    row, family, qualifier = [format('r%03d', number), 'd', 'loaded'].map(&:to_java_bytes)
+    writer.append(org.apache.hadoop.hbase.KeyValue.new(row, family, qualifier, time_ms, value.to_java_bytes))
+  end
+  writer.close
+  org.apache.hadoop.hbase.tool.BulkLoadHFiles.create(conf).bulkLoad(table_name(name), folder).size
+end
+
 def regions(name)
   plain_admin.getRegions(table_name(name)).sort_by { |region| String.from_java_bytes(region.getStartKey) }
 end

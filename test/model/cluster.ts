@@ -24,6 +24,7 @@ import { readTableLocks } from './table-lock.ts';
 import * as tables from './tables.ts';
 import { copyFile, copyWal, listHeldWals, readWalRows } from './wal-archive.ts';
 import { createMobVerbs } from './mob.ts';
+import { createLoadedFileVerbs } from './loaded-files.ts';
 
 const LEAST_REGION_BYTES = 2 * 1024 ** 2;
 
@@ -152,6 +153,7 @@ function createReplicationVerbs(state: ClusterState) {
         .filter(({ live }) => live)
         .map(({ name, current }) => ({ server: name, wals: [...current.values()].map((wal) => wal.name) })),
     flushServer: async () => {},
+    ...createLoadedFileVerbs(state),
     findBulkLoads: async (names, sinceMs) => findBulkLoads(state, names, sinceMs),
   } satisfies Partial<HBaseCluster>;
 }

@@ -115,6 +115,8 @@ export interface WalEntry {
   consumedBy: string[];
   /** HFiles of a bulk load; its rows are not in the log. */
   bulkLoadFiles: number;
+  /** Its file, in the archive folder of the root. */
+  loaded?: { region: string; family: string; name: string; path: string };
   /** A region that has opened without a file. */
   emptyRegion?: string;
   fileEvent?: Omit<FileEvent, 'atMs'>;

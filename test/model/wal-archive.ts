@@ -135,15 +135,15 @@ function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][nu
 export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEntry, limit }: WalRowsPage): WalRows {
   const all = (readSource(world, uri).payload ?? []) as WalEntry[];
   const rows = new Map(tables.map((table) => [table, new Set<string>()]));
-  const loaded = new Set<string>();
+  const loads = new Map<string, string[]>();
   const emptied = new Map<string, string[]>();
   const events = new Map(tables.map((table): [string, FileEvent[]] => [table, []]));
   const count = (): number => [...rows.values()].reduce((sum, { size }) => sum + size, 0);
   let entries = fromEntry;
   for (; entries < all.length && count() < limit; entries += 1) {
-    const { table, cells, atMs, bulkLoadFiles, emptyRegion, fileEvent } = all[entries]!;
+    const { table, cells, atMs, loaded, emptyRegion, fileEvent } = all[entries]!;
     if (atMs < sinceMs) continue;
-    if (bulkLoadFiles > 0) loaded.add(table);
+    if (loaded) loads.set(table, [...(loads.get(table) ?? []), loaded.region]);
     if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
     if (fileEvent) events.get(table)?.push({ ...fileEvent, atMs });
     for (const { row } of cells) rows.get(table)?.add(row);
@@ -153,11 +153,13 @@ export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEn
       .map(([table, touched]) => ({
         table,
         rows: [...touched],
-        isLoaded: loaded.has(table),
+        loadedRegions: loads.get(table) ?? [],
         emptyRegions: emptied.get(table) ?? [],
         fileEvents: events.get(table) ?? [],
       }))
-      .filter((one) => one.rows.length + one.emptyRegions.length + one.fileEvents.length > 0 || one.isLoaded),
+      .filter(
+        (one) => one.rows.length + one.emptyRegions.length + one.fileEvents.length + one.loadedRegions.length > 0,
+      ),
     entries,
     ...(count() >= limit ? { nextEntry: entries } : {}),
   };

@@ -55,14 +55,14 @@ export interface Edit {
   region: RegionState;
   cells: Omit<Cell, 'sequence'>[];
   consumedBy: string[];
-  bulkLoadFiles?: number;
+  loaded?: WalEntry['loaded'];
   emptyRegion?: string;
   fileEvent?: WalEntry['fileEvent'];
 }
 
 export function append(
   state: ClusterState,
-  { table, region, cells, consumedBy, bulkLoadFiles = 0, emptyRegion, fileEvent }: Edit,
+  { table, region, cells, consumedBy, loaded, emptyRegion, fileEvent }: Edit,
 ): void {
   const server = state.servers.find((one) => one.name === region.server)!;
   const groups = [...server.current.values()];
@@ -72,7 +72,8 @@ export function append(
     cells,
     scopes: { ...region.scopes },
     consumedBy,
-    bulkLoadFiles,
+    bulkLoadFiles: loaded ? 1 : 0,
+    ...(loaded && { loaded }),
     ...(emptyRegion !== undefined && { emptyRegion }),
     ...(fileEvent && { fileEvent }),
     atMs: serverNowMs(state),
@@ -87,7 +88,16 @@ export function bulkLoad(state: ClusterState, tableName: string, cells: Omit<Cel
   // Its server loads it: nobody does while the region is nowhere.
   const region = requireOnline(state, table, findRegion(table, cells[0]!.row));
   for (const cell of cells) table.rows.add(cell);
-  append(state, { table, region, cells: [], consumedBy: [], bulkLoadFiles: 1 });
+  const name = `loaded${(state.nextId += 1)}`;
+  const path = `/hbase/archive/loaded/${name}`;
+  state.fileSystem.nodes.set(path, {
+    content: '',
+    bytes: cells.length,
+    modifiedMs: state.clock.nowMs(),
+    payload: cells,
+  });
+  const loaded = { region: region.encodedName, family: cells[0]!.family, name, path };
+  append(state, { table, region, cells: [], consumedBy: [], loaded });
 }
 
 /** `truncate_region` of the region that has this row: only its opening without files is logged (HB130). */

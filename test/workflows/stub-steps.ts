@@ -126,6 +126,9 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     exportSnapshot: copied,
     transferStaging: copied,
     importSnapshot: copied,
+    carryBulkLoads: async () => {
+      throw failAs('hbase.not-found', 'The loaded file was compacted and deleted since.');
+    },
     compareTable: async ({ table }) => equalVerdict(table.table),
     renewProofs: async ({ tables: given }) => toRenewed(given.map(({ table }) => table)),
     waitForCluster: changed,

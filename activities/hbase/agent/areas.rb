@@ -20,7 +20,8 @@ module TemporalHBase
       :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster), :applications => Applications.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
-      :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster)
+      :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster),
+      :loaded_files => LoadedFiles.new(cluster, wals)
     }
   end
 

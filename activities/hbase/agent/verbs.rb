@@ -77,6 +77,8 @@ module TemporalHBase
     'listLiveWals' => [:wals, :list_live_wals, :read],
     'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],
+    'listLoadedFiles' => [:loaded_files, :list_loaded_files, :bulk],
+    'loadFiles' => [:loaded_files, :load_files, :bulk_change],
 
     'hasRows' => [:rows, :rows?, :read],
     'putRow' => [:rows, :put_row, :change],

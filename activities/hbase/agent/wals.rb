@@ -73,15 +73,20 @@ module TemporalHBase
     end
 
     def find_bulk_loads(request)
+      total(bulk_loads(request.fetch('tables'), request))
+    end
+
+    # Each is [table, time of the write, number of files, files as region/family/name].
+    def bulk_loads(tables, request)
       since = request.fetch('sinceMs')
-      wanted = request.fetch('tables').inject({}) { |map, name| map.update(name => true) }
+      wanted = tables.inject({}) { |map, name| map.update(name => true) }
       looks = @cluster.bulk_fan_out.map(written_since(since - SKEW_MS)) do |status|
         request.stop_if_cancelled
         read_or_name(status.getPath, request)
       end
       refuse_unreadable(looks.map { |look| look['unreadable'] }.compact)
       events = looks.inject([]) { |all, look| all + look['events'] }
-      total(events.select { |table, at, _| wanted.key?(table) && at >= since })
+      events.select { |table, at, _| wanted.key?(table) && at >= since }
     end
 
     def files
@@ -168,7 +173,7 @@ module TemporalHBase
 
     # What one look has read is remembered with where it ended: a closed file is read once, and an open one is read on
     # from there, so that a look inside a fence has only to read what was written since the look before. The name of a WAL
-    # is unique and stays when the file moves. An event is [table, time of the write, number of files].
+    # is unique and stays when the file moves.
     def bulk_load_events(path, request)
       known = @remembered.get(path.getName) || { 'events' => [], 'position' => 0 }
       return known['events'] if known['closed']
@@ -177,7 +182,7 @@ module TemporalHBase
       loads = Java::Temporalhbase::BulkLoads
       read = Json.parse(loads.read(@cluster.conf, path.to_s, known['position']) { request.stop_if_cancelled })
       loaded = read['events'].reject { |table, _, _, paths| MobFiles.compaction?(@cluster, table, paths) }
-      events = known['events'] + loaded.map { |event| event.first(3) }
+      events = known['events'] + loaded
       @remembered.put(path.getName, 'events' => events, 'position' => read['position'], 'closed' => closed)
       events
     end

@@ -15,6 +15,7 @@ import type { WindowWal } from '../proof-window/window-wals.ts';
 const WAITING_ROWS = 6_000;
 /** Row keys of all tables that are remembered as compared: most rows are in the WALs of both clusters. */
 const MOST_REMEMBERED = 1_000_000;
+const FEW_REGIONS = 16;
 
 export interface TouchedCompare {
   ctx: StepContext;
@@ -81,10 +82,9 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
   };
   const takeFrom =
     ({ side, cluster }: WindowSide) =>
-    async ({ table, rows, isLoaded, emptyRegions, fileEvents }: WalRows['tables'][number]): Promise<void> => {
+    async ({ table, rows, loadedRegions, emptyRegions, fileEvents }: WalRows['tables'][number]): Promise<void> => {
       open.get(table)?.takeFileEvents(side, fileEvents);
-      // Those of the source are found by the watch, and block the cutover.
-      if (isLoaded && side === 'target') open.get(table)?.fail(toLoaded(cluster.name, table));
+      if (loadedRegions.length > 0) await open.get(table)?.takeLoaded(cluster, loadedRegions);
       await open.get(table)?.take(rows);
       if (emptyRegions.length > 0) await open.get(table)?.takeRegions(cluster, emptyRegions);
     };
@@ -120,20 +120,37 @@ async function keepRead(
   memory.keep(wal, tallies);
 }
 
-function toLoaded(cluster: string, table: TableName): Failure {
-  const message = `${cluster}: files were bulk-loaded into ${table} since it was compared, and no WAL has their rows.`;
-  return new Failure('verify.outdated', message, { cluster, table });
+/** @throws Failure `verify.outdated` if much of a large table was loaded, since only a whole compare can use jobs. */
+async function requireFewLoaded(
+  cluster: HBaseCluster,
+  { table, loaded }: { table: TableName; loaded: number },
+): Promise<void> {
+  if (loaded <= FEW_REGIONS || loaded <= ((await cluster.readTable(table))?.regions ?? 0) / 4) return;
+  const message = `${cluster.name}: files were bulk-loaded into many regions of ${table} since it was compared, and no WAL has their rows.`;
+  throw new Failure('verify.outdated', message, { cluster: cluster.name, table });
 }
 
 interface OpenTable {
-  fail(error: unknown): void;
   take(rows: string[]): Promise<void>;
   /** Compares all rows of regions that have opened without a file: `truncate_region` leaves no other trace (HB130). */
   takeRegions(cluster: HBaseCluster, regions: string[]): Promise<void>;
+  /** Compares all rows of regions into which files were bulk-loaded, once for each region. */
+  takeLoaded(cluster: HBaseCluster, regions: string[]): Promise<void>;
   takeFileEvents(side: Side, events: FileEvent[]): void;
   /** Compares what waits; undefined when something could not be compared. */
   flush(): Promise<Tally | undefined>;
   end(): Promise<TouchedLook>;
+}
+
+function createLoadedCompare(comparison: Comparison): (cluster: HBaseCluster, regions: string[]) => Promise<Tally> {
+  const compared = new Map<string, Set<string>>();
+  return async (cluster, loaded) => {
+    const known = compared.get(cluster.name) ?? new Set();
+    const regions = loaded.filter((region) => !known.has(region));
+    compared.set(cluster.name, new Set([...known, ...regions]));
+    await requireFewLoaded(cluster, { table: comparison.table.table, loaded: known.size + regions.length });
+    return compareRegions(comparison, { cluster, regions });
+  };
 }
 
 function openTable(
@@ -162,21 +179,20 @@ function openTable(
     keys.left -= Math.min(keys.left, rows.length);
   }
 
-  async function compareEmptied(cluster: HBaseCluster, regions: string[]): Promise<void> {
+  async function compareMore(compare: () => Promise<Tally>): Promise<void> {
     if (failed) return;
     try {
-      tally = sumTallies([tally, await compareRegions(comparison, { cluster, regions })]);
+      tally = sumTallies([tally, await compare()]);
     } catch (error) {
       failed = { error };
     }
   }
-
+  const compareLoaded = createLoadedCompare(comparison);
   return {
-    takeRegions: (cluster, regions) => (work = work.then(() => compareEmptied(cluster, regions))),
+    takeRegions: (cluster, regions) =>
+      (work = work.then(() => compareMore(() => compareRegions(comparison, { cluster, regions })))),
+    takeLoaded: (cluster, regions) => (work = work.then(() => compareMore(() => compareLoaded(cluster, regions)))),
     takeFileEvents: (side, events) => void (fileEvents[side] ??= []).push(...events),
-    fail: (error) => {
-      failed ??= { error };
-    },
     take: async (rows) => {
       for (const row of rows) if (!compared.has(row)) waiting.add(row);
       if (waiting.size >= WAITING_ROWS) work = work.then(compareWaiting);

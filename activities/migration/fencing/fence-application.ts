@@ -90,8 +90,8 @@ async function listLogged(
 ): Promise<TableName[]> {
   const touched = new Set<TableName>();
   const wals = await listNewestWals(run, { fromMs, world });
-  const take: TouchedReading['take'] = async ({ table, rows, isLoaded }) => {
-    if (rows.length > 0 || isLoaded) touched.add(table);
+  const take: TouchedReading['take'] = async ({ table, rows, loadedRegions }) => {
+    if (rows.length > 0 || loadedRegions.length > 0) touched.add(table);
   };
   await readTouched({ ctx: world.ctx, cluster, wals, tables, sinceMs: fromMs, take, done: async () => {} });
   return [...touched];

@@ -47,7 +47,7 @@ function judgeBulkLoads({ source: { name, facts }, target }: PreflightFacts): Pr
     return [
       preflightFinding('bulk-loads.not-replicated', {
         cluster: name,
-        message: `${name} does not replicate bulk loads. One into a migrated table is noticed, and blocks its cutover.`,
+        message: `${name} does not replicate bulk loads. The run carries them itself, as long as their files exist.`,
       }),
     ];
   }

@@ -109,7 +109,7 @@ test('a wave of everyday tables moves, and a cell that has lost its tag is found
     is: (status) => status.blockers.some(({ code }) => code === 'verification'),
   });
   expect(blockers).toMatchObject([{ table: 'day:tagged', message: '1 rows differ' }]);
-  await bench.hbase.retryTable(workflowId, { table: 'day:tagged', repair: true });
+  await bench.hbase.retryTable(workflowId, 'day:tagged', { repair: true });
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
 

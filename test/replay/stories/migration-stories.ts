@@ -200,6 +200,13 @@ export const MIGRATION_STORIES: Stories = {
     'completed-after-pause-and-rejection': afterPauseAndRejection,
     'completed-after-reset': afterReset,
     'completed-with-tables-left-out': withTablesLeftOut,
+    'completed-with-a-bulk-load': async (stage) => {
+      const handle = await atTheGate(stage);
+      stage.source.bulkLoad('shop:a', [{ row: '15', family: 'd', qualifier: '61', value: 'aa' }]);
+      await until(handle, ({ notices }) => notices.some(({ message }) => message.includes('were loaded on')));
+      await approve(handle);
+      return ended(handle);
+    },
     'completed-with-another-name': async (stage) => {
       await stage.addTables(TABLES);
       await stage.source.cluster.disableTable('shop:b');

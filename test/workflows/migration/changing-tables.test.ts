@@ -2,8 +2,15 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { ModelMember } from '../../model/world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { ACCEPTED, listOurs, type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
-import { type Handle, readFailure, until } from '../workflow-environment.ts';
+import {
+  ACCEPTED,
+  listOurs,
+  type ModelEnvironment,
+  type Site,
+  startModelEnvironment,
+  requestFor,
+} from '../model-environment.ts';
+import { type Handle, readFailure, until, approve } from '../workflow-environment.ts';
 
 let env: ModelEnvironment;
 
@@ -125,5 +132,29 @@ test('a replication that is started again: needs consent, copies nothing, and re
     await untilEqual(site, 'shop:a');
     await cancel(handle);
     expect(target.state.tables.get('shop:a')?.attributes).toEqual({ thb_stale: expect.any(String) });
+  });
+});
+
+test('bulk loads: are carried without a new copy, and one whose file was deleted blocks its table until a retry', async () => {
+  await env.withWorld(async (site) => {
+    const { source, target } = site;
+    await site.addTables(['shop:a', 'shop:b']);
+    const handle = await site.start(requestFor(['shop:*']));
+    await until(handle, ({ canCutOver }) => canCutOver);
+    const copied = listCopies(site);
+    source.bulkLoad('shop:b', [put('17')]);
+    const { nodes } = source.state.fileSystem;
+    for (const path of nodes.keys()) if (path.includes('/archive/loaded/')) nodes.delete(path);
+    source.bulkLoad('shop:a', [put('15')]);
+    source.bulkLoad('shop:a', [put('95')]);
+    const isOnlyRefused = ({ blockers }: MigrationStatus) =>
+      blockers.length === 1 &&
+      blockers.some(({ table, message }) => table === 'shop:b' && message.includes('compacted and deleted'));
+    await until(handle, isOnlyRefused);
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    for (const table of ['shop:a', 'shop:b']) expect(await readAll(target, table)).toBe(await readAll(source, table));
+    expect([copied, ...listOurs(source), ...listOurs(target)]).toEqual([['shop:b']]);
   });
 });

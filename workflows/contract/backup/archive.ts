@@ -106,6 +106,8 @@ export interface ArchivedWals {
   /** What was not closed in time, or was nowhere; the first ones of many. */
   missing: string[];
   lost: string[];
+  /** For each table with a bulk load in these WALs, the time of its last one. */
+  loadedAtMs?: Record<TableName, number>;
 }
 
 export interface RecordTickInput extends HolderInput {

@@ -348,8 +348,8 @@ export const PREFLIGHT_CODES = {
   ),
   'bulk-loads.not-replicated': row(
     'info',
-    'A bulk load into a migrated table is noticed, and blocks its cutover',
-    'Do not bulk load into these tables until the migration is done',
+    'The run carries a bulk load to the target itself, as long as its files exist. Otherwise the table has to be copied again',
+    'Stop bulk loads before the approval',
   ),
   'path.not-writable': row(
     'error',

@@ -98,4 +98,6 @@ export type WatchEvent = {
 export type SeenEvent = WatchEvent & {
   /** When the workflow heard of it. */
   atMs: number;
+  /** The files of this bulk load could not be carried to the target. */
+  isRefused?: true;
 };

@@ -109,6 +109,17 @@ export interface MigrationSteps {
   /** Namespace; clone, or disable → restore → enable of a table that is ours or empty; scope back; tombstones held. */
   restoreTable(input: RestoreTableInput): Promise<StepResult>;
 
+  /**
+   * Loads into the target the files that were bulk-loaded into the source since `sinceMs`, at least up to the load at `seenMs`.
+   * It answers the time before which the copy has all of them.
+   */
+  carryBulkLoads(input: {
+    run: RunRef;
+    table: TableName;
+    sinceMs: number;
+    seenMs: number;
+  }): Promise<{ files: number; loadedUntilMs: number }>;
+
   // --- proof
   compareTable(input: CompareTableInput): Promise<VerificationVerdict>;
   /** Digest of what an approver sees. */

@@ -36,6 +36,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     creates: ['target-table', 'namespace', 'imported-snapshot', 'purge-hold'],
     dryRun: changed,
   },
+  carryBulkLoads: { timeout: 'attempt', creates: ['staging'] },
   compareTable: { timeout: 'job', creates: ['job', 'snapshot'], dryRun: ({ table }) => toEqual(table.table, 'table') },
   sealEvidence: { timeout: 'quick', dryRun: () => ({ digest: '' }) },
   watchClusters: {

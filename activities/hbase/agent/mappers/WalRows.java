@@ -25,8 +25,8 @@ public final class WalRows implements Closeable {
 
   private static final class Touched {
     private final Set<ByteBuffer> rows = new HashSet<>();
-    /** No WAL has the rows of files that were bulk-loaded. */
-    private boolean isLoaded;
+    /** Encoded names of regions, quoted, into which files were bulk-loaded. No WAL has the rows of such files. */
+    private final Set<String> loadedRegions = new HashSet<>();
     /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
     private final Set<String> emptyRegions = new HashSet<>();
     private final FileEvents fileEvents = new FileEvents();
@@ -99,7 +99,8 @@ public final class WalRows implements Closeable {
 
   private static void addMarker(Touched touched, WalEntries entry, Cell marker) throws IOException {
     touched.fileEvents.add(entry, marker);
-    touched.isLoaded |= entry.countLoaded(marker) > 0;
+    if (entry.countLoaded(marker) > 0)
+      touched.loadedRegions.add("\"" + WalEntries.getRegion(entry.describe(marker, "getBulkLoadDescriptor")) + "\"");
     Object event = entry.describe(marker, "getRegionEventDescriptor");
     if (event != null && WalEntries.isOpening(event) && WalEntries.countFiles(event) == 0)
       touched.emptyRegions.add("\"" + WalEntries.getRegion(event) + "\"");
@@ -121,7 +122,7 @@ public final class WalRows implements Closeable {
       Touched touched = each.getValue();
       if (touched.size() == 0) continue;
       told.append(told.length() == 1 ? "{\"table\":" : ",{\"table\":").append(quote(each.getKey().getNameAsString()));
-      told.append(",\"isLoaded\":").append(touched.isLoaded).append(",\"fileEvents\":").append(touched.fileEvents);
+      told.append(",\"loadedRegions\":").append(touched.loadedRegions).append(",\"fileEvents\":").append(touched.fileEvents);
       told.append(",\"emptyRegions\":").append(touched.emptyRegions).append(",\"rows\":[");
       String separator = "\"";
       for (ByteBuffer row : touched.rows) {

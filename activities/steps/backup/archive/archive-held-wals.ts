@@ -87,7 +87,7 @@ async function archiveAll(
     const left = needed.filter(({ wal }) => !done.has(wal.name));
     for (const { wal } of left) unseen.set(wal.name, wal.path === undefined ? (unseen.get(wal.name) ?? 0) + 1 : 0);
     const lost = left.filter(({ wal }) => (unseen.get(wal.name) ?? 0) >= LOOKS_FOR_LOST);
-    answer = toAnswer({ needed, archiving, left, lost });
+    answer = { ...toAnswer({ needed, archiving, left, lost }), ...listLoads([...done.values()], plan.watched) };
     const [first] = left.filter((one) => !lost.includes(one));
     return first === undefined
       ? { found: answer }
@@ -154,6 +154,16 @@ async function archiveOne(
 function toOwner(name: string, server: string): string {
   const own = /^(.+?%2C\d+%2C\d+)(?:\.|$)/i.exec(name)?.[1];
   return own === undefined ? server : decodeURIComponent(own);
+}
+
+function listLoads(wals: readonly ArchivedWal[], watched: readonly string[]): Pick<ArchivedWals, 'loadedAtMs'> {
+  const loads = wals
+    .flatMap(({ tables }) => tables)
+    .filter(({ table, bulkLoadFiles }) => bulkLoadFiles > 0 && watched.includes(table));
+  const times = loads
+    .map(({ table, lastMs, lastLoadMs = lastMs }) => [table, lastLoadMs] as const)
+    .toSorted(([, a], [, b]) => a - b);
+  return times.length === 0 ? {} : { loadedAtMs: Object.fromEntries(times) };
 }
 
 function toAnswer({

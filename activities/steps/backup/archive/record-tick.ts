@@ -35,6 +35,10 @@ async function record(tick: TickWorld, input: RecordTickInput): Promise<Recorded
   const seen = await look(tick, { input, before: before?.tick });
   const covered = toCoverage(input, before?.tick);
   const { run, plan } = input;
+  // A holder begins with WALs that the tick before has seen too.
+  const isLoaded = Object.values(input.wals.loadedAtMs ?? {}).some(
+    (atMs) => atMs >= (before?.tick.coveredToMs ?? Infinity),
+  );
   const { name, tick: appended } = await archive.appendTick({
     formatVersion: 1,
     set: plan.set,
@@ -47,7 +51,7 @@ async function record(tick: TickWorld, input: RecordTickInput): Promise<Recorded
     ...(before && covered.gap === undefined ? { continues: before.name } : {}),
     ...covered,
     ...seen,
-    base: decideBase({ isBroken: isBroken({ ...covered, ...seen }, plan), before: before?.tick }),
+    base: decideBase({ isBroken: isLoaded || isBroken({ ...covered, ...seen }, plan), before: before?.tick }),
     archived: unpackNames(input.wals.archived),
     bytes: input.wals.bytes,
   });

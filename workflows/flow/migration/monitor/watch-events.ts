@@ -46,7 +46,12 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
     case 'metrics-unreadable':
       return outdateAllProofs(run, message);
     case 'bulk-load':
-      return tracker.block({ code: kind, table, message, fix: 'retryTable copies it again, or cutOverWithout' });
+      return tracker.block({
+        code: kind,
+        table,
+        message,
+        fix: 'wait: the run loads them on the target too, which lifts this; or retryTable, or cutOverWithout',
+      });
     case 'table-dropped':
       return tracker.block({ code: kind, table, message, fix: 'cutOverWithout, or cancelMigration' });
     case 'hfile-refs':

@@ -3,6 +3,7 @@ import { retryOnResume } from '../retry-on-resume.ts';
 import { waitWhilePaused } from '../run.ts';
 import { catchUp, enablePeer, listLeftOut, setPeerTables } from './peers.ts';
 import { isLive } from '../../../contract/migration/plan.ts';
+import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
 
 /** Enables the peer, which ships all that was written since it was added. Tables that were left out leave the peer first (H1). */
 export const enablePeerAndCatchUp: Phase = definePhase(
@@ -11,6 +12,8 @@ export const enablePeerAndCatchUp: Phase = definePhase(
     const { plan, ref, tracker, state } = run;
     await waitWhilePaused(run);
     tracker.enter('catching-up');
+    // A compaction may delete the loaded files before the peer has caught up.
+    await carryBulkLoads(run);
     for (const peer of state.peers.filter((one) => one.state === 'held')) {
       const leftOut = listLeftOut(run, peer);
       peer.tables = peer.tables.filter((table) => !leftOut.includes(table));

@@ -2,11 +2,15 @@ import { retryTable } from '../copy/retry-table.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import { restartWatch } from '../monitor/watch.ts';
 import { changePeers, listPeersToChange, removeIdlePeers } from '../peers/peers.ts';
-import type { Run } from '../run.ts';
+import { type Run, getPlannedTable } from '../run.ts';
+import { carryBulkLoads, listLoadsToCarry } from '../copy/carry-bulk-loads.ts';
+import { verifyTable } from '../verify/verify-tables.ts';
+import { renewProofs } from '../verify/renew-proofs.ts';
 
-/** An operator has asked for a retry, or has left out a table that a peer still ships. */
+/** An operator has asked for a retry, or has left out a table that a peer still ships; or a bulk load has to be carried. */
 export function hasRequestedWork(run: Run): boolean {
-  return run.requests.retries.length > 0 || listPeersToChange(run).length > 0 || run.state.idlePeers.length > 0;
+  const work = [run.requests.retries, listPeersToChange(run), run.state.idlePeers, listLoadsToCarry(run)];
+  return work.some(({ length }) => length > 0);
 }
 
 /** A retry copies a table, and no copy starts in quiet hours. */
@@ -25,7 +29,19 @@ export async function doRequestedWork(run: Run): Promise<boolean> {
     await restartWatch(run, { copiedAgain: retried });
     await removeIdlePeers(run);
   });
+  await proveCarried(run, await run.history.protect(() => carryBulkLoads(run)));
   return true;
+}
+
+/** The WALs of a blocked table are released at each renewal, and the files may be why its rows have differed. */
+async function proveCarried(run: Run, tables: readonly string[]): Promise<void> {
+  const { tracker, proofs } = run;
+  if (tables.length === 0) return;
+  for (const table of tables) {
+    if (tracker.getTable(table)?.phase !== 'verified') await verifyTable(run, getPlannedTable(run, table));
+    else if (proofs.getOldestNeededHolder([table]) !== proofs.newestHolder) proofs.outdate([table]);
+  }
+  await renewProofs(run);
 }
 
 async function retryNextTable(run: Run): Promise<string | undefined> {

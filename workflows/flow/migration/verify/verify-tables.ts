@@ -11,6 +11,7 @@ import { getPeerIdOf } from '../peers/peers.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
 import { openFirstWindow } from './proof-windows.ts';
 import { blockAsUnproven, recordVerdict } from './verdicts.ts';
+import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
 
 export const PARALLEL_COMPARES = 4;
 
@@ -19,6 +20,7 @@ export const verifyTables: Phase = definePhase({ name: 'verify', what: 'compare 
   const { tracker } = run;
   await waitWhilePaused(run);
   tracker.enter('verifying');
+  await carryBulkLoads(run);
   await openFirstWindow(run);
   const withoutVerdict = getWave(run).filter(({ table }) => tracker.getTable(table)?.verification === undefined);
   await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) =>

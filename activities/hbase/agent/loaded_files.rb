@@ -1,0 +1,59 @@
+module TemporalHBase
+  # The files of bulk loads: where the source has them now, and how the target takes their copies.
+  class LoadedFiles
+    LOADER = 'org.apache.hadoop.hbase.tool.BulkLoadHFiles'
+    LOADER_OF_2_0 = 'org.apache.hadoop.hbase.tool.LoadIncrementalHFiles'
+    # The target may have fewer regions than the source, so that one of them gets more files than the default of 32.
+    MOST_FILES = 'hbase.mapreduce.bulkload.max.hfiles.perRegion.perFamily'
+
+    def initialize(cluster, wals)
+      @cluster = cluster
+      @wals = wals
+    end
+
+    def list_loaded_files(request)
+      table = request.table
+      root = Root.new(@cluster, nil)
+      folder = "archive/data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}"
+      loads = @wals.bulk_loads([table.getNameAsString], request).map do |_, at, _, paths|
+        paths.map do |path|
+          region, family, name = path.split('/')
+          { 'region' => region, 'family' => family, 'name' => name, 'atMs' => at, 'uri' => find(root, "#{folder}/#{path}") }
+        end
+      end
+      loads.flatten
+    end
+
+    # HBase splits a file that spans regions, and moves the files out of the folder.
+    def load_files(request)
+      conf = HB::HBaseConfiguration.create(@cluster.conf)
+      conf.setInt(MOST_FILES, java.lang.Integer::MAX_VALUE)
+      conf.set('create.table', 'no')
+      folder = HadoopFs::Path.new(request.fetch('folder'))
+      folder = folder.getFileSystem(conf).makeQualified(folder)
+      request.change do
+        next Java::OrgApacheHadoopHbaseTool::BulkLoadHFiles.create(conf).bulkLoad(request.table, folder) if TemporalHBase.java_class?(LOADER)
+        load_before_2_2(conf, request.table, folder)
+      end
+      nil
+    end
+
+    private
+
+    def find(root, path)
+      StoreFile.link(root, path).getAvailablePath(root.files).to_s
+    rescue Java::JavaIo::FileNotFoundException
+      nil
+    end
+
+    def load_before_2_2(conf, name, folder)
+      package = TemporalHBase.java_class?(LOADER_OF_2_0) ? Java::OrgApacheHadoopHbaseTool : Java::OrgApacheHadoopHbaseMapreduce
+      locator = @cluster.connection.getRegionLocator(name)
+      @cluster.admin do |admin|
+        @cluster.table(name) { |table| package::LoadIncrementalHFiles.new(conf).doBulkLoad(folder, admin, table, locator) }
+      end
+    ensure
+      locator.close if locator
+    end
+  end
+end

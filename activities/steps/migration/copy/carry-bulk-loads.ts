@@ -1,0 +1,106 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { digestOf } from '../../../digest.ts';
+import { readOldestClockMs } from '../../../facts/read-clocks.ts';
+import type { LoadedFile } from '../../../hbase/replication-verbs.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
+import { ensureStagingOwner } from '../../../run-record/staging-owner.ts';
+import { defineActivity, openSide, type RunSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';
+import { waitUntil } from '../../../step/wait-until.ts';
+
+type Input = StepInput<'carryBulkLoads'>;
+const FILES_AT_ONCE = 4;
+/** A marker gets its time before it is synced, and the servers of one load write theirs side by side. */
+const SYNCED_MS = 5_000;
+
+/**
+ * Loading a file twice does no harm, so an attempt begins again. Nothing counts as proven here: the next compare finds the
+ * markers on both clusters, and reads their regions (H74).
+ */
+export const carryBulkLoads = defineActivity({
+  name: 'carryBulkLoads',
+  run: async (input, world) => {
+    const { run, table } = input;
+    const [source, target] = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
+    await requireNotCutOver(source.record, run);
+    const plan = await readPlan(run, world.deps);
+    const { loaded, loadedUntilMs } = await listLoaded(input, source, world);
+    const families = plan.tables.find((one) => one.table === table)?.families.map(({ name }) => name) ?? [];
+    const files = loaded.filter(({ family }) => families.includes(family));
+    const name = `loads-${digestOf(table).slice(0, 16)}`;
+    const folder = `${target.record.folder}/${name}`;
+    const handover = await openHandover(plan, { source, target, name });
+    const batches = toBatches(files);
+    const all = batches.flatMap((batch, at) =>
+      batch.map((file) => ({ file, path: `${at}/${file.family}/${file.region}${file.name}` })),
+    );
+    // An earlier attempt may have made other batches, and HBase leaves the halves of files that it has split.
+    await target.cluster.files.remove(folder, { recursive: true });
+    let done = 0;
+    await inParallel({ items: all, limit: FILES_AT_ONCE }, async ({ file, path }) => {
+      const toUri = `${handover.uri}/${path}`;
+      const { bytes } = await source.cluster.copyFile({ from: requireUri(input, file), toUri });
+      if (handover.isStaged) await target.cluster.copyFile({ from: toUri, toUri: `${folder}/${path}`, bytes });
+      world.ctx.progress({
+        phase: 'copying bulk-loaded files',
+        table,
+        done: (done += 1),
+        total: all.length,
+        unit: 'files',
+      });
+    });
+    for (const at of batches.keys()) await target.cluster.loadFiles(table, `${folder}/${at}`);
+    await target.cluster.files.remove(folder, { recursive: true });
+    if (handover.isStaged) await source.cluster.files.remove(handover.uri, { recursive: true });
+    return { files: files.length, loadedUntilMs };
+  },
+});
+
+async function listLoaded({ table, sinceMs, seenMs }: Input, { cluster }: RunSide, { ctx }: StepWorld) {
+  const loadedUntilMs = await waitUntil<number>({ ctx, everyMs: 500 }, async () => {
+    const syncedMs = (await readOldestClockMs(cluster)) - SYNCED_MS;
+    return syncedMs > seenMs ? { found: syncedMs } : { missing: 'waiting for the other markers of the load', table };
+  });
+  const loaded = (await cluster.listLoadedFiles(table, sinceMs)).filter(({ atMs }) => atMs < loadedUntilMs);
+  if (loaded.some(({ atMs }) => atMs === seenMs)) return { loaded, loadedUntilMs };
+  const message = `${cluster.name}: the WAL that names the loaded files does not exist any more.`;
+  throw new Failure('hbase.not-found', message, { cluster: cluster.name, table });
+}
+
+function requireUri({ run, table }: Input, { uri, name }: LoadedFile): string {
+  if (uri !== undefined) return uri;
+  const message = `${run.source}: the loaded file ${name} was compacted and deleted since.`;
+  throw new Failure('hbase.not-found', message, { cluster: run.source, table });
+}
+
+/** Of two cells with one timestamp the later load wins, so the loads of each region keep their order. */
+function toBatches(files: readonly LoadedFile[]): LoadedFile[][] {
+  const byRegion = Map.groupBy(files, ({ region }) => region);
+  const rank = ({ region, atMs }: LoadedFile): number =>
+    new Set(byRegion.get(region)?.flatMap((other) => (other.atMs < atMs ? [other.atMs] : []))).size;
+  return [...Map.groupBy(files, rank)].toSorted(([a], [b]) => a - b).map(([, batch]) => batch);
+}
+
+/** The folder that the source writes to: in the staging root if there is one, and else in the run record of the target. */
+async function openHandover(
+  { stagingUri, runId, target: planned }: MigrationPlan,
+  { source, target, name }: { source: RunSide; target: RunSide; name: string },
+): Promise<{ uri: string; isStaged: boolean }> {
+  if (stagingUri !== undefined) {
+    await source.record.note('staging', name, { uri: stagingUri });
+    await ensureStagingOwner(source.cluster.files, { uri: stagingUri, runId });
+    return { uri: `${stagingUri}/${name}`, isStaged: true };
+  }
+  const folder = `${target.record.folder}/${name}`;
+  if (FILE_SYSTEM.test(folder)) return { uri: folder, isStaged: false };
+  const { rootDir, defaultFs } = await target.cluster.readFacts();
+  const [shared] = FILE_SYSTEM.exec(planned.rootDir) ?? [];
+  if (shared !== undefined && FILE_SYSTEM.exec(rootDir)?.[0] === FILE_SYSTEM.exec(defaultFs)?.[0])
+    return { uri: shared + folder, isStaged: false };
+  const message = `The root of ${planned.name} is not on its default file system, so loaded files can only go through a staging root.`;
+  throw new Failure('hbase.unsupported', message, { cluster: planned.name });
+}
+
+const FILE_SYSTEM = /^[a-z][a-z0-9+.-]*:\/\/[^/]*/i;

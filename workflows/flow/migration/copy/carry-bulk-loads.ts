@@ -1,0 +1,55 @@
+import type { SeenEvent } from '../../../contract/migration/run-watch.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { step } from '../../step-proxies.ts';
+import { endsTheRun, toCause } from '../../workflow-failure.ts';
+import { restartWatch } from '../monitor/watch.ts';
+import type { Run } from '../run.ts';
+
+type SeenLoad = SeenEvent & { table: TableName };
+
+/** The bulk loads that the watch has seen, into tables whose copy is on the target. */
+export function listLoadsToCarry({ state, tracker }: Run): SeenLoad[] {
+  return state.watched.seen.filter((seen): seen is SeenLoad => {
+    if (seen.kind !== 'bulk-load' || seen.isRefused || seen.table === undefined) return false;
+    const row = tracker.getTable(seen.table);
+    const isOnTarget = row !== undefined && ['restored', 'verified', 'mismatch'].includes(row.phase);
+    return isOnTarget && row.leftOutBy === undefined && tracker.isBlockedAt('bulk-load', seen.table);
+  });
+}
+
+/** A table whose files cannot be carried stays blocked. @returns the tables that have got theirs, and have to be compared (H74). */
+export async function carryBulkLoads(run: Run): Promise<TableName[]> {
+  const carried: TableName[] = [];
+  for (const load of listLoadsToCarry(run)) if (await carry(run, load)) carried.push(load.table);
+  return carried;
+}
+
+async function carry(run: Run, { key, table, message }: SeenLoad): Promise<boolean> {
+  const { ref, plan, state, tracker } = run;
+  const { watched } = state;
+  const sinceMs = state.loadedUntilMs[table] ?? Date.parse(plan.createdAt);
+  const seenMs = Number(key.split(':').at(-1));
+  try {
+    // A load between the plan and the snapshot is in the copy.
+    if (!(seenMs < sinceMs)) {
+      const summary = `carry the bulk-loaded files of ${table} to ${ref.target}`;
+      const { files, loadedUntilMs } = await step('carryBulkLoads', { run: ref, table, sinceMs, seenMs }, { summary });
+      state.loadedUntilMs[table] = loadedUntilMs;
+      tracker.notice(`${files} files that were bulk-loaded into ${table} were loaded on ${ref.target} too`);
+    }
+  } catch (error) {
+    if (endsTheRun(error)) throw error;
+    watched.seen = watched.seen.map((seen) => (seen.key === key ? { ...seen, isRefused: true } : seen));
+    const why = `${message} They could not be loaded on ${ref.target}: ${toCause(error).message}`;
+    tracker.block({ code: 'bulk-load', table, message: why, fix: 'retryTable copies it again, or cutOverWithout' });
+    tracker.recordMilestone('wait');
+    return false;
+  }
+  await run.background.stop('watch');
+  watched.seen = watched.seen.filter((seen) => seen.key !== key);
+  // A later load that the watch has reported meanwhile has the same blocker.
+  if (!watched.seen.some((seen) => seen.kind === 'bulk-load' && seen.table === table && !seen.isRefused))
+    tracker.unblock('bulk-load', table);
+  await restartWatch(run);
+  return true;
+}
