@@ -27,11 +27,10 @@ test('a bulk load on a source that replicates them: told before, named when it c
   const { workflowId } = await bench.hbase.startMigration({ ...request, name: 'accepted', acceptWarnings });
   await waitForStatus(bench, workflowId, { what: 'the gate', is: ({ canCutOver }) => canCutOver });
   await bulkLoad(sandbox.description.clusters.old, { table: TABLE, row: 'zz-loaded' });
-  const codes = ['bulk-load', 'hfile-refs'];
   const status = await waitForStatus(bench, workflowId, {
-    what: 'both blockers; a target that can fetch has five minutes for it',
+    what: 'the blocker; a target that can fetch has five minutes for it',
     timeoutMs: 480_000,
-    is: ({ blockers }) => codes.every((code) => blockers.some((blocker) => blocker.code === code)),
+    is: ({ blockers }) => blockers.some(({ code }) => code === 'hfile-refs'),
   });
   expect(status.canCutOver).toBe(false);
   expect(status.blockers.find(({ code }) => code === 'hfile-refs')?.fix).toContain('cancelMigration');

@@ -21,12 +21,12 @@ const OF_OTHER_ROUNDS = ['cluster.regions-in-transition', 'peer.buffers'];
 async function start(
   round: Round,
   types: { plan: string; run: string },
-  fields: object,
+  { suffix, ...fields }: { suffix?: string; [field: string]: unknown },
 ): Promise<WorkflowHandle | undefined> {
   const toRequest = (tables: string[]) => ({
     source: round.home,
     target: round.away,
-    tables,
+    tables: suffix ? tables.map((table) => ({ table, as: table + suffix })) : tables,
     name: round.namespace,
     ...fields,
   });
@@ -96,7 +96,9 @@ interface Look {
 
 async function answerBlockers({ handle, status, answered }: Look, subject: Subject): Promise<string | undefined> {
   const { table } = subject;
-  const own = status.blockers.filter((one) => one.table === table && one.code !== 'held');
+  const own = status.blockers.filter(
+    (one) => one.table === table && one.code !== 'held' && !one.fix?.startsWith('wait'),
+  );
   if (own.length === 0) return undefined;
   const blockers = own.map(({ code, since }) => `${code} ${since}`).join();
   const last = answered.get(subject);
@@ -138,13 +140,14 @@ const toCopyTruth = ({ last }: Subject) => ({ states: [last], mayDiffer: OF_THE_
 
 /** `during` happens from the start on, and `after` at the gate. */
 export async function migrate(round: Round): Promise<void> {
+  const suffix = round.isVariant ? '_renamed' : '';
   const handle = await start(
     round,
     { plan: 'planMigration', run: 'migrateTables' },
     {
       cutover: { maxWritePause: '5m', switchClients: 'switch-writers' },
-      // The variant treats every table as a large one, of which the fence compares only the touched rows.
-      ...(round.isVariant && { verify: { fullInsideFenceCells: 0 } }),
+      // The variant treats every table as a large one, of which the fence compares only the touched rows. It also renames them.
+      ...(round.isVariant && { suffix, verify: { fullInsideFenceCells: 0 } }),
     },
   );
   if (handle !== undefined) {
@@ -154,7 +157,7 @@ export async function migrate(round: Round): Promise<void> {
     await attend(round, handle, { until: ({ phase }) => phase === 'done', approves: true });
     if (round.open.length === 0) await cancel(handle);
   }
-  await round.judge({ cluster: round.away, truthOf: toCopyTruth, keepsState: true });
+  await round.judge({ cluster: round.away, suffix, truthOf: toCopyTruth, keepsState: true });
   await round.judgeHarm(round.open, FENCED);
   await round.judgeHarm(round.refused, SCOPE);
 }

@@ -23,8 +23,8 @@ const ADVICE = [
 const CHANGE_NOTHING = `
 acl.carried agent.expired agent.misconfigured agent.unavailable alert.undelivered ambari.failed archive.gap
 backup.conflict backup.damaged backup.failed backup.partial backup.unknown backups.invalid bulk-loads.not-replicated
-cells.visibility-labels
-bulk-loads.replicated cancelled clock.skew cluster.hbase-backup cluster.nameservice cluster.no-backup-master
+bulk-loads.replicated cancelled cells.visibility-labels
+clock.skew cluster.hbase-backup cluster.nameservice cluster.no-backup-master
 cluster.no-master cluster.no-servers cluster.phoenix cluster.protected cluster.regions-in-transition
 cluster.same-root cluster.state-in-root cluster.state-store cluster.token-expires
 cluster.unknown cluster.wrong-root compare.one-process copy.disk copy.has-data

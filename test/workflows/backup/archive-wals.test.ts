@@ -151,6 +151,18 @@ describe('archiveWals', () => {
     });
   });
 
+  test('a bulk load: starts one new base at once', async () => {
+    await env.withWorld(async (site) => {
+      await begin(site);
+      site.source.bulkLoad('shop:a', [{ row: '11', family: 'd', qualifier: '61', value: '02' }]);
+      const loadedMs = Date.now();
+      await untilReportedAfter(site, loadedMs + IN_FLIGHT_MS);
+      const needed = [];
+      for (let ticks = 0; ticks < 3; ticks += 1) needed.push((await tick(site)).needsBase);
+      expect(needed).toEqual([true, false, false]);
+    });
+  });
+
   test('a server that dies between two ticks: its last WAL is archived too', async () => {
     await env.withWorld(async (site) => {
       await begin(site);

@@ -8,6 +8,7 @@ import { stopFenceGuard } from '../../../../../activities/steps/migration/cutove
 import { unfenceTables } from '../../../../../activities/steps/migration/cutover/unfence-tables.ts';
 import { tableSpec } from '../../../../model/model-fixture.ts';
 import { createStepsFixture, PEER_ID, type StepsFixture, TABLE } from '../../steps/steps-fixture.ts';
+import { bulkLoad } from '../../../../model/writes.ts';
 
 const RULES = { level: 'cells', showKeys: false } as const;
 
@@ -26,15 +27,23 @@ async function proveAgain(fixture: StepsFixture, change: (fixture: StepsFixture)
   const { heldFromMs } = await fixture.call(openProofWindow, { run, window: { held: 1, next: 2 } });
   const window = { held: 1, next: 2, heldFromMs };
   const tables = [{ ...proven, peerId: PEER_ID }];
-  const { failures } = await fixture.call(compareTouchedRows, { run, window, tables, ...RULES });
-  const fenced = { run, epoch: 2, window: { held: 1 }, loadedUntilMs: {}, fullInsideFenceCells: 0, ...RULES };
+  const { failures, verdicts } = await fixture.call(compareTouchedRows, { run, window, tables, ...RULES });
+  const fenced = {
+    run,
+    epoch: 2,
+    window: { held: 1 },
+    loadedUntilMs: { [TABLE]: heldFromMs },
+    fullInsideFenceCells: 0,
+    ...RULES,
+  };
   await fixture.call(fenceTables, toFence(fixture, 2));
   const inside = fixture.call(compareInsideFence, { ...fenced, tables: [{ ...proven, cells: 20 }] });
   const refused = await inside.then(
-    () => 'proven',
+    ([verdict]) => (verdict?.result === 'equal' ? 'proven' : 'different'),
     (error: unknown) => (error as { code: string }).code,
   );
-  return { renewal: failures.map(({ code, message }) => `${code}: ${message}`), inside: refused };
+  const different = verdicts.flatMap((verdict) => (verdict.result === 'equal' ? [] : [verdict.result]));
+  return { renewal: [...failures.map(({ code, message }) => `${code}: ${message}`), ...different], inside: refused };
 }
 
 async function snapshotBothSides({ old, new: target }: StepsFixture): Promise<void> {
@@ -100,12 +109,6 @@ test.each([
       await restore('old', fixture);
     },
   ],
-  [
-    'files were bulk-loaded into the target',
-    'new: ',
-    async ({ new: target }: StepsFixture) =>
-      target.bulkLoad(TABLE, [{ row: '05', family: 'd', qualifier: '61', value: 'ff' }]),
-  ],
 ])('a proof of a whole table: does not count any more when %s', async (_what, where, change) => {
   const found = await proveAgain(await createStepsFixture(), change);
   expect(found).toEqual({
@@ -120,4 +123,16 @@ test.each([
 ])('a proof of a whole table: counts when only %s since', async (_what, change) => {
   const found = await proveAgain(await createStepsFixture(), change);
   expect(found).toEqual({ renewal: [], inside: 'proven' });
+});
+
+test.each([
+  [['old'], { renewal: ['different'], inside: 'different' }],
+  [['new'], { renewal: ['different'], inside: 'different' }],
+  [['old', 'new'], { renewal: [], inside: 'proven' }],
+] as const)('a bulk load into %j: its region is compared', async (sides, expected) => {
+  const cell = { row: '05', family: 'd', qualifier: '6c', value: 'ff', timestampMs: 1, type: 'put' } as const;
+  const found = await proveAgain(await createStepsFixture(), async (fixture) => {
+    for (const side of sides) bulkLoad(fixture[side].state, TABLE, [cell]);
+  });
+  expect(found).toEqual(expected);
 });
