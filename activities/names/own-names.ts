@@ -41,3 +41,6 @@ export function toUndoneName(failsafe: string): string {
 export function isFailsafeOf(name: string, snapshot: string): boolean {
   return name.startsWith(`${FAILSAFE_PREFIX}${snapshot}-`);
 }
+
+/** Table attribute on a copy that no one keeps current any more; its value is the run. */
+export const STALE_ATTRIBUTE = 'thb_stale';

@@ -7,7 +7,7 @@ import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
 import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
 import { setLimits } from './table-limits.ts';
 import { isPlaceholder } from './placeholder.ts';
-import { STALE_ATTRIBUTE } from '../settling/settle-tables.ts';
+import { STALE_ATTRIBUTE } from '../names/own-names.ts';
 
 type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
 

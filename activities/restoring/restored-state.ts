@@ -3,7 +3,7 @@ import type { FamilyName, SnapshotName } from '../../workflows/contract/names.ts
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
-import { STALE_ATTRIBUTE } from '../settling/settle-tables.ts';
+import { STALE_ATTRIBUTE } from '../names/own-names.ts';
 
 /** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
 const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';

@@ -6,9 +6,8 @@ import type { StepDeps } from '../step/deps.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import { toMarkerTakers } from '../replication/marker-takers.ts';
-import { isOwnName, ownName, scratchNamespace } from '../names/own-names.ts';
+import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { describeLeft } from '../replication/remove-peer.ts';
-import { STALE_ATTRIBUTE } from './settle-tables.ts';
 
 export interface Place {
   side: Side;

@@ -7,12 +7,9 @@ import type { NoteValues } from '../run-record/note-values.ts';
 import { type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { isMigration } from '../run-record/record-files.ts';
-import { isOwnName, ownName, scratchNamespace } from '../names/own-names.ts';
+import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { closeWals, readWalFolders } from '../replication/close-wals.ts';
 import { listMarkerTakers } from '../replication/marker-takers.ts';
-
-/** Table attribute on a copy that no one keeps current any more; its value is the run. */
-export const STALE_ATTRIBUTE = 'thb_stale';
 
 /** Completed: the table is what the run was for. Undone: dropped only on demand, and only if this run created it. */
 export const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ value }, settling) => {

@@ -4,7 +4,7 @@ import { fitTracker } from '../../restoring/fitted-schema.ts';
 import { toTargetSchema } from '../../facts/table-classes.ts';
 import type { PreflightFacts, TableFacts } from '../../facts/facts.ts';
 import { getSchemaDigest, GROUP_ATTRIBUTE } from '../../hbase/schema-digest.ts';
-import { STALE_ATTRIBUTE } from '../../settling/settle-tables.ts';
+import { STALE_ATTRIBUTE } from '../../names/own-names.ts';
 
 /** How the descriptor of the copy differs from that of the source. Pure. */
 export function planTargetSchema(

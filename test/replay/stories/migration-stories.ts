@@ -183,12 +183,10 @@ async function withLaterTable(stage: Stage): Promise<WorkflowHandle> {
   await stage.target.cluster.createTable({ ...later, attributes: { thb_stale: 'run0' } });
   await stage.source.cluster.createTable(later);
   await until(handle, isBlockedBy('not-replicated'));
-  const { runId } = await handle.describe();
   await handle.executeUpdate('retryTable', { args: [{ table: 'shop:c' }] });
   await until(handle, ({ tables }) => tables[2]?.phase === 'verified');
   await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
-  await ended(handle);
-  return stage.env.temporal.client.workflow.getHandle(handle.workflowId, runId);
+  return ended(handle);
 }
 
 export const MIGRATION_STORIES: Stories = {
@@ -260,7 +258,7 @@ export const MIGRATION_STORIES: Stories = {
       return firstRunOf(stage, handle);
     },
     failed: launched('replicateTables', { source: 'old' }),
-    'continued-with-a-later-table': withLaterTable,
+    'failed-cancelled-with-a-later-table': withLaterTable,
     'failed-cancelled-by-message': async (stage) => {
       const handle = await inStep(stage);
       await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });

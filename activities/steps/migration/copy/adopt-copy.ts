@@ -1,8 +1,8 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { noteTargetTable } from '../../../restoring/bring-back.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
-import { STALE_ATTRIBUTE } from '../../../settling/settle-tables.ts';
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
+import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 
 /** The table keeps its rows. From here on it keeps delete markers like a restored one, and a retry may replace it (H73). */
 export const adoptCopy = defineStep({

@@ -118,7 +118,7 @@ describe('judgeRestore', () => {
     ['a peer of everything, also a disabled one', { facts: { peers: [PEER] } }, 'warn restore.replicated'],
     [
       'a table that is dropped for a point in time, with permissions that cannot be read',
-      { ...OVERWRITTEN, request: { overwrite: true, toMs: 1 }, unread: 'permissions' },
+      { ...OVERWRITTEN, request: { overwrite: true, toMs: Number.MAX_SAFE_INTEGER }, unread: 'permissions' },
       'warn restore.settings-lost',
     ],
     ['a backup that is older than half of a TTL', { ageMs: 500 }, 'info restore.ttl'],
