@@ -54,8 +54,13 @@ test('a standing replication: a target that is behind is shown and reported, and
 
 test('a standing replication: a table that is copied again gets a peer of its own, and nothing is ever approved', async () => {
   const { run, clock, stubs, sights, count } = await startReplication();
-  sights.events = [{ key: 'bulk-load:1', kind: 'bulk-load', table: 'shop:a', message: '2 files' }];
-  await run.until(({ phase, blockers }) => phase === 'replicating' && blockers.length > 0);
+  await run.until(({ phase }) => phase === 'replicating');
+  sights.events = [
+    { key: `bulk-load:shop:a:${clock.nowMs()}`, kind: 'bulk-load', table: 'shop:a', message: '2 files' },
+  ];
+  await run.until(({ blockers }) => blockers.some(({ message }) => message.includes('could not be loaded')));
+  await clock.runFor(MINUTE_MS);
+  const released = stubs.names().filter((name) => name === 'settle snapshot source').length;
   expect(await run.send('approveCutover', { by: 'ann', digest: 'x' })).toMatchObject({
     message: expect.stringContaining('cuts nothing over') as string,
   });
@@ -66,7 +71,7 @@ test('a standing replication: a table that is copied again gets a peer of its ow
     ['verified', 2],
     ['verified', 1],
   ]);
-  expect(stubs.names().filter((name) => name === 'settle snapshot source')).toHaveLength(2);
+  expect(stubs.names().filter((name) => name === 'settle snapshot source')).toHaveLength(released + 1);
   clock.stop();
 });
 

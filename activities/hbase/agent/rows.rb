@@ -73,16 +73,19 @@ module TemporalHBase
       end
     end
 
-    # At once: no reader sees half of it. A delete is of this very version.
+    # At once, so that no reader sees half of it, unless a cell has tags: only a batch carries those (HB175). A delete is of this
+    # very version.
     def write_versions(request)
       row = Hex.decode(request.fetch('row'))
       put = HBClient::Put.new(row)
       request.fetch('puts').each { |cell| put.add(to_key_value(row, cell)) }
       delete = HBClient::Delete.new(row)
       request.fetch('deletes').each { |cell| delete.addColumn(*place(cell)) }
-      mutations = HBClient::RowMutations.new(row)
-      [put, delete].each { |mutation| mutations.add(mutation) unless mutation.isEmpty }
-      @cluster.table(request.table) { |table| request.change { table.mutateRow(mutations) } }
+      changes = [put, delete].reject { |mutation| mutation.isEmpty }
+      tagged = request.fetch('puts').any? { |cell| !cell['tags'].to_s.empty? }
+      @cluster.table(request.table) do |table|
+        request.change { tagged ? write_batch(table, changes) : write_at_once(table, row, changes) }
+      end
       nil
     end
 
@@ -106,6 +109,16 @@ module TemporalHBase
 
     def place(cell)
       [Descriptors.bytes(cell['family']), Hex.decode(cell['qualifier']), Integer(cell['time'])]
+    end
+
+    def write_batch(table, changes)
+      table.batch(java.util.ArrayList.new(changes), java.lang.Object[changes.size].new)
+    end
+
+    def write_at_once(table, row, changes)
+      mutations = HBClient::RowMutations.new(row)
+      changes.each { |mutation| mutations.add(mutation) }
+      table.mutateRow(mutations)
     end
 
     def to_key_value(row, cell)

@@ -110,6 +110,11 @@ test('a wave of everyday tables moves, and a cell that has lost its tag is found
   });
   expect(blockers).toMatchObject([{ table: 'day:tagged', message: '1 rows differ' }]);
   await bench.hbase.retryTable(workflowId, 'day:tagged', { repair: true });
+  const { tables } = await waitForStatus(bench, workflowId, {
+    what: 'the repair',
+    is: (status) => status.tables.at(-1)?.verification?.repairedRows !== undefined,
+  });
+  expect(tables.at(-1)?.verification).toMatchObject({ method: 'jobs', result: 'equal', repairedRows: 1 });
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
 

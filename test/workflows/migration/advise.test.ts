@@ -12,7 +12,7 @@ afterAll(() => env.stop());
 test('advise: each table has its way; what a migration refuses does not hide the others', async () => {
   await env.withWorld(async (site) => {
     await site.addTables(['shop:a', 'shop:closed', 'shop:open']);
-    await site.source.cluster.disableTable('shop:closed');
+    await site.source.cluster.alterTable('shop:closed', { readOnly: true });
     const cli = cliOn(env, site.taskQueue);
     const { exitCode, stdout } = await cli([
       'advise',
@@ -33,7 +33,7 @@ test('advise: each table has its way; what a migration refuses does not hide the
     expect(exitCode).toBe(5);
     const alone = await cli(['advise', '--source', 'old', '--target', 'new', '--tables', 'shop:closed']);
     expect(alone.stdout).toContain(
-      'shop:closed: backup now, then backup restore on the target\n  why:   shop:closed is disabled',
+      'shop:closed: backup now, then backup restore on the target\n  why:   shop:closed is READONLY',
     );
   });
 });

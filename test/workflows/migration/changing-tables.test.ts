@@ -150,6 +150,7 @@ test('bulk loads: are carried without a new copy, and one whose file was deleted
     const isOnlyRefused = ({ blockers }: MigrationStatus) =>
       blockers.length === 1 &&
       blockers.some(({ table, message }) => table === 'shop:b' && message.includes('compacted and deleted'));
+    await until(handle, isBlockedBy('bulk-load'));
     await until(handle, isOnlyRefused);
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
     await approve(handle);
