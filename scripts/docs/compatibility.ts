@@ -61,7 +61,7 @@ export function formatCompatibility(results: Results): string {
 This page lists the set-ups that have a test on real clusters, with the last recorded result of each. Treat a set-up as
 tested only if it says _passed_. [What has no test](#not-tested) is at the end.
 
-All clusters run on one machine, with loopback networks and small tables. They have HBase 2.4.17 and 2.6.1 unless a row
+All clusters run on one machine, on loopback or in network namespaces, with small tables. They have HBase 2.4.17 and 2.6.1 unless a row
 names other versions. HBase before 1.2 is refused.
 
 \`npm run verify\` generates this page from \`test/results.jsonl\`; \`npm run verify -- --status\` lists every file.

@@ -39,6 +39,11 @@ export const SET_UPS: Record<string, SetUp[]> = {
       title: 'Kerberos, YARN, and NameNodes that fail over during the copy, on 2.6.1',
       files: own('profiles/secure-ha'),
     },
+    {
+      title:
+        "Two data centres, 40 ms apart, with HBase's default timings; IntegrationTestBigLinkedList and LoadTestTool",
+      files: own('profiles/hosts'),
+    },
   ],
   'Clusters and tables': [
     { title: 'Jobs on YARN', files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn') },
@@ -93,6 +98,14 @@ export const SET_UPS: Record<string, SetUp[]> = {
       files: [...shared('core/guard-alone'), ...own('faults/dead-orchestrator')],
     },
     { title: 'A region server dies in a backup', files: own('faults/dead-server-in-backup') },
+    {
+      title: 'Between two data centres, each link is cut or half open once, in copy, catch-up, fence or drain',
+      files: own('profiles/hosts-broken-links'),
+    },
+    {
+      title: 'In two data centres, masters and region servers are killed, and the balancer moves regions',
+      files: own('profiles/hosts-lost-servers'),
+    },
     { title: 'A gateway is lost inside the fence', files: own('faults/lost-gateway') },
     { title: 'The storage dies or refuses', files: shared('faults/dead-storage', 'faults/refusing-storage') },
   ],

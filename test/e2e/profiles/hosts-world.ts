@@ -1,0 +1,81 @@
+import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { startSandbox, type StartedWriter } from '../../../sandbox/index.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { newNamespace } from '../hbase/open-clusters.ts';
+import { ACCEPTED, listRunningSteps, openBench, startTraffic, waitForStatus } from '../support.ts';
+import type { Profile } from './profile-tests.ts';
+
+export const MAX_WRITE_PAUSE_MS = 40_000;
+/** With HBase's default timings a dead server is noticed after 90 s, and its queues are taken over a minute later. */
+export const SLOW_MS = 420_000;
+
+/** Starts the profile `hosts` for the file. */
+export function useHosts(): Profile {
+  const profile = {} as Profile;
+  beforeAll(async () => {
+    profile.sandbox = await startSandbox({ like: 'hosts', pinnedTemporal: true });
+    profile.bench = await openBench(profile.sandbox.description, 'profile');
+  });
+  afterEach(() => profile.sandbox.links!.healLinks());
+  afterAll(async () => {
+    await profile.bench?.[Symbol.asyncDispose]();
+    await profile.sandbox?.stop();
+  });
+  return profile;
+}
+
+export interface LiveMigration extends AsyncDisposable {
+  workflowId: string;
+  table: string;
+  writer: StartedWriter;
+  until(what: string, is: (status: MigrationStatus) => boolean, timeoutMs?: number): Promise<MigrationStatus>;
+  untilStep(step: string): Promise<void>;
+  /** Waits for the gate, and returns the number of the attempt that it has approved. */
+  approve(): Promise<number>;
+  /** Waits for the end, and judges the target by the writer's ledger. */
+  expectNothingLost(): Promise<void>;
+}
+
+export async function startLiveMigration(
+  { bench, sandbox }: Profile,
+  otherTables: string[] = [],
+): Promise<LiveMigration> {
+  const name = newNamespace();
+  const table = `${name}:t`;
+  const writer = await startTraffic(bench, [{ name: table, regions: 6, rows: 600 }], { name, rate: 30 });
+  const { workflowId } = await bench.hbase.startMigration({
+    source: 'old',
+    target: 'new',
+    tables: [table, ...otherTables],
+    name,
+    cutover: { switchClients: 'switch-writers', maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s` },
+    acceptWarnings: ACCEPTED,
+  });
+  const until: LiveMigration['until'] = (what, is, timeoutMs = SLOW_MS) =>
+    waitForStatus(bench, workflowId, { what, is, timeoutMs });
+  return {
+    workflowId,
+    table,
+    writer,
+    until,
+    async untilStep(step) {
+      const isRunning = async () => (await listRunningSteps(bench, workflowId)).includes(step) || undefined;
+      const describe = async () => JSON.stringify(await bench.hbase.readStatus(workflowId));
+      await waitUntil(isRunning, { what: step, timeoutMs: SLOW_MS, describe });
+    },
+    async approve() {
+      const gate = await until('the gate', ({ canCutOver, blockers }) => canCutOver && blockers.length === 1);
+      await bench.hbase.approveCutover(workflowId, { by: 'test', digest: gate.evidenceDigest! });
+      return gate.cutovers.length + 1;
+    },
+    async expectNothingLost() {
+      expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+      await writer.waitForAcknowledged(20);
+      await writer.stop();
+      expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
+      expect(await bench.findNewLeaks()).toEqual([]);
+    },
+    [Symbol.asyncDispose]: () => writer.stop(),
+  };
+}
