@@ -8,7 +8,7 @@ import type { StartedHBaseCluster } from '../../../sandbox/index.ts';
 const MODULES = ['it', 'mapreduce', 'server', 'common', 'zookeeper'];
 
 /** Returns a function that runs a class of the test jars of a cluster's own line, expects exit code 0, and returns the output. */
-export async function openHBaseTools({ line, binDir }: StartedHBaseCluster) {
+export async function openHBaseTools({ line, binDir, logsDir }: StartedHBaseCluster) {
   const { hbase, hadoop } = HBASE_LINES[line];
   const artifacts = [
     ...MODULES.map((name) => `org.apache.hbase:hbase-${name}:${hbase}:tests`),
@@ -21,7 +21,7 @@ export async function openHBaseTools({ line, binDir }: StartedHBaseCluster) {
   return async (className: string, ...args: (string | number)[]) => {
     const argv = [path.join(binDir, 'hbase'), `org.apache.hadoop.hbase.${className}`, ...args.map(String)] as const;
     const env = { ...process.env, HBASE_CLASSPATH: jars.join(':') };
-    const { exitCode, stdout, stderr } = await runProgram(argv, { env, timeoutMs: 420_000 });
+    const { exitCode, stdout, stderr } = await runProgram(argv, { env, cwd: logsDir, timeoutMs: 420_000 });
     expect(exitCode, `${className}: ${stderr.slice(-3_000)}`).toBe(0);
     return stdout + stderr;
   };

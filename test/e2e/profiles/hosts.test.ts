@@ -22,19 +22,10 @@ test("like hosts: HBase's own test tools write through a migration with a half-o
   const writeRound = async () => {
     const round = rounds++;
     await onSource(LINKED_LIST, ...listOptions, 'Generator', 1, NODES, `/${list}/${round}`, NODES / 10, 10);
-    await onSource(
-      LOAD_TEST,
-      '-tn',
-      loaded,
-      '-num_regions_per_server',
-      1,
-      '-write',
-      '2:50:2',
-      '-start_key',
-      round * KEYS,
-      '-num_keys',
-      KEYS,
-    );
+    // Without `-skip_init` the tool disables and alters its table.
+    const init = round === 0 ? ['-num_regions_per_server', 1] : ['-skip_init'];
+    const keys = ['-start_key', round * KEYS, '-num_keys', KEYS];
+    await onSource(LOAD_TEST, '-tn', loaded, ...init, '-write', '2:50:2', ...keys);
   };
 
   await writeRound();
