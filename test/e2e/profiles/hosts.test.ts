@@ -17,6 +17,9 @@ test("like hosts: HBase's own test tools write through a migration with a half-o
     `-DIntegrationTestBigLinkedList.table=${list}`,
     '-Dhbase.test.regions-per-server=1',
     '-Dgenerator.big.family.value.size=100',
+    // The tool is not to stop or start any server.
+    '--monkey=calm',
+    '--noClusterCleanUp',
   ];
   let rounds = 0;
   const writeRound = async () => {
