@@ -21,6 +21,7 @@ public class Daemons {
     // Several daemons in one JVM would otherwise refuse each other's metrics sources.
     DefaultMetricsSystem.setMiniClusterMode(true);
     try {
+      initializeRegionInfo();
       Object regionServer = null;
       boolean master = false;
       for (int i = 1; i < args.length; i++) {
@@ -38,6 +39,12 @@ public class Daemons {
       failure.printStackTrace();
       Runtime.getRuntime().halt(3);
     }
+  }
+
+  /** Two handlers of an older server can wait for each other while they initialize this class and its builder (HB150). */
+  private static void initializeRegionInfo() throws ClassNotFoundException {
+    boolean hasClass = !org.apache.hadoop.hbase.util.VersionInfo.getVersion().startsWith("1.");
+    if (hasClass) Class.forName("org.apache.hadoop.hbase.client.RegionInfo");
   }
 
   private static Object start(String[] role) throws Exception {
