@@ -3,14 +3,14 @@ import { join } from 'node:path';
 
 /**
  * The hosts of the profile `hosts`. Each is a network namespace without a default route, so no packet leaves the sandbox.
- * The addresses are those that RFC 5737 keeps for examples.
+ * The addresses are in the loopback range, so a program that is started outside the namespaces stays on this machine too.
  */
 export const HOSTS = {
-  old: { address: '192.0.2.1', site: 'old' },
-  'old-gateway': { address: '192.0.2.2', site: 'old' },
-  new: { address: '192.0.2.11', site: 'new' },
-  'new-gateway': { address: '192.0.2.12', site: 'new' },
-  worker: { address: '192.0.2.21', site: 'worker' },
+  old: { address: '127.40.0.1', site: 'old' },
+  'old-gateway': { address: '127.40.0.2', site: 'old' },
+  new: { address: '127.40.0.11', site: 'new' },
+  'new-gateway': { address: '127.40.0.12', site: 'new' },
+  worker: { address: '127.40.0.21', site: 'worker' },
 } as const;
 
 /** A host of the profile `hosts`. */

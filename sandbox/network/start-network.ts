@@ -101,7 +101,15 @@ async function connectHost(tools: Tools, host: HostName): Promise<void> {
   const { address, site } = HOSTS[host];
   const pid = await createNamespace(tools, host);
   await runIp(tools, 'switches', [`link add to-${host} master ${site} up type veth peer name eth0 netns ${pid}`]);
-  await runIp(tools, host, [`address add ${address}/24 dev eth0`, 'link set eth0 up']);
+  // Linux keeps the whole loopback range on `lo`, and lets no other device use it, unless it is told so.
+  const allow = 'echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet';
+  await runProgramOrFail([toEnterFile(tools.stateDir, host), 'sh', '-c', allow], { timeoutMs: TIMEOUT_MS });
+  await runIp(tools, host, [
+    'address del 127.0.0.1/8 dev lo',
+    'address add 127.0.0.1/32 dev lo',
+    `address add ${address}/24 dev eth0 scope global`,
+    'link set eth0 up',
+  ]);
 }
 
 async function offerToWorker(tools: Tools, port: number): Promise<void> {

@@ -5,6 +5,7 @@ import type { RestoreReport } from '../../../workflows/contract/backup/restore.t
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
 import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
+import { openPlainClient } from '../plain-client.ts';
 import { type Bench, runWorkflow, startTraffic } from '../support.ts';
 
 /** @returns a time after `ms`, which has come. */
@@ -51,6 +52,15 @@ export async function expectInstantRestored(bench: Bench, root: string): Promise
   expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
   expect(check.acknowledged).toBeGreaterThan(50);
   await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
-  await using opened = openClusters(bench.sandbox.clustersFile);
-  expect(await opened.cluster('old').listPeers()).toEqual([]);
+  expect(await countPeers(bench)).toBe(0);
+}
+
+async function countPeers({ sandbox }: Bench): Promise<number> {
+  // Between two data centres only the worker reaches the gateways.
+  if (sandbox.like === 'hosts') {
+    await using shell = openPlainClient(sandbox.clusters.old);
+    return Number(await shell.run('plain_admin.listReplicationPeers.size'));
+  }
+  await using opened = openClusters(sandbox.clustersFile);
+  return (await opened.cluster('old').listPeers()).length;
 }
