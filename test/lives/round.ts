@@ -2,7 +2,7 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
 import { type PlainClient, ShellError } from '../e2e/plain-client.ts';
-import { judgeTable, type Truth } from './judge.ts';
+import { judgeTable, type Truth, type TableState } from './judge.ts';
 import type { Life, Phase } from './life.ts';
 import { readState, Subject } from './subject.ts';
 
@@ -36,6 +36,11 @@ export interface Copies {
 /** The sandbox has a root for the backups of each cluster. */
 const ROOTS = { old: 'backups', new: 'copies' } as const;
 const TABLES_AT_ONCE = 8;
+
+/** The cluster `old` has HBase 2.4, which knows no file trackers, so a table that comes there must not name one. */
+function withoutTracker(state: TableState): TableState {
+  return { ...state, settings: { ...state.settings, 'hbase.store.file-tracker.impl': 'DEFAULT' } };
+}
 
 export class Round {
   readonly stage: Stage;
@@ -124,7 +129,9 @@ export class Round {
       await shell.run(`ensure_enabled '${copy}'`);
     });
     const look = async (subject: Subject, when: string) => {
-      const problems = judgeTable(await readState(shell, subject.table + suffix), truthOf(subject));
+      const truth = truthOf(subject);
+      const states = cluster === 'old' && this.home === 'new' ? truth.states.map(withoutTracker) : truth.states;
+      const problems = judgeTable(await readState(shell, subject.table + suffix), { ...truth, states });
       if (problems.length > 0)
         subject.end('wrong', `${subject.table + suffix} on ${cluster}${when}: ${problems.join('; ')}`);
     };
