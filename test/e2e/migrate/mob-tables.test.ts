@@ -42,15 +42,22 @@ async function waitForCleaners(name: string): Promise<void> {
   await expect.poll(read, { timeout: 120_000, interval: 2_000 }).toContain('FileNotFoundException');
 }
 
-test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy: keep their values when the cleaners have run', async () => {
+test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy, and one renamed: keep their values when the cleaners have run', async () => {
   const tables = ['mob:photos', 'mob:quiet'];
   await source.run(
     `create_namespace 'mob'; create 'mob:photos', ${MOB}, { SPLITS => ['r010'] }`,
     `create 'mob:quiet', ${MOB}, { COMPACTION_ENABLED => 'false' }`,
     ...tables.flatMap((table) => [toFilled(table, '1..20', 'a'), toFilled(table, '15..30', 'b')]),
+    "put 'mob:quiet', 'brief', 'd:q', 'x' * 500, { TTL => 86_400_000 }; flush 'mob:quiet'",
   );
   const acceptWarnings = [...ACCEPTED, 'family.mob-splits'];
-  const request = { source: 'old', target: 'new', tables, name: 'mob', acceptWarnings };
+  const request = {
+    source: 'old',
+    target: 'new',
+    tables: ['mob:photos', { table: 'mob:quiet', as: 'mob:calm' }],
+    name: 'mob',
+    acceptWarnings,
+  };
   const { plan } = await bench.hbase.planMigration(request);
   for (const { sizeBytes } of plan.tables) expect(sizeBytes).toBeGreaterThan(36 * 50_000);
 
@@ -81,9 +88,11 @@ test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy: keep th
     "close_compacted_files 'mob:photos'",
   );
   await waitForCleaners('after_migration');
-  for (const table of tables) expect(await target.readCells(table)).toEqual(await source.readCells(table));
+  expect(await target.readCells('mob:photos')).toEqual(await source.readCells('mob:photos'));
+  expect(await target.readCells('mob:calm')).toEqual(await source.readCells('mob:quiet'));
+  expect(await target.run("tags 'mob:calm'")).toMatch(/^brief=\w+$/);
   expect(await target.readCells('mob:photos')).toHaveLength(41);
-  expect(await target.run("plain_admin.getDescriptor(table_name('mob:quiet')).isCompactionEnabled")).toBe('false');
+  expect(await target.run("plain_admin.getDescriptor(table_name('mob:calm')).isCompactionEnabled")).toBe('false');
 });
 
 test('a MOB table on 2.6, restored under another name, to an instant and in place: keeps its values when the cleaners have run', async () => {
