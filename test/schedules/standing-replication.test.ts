@@ -55,9 +55,7 @@ test('a standing replication: a target that is behind is shown and reported, and
 test('a standing replication: a table that is copied again gets a peer of its own, and nothing is ever approved', async () => {
   const { run, clock, stubs, sights, count } = await startReplication();
   await run.until(({ phase }) => phase === 'replicating');
-  sights.events = [
-    { key: `bulk-load:shop:a:${clock.nowMs()}`, kind: 'bulk-load', table: 'shop:a', message: '2 files' },
-  ];
+  sights.events = [{ key: `bulk-load:shop:a:${Date.now()}`, kind: 'bulk-load', table: 'shop:a', message: '2 files' }];
   await run.until(({ blockers }) => blockers.some(({ message }) => message.includes('could not be loaded')));
   await clock.runFor(MINUTE_MS);
   const released = stubs.names().filter((name) => name === 'settle snapshot source').length;
