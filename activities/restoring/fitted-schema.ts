@@ -8,7 +8,7 @@ type Schema = Pick<TableDescription, 'attributes'>;
 
 export const FILE_TRACKER = 'hbase.store.file-tracker.impl';
 
-export function withoutCoprocessors<S extends Schema>(schema: S): S {
+function withoutCoprocessors<S extends Schema>(schema: S): S {
   const others = Object.entries(schema.attributes).filter(([key]) => !COPROCESSOR_ATTRIBUTE.test(key));
   return { ...schema, attributes: Object.fromEntries(others) };
 }

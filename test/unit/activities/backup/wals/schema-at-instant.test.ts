@@ -1,11 +1,8 @@
 import { expect, test } from 'vitest';
-import {
-  toSchemaChange,
-  withJarsOn,
-  withoutCoprocessors,
-} from '../../../../../activities/backup/preflight/schema-change.ts';
+import { toSchemaChange } from '../../../../../activities/backup/preflight/schema-change.ts';
 import { readSchemasAt } from '../../../../../activities/backup/wals/schema-at-instant.ts';
 import { buildTable } from '../roots/build-backup.ts';
+import { withCoprocessors } from '../../../../../activities/restoring/fitted-schema.ts';
 
 const family = (ttlSeconds, maxVersions, attributes = {}) => ({ name: 'd', ttlSeconds, maxVersions, attributes });
 const BASE = { ...buildTable({ table: 'shop:a', snapshot: 's', files: 1 }), families: [family(60, 2)], attributes: {} };
@@ -80,11 +77,11 @@ test('coprocessors: are left out, or load their jars from this cluster', () => {
     ...BASE,
     attributes: { coprocessor$1: 'hdfs://old:8020/lib/a.jar|A|1|', coprocessor$2: '|B|1|', X: 'hdfs://old/' },
   };
-  expect(toSchemaChange(schema, withoutCoprocessors(schema)).attributes).toEqual({
+  expect(toSchemaChange(schema, withCoprocessors(schema, 'none', { defaultFs: '' })).attributes).toEqual({
     coprocessor$1: null,
     coprocessor$2: null,
   });
-  expect(toSchemaChange(schema, withJarsOn(schema, 'hdfs://new/')).attributes).toEqual({
+  expect(toSchemaChange(schema, withCoprocessors(schema, 'local', { defaultFs: 'hdfs://new/' })).attributes).toEqual({
     coprocessor$1: 'hdfs://new/lib/a.jar|A|1|',
   });
 });
