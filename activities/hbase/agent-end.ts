@@ -5,7 +5,7 @@ import type { RemoteExit } from '../ssh/start-exec.ts';
 /** Exit code of the line that starts an agent, outside those of JVMs and shells. */
 export const SCRIPT_MISSING = 96;
 
-/** A JVM prints this line on standard output before the `kill -9` that HBase's launcher has asked for (HB146). */
+/** A JVM prints this line on standard output before the `kill -9` that HBase's launcher has asked for (HB143). */
 export const OUT_OF_MEMORY = /^# java\.lang\.OutOfMemoryError/m;
 export const MORE_HEAP = 'Give it more with `_JAVA_OPTIONS: -Xmx1g` in `environment` of the clusters file.';
 

@@ -117,7 +117,7 @@ async function mergeSettings(others: Other[], reader: ClusterName, { readSetting
 
 /**
  * A ResourceManager renews the tokens of a job when it is submitted, and its own configuration lacks the names that a run
- * makes up (HB148). From Hadoop 2.9 on a job can send it these settings. Before, it can only ask to leave the tokens alone.
+ * makes up (HB145). From Hadoop 2.9 on a job can send it these settings. Before, it can only ask to leave the tokens alone.
  */
 export function getRenewal(settings: Settings): 'not-needed' | 'by-sent-settings' | 'impossible' {
   if (settings['hadoop.security.authentication'] !== 'kerberos' || !isYarn({ settings })) return 'not-needed';

@@ -14,7 +14,7 @@ export interface TableVerbs {
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
   /** What the servers say that each region reads. undefined: the table does not exist, or this HBase cannot be asked. */
   listStoreFiles(table: TableName): Promise<RegionFiles[] | undefined>;
-  /** Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB170). */
+  /** Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB148). */
   findBorrowedMobCell(page: RegionFamily & { startRow: string; stopRow: string }): Promise<MobPage>;
   /** Asks for a major compaction, unless the region is compacting, and does not wait for it. */
   compactFamily(store: RegionFamily): Promise<void>;
@@ -55,7 +55,7 @@ export const family = z.object({
 });
 export type FamilyDescription = z.output<typeof family>;
 
-/** In such a family a delete hides only what was written before it, whatever the timestamps are (HB173). */
+/** In such a family a delete hides only what was written before it, whatever the timestamps are (HB151). */
 export function hasNewVersionBehavior({ attributes }: Pick<FamilyDescription, 'attributes'>): boolean {
   return attributes['NEW_VERSION_BEHAVIOR']?.toLowerCase() === 'true';
 }

@@ -42,7 +42,7 @@ export function toTracker(values: Record<string, string>): string {
 /**
  * A clone keeps the tracker of its snapshot, and `DEFAULT` commits files by renames, which a bucket cannot do at once. So a
  * table gets `FILE` where that is the cluster's default. Before 2.5 no one writes its lists, which a later upgrade would
- * believe (HB174).
+ * believe (HB152).
  *
  * @returns undefined if the tracker stays.
  */

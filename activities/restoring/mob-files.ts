@@ -4,7 +4,7 @@ import { isBefore } from '../hbase/versions.ts';
 
 type Families = readonly Pick<FamilyDescription, 'attributes'>[];
 
-/** From here on each MOB file has the name of its region in its own, and HBase keeps it only for that region (HB170). */
+/** From here on each MOB file has the name of its region in its own, and HBase keeps it only for that region (HB148). */
 const FILES_OF_REGIONS = '2.5.0';
 
 export function hasMob(families: Families): boolean {
@@ -15,7 +15,7 @@ export function keepsMobFilesByRegion(version: string): boolean {
   return !isBefore(version, FILES_OF_REGIONS);
 }
 
-/** The part of a planned table that makes its run write the MOB values again after a clone or a restore (H70). Pure. */
+/** The part of a planned table that makes its run write the MOB values again after a clone or a restore (H60). Pure. */
 export function planMobRewrite(families: Families, version: string): { rewritesMob?: true } {
   return hasMob(families) && keepsMobFilesByRegion(version) ? { rewritesMob: true } : {};
 }

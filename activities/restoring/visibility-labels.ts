@@ -5,7 +5,7 @@ const SYSTEM = 'system';
 const MOST_NAMED = 10;
 
 /**
- * A cell names its labels by their numbers, so on a cluster with other numbers the wrong people can read it (HB176). Pure.
+ * A cell names its labels by their numbers, so on a cluster with other numbers the wrong people can read it (HB154). Pure.
  *
  * @returns the differences in words, or undefined if each label has its number there.
  */

@@ -2,7 +2,7 @@ import type { HBaseCluster } from '../../activities/hbase/cluster.ts';
 import type { RegionFamily } from '../../activities/hbase/table-verbs.ts';
 import { type ClusterState, hbaseFailed, type RegionState, requireTable } from './state.ts';
 
-/** A region borrows MOB files until a major compaction, which only a table that compacts carries out (HB134, HB171). */
+/** A region borrows MOB files until a major compaction, which only a table that compacts carries out (HB134, HB149). */
 export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBorrowedMobCell' | 'compactFamily'> {
   function requireOpen({ table, region }: RegionFamily): RegionState {
     const found = requireTable(state, table).regions.find(({ encodedName }) => encodedName === region);

@@ -166,7 +166,7 @@ export interface RegionState {
   /** What the open region enforces: it lags behind the table's descriptor until it has reopened. */
   readOnly: boolean;
   scopes: Record<string, number>;
-  /** Its MOB cells name files of the snapshot that it was made from (HB170). */
+  /** Its MOB cells name files of the snapshot that it was made from (HB148). */
   borrowsMob?: boolean;
   /** Waits to be opened again with a changed descriptor. */
   isReopening?: boolean;

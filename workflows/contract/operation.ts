@@ -96,7 +96,7 @@ export interface TablePublication {
   scopes?: Record<FamilyName, number>;
   /** The WALs of the cluster may have edits for regions with the names that this table gets (H58). */
   reusesRegions?: true;
-  /** The table has a MOB family whose values are written again once it is published (H70). */
+  /** The table has a MOB family whose values are written again once it is published (H60). */
   rewritesMob?: true;
   /** The table is disabled again once it has been checked. */
   staysDisabled?: true;
@@ -128,7 +128,7 @@ export interface OperationSteps {
   openRun(input: { plan: OperationPlan }): Promise<StepResult>;
   /** Clones the snapshot, or replaces the table after a failsafe snapshot. Returns when its descriptor and regions are right. */
   publishRestore(input: PublishRestoreInput): Promise<StepResult>;
-  /** Returns when the table needs no MOB file of its snapshot any more (H70). Migrations use it too. */
+  /** Returns when the table needs no MOB file of its snapshot any more (H60). Migrations use it too. */
   rewriteMobFiles(input: RewriteMobInput): Promise<StepResult>;
   /** Returns when no crash can replay into these tables what was written before they were restored (H58). */
   retireWals(input: { run: RunRef; tables: TableName[] }): Promise<StepResult>;

@@ -132,7 +132,7 @@ function judgeSchemaDoubt(
   ];
 }
 
-/** WALs are replayed side by side, and partly over a backup that has their edits already (HB173). */
+/** WALs are replayed side by side, and partly over a backup that has their edits already (HB151). */
 function judgeWriteOrder({ as, backedUp }: RestoreFacts['tables'][number], known: RestoreFacts): BackupFinding[] {
   return findingIf(known.request.toMs !== undefined && backedUp.families.some(hasNewVersionBehavior), () =>
     backupFinding('restore.write-order', {

@@ -1,5 +1,5 @@
 module TemporalHBase
-  # The applications of jobs on YARN. They are found by a tag, since a site may keep their IDs out of the logs (HB144).
+  # The applications of jobs on YARN. They are found by a tag, since a site may keep their IDs out of the logs (HB141).
   class Applications
     UNFINISHED = %w[NEW NEW_SAVING SUBMITTED ACCEPTED RUNNING].freeze
     CONNECT_MS = 20_000

@@ -166,7 +166,7 @@ module TemporalHBase
 
     def initialize
       @conf = bounded(HB::HBaseConfiguration.create)
-      # Without it a cell that is read or written loses its tags (HB175).
+      # Without it a cell that is read or written loses its tags (HB153).
       @conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
       Login.start(@conf)
       @nameservices = Nameservices.new(@conf)

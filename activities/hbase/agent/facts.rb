@@ -184,7 +184,7 @@ module TemporalHBase
       conf = Java::OrgApacheHadoopConf::Configuration.new(false)
       %w[mapred-site.xml yarn-site.xml].each { |name| conf.addResource(name) }
       value = conf.get(RENEWER)
-      # How a ResourceManager can renew the token of another nameservice depends on the version (HB148).
+      # How a ResourceManager can renew the token of another nameservice depends on the version (HB145).
       value.nil? ? {} : { RENEWER => value, 'hadoop.version' => hello['hadoopVersion'] }
     end
 

@@ -26,7 +26,7 @@ module TemporalHBase
 
     private
 
-    # On Amazon EMR the root directory is the home of the user `hbase`, and so holds the default folder of run records (HB145).
+    # On Amazon EMR the root directory is the home of the user `hbase`, and so holds the default folder of run records (HB142).
     def in_own_folder?(path)
       own = HadoopFs::Path.new(@cluster.root_dir, OWN_FOLDER)
       path != own && inside?(path, own)

@@ -11,7 +11,7 @@ module TemporalHBase
       HadoopFs::Path.new(cluster.root_dir, "mobdir/data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}")
     end
 
-    # Up to 2.4 a MOB compaction bulk-loads cells that name its new files, and no value changes (HB172). A file that cannot
+    # Up to 2.4 a MOB compaction bulk-loads cells that name its new files, and no value changes (HB150). A file that cannot
     # be read any more counts as a real bulk load.
     def self.compaction?(cluster, table, paths)
       return false unless TemporalHBase.java_class?(OLD_COMPACTOR)
@@ -37,7 +37,7 @@ module TemporalHBase
     end
 
     # One page of one family of one region. It ends at the first row that names a file which the region has not written
-    # into the table's own folder, since HBase keeps no other (HB170).
+    # into the table's own folder, since HBase keeps no other (HB148).
     def find_borrowed_mob_cell(request)
       owned = Hash.new { |known, name| known[name] = own?(request, name) }
       rows = 0
@@ -50,7 +50,7 @@ module TemporalHBase
       { 'isBorrowed' => false }
     end
 
-    # Only a major compaction that a user asks for writes the values again (HB171). One that is running is left to end.
+    # Only a major compaction that a user asks for writes the values again (HB149). One that is running is left to end.
     def compact_family(request)
       region, family = %w[region family].map { |name| Descriptors.bytes(request.fetch(name)) }
       @cluster.admin do |admin|

@@ -16,7 +16,7 @@ module TemporalHBase
     # `isPartial` is false for a part that a batch has cut off, so only the next part shows where a row ends.
     add(HBClient::Result, :mayHaveMoreCellsInRow) { true }
 
-    # On 2.0 to 2.3, two threads can wait for each other while they initialize this class and its builder (HB150).
+    # On 2.0 to 2.3, two threads can wait for each other while they initialize this class and its builder (HB147).
     REGION_INFO = 'org.apache.hadoop.hbase.client.RegionInfo'.freeze
     java.lang.Class.forName(REGION_INFO, true, java.lang.Thread.currentThread.getContextClassLoader) if TemporalHBase.java_class?(REGION_INFO)
   end

@@ -29,7 +29,7 @@ module TemporalHBase
       # The servers decide, and not the class path of the gateway.
       version = Status.read(@cluster).version
       endpoint = HOLDING_ENDPOINTS[version =~ /\A(1\.[2-4]|2\.[01])\./ ? 1 : 0]
-      # These lines demand a cluster key of every peer (HB141). The class of a holder never uses it.
+      # These lines demand a cluster key of every peer (HB138). The class of a holder never uses it.
       key = version =~ /\A(1\.|2\.[01]\.)/ ? Java::OrgApacheHadoopHbaseZookeeper::ZKConfig.getZooKeeperClusterKey(@cluster.conf) : nil
       line { |peers| request.change { peers.add_holder(request.fetch('id'), endpoint, key) } }
       nil
@@ -216,7 +216,7 @@ module TemporalHBase
 
     private
 
-    # Before 1.4 the tables are a text beside the configuration, which the servers read with this method (HB142).
+    # Before 1.4 the tables are a text beside the configuration, which the servers read with this method (HB139).
     def tables_of(id, config)
       return config.getTableCFsMap if config.respond_to?(:getTableCFsMap)
       @admin.class.parseTableCFsFromConfig(@admin.getPeerTableCFs(id))

@@ -73,7 +73,7 @@ module TemporalHBase
       end
     end
 
-    # At once, so that no reader sees half of it, unless a cell has tags: only a batch carries those (HB175). A delete is of this
+    # At once, so that no reader sees half of it, unless a cell has tags: only a batch carries those (HB153). A delete is of this
     # very version.
     def write_versions(request)
       row = Hex.decode(request.fetch('row'))

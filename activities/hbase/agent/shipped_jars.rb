@@ -1,7 +1,7 @@
 module TemporalHBase
   # The jars that a job on YARN needs beyond those that HBase ships for it: the nodes may have only Hadoop.
   module ShippedJars
-    # From 2.5 on every WALFactory creates one, and HBase does not ship its jar (HB147).
+    # From 2.5 on every WALFactory creates one, and HBase does not ship its jar (HB144).
     DATANODE_MANAGER = 'org.apache.hadoop.hbase.io.asyncfs.monitor.ExcludeDatanodeManager'.freeze
 
     # WALs name the class that reads them. It may be in a jar that is none of HBase's, as Phoenix's is.

@@ -12,7 +12,7 @@ module TemporalHBase
       cluster.admin do |admin|
         return Status.new(admin.getClusterStatus).servers unless admin.respond_to?(:getClusterMetrics)
         names = HB::ClusterMetrics::Option.values.find { |option| option.name == 'SERVERS_NAME' }
-        # HBase 2.0 and 2.1 name their servers only together with the loads (HB140).
+        # HBase 2.0 and 2.1 name their servers only together with the loads (HB137).
         return read_loads(cluster).servers if names.nil?
         admin.getClusterMetrics(java.util.EnumSet.of(names)).getServersName.to_a
       end

@@ -152,7 +152,7 @@ module TemporalHBase
       @limits.exists?(system_table)
     end
 
-    # The key of a row is the number by which cells name the label in its column 0 (HB176).
+    # The key of a row is the number by which cells name the label in its column 0 (HB154).
     def labels
       return nil unless exists?(LABELS)
       scan = HBClient::Scan.new.addColumn(Descriptors.bytes('f'), Java::byte[1].new)

@@ -1,6 +1,6 @@
 module TemporalHBase
   # The queues of HBase 3.0, in the shape of those in ZooKeeper. Its table has only an offset for each group of WALs, so the WALs
-  # of a queue are found as HBase's own cleaner finds them (HB143).
+  # of a queue are found as HBase's own cleaner finds them (HB140).
   class TableQueues
     # The block lists the live servers.
     def initialize(storage, wals, &live_servers)

@@ -9,7 +9,7 @@ module JobRunner
 
   class Tool
     PACKAGE = 'org.apache.hadoop.hbase.mapreduce.'.freeze
-    # These tools are judged by their counters. They give out their job, so the counters need not come from a log (HB144).
+    # These tools are judged by their counters. They give out their job, so the counters need not come from a log (HB141).
     COUNTED = %w[CopyTable Export Import WALPlayer].map { |name| PACKAGE + name }.freeze
 
     attr_reader :limit_seconds

@@ -18,7 +18,7 @@ const RANGES_AT_ONCE = 4;
 
 /**
  * No server answers for a disabled table. So each cluster takes a snapshot of it, and its agent reads the cells from the files.
- * The snapshots are new, since the proof is about the tables as they are now (H71).
+ * The snapshots are new, since the proof is about the tables as they are now (H61).
  */
 export async function compareDisabled(input: CompareTableInput, world: StepWorld): Promise<VerificationVerdict> {
   const { run, level } = input;

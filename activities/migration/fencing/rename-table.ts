@@ -14,7 +14,7 @@ export async function requireFreeName(cluster: HBaseCluster, { table, renamed: {
 
 /**
  * HBase has no rename, so the copy is disabled, and its snapshot is cloned. Clients may write to the clone as soon as it exists,
- * so it is never made twice (H72).
+ * so it is never made twice (H62).
  */
 export async function renameTable(target: RunSide, planned: RenamedTable): Promise<void> {
   const { cluster, record } = target;

@@ -35,7 +35,7 @@ export function isLikeSource(
   return toDigest(wanted) === toDigest(target);
 }
 
-/** A standing replication continues from the copy that an earlier run has labelled as stale (H73). Pure. */
+/** A standing replication continues from the copy that an earlier run has labelled as stale (H63). Pure. */
 export function isEarlierCopy(table: TableFacts, facts: Pick<PreflightFacts, 'request' | 'target'>): boolean {
   const isLabelled = table.target?.attributes[STALE_ATTRIBUTE] !== undefined;
   return facts.request.standing !== undefined && isLabelled && isLikeSource(table, facts);

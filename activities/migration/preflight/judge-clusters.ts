@@ -78,7 +78,7 @@ function judgeReplication({ name, facts }: SideFacts): PreflightFinding[] {
   );
 }
 
-/** Before 1.4 the servers read `shop:orders` in a peer as the family `orders` of the table `shop`, and ship nothing (HB142). */
+/** Before 1.4 the servers read `shop:orders` in a peer as the family `orders` of the table `shop`, and ship nothing (HB139). */
 function judgeOldPeers({ source, tables, request }: PreflightFacts): PreflightFinding[] {
   const { version, abilities } = source.facts;
   const lacks = (ability: string): boolean => isBefore(version, '1.4.0') && !abilities.includes(ability);

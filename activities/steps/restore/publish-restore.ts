@@ -105,7 +105,7 @@ async function findFlaw(planned: TablePublication, state: PublishState): Promise
 
 /**
  * The published table links to the files of the scratch table, and a drop moves them. In a bucket a region cannot read a file
- * that moves while it is open (HB149), so the drop comes first.
+ * that moves while it is open (HB146), so the drop comes first.
  */
 async function dropScratch(planned: TablePublication, { cluster }: RunSide): Promise<void> {
   const scratch = planned.instant?.scratch;

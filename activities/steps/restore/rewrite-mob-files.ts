@@ -15,7 +15,7 @@ const LONGEST_PAUSE_MS = 30_000;
 const MOST_COMPACTIONS = 5;
 
 /**
- * A table that is made from a snapshot only borrows its MOB files, and loses them when the snapshot is deleted (H70). So each
+ * A table that is made from a snapshot only borrows its MOB files, and loses them when the snapshot is deleted (H60). So each
  * region writes its values again. The cells themselves show that it has: HBase reports no end of a compaction.
  */
 export const rewriteMobFiles = defineActivity({

@@ -41,7 +41,7 @@ public class Daemons {
     }
   }
 
-  /** Two handlers of an older server can wait for each other while they initialize this class and its builder (HB150). */
+  /** Two handlers of an older server can wait for each other while they initialize this class and its builder (HB147). */
   private static void initializeRegionInfo() throws ClassNotFoundException {
     boolean hasClass = !org.apache.hadoop.hbase.util.VersionInfo.getVersion().startsWith("1.");
     if (hasClass) Class.forName("org.apache.hadoop.hbase.client.RegionInfo");

@@ -44,21 +44,21 @@ export interface PlannedTable extends CarriedLimits {
   regions: number;
   /** REGION_REPLICATION, if it is above 1. Each replica reopens too. */
   replicas?: number;
-  /** It has a MOB family whose values the target writes again after the restore (H70). */
+  /** It has a MOB family whose values the target writes again after the restore (H60). */
   rewritesMob?: true;
   /** Attributes that the copy has in place of those of the source: coprocessors and the file tracker. null removes one. */
   targetAttributes?: Record<string, string | null>;
   /** The classes of the coprocessors that the copy lacks. */
   leftOutCoprocessors?: string[];
-  /** After the mark the copy is cloned under this name, by way of this snapshot (H72). */
+  /** After the mark the copy is cloned under this name, by way of this snapshot (H62). */
   renamed?: { as: TableName; snapshot: SnapshotName };
-  /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H71). */
+  /** It is disabled on the source. No peer ships it, nothing fences it, and its copy is disabled too (H61). */
   disabled?: true;
   readOnlyBefore: boolean;
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;
   snapshot: SnapshotName;
-  /** State of the table on the target before the run. `empty`: it exists, and has no row. `copy`: an earlier run has left it (H73). */
+  /** State of the table on the target before the run. `empty`: it exists, and has no row. `copy`: an earlier run has left it (H63). */
   targetBefore: 'absent' | 'empty' | 'copy';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;

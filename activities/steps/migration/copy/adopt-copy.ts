@@ -4,7 +4,7 @@ import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restor
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
 import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 
-/** The table keeps its rows. From here on it keeps delete markers like a restored one, and a retry may replace it (H73). */
+/** The table keeps its rows. From here on it keeps delete markers like a restored one, and a retry may replace it (H63). */
 export const adoptCopy = defineStep({
   name: 'adoptCopy',
   on: ({ run }) => run.target,

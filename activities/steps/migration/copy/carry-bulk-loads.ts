@@ -17,7 +17,7 @@ const SYNCED_MS = 5_000;
 
 /**
  * Loading a file twice does no harm, so an attempt begins again. Nothing counts as proven here: the next compare finds the
- * markers on both clusters, and reads their regions (H74).
+ * markers on both clusters, and reads their regions (H64).
  */
 export const carryBulkLoads = defineActivity({
   name: 'carryBulkLoads',

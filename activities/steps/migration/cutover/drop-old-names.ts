@@ -9,7 +9,7 @@ import { waitUntil } from '../../../step/wait-until.ts';
 
 const POLL_MS = 5_000;
 
-/** Afterwards the snapshots by which the tables were renamed may be deleted (H72). */
+/** Afterwards the snapshots by which the tables were renamed may be deleted (H62). */
 export const dropOldNames = defineActivity({
   name: 'dropOldNames',
   on: ({ run }) => run.target,

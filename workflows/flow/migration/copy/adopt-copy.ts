@@ -3,7 +3,7 @@ import type { SnapshotName, TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 
-/** Takes the table that the target has in place of a new copy. Its next compare has to repair it (H73). */
+/** Takes the table that the target has in place of a new copy. Its next compare has to repair it (H63). */
 export async function adoptCopy(
   run: Run,
   { table, snapshot }: { table: TableName; snapshot: SnapshotName },

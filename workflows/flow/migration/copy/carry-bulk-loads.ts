@@ -17,7 +17,7 @@ export function listLoadsToCarry({ state, tracker }: Run): SeenLoad[] {
   });
 }
 
-/** A table whose files cannot be carried stays blocked. @returns the tables that have got theirs, and have to be compared (H74). */
+/** A table whose files cannot be carried stays blocked. @returns the tables that have got theirs, and have to be compared (H64). */
 export async function carryBulkLoads(run: Run): Promise<TableName[]> {
   const carried: TableName[] = [];
   for (const load of listLoadsToCarry(run)) if (await carry(run, load)) carried.push(load.table);
