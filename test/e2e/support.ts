@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { Client, Connection, WorkflowFailedError } from '@temporalio/client';
 import type { ApplicationFailure } from '@temporalio/common';
-import { inject } from 'vitest';
+import { expect, inject } from 'vitest';
 import { MigrationClient } from '../../client/migration/migration-client.ts';
 import {
   loadTables,
@@ -185,6 +185,17 @@ export async function waitForStatus(
       describe: () => JSON.stringify(last, null, 1),
     },
   );
+}
+
+export async function waitForGateWithoutBlockedTable(bench: Bench, workflowId: string): Promise<void> {
+  await waitForStatus(bench, workflowId, {
+    what: 'the gate',
+    timeoutMs: 300_000,
+    is: ({ canCutOver, blockers }) => {
+      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
+      return canCutOver;
+    },
+  });
 }
 
 /** Waits for the gate and approves what it shows. */

@@ -9,6 +9,7 @@ import {
   openBench,
   readFailure,
   runWorkflow,
+  waitForGateWithoutBlockedTable,
   waitForStatus,
 } from '../support.ts';
 
@@ -90,14 +91,7 @@ test('a wave of everyday tables moves, and a cell that has lost its tag is found
     // Only `day:tagged` has files, so jobs compare it.
     verify: { fullInsideFenceCells: 0, agentCompareCells: 0 },
   });
-  await waitForStatus(bench, workflowId, {
-    what: 'the gate',
-    timeoutMs: 300_000,
-    is: ({ canCutOver, blockers }) => {
-      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
-      return canCutOver;
-    },
-  });
+  await waitForGateWithoutBlockedTable(bench, workflowId);
   await source.run(
     "fill 'day:replicas', 'd', 5..30, 'w'; fill 'day:ordered', 'd', 1..5, 'w'; deleteall 'day:ordered', 'r007'",
     putTagged('later', `TTL => ${DAY_MS}, VISIBILITY => 'secret'`),

@@ -4,7 +4,14 @@ import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
 import { untilLater } from '../backup/restore-an-instant.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
-import { ACCEPTED, approveWhenReady, type Bench, openBench, runWorkflow, waitForStatus } from '../support.ts';
+import {
+  ACCEPTED,
+  approveWhenReady,
+  type Bench,
+  openBench,
+  runWorkflow,
+  waitForGateWithoutBlockedTable,
+} from '../support.ts';
 
 /** What HBase does within a day, it does here within seconds. No cache hides a file that was deleted. */
 const QUICK_CLEANERS = {
@@ -68,14 +75,7 @@ test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy, and one
   await source.run("major_compact 'mob:photos', 'd', 'MOB'");
   await expect.poll(() => source.run("count_store_files 'mob:photos', '*_SeqId_*'"), { timeout: 60_000 }).not.toBe('0');
   await source.run(toFilled('mob:photos', '25..40', 'c'), "deleteall 'mob:photos', 'r003'");
-  await waitForStatus(bench, workflowId, {
-    what: 'the gate',
-    timeoutMs: 300_000,
-    is: ({ canCutOver, blockers }) => {
-      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
-      return canCutOver;
-    },
-  });
+  await waitForGateWithoutBlockedTable(bench, workflowId);
   await source.run(toFilled('mob:photos', '41..42', 'd'));
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
