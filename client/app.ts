@@ -5,6 +5,7 @@ import { backupRoutes } from './commands/backup.ts';
 import { checkCommand } from './commands/check.ts';
 import { compareCommand } from './commands/compare.ts';
 import { completionCommand } from './commands/completion.ts';
+import { completeCommand, cutoverCommand, rollbackCommand } from './commands/migration/moves.ts';
 import { copyCommand } from './commands/table-copy/copy.ts';
 import { demoCommand } from './commands/demo.ts';
 import { inputCommand } from './commands/input.ts';
@@ -51,7 +52,10 @@ const routes = buildRouteMap<string, AppContext>({
     without: withoutCommand,
     tune: tuneCommand,
     switched: switchedCommand,
+    rollback: rollbackCommand,
+    complete: completeCommand,
     replicate: replicateCommand,
+    cutover: cutoverCommand,
     compare: compareCommand,
     copy: copyCommand,
     leaks: leaksCommand,

@@ -1,3 +1,9 @@
+import { planCutover } from '../activities/steps/migration/plan/plan-cutover.ts';
+import { findWayBack } from '../activities/steps/migration/way-back/find-way-back.ts';
+import { handOverProofs } from '../activities/steps/migration/way-back/hand-over-proofs.ts';
+import { openToSink } from '../activities/steps/migration/way-back/open-to-sink.ts';
+import { planWayBack } from '../activities/steps/migration/way-back/plan-way-back.ts';
+import { watchWayBack } from '../activities/steps/migration/way-back/watch-way-back.ts';
 import type { StepName, Steps } from '../workflows/contract/both/steps.ts';
 import type { Activity } from '../activities/step/define-step.ts';
 import type { StepDeps } from '../activities/step/deps.ts';
@@ -172,6 +178,12 @@ const STEPS = {
   mintRetry,
   replanTable,
   adoptCopy,
+  planCutover,
+  planWayBack,
+  findWayBack,
+  watchWayBack,
+  handOverProofs,
+  openToSink,
   carryBulkLoads,
   takeSnapshot,
   exportSnapshot,

@@ -10,7 +10,7 @@ import { runShortWorkflow } from './flow/check-input.ts';
 import { requireFresh } from './flow/require-fresh.ts';
 import { step } from './flow/step-proxies.ts';
 import { failWith } from './flow/workflow-failure.ts';
-import { isRenamed } from './contract/migration/plan.ts';
+import { isRenamed, toUnfence } from './contract/migration/plan.ts';
 import { finishRenames } from './flow/finish-renames.ts';
 
 const FINAL_DRAIN_LIMIT_MS = 3_600_000;
@@ -113,7 +113,7 @@ async function finishForward({ run, plan, notes }: RunOverview): Promise<CleanRe
   const renamed = wave.filter(isRenamed);
   // Peers are the first that a completion removes, after this very proof.
   if (peerIds.length === 0) return finishRenames(run, renamed).then(() => []);
-  const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }) };
+  const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }), ...toUnfence(plan) };
   await step('openTarget', opening, { summary: `open ${run.target} for writes` });
   const sentinel = `${run.runId}-clean`;
   const proof = await step(

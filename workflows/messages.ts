@@ -2,16 +2,18 @@
 import type { SignalDefinition, UpdateDefinition } from '@temporalio/common';
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { CompareStatus } from './contract/comparing/compare-tables.ts';
-import { type MessageBodies, type MessageName, MESSAGES } from './contract/migration/messages.ts';
+import { type MessageBodies, MESSAGES } from './contract/migration/messages.ts';
+import { MOVE_MESSAGES, type MoveMessageBodies } from './contract/migration/moves.ts';
 import type { MigrationStatus } from './contract/migration/status.ts';
 import type { OperationStatus } from './contract/operation-status.ts';
 import { STATUS_QUERY } from './contract/workflow-types.ts';
 
-type Signals = { [Name in MessageName]: SignalDefinition<[MessageBodies[Name]]> };
-type Updates = { [Name in MessageName]: UpdateDefinition<string, [MessageBodies[Name]]> };
+type Bodies = MessageBodies & MoveMessageBodies;
+type Signals = { [Name in keyof Bodies]: SignalDefinition<[Bodies[Name]]> };
+type Updates = { [Name in keyof Bodies]: UpdateDefinition<string, [Bodies[Name]]> };
 
 function defineEach(define: (name: string) => unknown): Record<string, unknown> {
-  return Object.fromEntries(Object.values(MESSAGES).map((name) => [name, define(name)]));
+  return Object.fromEntries(Object.values({ ...MESSAGES, ...MOVE_MESSAGES }).map((name) => [name, define(name)]));
 }
 
 /**

@@ -70,6 +70,21 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   return { request, source, target, ...found, ...copyFacts };
 }
 
+/** What decides whether replication works from `source` to `target`. Nothing is copied, so no path or schema is probed. */
+export async function readReplicationFacts(
+  known: Pick<PreflightFacts, 'request' | 'source' | 'target' | 'tables'>,
+  world: StepWorld,
+): Promise<PreflightFacts> {
+  const { request, source, target, tables } = known;
+  const [surroundings, closedPorts, peerClusters] = await Promise.all([
+    readSurroundings({ request, tables: tables.map(({ table }) => table) }, world),
+    findClosedPorts({ from: source, to: target }, world),
+    readPeerClusters({ source, target, tables }, world),
+  ]);
+  const unprobed = { failedProbes: [], phoenixLeftOut: [], missingCodecs: [], missingClasses: [], refusedSchemas: [] };
+  return { ...known, surroundings, closedPorts, peerClusters, ...unprobed };
+}
+
 interface ProbeOutcome {
   input: WaveInput;
   targetRoot: string;
@@ -143,7 +158,7 @@ interface WaveSides {
   families: MigrationRequest['families'];
 }
 
-async function readTables(
+export async function readTables(
   { tables, source, target, families }: WaveSides,
   { deps, ctx }: StepWorld,
 ): Promise<TableFacts[]> {

@@ -19,6 +19,13 @@ export function mintRunNames(runId: RunId): { peerId: PeerId; markerTable: Table
   return { peerId: `${OWN_PREFIX}${runId}`, markerTable: `${OWN_PREFIX}${runId}_marker` };
 }
 
+/**
+ * The ID of a run's way back. WARNING: a workflow that was reset finds the record by computing it again, so never change this.
+ */
+export function toWayBackId(runId: RunId): RunId {
+  return createHash('sha256').update(`way back of ${runId}`).digest('hex').slice(0, 10);
+}
+
 /** Readable, and distinct for every table: the digest keeps `a_b:c` apart from `a:b_c`. `round` is for later tries. */
 export function mintSnapshotName(
   runId: RunId,

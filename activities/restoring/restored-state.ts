@@ -47,8 +47,7 @@ export async function keepTombstonesAndMark({
 }: RestoreTarget & ExpectedRestore): Promise<void> {
   const found = await cluster.readTable(table.table);
   if (!found) return;
-  const before = found.attributes[PURGE_HOLD] ?? null;
-  await record.note('purge-hold', table.table, { table: table.table, attribute: PURGE_HOLD, before });
+  const hold = await notePurgeHold(record, { found, snapshot });
   const scopes = findWrongScopes(found, table);
   const left = findLeftOut(found, table);
   await cluster.alterTable(table.table, {
@@ -56,10 +55,20 @@ export async function keepTombstonesAndMark({
     ...(found.readOnly === table.readOnlyBefore ? {} : { readOnly: table.readOnlyBefore }),
     ...(left.length > 0 ? { dropFamilies: left } : {}),
     attributes: {
-      [PURGE_HOLD]: String(toKeepMs(snapshot, before)),
+      ...hold,
       ...(STALE_ATTRIBUTE in found.attributes && { [STALE_ATTRIBUTE]: null }),
     },
   });
+}
+
+/** @returns the attribute that the caller has to set. */
+export async function notePurgeHold(
+  record: RunRecord,
+  { found: { table, attributes }, snapshot }: { found: TableDescription; snapshot: SnapshotName },
+): Promise<Record<string, string>> {
+  const before = attributes[PURGE_HOLD] ?? null;
+  await record.note('purge-hold', table, { table, attribute: PURGE_HOLD, before });
+  return { [PURGE_HOLD]: String(toKeepMs(snapshot, before)) };
 }
 
 export function isRestoredFrom({ attributes }: TableDescription, snapshot: SnapshotName): boolean {

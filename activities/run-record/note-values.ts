@@ -34,6 +34,7 @@ export interface NoteValues {
     before: 'absent' | 'empty';
     quotas?: CarriedLimits['quotas'];
     isPlaceholder?: true;
+    fence?: LiftedFence;
   };
   /** Subject: the table. Old value of the table attribute that holds tombstones; null when it was not set. */
   'purge-hold': { table: TableName; attribute: string; before: string | null };
@@ -82,6 +83,12 @@ export interface WarmGuardNote {
   /** What it was started with. */
   tables: TableName[];
   apartFrom?: JobKey;
+}
+
+/** How a cutover had left a table that its way back has opened. */
+export interface LiftedFence {
+  readOnly: boolean;
+  enabled: boolean;
 }
 
 export interface FenceNote {

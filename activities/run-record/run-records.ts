@@ -46,7 +46,9 @@ async function findBegun(store: ClaimStore, firstRunId: string): Promise<Migrati
     const parsed = text === undefined ? undefined : parsePlan(text);
     return parsed && 'value' in parsed && isMigration(parsed.value) ? [parsed.value] : [];
   });
-  const found = plans.flat().find((plan) => plan.firstRunId === firstRunId);
+  const found = plans
+    .flat()
+    .find((plan) => plan.firstRunId === firstRunId && !plan.wayBack && plan.source.name === store.cluster);
   if (found === undefined || (await store.files.read(store.paths.closed(found.runId))) === undefined) return found;
   // Everything else was settled before, and the other side was closed first.
   await openRecord(store, found.runId).close('undone');

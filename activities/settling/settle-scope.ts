@@ -3,7 +3,7 @@ import type { PeerInfo, TableDescription } from '../hbase/cluster.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { doesPeerMatch } from '../hbase/peer-match.ts';
 import { isOwnName } from '../names/own-names.ts';
-import type { Leftover, Look, Settling } from './settling.ts';
+import { alterAsOwn, type Leftover, type Look, type Settling } from './settling.ts';
 import { waitUntil } from '../step/wait-until.ts';
 
 /** What the run sets on families that lack it. */
@@ -27,7 +27,7 @@ export const lookAtScope: Look<NoteValues['scope']> = async ({ value: { table, s
   return {
     state: 'there',
     action: 'set REPLICATION_SCOPE back',
-    act: () => cluster.alterTable(table, { scopes: ours }),
+    act: () => alterAsOwn(settling, table, { scopes: ours }),
   };
 };
 

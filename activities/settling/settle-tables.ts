@@ -1,10 +1,11 @@
 import { type ClusterName, splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import type { SettledNotes } from '../../workflows/contract/notes.ts';
+import type { TableDescription } from '../hbase/table-verbs.ts';
 import type { MissingPart } from '../step/wait-until.ts';
 import type { HBaseCluster, PeerInfo } from '../hbase/cluster.ts';
 import { isPlaceholder } from '../restoring/placeholder.ts';
-import type { NoteValues } from '../run-record/note-values.ts';
-import { type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
+import type { LiftedFence, NoteValues } from '../run-record/note-values.ts';
+import { alterAsOwn, type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { isMigration } from '../run-record/record-files.ts';
 import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
@@ -18,12 +19,25 @@ export const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ valu
   if (outcome === 'completed') return lookAtQuotas(value, cluster);
   const now = await cluster.readTable(value.table);
   if (!now) return { state: 'settled' };
+  if (value.fence !== undefined) return lookAtLiftedFence(now, value.fence, settling);
   if (value.before === 'absent' && dropTargetTables) {
     return { state: 'there', action: 'drop it', act: () => dropTable(cluster, value.table) };
   }
   if (value.before === 'empty' && !(await cluster.hasRows(value.table))) return { state: 'settled' };
   return keepStale(value, settling);
 };
+
+/** A rollback that is undone leaves the clients where they are, so the table that they have left refuses writes again (H9). */
+function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster }: Settling): Leftover {
+  const { table } = now;
+  const [lacksReadOnly, lacksDisable] = [fence.readOnly && !now.readOnly, !fence.enabled && now.enabled];
+  if (!lacksReadOnly && !lacksDisable) return { state: 'settled' };
+  const act = async (): Promise<void> => {
+    if (lacksReadOnly) await cluster.alterTable(table, { readOnly: true });
+    if (lacksDisable) await cluster.disableTable(table);
+  };
+  return { state: 'there', action: 'fence it again', act };
+}
 
 /** Whatever the outcome. One that a restore or someone else has replaced is none any more. */
 async function lookAtPlaceholder(table: TableName, { cluster, run }: Settling): Promise<Leftover> {
@@ -135,11 +149,11 @@ export const lookAtNamespace: Look<NoteValues['namespace']> = async ({ subject: 
 };
 
 /** Tombstones may be purged again once everything has been drained (H14). */
-export const lookAtPurgeHold: Look<NoteValues['purge-hold']> = async ({ value }, { cluster }) => {
+export const lookAtPurgeHold: Look<NoteValues['purge-hold']> = async ({ value }, settling) => {
   const { table, attribute, before } = value;
-  const now = await cluster.readTable(table);
+  const now = await settling.cluster.readTable(table);
   if (!now || (now.attributes[attribute] ?? null) === before) return { state: 'settled' };
-  const act = () => cluster.alterTable(table, { attributes: { [attribute]: before } });
+  const act = () => alterAsOwn(settling, table, { attributes: { [attribute]: before } });
   return { state: 'there', action: `set ${attribute} back`, act };
 };
 

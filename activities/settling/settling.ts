@@ -1,6 +1,9 @@
+import type { TableName } from '../../workflows/contract/names.ts';
 import { endWalCopy, isWalCopy } from '../backup/wals/copy-by-job.ts';
 import type { NoteKind, SettledNotes, SettleNotesInput } from '../../workflows/contract/notes.ts';
 import type { Outcome, RunRef } from '../../workflows/contract/run.ts';
+import type { TableChange } from '../hbase/table-verbs.ts';
+import { changeOwnDescriptor } from '../run-record/own-descriptors.ts';
 import { type StepWorld } from '../step/define-step.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
@@ -21,6 +24,8 @@ export interface Settling {
   record: RunRecord;
   /** Marks are on the source only. */
   sourceRecord: RunRecord;
+  /** The record of another run, whose proofs must outlast the changes of descriptors. */
+  provenBy?: RunRecord | undefined;
   world: StepWorld;
   notes: RunNote[];
 }
@@ -42,7 +47,7 @@ const AT_ONCE = 8;
 const REOPENS: ReadonlySet<NoteKind> = new Set<NoteKind>(['scope', 'purge-hold']);
 
 export async function startSettling(input: SettleNotesInput, world: StepWorld): Promise<Settling> {
-  const { run, side, kind, outcome, only } = input;
+  const { run, side, kind, outcome, only, provenBy } = input;
   const { deps } = world;
   const name = run[side];
   const [cluster, jobs, records, sourceRecords] = await Promise.all([
@@ -62,9 +67,14 @@ export async function startSettling(input: SettleNotesInput, world: StepWorld): 
     jobs,
     record,
     sourceRecord: sourceRecords.of(run.runId),
+    provenBy: provenBy === undefined ? undefined : records.of(provenBy),
     world,
     notes: kind === 'job' ? [] : (await record.readNotes(kind)).filter(({ subject }) => subject === (only ?? subject)),
   };
+}
+
+export function alterAsOwn({ cluster, provenBy }: Settling, table: TableName, change: TableChange): Promise<void> {
+  return changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, change));
 }
 
 /** Settles every note of one kind. The note goes only when a second look finds nothing left. */

@@ -1,3 +1,4 @@
+import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
 import type { StartedMigration } from './migration-client.ts';
@@ -22,11 +23,16 @@ export async function followStart(
   const { tellPickup } = await import('../runs/tell-pickup.ts');
   await tellPickup({ connected, workflowId, output });
   const { awaitChecks, watchMigration } = await import('./watch-migration.ts');
-  if (flags.wait === true) return watchMigration({ connected, workflowId, context, output, until: 'replicating' });
+  if (flags.wait === true) return watchMigration({ connected, workflowId, context, output, until: hasArrived });
   // First: a script may want to ask for a run that did not pass the checks.
   output.line(workflowId);
   output.note('clusters and tables are checked first');
   const isChecked = await awaitChecks({ connected, workflowId, context, output });
   output.note(isChecked ? `the checks have passed; the ${noun} runs by itself now` : 'the checks are not done yet');
   output.document({ workflowId, runId, uiLink });
+}
+
+/** Such a run continues for days or years, with nothing left to wait for. */
+function hasArrived({ phase }: MigrationStatus): boolean {
+  return phase === 'replicating' || phase === 'way-back';
 }

@@ -10,6 +10,7 @@ import {
   type Rejection,
   type Resume,
 } from '../../workflows/contract/migration/messages.ts';
+import { MOVE_MESSAGES, type StartCutover } from '../../workflows/contract/migration/moves.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { MigrateTablesInput } from '../../workflows/contract/migration/requests/migrate-tables.ts';
@@ -81,7 +82,7 @@ export class MigrationClient extends ClusterClient {
     }
   }
 
-  /** Resolves with the report when every table was cut over, which can take days. Rejects when it failed or was cancelled. */
+  /** Resolves with the report when every table was cut over and a rollback window has ended, which can take days. Rejects when it failed or was cancelled. */
   waitForMigration(workflowId: string): Promise<MigrationReport> {
     return this.handle(workflowId).result() as Promise<MigrationReport>;
   }
@@ -144,6 +145,21 @@ export class MigrationClient extends ClusterClient {
    */
   cancelMigration(workflowId: string, cancel: CancelMigration = {}): Promise<string> {
     return this.#update(workflowId, MESSAGES.cancelMigration, cancel);
+  }
+
+  /** Prepares the cutover of a standing replication, or another one after a rollback. It then waits for `approveCutover`. */
+  startCutover(workflowId: string, cutover: StartCutover): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.startCutover, cutover);
+  }
+
+  /** Prepares a rollback, which then waits for `approveCutover`. @throws `message.refused` when there is no way back. */
+  rollBack(workflowId: string, by: string): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.rollBack, { by });
+  }
+
+  /** Closes the way back before its time. The clients stay where they are. */
+  completeMigration(workflowId: string, by: string): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.completeMigration, { by });
   }
 
   /** The ordered steps with their remote commands. Writes nothing. @throws `preflight.failed` with every finding that stops it. */

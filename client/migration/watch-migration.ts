@@ -20,11 +20,13 @@ import { type AttendedMigration, isAttended, type MigrationView, readUnattendedM
 export { isAttended };
 
 /**
- * Follows a run to its end, or to the phase `until`, also while no worker lives.
+ * Follows a run to its end, or `until` its status is so, also while no worker lives.
  *
  * @throws Failure when it ends without success, or when the workers cannot replay it.
  */
-export async function watchMigration(watch: WatchedRun & { until?: MigrationPhase }): Promise<void> {
+export async function watchMigration(
+  watch: WatchedRun & { until?: (status: MigrationStatus) => boolean },
+): Promise<void> {
   const { context, output, workflowId } = watch;
   const painter = createPainter(context, output);
   let last: string[] = [];
@@ -36,7 +38,7 @@ export async function watchMigration(watch: WatchedRun & { until?: MigrationPhas
       painter.paint({ full, line: formatUnattendedMigrationLine(view) });
       return undefined;
     }
-    const isEnded = ENDED.has(view.status.phase) || view.status.phase === watch.until;
+    const isEnded = ENDED.has(view.status.phase) || watch.until?.(view.status) === true;
     last = formatStatus(isEnded ? withoutFailure(view) : view);
     painter.paint({ full: last, line: formatStatusLine(view) });
     return isEnded ? view : undefined;

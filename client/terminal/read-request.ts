@@ -16,7 +16,7 @@ export async function readRequest(
   type: RequestType,
   { file, options }: { file: string | undefined; options: Fields },
 ): Promise<Fields> {
-  const request = layOver(file === undefined ? {} : readJson(file), options);
+  const request = readFields({ file, options });
   const { REQUESTS } = await import('../../workflows/contract/both/requests.ts');
   const parsed = REQUESTS[type].parse(request);
   if ('problems' in parsed && file === undefined && Object.keys(request).length === 0) {
@@ -27,6 +27,10 @@ export async function readRequest(
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   // A valid request has `null` only for a field that is left out, and commands read some fields themselves.
   return JSON.parse(JSON.stringify(request), (_, value: unknown) => value ?? undefined) as Fields;
+}
+
+export function readFields({ file, options }: { file: string | undefined; options: Fields }): Fields {
+  return layOver(file === undefined ? {} : readJson(file), options);
 }
 
 /** A group that no option touches stays as the file has it, also when it is of a wrong type: the parser says so. */

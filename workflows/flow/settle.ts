@@ -54,6 +54,8 @@ export interface SettleOptions {
   outcome: Outcome;
   dropTargetTables?: boolean;
   dryRun?: boolean;
+  /** Another run, whose proofs must outlast the changes of descriptors. */
+  provenBy?: RunId | undefined;
   /** It is no migration: it may have noted what operations note, on both clusters. */
   isOperation?: boolean;
   /** It was asked already, and does not answer: only the source is settled. */

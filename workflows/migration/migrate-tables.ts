@@ -3,8 +3,7 @@ import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
 import { copyTables } from '../flow/migration/copy/copy-tables.ts';
 import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
-import { openTargetAndSwitchClients } from '../flow/migration/cutover/open-target-and-switch-clients.ts';
-import { removePeerAndCleanUp } from '../flow/migration/cutover/remove-peer-and-clean-up.ts';
+import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
 import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
@@ -13,12 +12,13 @@ import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
 import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
-import type { Run } from '../flow/migration/run.ts';
+import type { Ending, Run } from '../flow/migration/run.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
 import { migrateAsReleased } from './flow-0.2/index.ts';
+import { keepWayBack } from './keep-way-back.ts';
 
 /** The recipe of an online migration. Clients write to the source until the fence of the cutover. */
-export async function migrate(run: Run): Promise<MigrationReport> {
+export async function migrate(run: Run): Promise<Ending> {
   await withRollback(run, async () => {
     await claimTables(run); // No other run may take these tables.
     await followQuietHours(run);
@@ -30,8 +30,7 @@ export async function migrate(run: Run): Promise<MigrationReport> {
     await verifyTables(run);
     await approveAndCutOver(run); // Fence, drain, compare, and the mark: the point of no return.
   });
-  await openTargetAndSwitchClients(run);
-  return removePeerAndCleanUp(run);
+  return finishCutover(run); // The target opens, the clients are switched, and the peer is removed.
 }
 
 /**
@@ -40,10 +39,12 @@ export async function migrate(run: Run): Promise<MigrationReport> {
  * Input: one JSON object, e.g. `{"source": "old", "target": "new", "tables": ["shop:*"]}`; started without, it fails at
  * once and shows an example. Query `status` answers `MigrationStatus`.
  *
- * @returns the report. Whatever stops it before the mark is undone first; after the mark it only completes forward.
+ * @returns the report, with `cutover.rollbackWindow` at the end of that window. Whatever stops it before the mark is undone first; after the mark it only completes forward.
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
 export function migrateTables(input?: unknown): Promise<MigrationReport>;
 export function migrateTables(input?: unknown, handedOver?: ContinuedRun): Promise<MigrationReport> {
-  return patched('migration-2') ? runMigration({ input, handedOver }, migrate) : migrateAsReleased(input);
+  return patched('migration-2')
+    ? runMigration({ input, handedOver }, (run) => (run.plan.wayBack ? keepWayBack(run) : migrate(run)))
+    : migrateAsReleased(input);
 }

@@ -1,7 +1,12 @@
 import { patched } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
+import type { MigrationReport } from '../contract/migration/status.ts';
+import { isDryRun } from '../flow/dry-run.ts';
 import { copyTables } from '../flow/migration/copy/copy-tables.ts';
+import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
+import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
+import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
 import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
 import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
@@ -10,14 +15,16 @@ import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
 import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
-import type { Run } from '../flow/migration/run.ts';
+import type { Ending, Run } from '../flow/migration/run.ts';
 import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
 import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
+import { catchUpAndRenew } from '../flow/migration/standing/start-cutover.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
 import { replicateAsReleased } from './flow-0.2/index.ts';
+import { keepWayBack } from './keep-way-back.ts';
 
-/** The recipe of a standing replication: the phases of a migration, with another ending. Only its dry run returns. */
-export async function replicate(run: Run): Promise<void> {
+/** The recipe of a standing replication: the phases of a migration, with another ending. */
+export async function replicate(run: Run): Promise<Ending> {
   await withRollback(run, async () => {
     await claimTables(run);
     await followQuietHours(run);
@@ -28,13 +35,23 @@ export async function replicate(run: Run): Promise<void> {
     await enablePeerAndCatchUp(run);
     await releaseCopies(run); // Snapshots would keep the files of the first day for years.
     await verifyTables(run);
-    await keepInStep(run); // It measures the lag and compares, until an operator cancels.
+    do
+      await keepInStep(run); // It measures the lag and compares, until an operator asks for a cutover.
+    while (!isDryRun() && !(await tryRequestedMove(run, { phases: () => cutOverAsPlanned(run) })));
   });
+  return isDryRun() ? { report: run.tracker.toReport() } : finishCutover(run);
+}
+
+async function cutOverAsPlanned(run: Run): Promise<void> {
+  await catchUpAndRenew(run);
+  await showPredictedPause(run);
+  await approveAndCutOver(run);
 }
 
 /**
- * Brings tables to another cluster, and keeps them in step there for years: a migration without a cutover, with its own steps
- * and messages. It ends when a person cancels it: what it has made is undone, and the target keeps its tables.
+ * Brings tables to another cluster, and keeps them in step there for years: a migration whose cutover waits until
+ * someone asks for it. It ends with a cutover after `startCutover`, or when a person cancels it: what it has made is undone then,
+ * and the target keeps its tables.
  *
  * Input: one JSON object, e.g. `{"source": "old", "target": "new", "tables": ["shop:*"]}`; started without, it fails at
  * once and shows an example. Query `status` answers `MigrationStatus`.
@@ -42,8 +59,10 @@ export async function replicate(run: Run): Promise<void> {
  * @param carried only by the run before this one, which ended since its history was long.
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
-export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<never>;
-export function replicateTables(input?: unknown, handedOver?: CarriedRun | ContinuedRun): Promise<void> {
+export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<MigrationReport>;
+export function replicateTables(input?: unknown, handedOver?: CarriedRun | ContinuedRun): Promise<MigrationReport> {
   if (!patched('migration-2')) return replicateAsReleased(input, handedOver as CarriedRun | undefined);
-  return runMigration({ input, handedOver, isStanding: true }, replicate);
+  return runMigration({ input, handedOver, isStanding: true }, (run) =>
+    run.plan.wayBack ? keepWayBack(run) : replicate(run),
+  );
 }

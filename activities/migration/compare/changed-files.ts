@@ -12,7 +12,13 @@ import type { WindowSide } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
 import { compareRegions } from './compare-regions.ts';
 import { findUnexplainedRegions, toProvenRegions } from './judge-store-files.ts';
-import { keepProvenFiles, readProvenFiles, removeProvenFiles, requireNoFileMissing } from './proven-files.ts';
+import {
+  keepProvenFiles,
+  readProvenFiles,
+  removeProvenFiles,
+  requireNoFileMissing,
+  type TableOnSide,
+} from './proven-files.ts';
 
 const TABLES_AT_ONCE = 4;
 
@@ -28,18 +34,22 @@ export async function listBeforeCompare(
 ): Promise<(provenUntilMs: number) => Promise<void>> {
   const listOn = async (side: Side) => {
     const place = { ...(await openSide(run, world, side)), table };
-    const listed = await place.cluster.listStoreFiles(table);
-    requireNoFileMissing(place, listed);
-    if (listed !== undefined) {
-      const listedAt = await readClockBounds(place.cluster);
-      await keepProvenFiles(place, proof, { listedAt, regions: toProvenRegions(listed) });
-    }
+    await keepFilesNow(place, proof);
     return { place, first: await readProvenFiles(place, proof) };
   };
   const sides = await Promise.all(sidesOf(run).map(listOn));
   return async (provenUntilMs) => {
     for (const { place, first } of sides) if (first) await keepProvenFiles(place, provenUntilMs, first);
   };
+}
+
+/** Lists the files of a table, unless a listing has this name already. */
+export async function keepFilesNow(place: TableOnSide, name: number | string): Promise<void> {
+  const listed = await place.cluster.listStoreFiles(place.table);
+  requireNoFileMissing(place, listed);
+  if (listed === undefined) return;
+  const listedAt = await readClockBounds(place.cluster);
+  await keepProvenFiles(place, name, { listedAt, regions: toProvenRegions(listed) });
 }
 
 /** The files of all tables on one cluster, after a window has closed. */

@@ -2,6 +2,8 @@ import type { MigrationPlan } from '../../../workflows/contract/migration/plan.t
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { type RunRef, type Side, sidesOf } from '../../../workflows/contract/run.ts';
 import { findChange, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import { followOwnChanges } from '../../run-record/own-descriptors.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
 import { isOnlyFenced, readFencedDescriptors } from '../fencing/fenced-descriptors.ts';
 import { toActivityId } from '../../step/context.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
@@ -27,8 +29,8 @@ interface KeptTable {
 export async function keepLineage(
   { run, table }: { run: RunRef; table: TableName },
   world: StepWorld,
+  proof = `proof-${table}-${toActivityId(world.ctx)}`,
 ): Promise<string> {
-  const proof = `proof-${table}-${toActivityId(world.ctx)}`;
   const plan = await readPlan(run, world.deps);
   const keep = async (side: Side): Promise<KeptTable> => {
     const { cluster, record } = await openSide(run, world, side);
@@ -74,12 +76,22 @@ async function findOnSide(proven: ProvenSide, world: StepWorld): Promise<[TableN
     readFencedDescriptors(record, epoch),
   ]);
   const changes = tables.map(async ({ table, proof }): Promise<[TableName, string][]> => {
-    const kept = proof === undefined ? undefined : ((await record.readKept(proof))?.value as KeptTable | undefined);
-    const [before, after] = [kept?.lineage, lineages.find((one) => one.table === table)];
-    const why = before && after && judgeChange(before, { after, fences });
+    const kept = proof === undefined ? undefined : await readKeptLineage(record, proof);
+    const [before, after] = [kept, lineages.find((one) => one.table === table)];
+    const why = before && after && judgeChange(await withOwnChanges(record, before, after), { after, fences });
     return why === undefined ? [] : [[table, `${cluster.name}: ${table} was replaced since it was compared: ${why}`]];
   });
   return (await Promise.all(changes)).flat();
+}
+
+export async function readKeptLineage(record: RunRecord, proof: string): Promise<TableLineage | undefined> {
+  return ((await record.readKept(proof))?.value as KeptTable | undefined)?.lineage;
+}
+
+async function withOwnChanges(record: RunRecord, before: TableLineage, after: TableLineage): Promise<TableLineage> {
+  const { table, descriptorFile: file } = before;
+  if (file === undefined || file === after.descriptorFile) return before;
+  return { ...before, descriptorFile: await followOwnChanges(record, table, file) };
 }
 
 function judgeChange(

@@ -3,6 +3,7 @@ import type {
   MigrationRequest,
   PlannedCluster,
   PlannedTable,
+  PlannedWayBack,
 } from '../../../workflows/contract/migration/plan.ts';
 import type { RunId } from '../../../workflows/contract/names.ts';
 import { toSharedUri } from '../../hbase/nameservices.ts';
@@ -26,6 +27,7 @@ export interface PlanParts {
   facts: PreflightFacts;
   findings: Finding[];
   stagingRoot?: string;
+  wayBack?: PlannedWayBack;
   inventory: Inventory;
   inventoryDigest: string;
   nowMs: number;
@@ -36,7 +38,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
   const { runId, facts, request, inventory } = parts;
   const source = toPlannedCluster(facts.source, inventory);
   const target = toPlannedCluster(facts.target, inventory);
-  const { stagingRoot } = parts;
+  const { stagingRoot, wayBack } = parts;
   const plan: Omit<MigrationPlan, 'digest'> = {
     formatVersion: 1,
     runId,
@@ -49,8 +51,9 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
       stagingRoot && toStagingUri(toSharedUri(stagingRoot, { owner: facts.source, reader: facts.target }), runId),
     source,
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
-    tables: facts.tables.map((table) => planTable(table, { facts, runId })),
+    tables: facts.tables.map((table) => (wayBack ? planReturn(table, parts) : planTable(table, parts))),
     findings: parts.findings,
+    ...(wayBack && { wayBack }),
     inventoryDigest: parts.inventoryDigest,
   };
   return { ...plan, digest: digestOf(plan) };
@@ -94,6 +97,16 @@ export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, '
       renamed: { as, snapshot: mintSnapshotName(runId, { table: table.table, round: 'as_' }) },
       quotas: [],
     }),
+  };
+}
+
+/** On a way back both clusters have the table as it is. The families that were not migrated may be on either of them. */
+function planReturn(table: TableFacts, { request, runId }: PlanParts): PlannedTable {
+  const wanted = request.families?.[table.table];
+  const onlyOnTarget = table.target?.families.filter(({ name }) => wanted?.includes(name) === false) ?? [];
+  return {
+    ...toPlannedTable({ ...table, leftOut: [...table.leftOut, ...onlyOnTarget] }, runId),
+    targetSchemaDigest: table.target?.schemaDigest,
   };
 }
 

@@ -2,9 +2,11 @@ import type { Problem } from '../../../workflows/contract/failures.ts';
 import type { MigrationRequest } from '../../../workflows/contract/migration/plan.ts';
 import { MIGRATION } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { REPLICATION } from '../../../workflows/contract/migration/requests/replicate-tables.ts';
+import { problem } from '../../../workflows/contract/requests/fields.ts';
 import type { ParsedRequest } from '../../../workflows/contract/requests/parse-request.ts';
 import { toInvalidMessage } from '../../../workflows/contract/requests/problems.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import type { InventoryUse } from '../../inventory/digest.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
 
 const DEFAULT_STAGING = 'staging';
@@ -21,7 +23,7 @@ export function checkRequest(input: unknown, inventory: Inventory, isStanding = 
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   const request = withStaging(parsed.request, inventory);
   const unknown = findUnknownClusters(request, inventory);
-  const others = [...findProtected(request, inventory), ...findUnknownNames(request, inventory)];
+  const others = findInventoryProblems(request, inventory);
   if (others.length === 0 && unknown.length > 0) {
     throw new Failure('cluster.unknown', toInvalidMessage(unknown, kind.noun), {}, { problems: unknown });
   }
@@ -50,9 +52,22 @@ function findUnknownClusters({ source, target }: MigrationRequest, { clusters, f
     .map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` }));
 }
 
-function findProtected({ target }: MigrationRequest, { clusters, file }: Inventory): Problem[] {
-  if (!clusters.get(target)?.protected) return [];
-  return [{ field: 'target', message: `"${target}" is protected in ${file}, so it cannot be a target` }];
+export function findInventoryProblems(request: MigrationRequest, inventory: Inventory): Problem[] {
+  return [...findProtected(request, inventory), ...findUnknownNames(request, inventory)];
+}
+
+function findProtected({ source, target, cutover }: MigrationRequest, { clusters, file }: Inventory): Problem[] {
+  const isProtected = (name: string): boolean => clusters.get(name)?.protected === true;
+  return [
+    ...problem(isProtected(target), {
+      field: 'target',
+      message: `"${target}" is protected in ${file}, so it cannot be a target`,
+    }),
+    ...problem(isProtected(source) && cutover.rollbackWindowMs !== undefined, {
+      field: 'cutover.rollbackWindow',
+      message: `"${source}" is protected in ${file}, so it cannot be the target of a rollback`,
+    }),
+  ];
 }
 
 function findUnknownNames({ copy, cutover, alerts }: MigrationRequest, inventory: Inventory): Problem[] {
@@ -69,4 +84,10 @@ function findUnknownNames({ copy, cutover, alerts }: MigrationRequest, inventory
     ...check('cutover.switchClients', cutover.switchClients, commands),
     ...(alerts?.to ?? []).flatMap((name) => check('alerts.to', name, inventory.alerts)),
   ];
+}
+
+/** The entries of the clusters file that every worker of the run must agree on. */
+export function toUse({ source, target, cutover, copy }: MigrationRequest): InventoryUse {
+  const commands = [cutover.switchClients, cutover.fenceCommand];
+  return { clusters: [source, target], commands, storageRoots: [copy.staging] };
 }

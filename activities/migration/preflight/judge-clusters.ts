@@ -13,9 +13,13 @@ export function judgeClusters(facts: PreflightFacts): PreflightFinding[] {
     ...judgeRoots(facts),
     ...judgeNameservice(facts),
     ...[source, target].flatMap((side) => [...judgeStateStore(side, 'error'), ...judgeSide(side)]),
-    ...judgeReplication(source),
-    ...judgeOldPeers(facts),
+    ...judgeShipping(facts),
   ];
+}
+
+/** Whether the source's peers can ship these tables at all. */
+export function judgeShipping(facts: PreflightFacts): PreflightFinding[] {
+  return [...judgeReplication(facts.source), ...judgeOldPeers(facts)];
 }
 
 function judgeIdentity({ source, target }: PreflightFacts): PreflightFinding[] {

@@ -40,7 +40,7 @@ function judgeGrowth(facts: PreflightFacts): PreflightFinding[] {
   const { source } = facts;
   const { bytesPerSecond } = source.wals;
   const freeBytes = toWalSpace(source.facts).freeBytes ?? Infinity;
-  const fullInMs = (freeBytes / (bytesPerSecond * countReplicas(source))) * 1_000;
+  const fullInMs = (freeBytes / (bytesPerSecond * countBlockReplicas(source))) * 1_000;
   const { copyMs, copyBytesPerSecond } = forecastTime(facts);
   return findingIf(fullInMs < copyMs, () =>
     preflightFinding('disk.wal-growth', {
@@ -53,14 +53,14 @@ function judgeGrowth(facts: PreflightFacts): PreflightFinding[] {
   );
 }
 
-function countReplicas({ facts }: PreflightFacts['source']): number {
+export function countBlockReplicas({ facts }: PreflightFacts['source']): number {
   return Number(facts.settings['dfs.replication'] ?? 3);
 }
 
 function judgeTarget({ target, source }: PreflightFacts, waveBytes: number): PreflightFinding[] {
   const freeBytes = target.facts.freeBytes ?? Infinity;
   // Store files of the source count once; the target writes each block as often as it replicates.
-  const copyBytes = waveBytes * countReplicas(target);
+  const copyBytes = waveBytes * countBlockReplicas(target);
   const message = `${target.name} has ${formatBytes(freeBytes)} free; the tables of ${source.name} need ${formatBytes(copyBytes)}`;
   const fix = 'Free space on the target, or move fewer tables at once.';
   const place = { cluster: target.name, fix };

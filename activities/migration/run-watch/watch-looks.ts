@@ -2,6 +2,7 @@ import type { PeerId } from '../../../workflows/contract/names.ts';
 import type { HeldWals } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { TableLineage } from '../../facts/table-lineage.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster, PeerInfo, PeerQueues } from '../../hbase/cluster.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
@@ -23,6 +24,7 @@ import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
 import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
 import type { LookKind } from './watch-sight.ts';
+import { watchTruncates } from './watch-truncates.ts';
 import { startWritesWatch, watchWrites, type WritesWatch } from './watch-writes.ts';
 
 const LAGS_EVERY_MS = 30_000;
@@ -47,6 +49,8 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch {
   /** WALs held on the target, which may be looked at first. */
   targetWals?: HeldWals;
   writes?: WritesWatch;
+  /** What the tables of a way back were at the last look. */
+  lineages: Partial<Record<Side, TableLineage[]>>;
 }
 
 /** Nothing is asked of a cluster here, not even who it is: what fails is to be seen as a look that failed. */
@@ -77,6 +81,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     samples: { source: [], target: [] },
     refs: new Map(),
     nextWals: [],
+    lineages: {},
   };
 }
 
@@ -85,7 +90,7 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
   'target-disk': { everyMs: 3_000, look: lookAtTargetDisk },
   peers: { everyMs: 3_000, look: lookAtPeers },
   schemas: { everyMs: 12_000, look: lookAtSourceSchemas },
-  'target-schemas': { everyMs: 12_000, look: async (watch) => watchTargetSchemas(watch, await open(watch, 'target')) },
+  'target-schemas': { everyMs: 12_000, look: lookAtTargetSchemas },
   /** A bulk load is looked for by reading WALs. */
   writes: { everyMs: 30_000, look: lookAtWrites },
   links: { everyMs: LINKS_EVERY_MS, look: watchLinks },
@@ -93,7 +98,15 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
 
 async function lookAtSourceSchemas(watch: RunWatch): Promise<WatchEvent[]> {
   const source = await open(watch, 'source');
-  return [...(await watchSourceSchemas(watch, source)), ...(await watchPhoenix(watch, source))];
+  const changes = [...(await watchSourceSchemas(watch, source)), ...(await watchPhoenix(watch, source))];
+  return [...changes, ...(await watchTruncates(watch, 'source'))];
+}
+
+async function lookAtTargetSchemas(watch: RunWatch): Promise<WatchEvent[]> {
+  return [
+    ...(await watchTargetSchemas(watch, await open(watch, 'target'))),
+    ...(await watchTruncates(watch, 'target')),
+  ];
 }
 
 function open({ world, run }: RunWatch, side: Side): Promise<HBaseCluster> {

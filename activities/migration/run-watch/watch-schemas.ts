@@ -63,8 +63,13 @@ function withLeftOut({ leftOutCoprocessors = [] }: PlannedTable, onTarget: Table
 function withoutOwnGroup(watch: SchemaWatch, planned: PlannedTable, onTarget: TableDescription): TableDescription {
   const { [GROUP_ATTRIBUTE]: group, ...attributes } = onTarget.attributes;
   const isOfSource = watch.described.source?.get(planned.table)?.attributes[GROUP_ATTRIBUTE] !== undefined;
-  if (group === undefined || isOfSource || onTarget.schemaDigest === planned.schemaDigest) return onTarget;
+  if (group === undefined || isOfSource || onTarget.schemaDigest === toPlannedDigest(planned, 'target'))
+    return onTarget;
   return { ...onTarget, attributes, schemaDigest: getSchemaDigest({ ...onTarget, attributes }) };
+}
+
+function toPlannedDigest({ schemaDigest, targetSchemaDigest = schemaDigest }: PlannedTable, side: Side): string {
+  return side === 'source' ? schemaDigest : targetSchemaDigest;
 }
 
 /** On a bad day no one wants to learn which tables came later. A peer counts, no matter who set it up. */
@@ -88,11 +93,11 @@ async function findNewTables(source: HBaseCluster, standing: StandingWatch): Pro
  * The schema that both sides should have: the one they do have, as long as the families are those that the peer ships.
  * Undefined while the other side was not seen: what was told of this one stays then.
  */
-function toWantedDigest({ standing, described }: SchemaWatch, planned: PlannedTable): string | undefined {
+function toWantedDigest({ described }: SchemaWatch, planned: PlannedTable): string | undefined {
   const { schemaDigest: before, families: shipped, leftOut, table } = planned;
   const { source, target } = described;
   const here = source?.get(table);
-  if (!standing || (source && !here)) return before;
+  if (source && !here) return before;
   const now = here && withoutFamilies(here, leftOut);
   const isShipped = (name: string): boolean => shipped.some((family) => family.name === name);
   if (now && (now.families.length !== shipped.length || !now.families.every(({ name }) => isShipped(name))))
@@ -107,7 +112,7 @@ function findDrift(
   { side, digest }: { side: Side; digest: string },
 ): WatchEvent[] {
   const changed = toChanged(watch.run[side], planned.table);
-  const wanted = toWantedDigest(watch, planned);
+  const wanted = watch.standing ? toWantedDigest(watch, planned) : toPlannedDigest(planned, side);
   const isSo = wanted === undefined ? watch.seen.includes(changed.key) : digest !== wanted;
   return isSo ? [changed] : [];
 }

@@ -1,5 +1,6 @@
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { StepContext } from '../../step/context.ts';
+import type { RunSide } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
@@ -39,9 +40,13 @@ export async function startWritesWatch(
   { source, input, record }: Pick<WritesWatch, 'source' | 'input'> & { record: RunRecord },
   ctx: StepContext,
 ): Promise<WritesWatch> {
-  const first = await record.keepFirst(BASELINE, async () => toBaseline(await readPatiently(source, ctx)));
+  const first = await keepUnloggedBaseline({ cluster: source, record }, ctx);
   const counts = { ...first.counts, ...input.unloggedFrom };
   return { source, input, baseline: { ...first, counts }, blindLooks: 0, counts: {} };
+}
+
+export function keepUnloggedBaseline({ cluster, record }: RunSide, ctx: StepContext): Promise<UnloggedBaseline> {
+  return record.keepFirst(BASELINE, async () => toBaseline(await readPatiently(cluster, ctx)));
 }
 
 function readPatiently(source: HBaseCluster, ctx: StepContext): Promise<UnloggedCount[]> {

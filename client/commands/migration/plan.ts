@@ -1,4 +1,4 @@
-import type { PlanReport } from '../../../workflows/contract/migration/plan.ts';
+import { isLive, isRenamed, type MigrationPlan, type PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
 import type { Output } from '../../terminal/output.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
@@ -23,9 +23,19 @@ export const planCommand = defineCommand<RequestFlags>({
     await using connected = await context.connect(flags);
     await requireWorker(connected);
     const client = await openMigrations(connected, output);
-    return showPlan(await client.planMigration(request), output);
+    const report = await client.planMigration(request);
+    const exitCode = showPlan(report, output);
+    if (lacksWayBack(report.plan)) output.note(NO_WAY_BACK);
+    return exitCode;
   },
 });
+
+const NO_WAY_BACK =
+  'recommended: --rollback-window 48h. Without it, writes after the cutover cannot be brought back to the source';
+
+function lacksWayBack({ request, tables }: MigrationPlan): boolean {
+  return request.cutover.rollbackWindowMs === undefined && !tables.some(isRenamed) && tables.some(isLive);
+}
 
 /** The exit code is the one that the start would have. */
 export function showPlan(result: PlanReport, output: Output): number {

@@ -16,6 +16,7 @@ export interface RequestFlags {
   maxWritePause?: string;
   fence?: 'readonly' | 'disable' | 'command';
   switchClients?: string;
+  rollbackWindow?: string;
   acceptWarnings?: string;
   carry?: string;
   alertTo?: string;
@@ -42,6 +43,7 @@ export const REQUEST_FLAGS: FlagParametersForType<RequestFlags, AppContext> = {
     'Command of the clusters file that switches the clients (default: a person switches them)',
     'name',
   ),
+  rollbackWindow: text('How long a rollback stays possible after the cutover (default: no rollback)', '48h'),
   acceptWarnings: text('Codes of preflight warnings you accept, comma-separated (default: none)', 'codes'),
   carry: text('What the tables keep beside their rows: quotas, groups, acls (default: none)', 'quotas,groups,acls'),
   alertTo: text(
@@ -68,6 +70,7 @@ export async function readMigration(flags: RequestFlags): Promise<MigrateTablesI
       maxWritePause,
       fence,
       switchClients,
+      rollbackWindow: flags.rollbackWindow,
       approvers: splitList(flags.approvers),
       approval: automatic === true ? 'automatic' : undefined,
     },

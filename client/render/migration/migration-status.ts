@@ -1,3 +1,4 @@
+import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 import { formatFailed } from '../failed.ts';
 import type { HeldWals, StepProgress } from '../../../workflows/contract/progress.ts';
 import type {
@@ -29,6 +30,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
   return [
     `${status.workflowId}: ${describePhase(status, nowMs)}${status.paused ? ' (paused)' : ''}`,
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
+    ...formatWayBack(status),
     ...formatCopyForecast(status, nowMs),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
     ...progress.map((step) => `  now: ${formatProgress(step)}`),
@@ -67,6 +69,15 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
     .join('; ');
 }
 
+function formatWayBack(status: MigrationStatus): string[] {
+  const offer = describeWayBack(status);
+  if (offer === undefined) return [];
+  if (status.phase !== 'way-back') return [`  ${offer}`];
+  const id = toShellWord(status.workflowId);
+  const command = status.wayBack?.isRolledBack === true ? 'cutover' : 'rollback';
+  return [`  ${offer}`, `  go back: temporal-hbase ${command} ${id}`, `  close it now: temporal-hbase complete ${id}`];
+}
+
 function formatCopyForecast(status: MigrationStatus, nowMs: number): string[] {
   const copy = forecastCopy(status, nowMs);
   if (copy === undefined) return [];
@@ -98,12 +109,13 @@ function formatProgress(progress: StepProgress): string {
   return `${describeWork(progress)}, ${amount} (${percent} %)${left}`;
 }
 
-function formatReplication({ backlog, heldWals }: MigrationStatus): string[] {
+function formatReplication({ backlog, heldWals, phase, source }: MigrationStatus): string[] {
   const lines: string[] = [];
   if (backlog !== undefined) {
     const lag = backlog.probeLagMs === undefined ? '' : `, lag ${formatDuration(backlog.probeLagMs)}`;
     lines.push(`  replication: ${backlog.wals} WALs, ${formatBytes(backlog.bytes)}${lag} (as of ${backlog.asOf})`);
   }
+  if (phase === 'way-back') return heldWals ? [`  held WALs on ${source}: ${formatHeld(heldWals)}`] : [];
   if (heldWals !== undefined) lines.push(`  held WALs: ${formatHeld(heldWals)}`);
   if (heldWals?.target !== undefined) lines.push(`  held WALs on the target: ${formatHeld(heldWals.target)}`);
   return lines;
@@ -126,15 +138,18 @@ function formatApproval({ workflowId, canCutOver, evidenceDigest }: MigrationSta
 }
 
 /** What an approval is about: the wave with its proofs. */
-export function formatEvidence({ source, target, tables, evidenceDigest }: MigrationStatus): string[] {
+export function formatEvidence({ source, target, tables, evidenceDigest, requested }: MigrationStatus): string[] {
   const wave = tables.filter(({ leftOutBy }) => leftOutBy === undefined);
   const left = tables.filter(({ leftOutBy }) => leftOutBy !== undefined);
   return [
-    `cut over from ${source} to ${target}:`,
+    `${requested?.move === 'rollback' ? 'roll back' : 'cut over'} from ${source} to ${target}:`,
     ...formatColumns(wave.map(({ table, phase, verification }) => [table, phase, formatVerdict(verification)])).map(
       (line) => `  ${line}`,
     ),
     ...left.map(({ table, leftOutBy }) => `  without ${table}, left out by ${leftOutBy}`),
+    ...(requested?.predictedPauseMs === undefined
+      ? []
+      : [`predicted write pause ${formatDuration(requested.predictedPauseMs)}`]),
     `digest ${evidenceDigest}`,
   ];
 }

@@ -14,7 +14,10 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/(?:send )?cancelMigration/g, 'temporal-hbase cancel {id}'],
   [/send approveCutover with the evidence digest/g, 'temporal-hbase approve {id}'],
   [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
-  [/with "repair" if/g, 'with --repair if'],
+  [/send rollBack/g, 'temporal-hbase rollback {id}'],
+  [/send startCutover/g, 'temporal-hbase cutover {id}'],
+  [/send completeMigration/g, 'temporal-hbase complete {id}'],
+  [/with "repair"/g, 'with --repair'],
   [/retryTable/g, 'temporal-hbase retry {id} {table}'],
   [/cutOverWithout/g, 'temporal-hbase without {id} --tables {table}'],
 ];

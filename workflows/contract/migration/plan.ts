@@ -1,4 +1,5 @@
 import type { ClusterName, FamilyName, PeerId, RunId, SnapshotName, TableName } from '../names.ts';
+import type { RunRef } from '../run.ts';
 import type { MigrationRequest } from './requests/migrate-tables.ts';
 import type { Finding } from '../findings.ts';
 import type { PlannedStep } from '../planned-step.ts';
@@ -62,6 +63,8 @@ export interface PlannedTable extends CarriedLimits {
   targetBefore: 'absent' | 'empty' | 'copy';
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
+  /** Only on a way back, whose target has a descriptor of its own. */
+  targetSchemaDigest?: string;
 }
 
 export type RenamedTable = PlannedTable & Required<Pick<PlannedTable, 'renamed'>>;
@@ -91,7 +94,7 @@ export interface MigrationPlan {
   createdAt: string;
   peerId: PeerId;
   /** Absent if a foreign peer would ship it too: then the queues alone prove it, and nothing of ours is written. */
-  markerTable?: TableName;
+  markerTable?: TableName | undefined;
   /** One split key per live region server of the larger cluster, hex. Empty without a marker table. */
   markerSplitKeys: string[];
   /** Full URI of the run's own folder below a named staging root, when copying by an intermediate path. */
@@ -100,10 +103,28 @@ export interface MigrationPlan {
   target: PlannedCluster;
   tables: PlannedTable[];
   findings: Finding[];
+  /** Set if this run is the way back of another one: its source is that run's target, and nothing is copied (H65). */
+  wayBack?: PlannedWayBack;
   /** Digest of the clusters file without secrets; a worker whose file differs refuses the step. */
   inventoryDigest: string;
   /** sha256 over everything above. */
   digest: string;
+}
+
+export function toMigrationRef({ runId, workflowId, source, target, inventoryDigest }: MigrationPlan): RunRef {
+  return { runId, workflowId, source: source.name, target: target.name, inventoryDigest };
+}
+
+/** What `openTarget` needs to give the application back to a cluster that a command has fenced it from. */
+export function toUnfence({ wayBack }: MigrationPlan): { fenceCommand?: string } {
+  return wayBack?.fenceCommand === undefined ? {} : { fenceCommand: wayBack.fenceCommand };
+}
+
+export interface PlannedWayBack {
+  /** The run whose cutover this one can take back. */
+  of: RunId;
+  /** The command with which that run has fenced the application from its source. */
+  fenceCommand?: string | undefined;
 }
 
 export interface PlannedCluster {

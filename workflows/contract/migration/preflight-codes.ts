@@ -550,6 +550,16 @@ export const PREFLIGHT_CODES = {
     'The target has less free space than the tables need, with all replicas in HDFS',
     'Free space, or move fewer tables',
   ),
+  'rollback.window': row(
+    'info; warn if the WALs of the window may not fit',
+    'The target keeps the WALs of all its tables for the rollback window, and its regions reopen at the end',
+    'Choose a shorter `cutover.rollbackWindow`, or close it early with `temporal-hbase complete`',
+  ),
+  'rollback.no-live-table': row(
+    'error',
+    'All tables are disabled, so there is no write that a rollback could bring back',
+    'Omit `cutover.rollbackWindow`',
+  ),
 } as const satisfies Record<string, FindingRow>;
 
 export type PreflightFinding = CodedFinding<typeof PREFLIGHT_CODES>;

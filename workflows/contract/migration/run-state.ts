@@ -4,6 +4,7 @@ import type { Blocker } from '../findings.ts';
 import type { PeerId, TableName } from '../names.ts';
 import type { PeerState, WatchMemory } from './carried-run.ts';
 import type { Approval, CancelMigration, ChangeCopyLimits } from './messages.ts';
+import type { PendingMoves } from './moves.ts';
 import type { MigrationPlan, PlannedTable } from './plan.ts';
 import type { WindowCost } from './proof-window.ts';
 import type { SeenEvent } from './run-watch.ts';
@@ -37,7 +38,8 @@ export interface RunData {
 }
 
 /** The phases of the recipe that a later run must not repeat. The last phase of a recipe is never among them. */
-export type PhaseName = 'claim' | 'add-peer' | 'scopes' | 'copy' | 'catch-up' | 'release-copies' | 'verify';
+export type PhaseName =
+  'claim' | 'add-peer' | 'scopes' | 'copy' | 'catch-up' | 'release-copies' | 'verify' | 'open-to-sink';
 
 /** What the phases know beside the plan and the status. */
 export interface RunState {
@@ -96,6 +98,7 @@ export interface PendingRequests {
   repairs: TableName[];
   copyLimits: Omit<ChangeCopyLimits, 'by'>;
   approval?: Approval | undefined;
+  moves?: PendingMoves;
   cancel?: CancelMigration | undefined;
   /** The cancel came through Temporal, which then shows the run as cancelled. */
   isCancelledFromOutside?: boolean;

@@ -28,6 +28,8 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   unloggedFrom?: Record<string, number>;
   /** The flow of 0.2.0 names none, since it does not know their events. */
   links?: WatchedLink[];
+  /** No proof is renewed while a way back waits, so the watch itself looks for tables that were truncated. */
+  isWayBack?: boolean;
 }
 
 /** The way from the worker to the gateway of one cluster, and from there to the ZooKeeper of the same cluster or of the other one. */

@@ -15,12 +15,16 @@ export type MigrationPhase =
   /** Only a standing replication has it: the tables were copied, and the target is kept up to date. */
   | 'replicating'
   | 'cutting-over'
+  /** The clients were switched, and the run keeps a way back for them. */
+  | 'way-back'
   | 'completing'
   | 'cancelling'
   | 'undoing'
   | 'done'
   | 'cancelled'
   | 'failed';
+
+export type MoveKind = 'cutover' | 'rollback';
 
 export type TablePhase =
   | 'waiting'
@@ -107,6 +111,24 @@ export interface CutoverAttempt {
   failure?: { code: FailureCode; message: string };
 }
 
+/** The offer to move the clients to the cluster that they have left. */
+export interface WayBackStatus {
+  /** The cluster that they have left. */
+  to: string;
+  /** ISO time at which the offer ends. A rollback that has begun by then continues. */
+  until: string;
+  /** The clients are on the first source again, so the offer is another cutover. */
+  isRolledBack: boolean;
+  /** Why the offer has ended. */
+  ended?: { by: 'time' | 'operator' | 'disk-limit'; message: string };
+}
+
+/** A cutover or a rollback that was completed before the present one. */
+export interface FinishedMove extends Pick<MigrationStatus, 'runId' | 'source' | 'target' | 'cutovers'> {
+  /** Only the newest one keeps its tables. */
+  tables: TableStatus[];
+}
+
 /** What `status` shows, also with `--json`. Times are ISO 8601 in UTC, sizes are bytes. */
 export interface MigrationStatus {
   formatVersion: 1;
@@ -118,10 +140,10 @@ export interface MigrationStatus {
   since: string;
   /** ISO time of the last change of this status. */
   asOf: string;
-  /** Name of the source in the clusters file; `target` likewise. */
+  /** Name of the source in the clusters file; `target` likewise. On a way back the two are exchanged. */
   source: string;
   target: string;
-  /** True for a standing replication, which cuts nothing over. Otherwise absent. */
+  /** True for a standing replication, which cuts over only after `startCutover`. Otherwise absent. */
   standing?: true;
   tables: TableStatus[];
   /** What the preflight found, also the accepted warnings (docs/preflight.md). */
@@ -143,6 +165,12 @@ export interface MigrationStatus {
   heldWals?: HeldWals;
   /** Every cutover attempt, oldest first. */
   cutovers: CutoverAttempt[];
+  /** From the mark on, with `cutover.rollbackWindow`. */
+  wayBack?: WayBackStatus;
+  /** Earlier cutovers and rollbacks of this workflow, oldest first. */
+  moves?: FinishedMove[];
+  /** A rollback, or the cutover of a standing replication, that someone has asked for and that is not past its mark. */
+  requested?: { move: MoveKind; by: string; at: string; predictedPauseMs?: number };
   /** Refused signals and other things a person must be able to see afterwards, newest last, at most 20. */
   notices: { at: string; message: string }[];
   /** Named things left on purpose, with the command that removes each. */

@@ -1,4 +1,5 @@
 import type { StepResult, Side, RunRef } from '../run.ts';
+import type { MoveSteps } from './moves.ts';
 import type {
   PeerRef,
   PlanMigrationInput,
@@ -28,7 +29,7 @@ import type { CopiedLoads, DrainProof, ProveDrainedInput } from './draining.ts';
 import type { WatchClustersInput, WatchRunInput, WatchEvent } from './run-watch.ts';
 import type { VerificationVerdict } from './status.ts';
 import type { ReplicationBacklog } from '../progress.ts';
-import type { ClusterName, FamilyName, PeerId, SnapshotName, TableName } from '../names.ts';
+import type { ClusterName, FamilyName, PeerId, RunId, SnapshotName, TableName } from '../names.ts';
 import type { FailureCode } from '../failures.ts';
 import type {
   CompareTouchedInput,
@@ -44,7 +45,7 @@ import type {
  *
  * WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one.
  */
-export interface MigrationSteps {
+export interface MigrationSteps extends MoveSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
   planMigration(input: PlanMigrationInput): Promise<MigrationPlan>;
@@ -73,8 +74,16 @@ export interface MigrationSteps {
   addPeer(input: { run: RunRef; peer: PeerRef }): Promise<StepResult>;
   /** Waits until every live server has the peer's queue with its current WAL of every group (H11). */
   waitForPeerQueues(input: { run: RunRef; peerId: PeerId }): Promise<StepResult>;
-  /** REPLICATION_SCOPE 1 on the families that lack it; returns when every region has reopened. */
-  setReplicationScope(input: { run: RunRef; table: TableName; families: FamilyName[] }): Promise<StepResult>;
+  /**
+   * REPLICATION_SCOPE 1 on the families that lack it; returns when every region has reopened. `provenBy` is another run, whose
+   * proof of the table must outlast the change.
+   */
+  setReplicationScope(input: {
+    run: RunRef;
+    table: TableName;
+    families: FamilyName[];
+    provenBy?: RunId;
+  }): Promise<StepResult>;
   /** Shrinks TABLE_CFS of the (disabled) peer: quarantined tables leave before it is enabled (H1). */
   setPeerTables(input: { run: RunRef; peer: PeerRef }): Promise<StepResult>;
   /** MB/s of each region server for each of these peers; 0 lifts the limit. */
@@ -187,6 +196,8 @@ export interface MigrationSteps {
     markerTable?: TableName | undefined;
     tables: TableName[];
     renamed?: RenamedTable[];
+    /** The command that has fenced the application from this cluster at an earlier cutover. */
+    fenceCommand?: string | undefined;
   }): Promise<StepResult>;
   /** Drops the copies with the old names, and returns when the renamed tables need no split references of their snapshots. */
   dropOldNames(input: { run: RunRef; renamed: RenamedTable[] }): Promise<StepResult>;

@@ -1,6 +1,7 @@
 import { CancellationScope, setCurrentDetails, workflowInfo } from '@temporalio/workflow';
 import type { CarriedRun } from '../../contract/migration/carried-run.ts';
 import type { ContinuedRun, RunData } from '../../contract/migration/run-state.ts';
+import type { MigrationReport } from '../../contract/migration/status.ts';
 import { setHeldStepBoard } from '../held-steps.ts';
 import { toName } from '../live-status.ts';
 import { setAfterStep } from '../step-proxies.ts';
@@ -14,7 +15,7 @@ import { listenToOperators } from './requests/listen-to-operators.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
 import { createHeldStepBoard } from './retry-on-resume.ts';
 import { toEnding } from './rollback/undo.ts';
-import { createRun, type Run } from './run.ts';
+import { createRun, type Ending, type Run } from './run.ts';
 import { toCurrentDetails } from './status/current-details.ts';
 import { writeLastKnown } from './status/last-known.ts';
 import { createMigrationGauges } from './status/migration-gauges.ts';
@@ -34,7 +35,7 @@ interface WorkflowStart {
  *
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
-export function runMigration<Result>(start: WorkflowStart, recipe: (run: Run) => Promise<Result>): Promise<Result> {
+export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise<Ending>): Promise<MigrationReport> {
   const { input, isStanding } = start;
   // The Web UI can start a workflow with the arguments of another one. Only a later run of this workflow has data to continue.
   const continued = start.handedOver && wasReset() ? readContinued(start.handedOver) : undefined;
@@ -59,7 +60,9 @@ export function runMigration<Result>(start: WorkflowStart, recipe: (run: Run) =>
       const plan = continued?.plan ?? (await planRun({ input, isStanding, requests, undoableWork }));
       run = createRun({ plan, tracker, requests, undoableWork, continued });
       alerts.addTargets(plan.request.alerts);
-      return await recipe(run);
+      const ending = await recipe(run);
+      if ('report' in ending) return ending.report;
+      [run, continues] = [ending.next, true];
     } catch (error) {
       continues = error instanceof HistoryIsLong;
       // A failure before the mark was undone and reported by `withRollback`.
@@ -89,7 +92,7 @@ function createStatus(
   });
   const tracker = new MigrationStatusTracker(first, { publish, writeMemo: writeLastKnown });
   // A new run cannot tell whether it was reset. Only a migration has a mark that it could have forgotten.
-  const requests = new OperatorRequests(tracker, { onApproval: publish, mayHaveMark: !isStanding && wasReset() });
+  const requests = new OperatorRequests(tracker, { onApproval: publish, mayHaveMark: !first.standing && wasReset() });
   setHeldStepBoard(createHeldStepBoard(tracker));
   tracker.recordMilestone('start');
   return { tracker, requests };

@@ -1,8 +1,8 @@
 import { type CancellationScope, condition } from '@temporalio/workflow';
 import type { BootstrapTableInput, BootstrapTableResult } from '../../contract/migration/bootstrap.ts';
-import { type MigrationPlan, type PlannedTable, isLive } from '../../contract/migration/plan.ts';
+import { isLive, type MigrationPlan, type PlannedTable, toMigrationRef } from '../../contract/migration/plan.ts';
 import type { RunData, RunState } from '../../contract/migration/run-state.ts';
-import type { TableStatus } from '../../contract/migration/status.ts';
+import type { MigrationReport, TableStatus } from '../../contract/migration/status.ts';
 import type { TableName } from '../../contract/names.ts';
 import { toIso } from '../../contract/quantities.ts';
 import type { RunRef } from '../../contract/run.ts';
@@ -39,20 +39,23 @@ export interface Run {
   readonly copyInDryRun?: ((input: BootstrapTableInput) => Promise<BootstrapTableResult>) | undefined;
 }
 
+/** A recipe ends the workflow, or hands it to another run between the same clusters. */
+export type Ending = { report: MigrationReport } | { next: Run };
+
 export type RunStart = Pick<Run, 'plan' | 'tracker' | 'requests' | 'undoableWork' | 'copyInDryRun'> & {
   continued?: Pick<RunData, 'state' | 'proofs'> | undefined;
 };
 
 export function createRun({ continued, ...start }: RunStart): Run {
   const { plan, tracker } = start;
-  const { runId, workflowId, source, target, inventoryDigest, findings } = plan;
+  const { runId, source, target, findings } = plan;
   const tables = continued ? tracker.status.tables : plan.tables.map(toWaitingTable);
   tracker.update({ runId, source: source.name, target: target.name, findings, tables });
   return {
     ...start,
     state: continued?.state ?? toFirstState(plan),
     proofs: new Proofs(continued?.proofs),
-    ref: { runId, workflowId, source: source.name, target: target.name, inventoryDigest },
+    ref: toMigrationRef(plan),
     background: new BackgroundTasks(),
     history: new HistoryLimit(),
     blockedCopies: new Set(),
@@ -60,7 +63,7 @@ export function createRun({ continued, ...start }: RunStart): Run {
   };
 }
 
-function toFirstState({ peerId, tables }: MigrationPlan): RunState {
+export function toFirstState({ peerId, tables }: MigrationPlan): RunState {
   return {
     finishedPhases: [],
     peers: [{ id: peerId, tables: tables.filter(isLive).map(({ table }) => table), state: 'held' }],

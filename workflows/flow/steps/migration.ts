@@ -87,4 +87,10 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   dropOldNames: { timeout: 'job', dryRun: changed },
   switchClients: { timeout: 'change', dryRun: changed },
   liftFence: { timeout: 'change' },
+  planCutover: { timeout: 'attempt' },
+  planWayBack: { timeout: 'change', creates: 'anything', dryRun: () => ({}) },
+  findWayBack: { timeout: 'quick', dryRun: () => ({}) },
+  watchWayBack: { timeout: 'change', creates: ['wal-holder'], dryRun: changed },
+  handOverProofs: { timeout: 'change', dryRun: () => ({}) },
+  openToSink: { timeout: 'change', creates: ['target-table', 'purge-hold'] },
 };

@@ -34,12 +34,13 @@ export const compareTable = defineActivity({
 
 async function compareOneTable(asked: CompareTableInput, world: StepWorld): Promise<VerificationVerdict> {
   const { run, peerId, showKeys } = asked;
-  const { markerTable, request } = await readPlan(run, world.deps);
+  const { markerTable, request, wayBack } = await readPlan(run, world.deps);
   const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
   const input = { ...asked, table };
   const { record } = await openSide(run, world);
-  // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it knows.
-  const mostRows = request.standing && MOST_SUSPECTS;
+  // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it
+  // knows, and so does a way back, which never copies.
+  const mostRows = (request.standing ?? wayBack) && MOST_SUSPECTS;
   const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run), mostRows } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };

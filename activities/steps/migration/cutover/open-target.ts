@@ -1,5 +1,6 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import { defineActivity, openSide } from '../../../step/define-step.ts';
+import { callFenceCommand } from '../../../migration/fencing/fence-application.ts';
+import { defineActivity, openSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { StepContext } from '../../../step/context.ts';
@@ -30,6 +31,7 @@ export const openTarget = defineActivity({
     );
     const tables = input.tables.map((name) => renamed.find(({ table }) => table === name)?.renamed.as ?? name);
     const opening = { target, tables, ctx: world.ctx };
+    if (input.fenceCommand !== undefined) await unfenceApplication(input, world);
     try {
       return { changed: await openAll({ ...opening, markerTable }) };
     } catch (error) {
@@ -40,6 +42,13 @@ export const openTarget = defineActivity({
     }
   },
 });
+
+/** The call takes its turn in the run of the way back, which has fenced nothing with this command. */
+function unfenceApplication({ run, tables, fenceCommand: command }: StepInput<'openTarget'>, world: StepWorld) {
+  const fenced = tables.map((table) => ({ table, readOnlyBefore: false }));
+  const turned = { ...run, source: run.target, target: run.source };
+  return callFenceCommand({ run: turned, epoch: 1, fence: 'command', command, tables: fenced }, 'unfence', world);
+}
 
 interface Opening {
   target: HBaseCluster;

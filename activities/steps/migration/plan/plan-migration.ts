@@ -3,12 +3,13 @@ import type {
   MigrationRequest,
   PlanMigrationInput,
 } from '../../../../workflows/contract/migration/plan.ts';
-import type { Finding } from '../../../../workflows/contract/findings.ts';
-import { digestUse, type InventoryUse } from '../../../inventory/digest.ts';
+import { compareLevels, type Finding } from '../../../../workflows/contract/findings.ts';
+import { digestUse } from '../../../inventory/digest.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { foreseeWayBack } from '../../../migration/way-back/way-back-facts.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { buildPlan } from '../../../migration/planning/build-plan.ts';
-import { checkRequest, refuse } from '../../../migration/planning/check-request.ts';
+import { checkRequest, refuse, toUse } from '../../../migration/planning/check-request.ts';
 import { runPreflight } from '../../../migration/preflight/run-preflight.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readPreflightFacts } from '../../../facts/read-facts.ts';
@@ -39,7 +40,7 @@ async function plan(
   // A step of the run before the reset may have claimed them meanwhile.
   const late = await findBegun(request, firstRunId, world);
   if (late !== undefined) return late;
-  const findings = runPreflight(facts);
+  const findings = [...runPreflight(facts), ...(await foreseeWayBack(facts, world))].toSorted(compareLevels);
   if (isPreview !== true || findings.some(({ level }) => level === 'error')) {
     const refusal = `${request.source} → ${request.target} cannot be ${isStanding === true ? 'replicated' : 'migrated'} yet`;
     requireAcceptable(findings, { refusal, acceptWarnings: listAccepted(request, findings) });
@@ -71,11 +72,6 @@ async function findBegun(
   { deps }: StepWorld,
 ): Promise<MigrationPlan | undefined> {
   return firstRunId === undefined ? undefined : (await deps.runs(source)).findBegun(firstRunId);
-}
-
-function toUse({ source, target, cutover, copy }: MigrationRequest): InventoryUse {
-  const commands = [cutover.switchClients, cutover.fenceCommand];
-  return { clusters: [source, target], commands, storageRoots: [copy.staging] };
 }
 
 async function resolve(request: MigrationRequest, { deps, ctx }: StepWorld): Promise<string[]> {

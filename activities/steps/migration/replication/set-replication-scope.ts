@@ -1,4 +1,5 @@
 import type { FamilyName, TableName } from '../../../../workflows/contract/names.ts';
+import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster, TableDescription } from '../../../hbase/cluster.ts';
@@ -20,7 +21,7 @@ export const setReplicationScope = defineStep({
     if (lacking.length > 0) return { done: false, why: `${table} has no scope on ${lacking.join(', ')}` };
     return observeOpen(cluster, table);
   },
-  apply: async ({ table, families }, { cluster, record, ctx }) => {
+  apply: async ({ table, families, provenBy }, { cluster, record, ctx, deps }) => {
     const description = await requireTable(cluster, table);
     const lacking = listLacking(description, families);
     if (lacking.length === 0) return;
@@ -29,9 +30,12 @@ export const setReplicationScope = defineStep({
     // The first note of a table stays, and a standing replication may get further families years later.
     for (const name of lacking.filter((one) => !(one in noted.scopes)))
       await record.note('scope', `${table} ${name}`, { table, scopes: { [name]: scopes[name] ?? 0 } });
-    const startedMs = ctx.nowMs();
-    await cluster.alterTable(table, { scopes: Object.fromEntries(lacking.map((name) => [name, REPLICATED])) });
-    await keepReopenMs(record, table, ctx.nowMs() - startedMs);
+    const proofs = provenBy === undefined ? undefined : (await deps.runs(cluster.name)).of(provenBy);
+    await changeOwnDescriptor({ cluster, table, record: proofs }, async () => {
+      const startedMs = ctx.nowMs();
+      await cluster.alterTable(table, { scopes: Object.fromEntries(lacking.map((name) => [name, REPLICATED])) });
+      await keepReopenMs(record, table, ctx.nowMs() - startedMs);
+    });
   },
 });
 

@@ -35,7 +35,8 @@ async function claim(
       ctx.progress({ phase: `claimed on ${name}`, done: tables.length, total: tables.length });
     }
   } catch (error) {
-    if (error instanceof Failure && error.code === 'run.claimed') await withdraw(opened);
+    // The record of a way back names its peer already.
+    if (error instanceof Failure && error.code === 'run.claimed' && !plan.wayBack) await withdraw(opened);
     throw error;
   }
   return { changed: true };

@@ -38,6 +38,7 @@ function withPlan(
     restored: allBut(notRestored),
     accepted: findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
     links: listLinks(plan),
+    ...(plan.wayBack && { isWayBack: true }),
     diskLimitPercent: request.diskLimitPercent,
     ...(request.standing && { standing: { patterns: request.tables, known: names, clusterKey: target.clusterKey } }),
   };

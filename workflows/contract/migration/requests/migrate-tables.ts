@@ -46,7 +46,7 @@ const copySchema = z.strictObject({
 
 const NAMES = 'must be a list of names, such as ["ann", "bob"]';
 
-const cutoverSchema = z.strictObject({
+export const cutoverSchema = z.strictObject({
   approval: oneOf(['required', 'automatic']).default('required').describe('Must a person approve the cutover?'),
   approvers: z
     .array(z.string({ error: NAMES }).min(1, { error: NAMES }), { error: NAMES })
@@ -64,6 +64,9 @@ const cutoverSchema = z.strictObject({
   switchClients: named('a command')
     .optional()
     .describe('Command of the clusters file that switches the clients (default: a person switches them).'),
+  rollbackWindow: durationSchema({ least: '1m', most: '30d' })
+    .optional()
+    .describe('How long a rollback stays possible. The target keeps its WALs meanwhile (default: no rollback).'),
 });
 
 export const verifySchema = z.strictObject({
@@ -195,6 +198,20 @@ export function findContradictions({ cutover, copy, tables }: CheckedRequest): P
       field: 'tables',
       message: `${JSON.stringify(name)} is the new name of two tables`,
     })),
+    ...findCutoverContradictions(cutover),
+    ...problem(cutover.rollbackWindow !== undefined && listNewNames(tables).length > 0, {
+      field: 'cutover.rollbackWindow',
+      message: 'cannot be used with "as": HBase replicates a table only to a table of the same name',
+    }),
+    ...problem(copy.via === 'direct' && copy.staging !== undefined, {
+      field: 'copy.staging',
+      message: `"${copy.staging}" has no effect with "via": "direct"; leave it out or set "via": "staging"`,
+    }),
+  ];
+}
+
+export function findCutoverContradictions(cutover: CheckedRequest['cutover']): Problem[] {
+  return [
     ...problem(cutover.fence === 'command' && cutover.fenceCommand === undefined, {
       field: 'cutover.fenceCommand',
       message: 'is missing; "fence": "command" needs the name of a command that fences the application',
@@ -202,10 +219,6 @@ export function findContradictions({ cutover, copy, tables }: CheckedRequest): P
     ...problem(cutover.approval === 'automatic' && cutover.approvers !== undefined, {
       field: 'cutover.approvers',
       message: 'has no effect with "approval": "automatic"; leave one of them out',
-    }),
-    ...problem(copy.via === 'direct' && copy.staging !== undefined, {
-      field: 'copy.staging',
-      message: `"${copy.staging}" has no effect with "via": "direct"; leave it out or set "via": "staging"`,
     }),
   ];
 }
@@ -228,7 +241,6 @@ export function listNewNames(tables: CheckedRequest['tables']): [table: TableNam
 }
 
 export function toRequest({ cutover, name, alerts, ...rest }: CheckedRequest) {
-  const { approvalExpires, maxWritePause, ...asGiven } = cutover;
   const tables = rest.tables.map(toPattern);
   const newNames = listNewNames(rest.tables);
   return {
@@ -238,6 +250,15 @@ export function toRequest({ cutover, name, alerts, ...rest }: CheckedRequest) {
     alerts: alerts && { to: alerts.to, blockerAfterMs: alerts.blockerAfter },
     tables: tables.map(toCanonicalName),
     name: name ?? toTablesName(tables, `${rest.source}-to-${rest.target}-`),
-    cutover: { ...asGiven, approvalExpiresMs: approvalExpires, maxWritePauseMs: maxWritePause },
+    cutover: toCutover(cutover),
+  };
+}
+
+export function toCutover({ approvalExpires, maxWritePause, rollbackWindow, ...asGiven }: CheckedRequest['cutover']) {
+  return {
+    ...asGiven,
+    approvalExpiresMs: approvalExpires,
+    maxWritePauseMs: maxWritePause,
+    ...(rollbackWindow !== undefined && { rollbackWindowMs: rollbackWindow }),
   };
 }

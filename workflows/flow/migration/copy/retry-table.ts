@@ -24,7 +24,8 @@ export async function retryTable(run: Run, table: TableName, { repair }: { repai
   const hasOnlyCompareFailed = row.phase === 'restored' && row.failure !== undefined && !isBlockedByWatch;
   tracker.unblockTable(table);
   await quarantineOnFailure(run, table, async () => {
-    if (!hasOnlyCompareFailed && !repair) await copyAgain(run, table);
+    // A way back never copies, since that would replace the only second place of the rows.
+    if (!hasOnlyCompareFailed && !repair && run.plan.wayBack === undefined) await copyAgain(run, table);
     await verifyTable(run, getPlannedTable(run, table), { repair });
   });
 }

@@ -10,6 +10,7 @@ import { retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { listOutdatedTables, renewProofs, waitAndRenew } from '../verify/renew-proofs.ts';
+import { dropWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
 import { cutOver } from './cut-over.ts';
 import { closeGate, EXPIRED, type Evidence, sealEvidence, toEvidenceText, waitForApproval } from './gate.ts';
 import { hasCutOverBefore } from './marks.ts';
@@ -81,6 +82,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   // The clients of a run that was reset past its mark write to the target, so no proof would ever succeed.
   if (await retryOnResume(tracker, { what: 'read the marks before the cutover' }, () => hasCutOverBefore(run)))
     return true;
+  await prepareWayBack(run);
   await liftBandwidthLimit(run);
   await proveAgain(run);
   await run.background.stop('warm-guard');
@@ -90,6 +92,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     tracker.notice(`the approval by ${approved.approval.by} is no longer valid: ${lapse}; approve again`);
   else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
   bandwidth.isLifted = false;
+  await dropWayBack(run);
   return false;
 }
 

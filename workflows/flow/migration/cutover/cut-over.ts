@@ -42,7 +42,7 @@ export async function cutOver(run: Run, approval: Approval, checks: ApprovalChec
     if (isGuarded && (await giveBack(run, attempt)) === 'cut-over') return 'cut-over';
     attempt.fail(error);
     // A cancelled migration is undone. After any other failure the run goes back to the gate.
-    if (isCancelled(error) && run.requests.cancel !== undefined) throw error;
+    if (isCancelled(error) && (run.requests.cancel ?? run.requests.moves.withdrawnBy) !== undefined) throw error;
     return 'unfenced';
   }
 }
@@ -77,26 +77,30 @@ async function predict(run: Run, attempt: Attempt, checks: ApprovalChecks): Prom
  * once more and predicts again. It stops when that has made the prediction less than 10 % shorter.
  */
 async function predictShortest(run: Run, { findLapse, proveAgain }: ApprovalChecks): Promise<CutoverForecast> {
-  const { request } = run.plan;
   for (let beforeMs = Number.POSITIVE_INFINITY; ;) {
-    const forecast = await step(
-      'predictCutover',
-      {
-        run: run.ref,
-        tables: getLiveWave(run),
-        cells: countCells(run),
-        request,
-        peerIds: getPeerIds(run),
-        ...run.proofs.getCost(provenTables(run.tracker.status)),
-      },
-      { summary: `predict the write pause; it may take ${formatDuration(request.cutover.maxWritePauseMs)}` },
-    );
+    const forecast = await predictPause(run);
     const { fits, predictedPauseMs } = forecast;
     if (fits || predictedPauseMs > 0.9 * beforeMs || findLapse() !== undefined) return forecast;
     beforeMs = predictedPauseMs;
     await proveAgain();
     run.tracker.enter('cutting-over');
   }
+}
+
+export function predictPause(run: Run): Promise<CutoverForecast> {
+  const { request } = run.plan;
+  return step(
+    'predictCutover',
+    {
+      run: run.ref,
+      tables: getLiveWave(run),
+      cells: countCells(run),
+      request,
+      peerIds: getPeerIds(run),
+      ...run.proofs.getCost(provenTables(run.tracker.status)),
+    },
+    { summary: `predict the write pause; it may take ${formatDuration(request.cutover.maxWritePauseMs)}` },
+  );
 }
 
 /** Starts the guard, stops writes, proves that all data has arrived and sets the mark, all within the bound. */

@@ -10,7 +10,7 @@ import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run, getLiveWave } from '../run.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
 import { hasRemovedPeers } from './marks.ts';
-import { isRenamed } from '../../../contract/migration/plan.ts';
+import { isRenamed, toUnfence } from '../../../contract/migration/plan.ts';
 
 /** After the mark: opens the target for writes, switches the clients, and stops the fence guard. */
 export async function openTargetAndSwitchClients(run: Run): Promise<void> {
@@ -26,6 +26,7 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     markerTable: plan.markerTable,
     tables: live.map(({ table }) => table),
     ...(renamed.length > 0 && { renamed }),
+    ...toUnfence(plan),
   };
   await retryOnResume(tracker, { what: 'open the target', policy }, () =>
     attempt.time('open', () => step('openTarget', input, { summary: `open ${ref.target} for writes` })),

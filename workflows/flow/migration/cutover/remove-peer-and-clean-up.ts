@@ -1,4 +1,4 @@
-import type { MigrationReport } from '../../../contract/migration/status.ts';
+import type { RunId } from '../../../contract/names.ts';
 import { toLateResidues } from '../../late-loads.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
@@ -20,21 +20,25 @@ const DRAINING = 'prove again that every write has arrived';
  *
  * @throws ApplicationFailure `run.leaks` when the audit finds anything of this run. The run record then stays for `clean`.
  */
-export async function removePeerAndCleanUp(run: Run): Promise<MigrationReport> {
+export async function removePeerAndCleanUp(run: Run, wayBackId?: RunId): Promise<void> {
   const { tracker, ref } = run;
   tracker.enter('completing');
   if (!hasRemovedPeers(run)) await retryOnResume(tracker, { what: DRAINING, policy }, () => drainAgain(run));
   const renamed = getWave(run).filter(isRenamed);
   if (renamed.length > 0)
     await retryOnResume(tracker, { what: 'drop the old names', policy }, () => finishRenames(ref, renamed));
-  const { residues, failures } = await settleAll(ref, { outcome: 'completed' });
+  // A run that ended here would leave the peer of its way back without a watch.
+  if (wayBackId === undefined) await cleanUp(run);
+  else await retryOnResume(tracker, { what: 'clean up', policy }, () => cleanUp(run, wayBackId));
+}
+
+async function cleanUp({ tracker, ref }: Run, provenBy?: RunId): Promise<void> {
+  const { residues, failures } = await settleAll(ref, { outcome: 'completed', provenBy });
   const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));
   const { leaks } = audit;
   tracker.update({ residues: uniqueResidues([...tracker.status.residues, ...audit.residues, ...residues]), leaks });
   for (const foreign of audit.foreign) tracker.notice(`not created by this run, left as it is: ${foreign}`);
   if (leaks.length > 0) throw toLeaksFailure(ref.runId, { leaks, failures });
-  tracker.enter('done');
-  return tracker.toReport();
 }
 
 async function drainAgain(run: Run): Promise<void> {

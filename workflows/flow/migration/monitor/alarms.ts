@@ -1,7 +1,7 @@
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { type Blocker, type Health, needsPerson } from '../../../contract/findings.ts';
 import type { Alarm, AlarmCode } from '../../../contract/alerts.ts';
-import { toShownStatus } from '../status/shown-status.ts';
+import { toShownStatus, WAY_BACK_FIXES } from '../status/shown-status.ts';
 
 interface AlarmTiming {
   blockerAfterMs: number;
@@ -21,7 +21,7 @@ const FULL_SOON_MS = 86_400_000;
 export function listAlarms(status: MigrationStatus, timing: AlarmTiming): Alarm[] {
   const { blockers } = toShownStatus(status);
   return [
-    ...blockers.filter((blocker) => getDueMs(blocker, timing) <= timing.nowMs).map(toAlarm),
+    ...blockers.filter((blocker) => getDueMs(blocker, timing, status) <= timing.nowMs).map(toAlarm),
     ...listForecast(status, timing),
     ...status.cutovers.flatMap(({ epoch, outcome, failure }) =>
       outcome === 'unfenced' && failure !== undefined ? [toFailedAttempt(status, { epoch, ...failure })] : [],
@@ -30,25 +30,28 @@ export function listAlarms(status: MigrationStatus, timing: AlarmTiming): Alarm[
 }
 
 /** The time at which the next blocker is old enough to be reported. */
-export function getNextDueMs({ blockers }: MigrationStatus, timing: AlarmTiming): number | undefined {
-  const later = blockers.map((blocker) => getDueMs(blocker, timing)).filter((ms) => ms > timing.nowMs);
+export function getNextDueMs(status: MigrationStatus, timing: AlarmTiming): number | undefined {
+  const later = status.blockers.map((blocker) => getDueMs(blocker, timing, status)).filter((ms) => ms > timing.nowMs);
   const next = Math.min(...later);
   return Number.isFinite(next) ? next : undefined;
 }
 
 const LEVEL_OF_END: Partial<Record<MigrationStatus['phase'], Health>> = { done: 'ok', cancelled: 'warn' };
 
-export function toEndAlarm({ phase, failure, tables }: MigrationStatus, since: string): Alarm {
+export function toEndAlarm({ phase, failure, tables, wayBack }: MigrationStatus, since: string): Alarm {
   const over = tables.filter((table) => table.phase === 'cut-over').length;
   const why = failure === undefined ? '' : `: ${failure.code}: ${failure.message}`;
-  const message = phase === 'done' ? `done: ${over} tables were cut over` : `ended as ${phase}${why}`;
-  const level = LEVEL_OF_END[phase] ?? 'error';
+  const moved = `${over} tables were ${wayBack?.isRolledBack === true ? 'rolled back' : 'cut over'}`;
+  const closed = wayBack?.ended === undefined ? '' : `; there is no way back any more. ${wayBack.ended.message}`;
+  const message = phase === 'done' ? `done: ${moved}${closed}` : `ended as ${phase}${why}`;
+  const level = wayBack?.ended?.by === 'disk-limit' ? 'error' : (LEVEL_OF_END[phase] ?? 'error');
   return { key: 'ended', code: 'ended', level, since, message };
 }
 
-function getDueMs({ code, since }: Blocker, { blockerAfterMs }: AlarmTiming): number {
+function getDueMs({ code, since }: Blocker, { blockerAfterMs }: AlarmTiming, { wayBack }: MigrationStatus): number {
   if (!needsPerson(code)) return Number.POSITIVE_INFINITY;
-  return Date.parse(since) + (AT_ONCE[code] === undefined ? blockerAfterMs : 0);
+  const isUrgent = AT_ONCE[code] !== undefined || (wayBack !== undefined && WAY_BACK_FIXES[code] !== undefined);
+  return Date.parse(since) + (isUrgent ? 0 : blockerAfterMs);
 }
 
 function toAlarm({ code, table, message, since, fix }: Blocker): Alarm {

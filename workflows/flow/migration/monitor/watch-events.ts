@@ -120,7 +120,8 @@ function giveUpAtDiskLimit({ requests, tracker, plan }: Run, message: string): P
   return CancellationScope.nonCancellable(async () => {
     if (tracker.status.phase === 'cutting-over') await condition(() => tracker.status.phase !== 'cutting-over');
     if (requests.isPastNoReturn || requests.isEndingOrEnded || requests.isStopping) return;
-    const limit = `The limit of ${plan.request.diskLimitPercent} % is reached: the run gave up its replication peer, and undid what it had made.`;
+    const given = plan.wayBack ? 'the way back' : 'its replication peer, and undid what it had made';
+    const limit = `The limit of ${plan.request.diskLimitPercent} % is reached: the run gave up ${given}.`;
     requests.giveUp(failWith('disk.limit', `${message} ${limit}`));
   });
 }

@@ -14,7 +14,7 @@ import { applyWatchAnswer } from './watch-events.ts';
 /** The blocker of a watch that has stopped. */
 const STOPPED = 'watch';
 const PAUSE: RetryPause = { leastMs: 10_000, mostMs: 600_000 };
-const ON_TARGET: ReadonlySet<TablePhase> = new Set(['restored', 'verified', 'mismatch']);
+const ON_TARGET: ReadonlySet<TablePhase> = new Set(['restored', 'verified', 'mismatch', 'cut-over']);
 
 /** Watches both clusters in the background. What the watch sees becomes a blocker or a notice. */
 export function startWatch(run: Run): void {

@@ -22,7 +22,7 @@ export function getPeerIdOf(run: Run, table: TableName): PeerId {
 }
 
 /** The peer as HBase gets it. The marker table is named without families, which means all of them. */
-export function toPeerRef({ plan, state }: Run, id: PeerId): PeerRef {
+export function toPeerRef({ plan, state }: Pick<Run, 'plan' | 'state'>, id: PeerId): PeerRef {
   const shipped = new Set(state.peers.find((peer) => peer.id === id)?.tables);
   // On HBase 1.x a peer without tables would ship all of them. Alone in a peer, disabled tables can hold up no other.
   const isEmpty = shipped.size === 0 && plan.markerTable === undefined;

@@ -1,11 +1,11 @@
 import { defineQuery, setHandler } from '@temporalio/workflow';
-import type { MessageName } from '../../../contract/migration/messages.ts';
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { STATUS_QUERY } from '../../../contract/workflow-types.ts';
 import { type MessageVerdict, takeMessage } from '../../take-message.ts';
 import { toShownStatus } from '../status/shown-status.ts';
 import { refuseUnclearNotAfter } from './message-bodies.ts';
 import { MESSAGE_RULES } from './message-rules.ts';
+import { MOVE_RULES } from './move-rules.ts';
 import type { OperatorRequests } from './operator-requests.ts';
 
 /** Sets the handlers of the query and of all messages. No handler waits, so none is open when a new run continues. */
@@ -14,8 +14,7 @@ export function listenToOperators(requests: OperatorRequests): void {
   setHandler(defineQuery<MigrationStatus>(STATUS_QUERY), () => toShownStatus(tracker.status, requests.approval), {
     description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
   });
-  for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) {
-    const { description, judge } = MESSAGE_RULES[name];
+  for (const [name, { description, judge }] of Object.entries({ ...MESSAGE_RULES, ...MOVE_RULES })) {
     takeMessage(name, {
       description,
       judge: (body) => withMilestone(judge(requests, body), requests),

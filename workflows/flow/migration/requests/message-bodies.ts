@@ -9,6 +9,7 @@ import type {
   Resume,
   RetryTable,
 } from '../../../contract/migration/messages.ts';
+import type { StartCutover } from '../../../contract/migration/moves.ts';
 import { parseInstant } from '../../../contract/parse-time.ts';
 
 /** The shape of the JSON object that a message carries. */
@@ -49,6 +50,11 @@ export const readBody = {
       mayHaveText(raw, 'by') &&
       LIMITS.every(([name, range]) => mayCount(raw, name, range)) &&
       LIMITS.some(([name]) => raw[name] !== undefined),
+  ),
+  // A step checks the settings, with all problems at once.
+  startCutover: body<StartCutover>(
+    { by: 'your name', cutover: { maxWritePause: '30s', rollbackWindow: '48h' } },
+    (raw) => mayHaveText(raw, 'by'),
   ),
   remark: body<Remark>({ by: 'your name' }, (raw) => mayHaveText(raw, 'by')),
 };

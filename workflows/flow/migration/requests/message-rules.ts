@@ -10,46 +10,15 @@ import type {
   RetryTable,
 } from '../../../contract/migration/messages.ts';
 import { toCopyId } from '../copy/forgotten-copies.ts';
+import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
-import { readBody, type Body } from './message-bodies.ts';
+import { readBody } from './message-bodies.ts';
 import { isFencing, isProven, stuckTables, waveTables } from '../status/readiness.ts';
 
-/** One message that an operator may send, as a signal or as an update. A rule is synchronous, since validators cannot wait. */
-export interface MessageRule {
-  /** The Web UI shows the first line as the summary. */
-  description: string;
-  /** Nothing changes until `accept` is called, which answers what it has done. */
-  readonly judge: (requests: OperatorRequests, body: unknown) => MessageVerdict;
-}
-
-type MessageVerdict = { refused: string } | { accept: () => string };
-
-interface Spec<B> {
-  description: string;
-  body: Body<B>;
-  refuse: (requests: OperatorRequests, body: B) => string | undefined;
-  accept: (requests: OperatorRequests, body: B) => string;
-}
-
-const defineRule = <B>({ description, body, refuse, accept }: Spec<B>): MessageRule => ({
-  description: `${description}\nJSON: ${body.example}`,
-  judge: (requests, raw) => {
-    const parsed = body.read(raw);
-    if (parsed === undefined) return { refused: `the body must be ${body.example}` };
-    const refused = refuse(requests, parsed);
-    return refused === undefined ? { accept: () => accept(requests, parsed) } : { refused };
-  },
-});
-
-const refusePastMark = (requests: OperatorRequests): string | undefined =>
-  requests.isPastNoReturn ? 'the mark is set: the migration only goes forward now' : undefined;
-const refuseAtEnd = (requests: OperatorRequests): string | undefined =>
-  requests.isEndingOrEnded
-    ? `the migration is ${requests.tracker.status.phase}`
-    : requests.cancel && 'it is already being cancelled';
 const refuseStanding = ({ tracker }: OperatorRequests): string | undefined =>
-  tracker.status.standing && 'this replication cuts nothing over; to move the clients, cancel it and start a migration';
-const who = ({ by }: Remark): string => by ?? 'someone';
+  tracker.status.standing && tracker.status.requested === undefined
+    ? 'no one has asked this replication for a cutover; send startCutover first'
+    : undefined;
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -113,7 +82,7 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   }),
   cancelMigration: defineRule<CancelMigration>({
     description:
-      'Undo everything and end. Refused once the mark is set. With "giveUp": true it ends an undo that is held.',
+      'Undo everything and end, or take back a rollback or a started cutover. Refused once the mark is set. With "giveUp": true it ends an undo that is held.',
     body: readBody.cancelMigration,
     refuse: refuseCancel,
     accept: (requests, cancel) => {
@@ -126,6 +95,11 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
         requests.tracker.status.phase === 'cutting-over' || requests.mayHaveMark
           ? ', unless the mark is set first'
           : '';
+      const { requested } = requests.tracker.status;
+      if (requested !== undefined) {
+        requests.withdrawMove(who(cancel));
+        return `cancelling the ${requested.move}${unless}; the run itself continues`;
+      }
       requests.requestCancel(cancel);
       return `cancelling: everything is undone${unless}`;
     },
@@ -156,7 +130,9 @@ function isSameApproval({ approval }: OperatorRequests, { by, digest }: Approval
 function refuseApproval(requests: OperatorRequests, approval: Approval): string | undefined {
   const { by, digest, notAfter } = approval;
   const { status } = requests.tracker;
-  if (status.standing) return refuseStanding(requests);
+  const unasked = refuseStanding(requests);
+  if (unasked !== undefined) return unasked;
+  if (requests.moves.withdrawnBy !== undefined) return 'it is being cancelled';
   if (isSameApproval(requests, approval)) return requests.cancel && 'it is being cancelled';
   if (status.approvers?.includes(by) === false)
     return `${by} may not approve; only ${status.approvers.join(' or ')} may`;
@@ -178,13 +154,28 @@ function refuseApproval(requests: OperatorRequests, approval: Approval): string 
   return undefined;
 }
 
-function refuseCancel(requests: OperatorRequests, { giveUp = false }: CancelMigration): string | undefined {
+function refuseCancel(requests: OperatorRequests, cancel: CancelMigration): string | undefined {
+  const { giveUp = false } = cancel;
   if (requests.isUndoHeld) return giveUp ? undefined : requests.whyNotGivenUp;
   return (
     refusePastMark(requests) ??
     refuseAtEnd(requests) ??
+    refuseCancelOfMove(requests, cancel) ??
     (giveUp ? 'there is no undo that is held: nothing to give up' : undefined)
   );
+}
+
+function refuseCancelOfMove({ tracker, moves }: OperatorRequests, cancel: CancelMigration): string | undefined {
+  const { requested, wayBack, source } = tracker.status;
+  if (requested === undefined)
+    return (
+      wayBack &&
+      `the clients use ${source}; send ${wayBack.isRolledBack ? 'startCutover' : 'rollBack'} to move them, or send completeMigration to close the way back`
+    );
+  if (moves.withdrawnBy !== undefined) return `the ${requested.move} is already being cancelled`;
+  return cancel.dropTargetTables === true
+    ? `only the ${requested.move} can be cancelled now, which drops nothing`
+    : undefined;
 }
 
 function refuseRejection({ tracker, approval }: OperatorRequests): string | undefined {
@@ -249,7 +240,6 @@ function refuseLeavingOut(requests: OperatorRequests, tables: string[]): string 
   if (healthy.length > 0) return `only tables that cannot continue may be left out, not ${healthy.join(', ')}${giveUp}`;
   const left = waveTables(requests.tracker.status).filter(({ table }) => !tables.includes(table));
   if (left.length === 0) return 'no table would be left; cancel instead';
-  return RETRY_PHASES.has(requests.tracker.status.phase)
-    ? undefined
-    : `not while the phase is ${requests.tracker.status.phase}`;
+  const { phase } = requests.tracker.status;
+  return RETRY_PHASES.has(phase) || phase === 'way-back' ? undefined : `not while the phase is ${phase}`;
 }

@@ -6,7 +6,10 @@ import type {
   Resume,
   RetryTable,
 } from '../../../contract/migration/messages.ts';
+import type { PendingMoves } from '../../../contract/migration/moves.ts';
 import type { PendingRequests } from '../../../contract/migration/run-state.ts';
+import type { MoveKind } from '../../../contract/migration/status.ts';
+import { toIso } from '../../../contract/quantities.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** On the command line this is `cancel --give-up`. */
@@ -39,6 +42,9 @@ export class OperatorRequests {
   /** Why the run has cancelled itself, for example at the limit of a disk. */
   givenUp: Error | undefined;
   clientsSwitchedBy: string | undefined;
+  moves: PendingMoves = {};
+  /** Stops the rollback or the cutover that `status.requested` shows. It is set only while that move runs. */
+  stopMove: (() => void) | undefined;
   /** The run may have been reset past its mark. Use this only in messages, never for a decision. */
   readonly mayHaveMark: boolean;
   /** Stops the work before the mark. */
@@ -57,15 +63,16 @@ export class OperatorRequests {
   }
 
   toPending(): PendingRequests {
-    const { retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside } = this;
-    return { retries, repairs: [...repairs], copyLimits, approval, cancel, isCancelledFromOutside };
+    const { retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside, moves } = this;
+    return { retries, repairs: [...repairs], copyLimits, approval, cancel, isCancelledFromOutside, moves };
   }
 
   /** Takes over the requests of the run before this one. Call it before any handler is set. */
-  restore({ retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside = false }: PendingRequests): void {
+  restore(pending: PendingRequests): void {
+    const { retries, repairs, copyLimits, approval, cancel, isCancelledFromOutside = false, moves = {} } = pending;
     this.retries.push(...retries);
     for (const table of repairs) this.repairs.add(table);
-    Object.assign(this, { copyLimits, approval, isCancelledFromOutside });
+    Object.assign(this, { copyLimits, approval, isCancelledFromOutside, moves });
     if (cancel !== undefined) this.requestCancel(cancel);
   }
 
@@ -157,6 +164,34 @@ export class OperatorRequests {
     return `from now on: ${changed.join(', ')}`;
   }
 
+  requestMove(move: MoveKind, by: string): void {
+    this.tracker.update({ requested: { move, by, at: toIso(Date.now()) } });
+    this.tracker.notice(
+      `${by} asked for the ${move} from ${this.tracker.status.source} to ${this.tracker.status.target}`,
+    );
+  }
+
+  withdrawMove(by: string): void {
+    this.moves.withdrawnBy = by;
+    this.tracker.update({ canCutOver: false });
+    this.stopMove?.();
+  }
+
+  /** The move has set its mark, or was refused or cancelled. */
+  endMove(): void {
+    if (this.isPastNoReturn && this.moves.withdrawnBy !== undefined)
+      this.tracker.notice('cancel was refused: the mark was set first, the clients move now');
+    this.moves = { completedBy: this.moves.completedBy };
+    this.tracker.update({ requested: undefined });
+  }
+
+  /** Call it when the workflow continues with another run, for which no one has asked for anything yet. */
+  forgetRun(): void {
+    this.retries.length = 0;
+    this.repairs.clear();
+    Object.assign(this, { approval: undefined, copyLimits: {}, clientsSwitchedBy: undefined });
+  }
+
   /** Stops the work before the mark. `withRollback` then undoes that work, and the run ends as cancelled. */
   requestCancel(cancel: CancelMigration): void {
     this.cancel = cancel;
@@ -180,7 +215,11 @@ export class OperatorRequests {
     if (this.isUndoHeld) this.tracker.notice(`cancel was refused: ${this.whyNotGivenUp}`);
     else if (this.isPastNoReturn)
       this.tracker.notice('cancel was refused: the mark is set, the migration only goes forward now');
-    else if (!this.isEndingOrEnded) {
+    // A way back has nothing to undo but itself.
+    else if (this.tracker.status.wayBack !== undefined) {
+      this.moves.completedBy ??= 'Temporal';
+      if (this.tracker.status.requested !== undefined) this.withdrawMove('Temporal');
+    } else if (!this.isEndingOrEnded) {
       this.isCancelledFromOutside = true;
       this.requestCancel(this.cancel ?? { by: 'Temporal' });
     }

@@ -6,6 +6,7 @@ import { type Run, getPlannedTable } from '../run.ts';
 import { carryBulkLoads, listLoadsToCarry } from '../copy/carry-bulk-loads.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
 import { renewProofs } from '../verify/renew-proofs.ts';
+import { fenceLeftOut } from '../way-back/roll-back.ts';
 
 /** An operator has asked for a retry, or has left out a table that a peer still ships; or a bulk load has to be carried. */
 export function hasRequestedWork(run: Run): boolean {
@@ -23,6 +24,7 @@ export async function doRequestedWork(run: Run): Promise<boolean> {
   if (!hasRequestedWork(run)) return false;
   await run.history.protect(async () => {
     await changePeers(run);
+    await fenceLeftOut(run);
     const retried = await retryNextTable(run);
     // A retry that has failed may have left the table's former peer disabled, which would hold back every proof.
     await changePeers(run);

@@ -8,6 +8,9 @@ import { describeOpenWork, type OpenWork } from '../../open-work.ts';
 import { isClaimed, type Run } from '../run.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
+import { dropWayBack } from '../way-back/prepare-way-back.ts';
+import { endOffer } from '../way-back/turn-around.ts';
+import { WayBackIsClosed } from '../way-back/wait-for-rollback.ts';
 import { waitForOpenSteps } from './open-steps.ts';
 import { failWith, hasEnded, isCancelled, rethrowable, toCause, withFirstCause } from '../../workflow-failure.ts';
 import type { NoteKind } from '../../../contract/notes.ts';
@@ -38,10 +41,15 @@ async function undoUnlessCutOver(run: Run, error: unknown): Promise<Error | unde
   const forgotten = await retryOnResume(tracker, { what, policy }, () => findForgottenCopies(run));
   if (forgotten === 'cut-over') return undefined;
   tracker.update({ blockers: [], canCutOver: false, paused: false });
-  recordFailure(requests, error);
-  tracker.enter('undoing');
+  const isClosing = run.plan.wayBack !== undefined && (error instanceof WayBackIsClosed || error === requests.givenUp);
+  if (isClosing) endOffer(run);
+  else recordFailure(requests, error);
+  tracker.enter(isClosing ? 'completing' : 'undoing');
   await endForgottenCopies(run, forgotten);
   const leaks = await undoAll(run);
+  // This needs the target, so it comes after the source has released its WALs.
+  await dropWayBack(run, policy);
+  if (isClosing) return leaks === undefined ? new WayBackIsClosed() : toEnding(requests, leaks);
   return toEnding(requests, leaks === undefined ? error : withFirstCause(leaks, error));
 }
 
@@ -82,7 +90,8 @@ async function undoAll(run: Run): Promise<Error | undefined> {
     const { residues, failures } = await settleAll(ref, { outcome: 'undone', dropTargetTables, mayGoOn });
     if (hanging.length > 0) return toHangingFailure(run, hanging);
     const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'undone'));
-    tracker.update({ residues: uniqueResidues([...audit.residues, ...residues]) });
+    const ofCutover = run.plan.wayBack === undefined ? [] : tracker.status.residues;
+    tracker.update({ residues: uniqueResidues([...ofCutover, ...audit.residues, ...residues]) });
     const leaks = audit.leaks.length > 0 ? toLeaksFailure(ref.runId, { leaks: audit.leaks, failures }) : undefined;
     if (leaks !== undefined || tracker.status.leaks !== undefined) tracker.update({ leaks: audit.leaks });
     if (leaks === undefined || failures.length === 0 || !(await isTriedAgain(run, leaks))) {

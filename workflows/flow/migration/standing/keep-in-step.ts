@@ -15,6 +15,7 @@ import { BEFORE_MARK, retryOnResume, waitForResume } from '../retry-on-resume.ts
 import type { Run } from '../run.ts';
 import { isWholeCompareOfAllDue, listOutdatedTables, renewProofs } from '../verify/renew-proofs.ts';
 import { RELEASING, removeSnapshotsAndStaging } from './release-copies.ts';
+import { checkCutover } from './start-cutover.ts';
 
 /** How often probe rows measure the lag. */
 const PROBE_MS = 600_000;
@@ -22,15 +23,16 @@ const PROBE_MS = 600_000;
 const LATE_MS = 60_000;
 const BEHIND = 'replication-lag';
 
-/** Measures the lag, compares what was written, and carries out the operators' requests, until an operator cancels the run. */
+/** Measures the lag, compares what was written, and carries out the operators' requests, until an operator asks for a cutover. */
 export const keepInStep: Phase = definePhase({ what: 'keep the target in step' }, async (run) => {
   const { tracker, state, history } = run;
   noteWait(toPlannedWait(run));
   if (isDryRun()) return;
   state.comparedAtMs ??= Date.now();
   const isRequested = (): boolean =>
-    listRemovedPeers(run).length > 0 || (hasRequestedWork(run) && mayDoRequestedWork(run));
+    isMoveRequested(run) || listRemovedPeers(run).length > 0 || (hasRequestedWork(run) && mayDoRequestedWork(run));
   for (;;) {
+    if (isMoveRequested(run) && (await checkCutover(run))) return;
     tracker.enter('replicating');
     history.stopIfLong();
     await addRemovedPeers(run);
@@ -42,6 +44,10 @@ export const keepInStep: Phase = definePhase({ what: 'keep the target in step' }
     await condition(isRequested, PROBE_MS, { summary: 'measures the lag again' });
   }
 });
+
+function isMoveRequested({ tracker }: Run): boolean {
+  return tracker.status.requested !== undefined;
+}
 
 function listRemovedPeers({ state }: Run): Peer[] {
   return state.peers.filter(({ id }) => state.watched.seen.some(({ key }) => key === `peer-changed:${id}:removed`));

@@ -1,3 +1,4 @@
+import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
 import { andMore, lastNotice, plural, seconds, shortTime, toDetails } from '../../details.ts';
@@ -9,7 +10,7 @@ const MOST_BLOCKERS = 6;
 
 /** What the Web UI shows on top of a migration, the most important first. */
 export function toCurrentDetails(status: MigrationStatus): string {
-  const parts = [headline, failure, approval, blockers, cutover, backlog, tableList, residues, lastNotice];
+  const parts = [headline, failure, wayBack, approval, blockers, cutover, backlog, tableList, residues, lastNotice];
   return toDetails(parts.map((part) => part(status)));
 }
 
@@ -18,6 +19,14 @@ function headline({ phase, since, asOf, source, target, runId, paused }: Migrati
   const run = runId === undefined ? '' : ` · run \`${runId}\``;
   const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
   return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${run} · as of ${shortTime(asOf)}`;
+}
+
+function wayBack(status: MigrationStatus): string {
+  const offer = describeWayBack(status);
+  if (offer === undefined) return '';
+  const message = status.wayBack?.isRolledBack === true ? 'startCutover' : 'rollBack';
+  const isOpen = status.phase === 'way-back';
+  return `**${toMarkdownText(offer, 300)}**${isOpen ? `\n\nSend \`${message}\` to move the clients, or \`completeMigration\`.` : ''}`;
 }
 
 function failure({ failure: cause }: MigrationStatus): string {

@@ -9,6 +9,16 @@ const HOLDS_APPROVALS: ReadonlySet<string> = new Set(['rejected', 'paused', 'qui
 /** The only blockers whose advice still applies after a cancel. */
 const OUTLASTS_CANCEL: ReadonlySet<string> = new Set(['cancelling', 'held']);
 
+/** What ends the offer of a way back, for one table or for all. A way back copies nothing, so it has its own advice. */
+export const WAY_BACK_FIXES: Readonly<Record<string, string>> = {
+  'schema-changed': 'this table cannot go back: change the schema back, which lifts this; or cutOverWithout',
+  'table-dropped': 'this table cannot go back: cutOverWithout lets the others go back',
+  'bulk-load': 'a rollback carries these files only while they exist; after their next compaction: cutOverWithout',
+  'peer-changed':
+    'set the peer back, which lifts this; if it was removed, there is no way back: send completeMigration',
+  disk: 'free space, which lifts this; or send completeMigration to release the WALs',
+};
+
 /**
  * Returns the status as people see it, which offers no message that would be refused.
  *
@@ -20,13 +30,28 @@ export function toShownStatus(status: MigrationStatus, approval?: Approval): Mig
   const isHeld = status.blockers.some(({ code }) => HOLDS_APPROVALS.has(code));
   const shown = { ...status, canCutOver: status.canCutOver && approval === undefined && !isHeld };
   const context = { shown, approval, isLastTable: waveTables(status).length === 1 };
-  return { ...shown, blockers: status.blockers.map((blocker) => toShownBlocker(blocker, context)) };
+  return {
+    ...shown,
+    blockers: status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
+  };
 }
 
 interface BlockerContext {
   shown: MigrationStatus;
   approval: Approval | undefined;
   isLastTable: boolean;
+}
+
+function withWayBackFix(blocker: Blocker, { wayBack, source, target, tables }: MigrationStatus): Blocker {
+  if (wayBack === undefined) return blocker;
+  const isConflict = tables.some(({ table, phase }) => table === blocker.table && phase === 'mismatch');
+  if (blocker.code !== 'verification' || !isConflict)
+    return { ...blocker, fix: WAY_BACK_FIXES[blocker.code] ?? blocker.fix };
+  return {
+    ...blocker,
+    message: `conflict: ${blocker.message}; someone has written them on ${target} too, or without WAL on ${source}`,
+    fix: `to keep what ${target} has, write it to ${source}, then retryTable; to discard it, retryTable with "repair"; or cutOverWithout`,
+  };
 }
 
 function toShownBlocker(blocker: Blocker, { shown, approval, isLastTable }: BlockerContext): Blocker {
@@ -40,6 +65,6 @@ function toShownBlocker(blocker: Blocker, { shown, approval, isLastTable }: Bloc
   if (blocker.code === 'approval' && !shown.canCutOver) return withoutFix;
   // The last table of a wave cannot be left out.
   if (isLastTable && fix?.includes('cutOverWithout') === true)
-    return { ...blocker, fix: fix.replace(/, or cutOverWithout|cutOverWithout, or /, '') };
+    return { ...blocker, fix: fix.replace(/[,;] or cutOverWithout|cutOverWithout, or /, '') };
   return blocker;
 }

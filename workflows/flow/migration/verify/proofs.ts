@@ -52,6 +52,13 @@ export class Proofs {
     return this.#state.newestHolder;
   }
 
+  /** Call it when all holders are removed. */
+  startAgain(tables: readonly TableName[]): void {
+    Object.assign(this.#state, { newestHolder: 0, lastHolder: 0 });
+    this.#neededHolders.clear();
+    this.outdate(tables);
+  }
+
   /** Writes may have bypassed the WALs, and no one knows into which table (H19). */
   outdateAll(): void {
     this.#state.areAllOutdated = true;

@@ -1,0 +1,35 @@
+import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { Side } from '../../../workflows/contract/run.ts';
+import { findChange, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { openSide, type StepWorld } from '../../step/define-step.ts';
+import { readKeptLineage } from '../compare/replaced-tables.ts';
+import { toCutoverProof } from '../way-back/cutover-proof.ts';
+
+interface TruncatesWatch {
+  input: WatchRunInput;
+  world: StepWorld;
+  lineages: Partial<Record<Side, TableLineage[]>>;
+}
+
+/** Replication carries no truncate (H53), so a way back would bring the deleted rows back, or lack the older ones. */
+export async function watchTruncates({ input, world, lineages }: TruncatesWatch, side: Side): Promise<WatchEvent[]> {
+  if (input.isWayBack !== true) return [];
+  const { cluster, record } = await openSide(input.run, world, side);
+  const tables = input.tables.map(({ table }) => table);
+  const read = async (table: TableName) => (await readKeptLineage(record, toCutoverProof(table))) ?? [];
+  const before = (lineages[side] ??= (await inParallel({ items: tables, limit: 8 }, read)).flat());
+  const now = await readLineage(cluster, { tables, rootDir: (await cluster.readFacts()).rootDir });
+  const truncated = now.filter((is) =>
+    before.some((was) => was.table === is.table && findChange(was, is)?.kind === 're-created'),
+  );
+  // Over days every region may split, so the next look starts from this one. A truncate is reported until the run knows it.
+  lineages[side] = before.map((was) => now.find((is) => is.table === was.table && !truncated.includes(is)) ?? was);
+  return truncated.map(({ table }) => ({
+    key: `table-dropped:${cluster.name}:${table}`,
+    kind: 'table-dropped',
+    table,
+    message: `${cluster.name}: table ${table} was truncated, or dropped and created again.`,
+  }));
+}

@@ -1,0 +1,56 @@
+import type { Finding } from '../../../workflows/contract/findings.ts';
+import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { PreflightFacts } from '../../facts/facts.ts';
+import { readReplicationFacts, readSide, readTables } from '../../facts/read-facts.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { judgeWayBack } from '../preflight/judge-way-back.ts';
+
+/** The way back gives its WALs up before a disk is full. That loses no data, so it has a limit by default (H13). */
+const DISK_LIMIT_PERCENT = 85;
+
+/** The request with the roles exchanged. Someone who asks for a rollback is in a hurry, so it has no quiet hours and no limits. */
+export function toWayBackRequest(request: MigrationRequest, tables: TableName[]): MigrationRequest {
+  const { source, target, name, verify, alerts, acceptWarnings, families, copy } = request;
+  // A fence command is at home on the first source, where the guard of that cutover runs it.
+  const { fenceCommand: _ofFirstSource, fence, ...cutover } = request.cutover;
+  return {
+    source: target,
+    target: source,
+    tables,
+    name,
+    verify,
+    alerts,
+    acceptWarnings,
+    ...(families && { families }),
+    copy: { ...copy, peerBandwidthMb: 0 },
+    cutover: { ...cutover, fence: fence === 'command' ? 'readonly' : fence },
+    diskLimitPercent: request.diskLimitPercent ?? DISK_LIMIT_PERCENT,
+  };
+}
+
+/** Before the copy, the tables of the source stand in for those that the target will have. */
+export async function foreseeWayBack(facts: PreflightFacts, world: StepWorld): Promise<Finding[]> {
+  const { rollbackWindowMs } = facts.request.cutover;
+  if (rollbackWindowMs === undefined) return [];
+  const tables = facts.tables
+    .filter(({ source }) => source.enabled)
+    .map(({ table, source }) => ({ table, source, leftOut: [] }));
+  const request = toWayBackRequest(
+    facts.request,
+    tables.map(({ table }) => table),
+  );
+  const turned = await readReplicationFacts({ request, source: facts.target, target: facts.source, tables }, world);
+  return judgeWayBack(turned, rollbackWindowMs);
+}
+
+/** @param request is that of the cutover, whose tables are on both clusters by now. */
+export async function readWayBackFacts(
+  { request: ofCutover, tables: names }: { request: MigrationRequest; tables: TableName[] },
+  world: StepWorld,
+): Promise<PreflightFacts> {
+  const request = toWayBackRequest(ofCutover, names);
+  const [source, target] = await Promise.all([readSide(request.source, world), readSide(request.target, world)]);
+  const tables = await readTables({ tables: names, source, target, families: request.families }, world);
+  return readReplicationFacts({ request, source, target, tables }, world);
+}

@@ -1,0 +1,38 @@
+import type { TableName } from '../../workflows/contract/names.ts';
+import { parseDescriptorFile, readDescriptorFiles } from '../facts/table-lineage.ts';
+import type { HBaseCluster } from '../hbase/cluster.ts';
+import type { RunRecord } from './run-record.ts';
+
+/** A descriptor that was written again outdates a proof (H53), unless the record of the proof says that a run has done it. */
+
+interface OwnChange {
+  cluster: HBaseCluster;
+  table: TableName;
+  /** The record that has the proof. Without one, the change is only made. */
+  record: RunRecord | undefined;
+}
+
+/** A step that dies between the change and its note costs one whole compare. */
+export async function changeOwnDescriptor(
+  { cluster, table, record }: OwnChange,
+  change: () => Promise<unknown>,
+): Promise<void> {
+  if (record === undefined) return void (await change());
+  const { rootDir } = await cluster.readFacts();
+  const read = async (): Promise<string | undefined> =>
+    (await readDescriptorFiles(cluster, { tables: [table], rootDir }))[table];
+  const before = await read();
+  await change();
+  const after = await read();
+  if (before === undefined || after === undefined) return;
+  const isNext = parseDescriptorFile(after).number === parseDescriptorFile(before).number + 1;
+  if (isNext && (await record.exists())) await record.keepFirst(toName(table, before), async () => after);
+}
+
+/** The descriptor file that the changes of runs have made of this one. */
+export async function followOwnChanges(record: RunRecord, table: TableName, file: string): Promise<string> {
+  const next = (await record.readKept(toName(table, file)))?.value as string | undefined;
+  return next === undefined ? file : followOwnChanges(record, table, next);
+}
+
+const toName = (table: TableName, file: string): string => `descriptor-after ${file} ${table}`;

@@ -1,0 +1,20 @@
+import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts';
+import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
+import { toWayBackId } from '../../../names/mint-names.ts';
+import { defineActivity } from '../../../step/define-step.ts';
+
+/** The records decide, since a reset makes a workflow forget the way back that it has prepared. */
+export const findWayBack = defineActivity({
+  name: 'findWayBack',
+  on: ({ run }) => run.target,
+  evenEnded: true,
+  plan: ({ run }) => ({
+    command: `read runs/${toWayBackId(run.runId)} in the state folder`,
+    undo: 'none needed: it only looks',
+    doneWhen: 'it is known whether an earlier attempt has left a way back',
+  }),
+  run: async ({ run }, world) => {
+    const plan = await readWayBackPlan(run, world);
+    return plan === undefined ? {} : { wayBack: toMigrationRef(plan) };
+  },
+});

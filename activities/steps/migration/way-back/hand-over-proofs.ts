@@ -1,0 +1,37 @@
+import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { keepFilesNow } from '../../../migration/compare/changed-files.ts';
+import { findReplaced, keepLineage } from '../../../migration/compare/replaced-tables.ts';
+import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
+import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
+
+/**
+ * The tables were equal at the mark. The way back notes what they are now, and only then the cutover's proofs are asked whether
+ * a table was replaced. So no moment is left between the two in which a truncate could hide (H65).
+ */
+export const handOverProofs = defineActivity({
+  name: 'handOverProofs',
+  plan: ({ run }) => ({
+    cluster: run.source,
+    command: 'read the regions, descriptors and store files of the tables',
+    undo: 'none needed: it only looks',
+    doneWhen: 'a rollback needs to compare only what is written from the cutover on',
+  }),
+  run: async ({ run, epoch, tables }, world) => {
+    const plan = await readWayBackPlan(run, world);
+    if (plan === undefined) return {};
+    const wayBack = toMigrationRef(plan);
+    const [source, target] = await Promise.all([openSide(wayBack, world), openSide(wayBack, world, 'target')]);
+    const sinceMs = Number((await source.record.readKept(HELD_SINCE))?.value ?? 0);
+    // An application's fence proves nothing about the days that follow, and a disabled table shows no files.
+    const isGuarded = plan.wayBack?.fenceCommand === undefined && plan.request.cutover.fence === 'readonly';
+    const proofs = await inParallel({ items: plan.tables, limit: 4 }, async ({ table }) => {
+      if (isGuarded) await keepFilesNow({ ...target, table }, sinceMs);
+      return [table, await keepLineage({ run: wayBack, table }, world, toCutoverProof(table))] as const;
+    });
+    const replaced = await findReplaced({ run, tables, epoch }, world);
+    const outdated = tables.filter(({ table, proof }) => !isGuarded || proof === undefined || replaced.has(table));
+    return { plan, sinceMs, proofs: Object.fromEntries(proofs), outdated: outdated.map(({ table }) => table) };
+  },
+});

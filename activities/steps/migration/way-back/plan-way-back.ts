@@ -1,0 +1,54 @@
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { requireAcceptable } from '../../../facts/require-acceptable.ts';
+import { digestUse } from '../../../inventory/digest.ts';
+import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { buildPlan } from '../../../migration/planning/build-plan.ts';
+import { toUse } from '../../../migration/planning/check-request.ts';
+import { judgeWayBack } from '../../../migration/preflight/judge-way-back.ts';
+import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
+import { readWayBackFacts } from '../../../migration/way-back/way-back-facts.ts';
+import { toWayBackId } from '../../../names/mint-names.ts';
+import { defineActivity, type StepInput, type StepWorld } from '../../../step/define-step.ts';
+
+/** The record has no claims yet: the run that cuts over has them until it ends. */
+export const planWayBack = defineActivity({
+  name: 'planWayBack',
+  plan: ({ run }) => ({
+    cluster: run.target,
+    command: `create, if absent, runs/${toWayBackId(run.runId)}/plan.json in the state folder`,
+    undo: 'remove the record, last of all',
+    doneWhen: `nothing prevents replication from ${run.target} to ${run.source}`,
+  }),
+  run: async (input, world) => {
+    const { run } = input;
+    const plan = (await readWayBackPlan(run, world)) ?? (await planNow(input, world));
+    // The plan is looked for on its own source, so that record comes first.
+    for (const cluster of [run.target, run.source]) await (await world.deps.runs(cluster)).of(plan.runId).create(plan);
+    return { plan };
+  },
+});
+
+async function planNow(input: StepInput<'planWayBack'>, world: StepWorld): Promise<MigrationPlan> {
+  const { run, request: ofCutover } = input;
+  const { deps } = world;
+  const facts = await readWayBackFacts(input, world);
+  const { request } = facts;
+  const findings = judgeWayBack(facts, ofCutover.cutover.rollbackWindowMs ?? 0);
+  // No one can accept a warning any more, so only one that would send the rows to a third cluster stops the run (I6).
+  const binding = findings.filter(({ level, code }) => level === 'error' || code.startsWith('peer.matches-table:'));
+  requireAcceptable(binding, { refusal: `There is no way back from ${run.target} to ${run.source}`, ...request });
+  const { firstRunId } = await readPlan(run, deps);
+  const { fence, fenceCommand } = ofCutover.cutover;
+  return buildPlan({
+    runId: toWayBackId(run.runId),
+    workflowId: run.workflowId,
+    firstRunId,
+    wayBack: { of: run.runId, ...(fence === 'command' && { fenceCommand }) },
+    request,
+    facts,
+    findings,
+    inventory: deps.inventory,
+    inventoryDigest: await digestUse(deps, toUse(ofCutover)),
+    nowMs: deps.nowMs(),
+  });
+}

@@ -1,0 +1,31 @@
+import { inParallel } from '../../../in-parallel.ts';
+import { keepFilesNow } from '../../../migration/compare/changed-files.ts';
+import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { openWindowOn } from '../../../migration/proof-window/open-window.ts';
+import { mintHolderId, openWindowSide } from '../../../migration/proof-window/window-holders.ts';
+import { keepUnloggedBaseline } from '../../../migration/run-watch/watch-writes.ts';
+import { HELD_SINCE } from '../../../migration/way-back/cutover-proof.ts';
+import { defineActivity } from '../../../step/define-step.ts';
+
+/**
+ * The peer releases a WAL when it is shipped, so a holder keeps it for the compare. The cluster that the clients leave gets no
+ * holder before a rollback: its tables are fenced, and it may serve other tables for days (H65).
+ */
+export const watchWayBack = defineActivity({
+  name: 'watchWayBack',
+  on: ({ run }) => run.source,
+  plan: ({ run }) => ({
+    command: `Admin.addReplicationPeer('${mintHolderId(run.runId, 1)}', VerifyWALEntriesReplicationEndpoint, enabled: false)`,
+    undo: 'remove the peer; it has shipped nothing',
+    doneWhen: 'every live server has its queue, and the store files of the tables are listed',
+  }),
+  run: async ({ run }, world) => {
+    const side = await openWindowSide(run, world, 'source');
+    const heldFromMs = await openWindowOn(side, { run, window: { next: 1 }, world });
+    const sinceMs = await side.record.keepFirst(HELD_SINCE, async () => heldFromMs);
+    await keepUnloggedBaseline(side, world.ctx);
+    const { tables } = await readPlan(run, world.deps);
+    await inParallel({ items: tables, limit: 4 }, ({ table }) => keepFilesNow({ ...side, table }, sinceMs));
+    return { changed: true };
+  },
+});

@@ -1,0 +1,89 @@
+import { userInfo } from 'node:os';
+import type { Command } from '@stricli/core';
+import type { AppContext } from '../../terminal/context.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { ConnectedClient } from '../../temporal/connect.ts';
+import { defineCommand, type CommandCall, type CommandDefinition } from '../../terminal/define-command.ts';
+import type { MigrationClient } from '../../migration/migration-client.ts';
+import { openMigrations } from '../../migration/open-migrations.ts';
+import { toCommands } from '../../render/migration/to-commands.ts';
+import { requireShownBy, STEERED } from '../../runs/shown-by.ts';
+import { text } from '../../terminal/flags.ts';
+
+interface MessageFlags {
+  by?: string;
+}
+
+const BY = text('Your name, for status and report (default: the user of this shell)', 'name');
+const WORKFLOW_ID = { placeholder: 'workflow-id', brief: 'As `migrate` printed it' };
+
+interface Message<Flags> extends Pick<
+  CommandDefinition<Flags>,
+  'brief' | 'examples' | 'exits' | 'flags' | 'arguments'
+> {
+  /** It looks itself at what kind of run it is. */
+  isForEveryRun?: true;
+  /** Backups, restores and copies take it too. */
+  isForOperations?: true;
+  /** Returns the answer, or its lines if it has several. */
+  send(client: MigrationClient, message: Sending<Flags>): Promise<string | string[]>;
+}
+
+export type Call = Pick<CommandCall<object>, 'context' | 'output'> & { connected: ConnectedClient };
+
+export interface Sending<Flags> {
+  workflowId: string;
+  by: string;
+  flags: Flags;
+  rest: string[];
+  call: Call;
+}
+
+/** A command that sends one update to a running migration and prints its answer. */
+export function defineMessage<Flags extends object>({
+  send,
+  isForEveryRun,
+  isForOperations,
+  ...docs
+}: Message<Flags>): Command<AppContext> {
+  return defineCommand<Flags & MessageFlags>({
+    ...docs,
+    flags: { ...docs.flags, by: BY } as CommandDefinition<Flags & MessageFlags>['flags'],
+    arguments: [WORKFLOW_ID, ...(docs.arguments ?? [])],
+    async run({ flags, arguments: [workflowId = '', ...rest], context, output }) {
+      await using connected = await context.connect(flags);
+      if (isForEveryRun !== true)
+        await requireShownBy(isForOperations ? STEERED : 'status', connected.client, workflowId);
+      const client = await openMigrations(connected, output);
+      const answer = await send(client, {
+        workflowId,
+        by: flags.by ?? userInfo().username,
+        flags,
+        rest,
+        call: { context, output, connected },
+      }).catch(async (error: unknown) => {
+        throw await explain(error, connected, workflowId);
+      });
+      const lines = [answer].flat();
+      output.document({ workflowId, answer: lines.join('\n') });
+      for (const line of lines) output.line(toCommands(line, { workflowId }));
+      return answer === NOT_APPROVED || answer === NOT_CANCELLED ? 1 : 0;
+    },
+  });
+}
+
+/** A refusal says which message to send first, and a query that got no answer says if the run is stuck. */
+async function explain(error: unknown, { client }: Call['connected'], workflowId: string): Promise<unknown> {
+  const { toReportedFailure } = await import('../../temporal/reported-failure.ts');
+  const { code, message } = toReportedFailure(error);
+  if (code === 'message.refused') return new Failure(code, toCommands(message, { workflowId }));
+  if (code !== 'temporal.unreachable') return error;
+  // It throws too when it is Temporal that does not answer.
+  const { readFailingTask } = await import('../../temporal/read-stuck-task.ts');
+  const stuck = await readFailingTask(client, workflowId);
+  if (stuck === undefined) return error;
+  return new Failure('workflow.stuck', `no worker can continue ${workflowId}: ${stuck.message}`, {}, { cause: error });
+}
+
+export const NOT_APPROVED = 'not approved';
+export const NOT_CANCELLED = 'not cancelled';

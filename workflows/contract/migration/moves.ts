@@ -1,0 +1,75 @@
+import type { TableName } from '../names.ts';
+import type { RunRef, StepResult } from '../run.ts';
+import type { Remark } from './messages.ts';
+import type { MigrationPlan } from './plan.ts';
+import type { MigrationRequest } from './requests/migrate-tables.ts';
+import type { CutoverInput } from './requests/start-cutover.ts';
+
+/** Starts the cutover of a standing replication, or another cutover after a rollback. */
+export interface StartCutover extends Remark, CutoverInput {}
+
+/**
+ * The messages that move clients, beside those that every migration takes.
+ * WARNING: these names are in recorded histories and in users' scripts; never rename one.
+ */
+export const MOVE_MESSAGES = {
+  startCutover: 'startCutover',
+  rollBack: 'rollBack',
+  completeMigration: 'completeMigration',
+} as const;
+
+export type MoveMessageName = keyof typeof MOVE_MESSAGES;
+
+export interface MoveMessageBodies {
+  startCutover: StartCutover;
+  rollBack: Remark;
+  completeMigration: Remark;
+}
+
+/** What operators have asked of the clients' place, and the run has not finished. */
+export interface PendingMoves {
+  /** The settings of `startCutover`, until a step has checked them. */
+  unchecked?: CutoverInput | undefined;
+  /** Who has cancelled the move that `status.requested` shows. */
+  withdrawnBy?: string | undefined;
+  /** Who has closed the way back. */
+  completedBy?: string | undefined;
+}
+
+/** The plan of a way back, and how far the proofs of the cutover count for it. */
+export interface HandedOverProofs {
+  plan: MigrationPlan;
+  /** The WALs of the way back's source are retained from this time on. */
+  sinceMs: number;
+  /** The name under which the record of the way back keeps what each table was. */
+  proofs: Record<TableName, string>;
+  /** Tables that have changed since their proof in a way that no WAL shows. */
+  outdated: TableName[];
+}
+
+/** WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one. */
+export interface MoveSteps {
+  /** Checks the settings for the cutover of a standing replication, and answers the request with them. Writes nothing. */
+  planCutover(input: { run: RunRef; settings: CutoverInput; tables: TableName[] }): Promise<MigrationRequest>;
+  /** Runs the preflight in the other direction, and creates the record of the way back. A dry run gets no plan. */
+  planWayBack(input: {
+    run: RunRef;
+    request: MigrationRequest;
+    tables: TableName[];
+  }): Promise<{ plan?: MigrationPlan }>;
+  /** The way back of this run, if it has a record. */
+  findWayBack(input: { run: RunRef }): Promise<{ wayBack?: RunRef }>;
+  /** From here on the way back can find every row that is written on its source. */
+  watchWayBack(input: { run: RunRef }): Promise<StepResult>;
+  /** Past the mark: makes what the cutover has proven the first proof of the way back. */
+  handOverProofs(input: {
+    run: RunRef;
+    epoch: number;
+    tables: { table: TableName; proof?: string | undefined }[];
+  }): Promise<HandedOverProofs | { plan?: undefined }>;
+  /** Lifts the fence that a cutover has left, so that the table takes replicated writes. An undo sets it again. */
+  openToSink(input: { run: RunRef; table: TableName }): Promise<StepResult>;
+}
+
+/** The first words of the notice that answers a `startCutover` whose settings or preflight have failed. */
+export const CUTOVER_REFUSED = 'the cutover was refused';

@@ -1,0 +1,15 @@
+import type { Ending, Run } from '../run.ts';
+import { takeOverProofs, offerWayBack, turnAround } from '../way-back/turn-around.ts';
+import { openTargetAndSwitchClients } from './open-target-and-switch-clients.ts';
+import { removePeerAndCleanUp } from './remove-peer-and-clean-up.ts';
+
+/** Everything after the mark. It ends with the report, or with the run that keeps the way back. */
+export async function finishCutover(run: Run): Promise<Ending> {
+  const offer = offerWayBack(run);
+  await openTargetAndSwitchClients(run);
+  const handedOver = await takeOverProofs(run);
+  await removePeerAndCleanUp(run, handedOver?.plan.runId);
+  if ((await offer.isStillOpen()) && handedOver !== undefined) return { next: turnAround(run, handedOver) };
+  run.tracker.enter('done');
+  return { report: run.tracker.toReport() };
+}

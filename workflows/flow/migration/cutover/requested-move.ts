@@ -1,0 +1,77 @@
+import { CancellationScope } from '@temporalio/workflow';
+import { NOTE_KINDS } from '../../../contract/notes.ts';
+import { describeOpenWork } from '../../open-work.ts';
+import { endsTheRun, failWith, isCancelled, isStopped, toCause } from '../../workflow-failure.ts';
+import type { Phase } from '../define-phase.ts';
+import { restartWatch, startWatch } from '../monitor/watch.ts';
+import { retryOnResume } from '../retry-on-resume.ts';
+import { waitForOpenSteps } from '../rollback/open-steps.ts';
+import type { Run } from '../run.ts';
+import { isProven } from '../status/readiness.ts';
+import { dropWayBack } from '../way-back/prepare-way-back.ts';
+import { predictPause } from './cut-over.ts';
+import { closeGate, EXPIRED } from './gate.ts';
+import { hasCutOverBefore } from './marks.ts';
+
+/** A rollback, and the cutover of a standing replication. A cancel takes back only the move, and the run continues. */
+
+interface Move {
+  phases: () => Promise<void>;
+  /** Undoes what the phases have done before the gate. */
+  takeBack?: Phase;
+}
+
+/** @returns true when the mark is set, and false when an operator has cancelled the move. */
+export async function tryRequestedMove(run: Run, { phases, takeBack }: Move): Promise<boolean> {
+  const { requests, tracker } = run;
+  const scope = new CancellationScope();
+  requests.stopMove = () => scope.cancel();
+  try {
+    if (requests.moves.withdrawnBy === undefined) await scope.run(phases);
+  } catch (error) {
+    if (!isCancelled(error) || isStopped(error) || requests.moves.withdrawnBy === undefined) throw error;
+  } finally {
+    requests.stopMove = undefined;
+  }
+  if (requests.isPastNoReturn) return true;
+  const { move } = tracker.status.requested ?? {};
+  if (await retryOnResume(tracker, { what: `cancel the ${move}` }, () => withdraw(run, takeBack))) return true;
+  tracker.notice(`${requests.moves.withdrawnBy} cancelled the ${move}; the clients stay on ${run.ref.source}`);
+  requests.endMove();
+  return false;
+}
+
+/** @returns true if an attempt had cut over before a reset. */
+async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean> {
+  const { tracker, requests, background } = run;
+  requests.approval = undefined;
+  closeGate(run);
+  tracker.update({ approvalExpiresAt: undefined, evidenceDigest: undefined });
+  for (const code of ['lag', 'rejected', EXPIRED]) tracker.unblock(code);
+  await background.stop('watch');
+  const hanging = await waitForOpenSteps(tracker, NOTE_KINDS);
+  if (hanging.length > 0) throw failWith('run.active', `${describeOpenWork(hanging)} did not end after the cancel.`);
+  if (await hasCutOverBefore(run)) return true;
+  // The disks must be watched while the other cluster is away.
+  startWatch(run);
+  await takeBack?.(run);
+  await dropWayBack(run);
+  run.bandwidth.isLifted = false;
+  await restartWatch(run);
+  return false;
+}
+
+/** The gate of such a move shows the pause before anyone approves. The attempt predicts it again. */
+export async function showPredictedPause(run: Run): Promise<void> {
+  const { tracker } = run;
+  if (tracker.status.requested?.predictedPauseMs !== undefined || !isProven(tracker.status)) return;
+  try {
+    const { predictedPauseMs, fits, reason } = await predictPause(run);
+    const { requested } = tracker.status;
+    if (requested !== undefined) tracker.update({ requested: { ...requested, predictedPauseMs } });
+    if (!fits) tracker.notice(`the write pause may be too long: ${reason}`);
+  } catch (error) {
+    if (endsTheRun(error)) throw error;
+    tracker.notice(`the write pause could not be predicted: ${toCause(error).message}`);
+  }
+}

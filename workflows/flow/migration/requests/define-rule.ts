@@ -1,0 +1,37 @@
+import type { Remark } from '../../../contract/migration/messages.ts';
+import type { MessageVerdict } from '../../take-message.ts';
+import type { Body } from './message-bodies.ts';
+import { OperatorRequests } from './operator-requests.ts';
+
+/** One message that an operator may send, as a signal or as an update. A rule is synchronous, since validators cannot wait. */
+export interface MessageRule {
+  /** The Web UI shows the first line as the summary. */
+  description: string;
+  /** Nothing changes until `accept` is called, which answers what it has done. */
+  readonly judge: (requests: OperatorRequests, body: unknown) => MessageVerdict;
+}
+
+interface Spec<B> {
+  description: string;
+  body: Body<B>;
+  refuse: (requests: OperatorRequests, body: B) => string | undefined;
+  accept: (requests: OperatorRequests, body: B) => string;
+}
+
+export const defineRule = <B>({ description, body, refuse, accept }: Spec<B>): MessageRule => ({
+  description: `${description}\nJSON: ${body.example}`,
+  judge: (requests, raw) => {
+    const parsed = body.read(raw);
+    if (parsed === undefined) return { refused: `the body must be ${body.example}` };
+    const refused = refuse(requests, parsed);
+    return refused === undefined ? { accept: () => accept(requests, parsed) } : { refused };
+  },
+});
+
+export const refusePastMark = (requests: OperatorRequests): string | undefined =>
+  requests.isPastNoReturn ? 'the mark is set: the migration only goes forward now' : undefined;
+export const refuseAtEnd = (requests: OperatorRequests): string | undefined =>
+  requests.isEndingOrEnded
+    ? `the migration is ${requests.tracker.status.phase}`
+    : requests.cancel && 'it is already being cancelled';
+export const who = ({ by }: Remark): string => by ?? 'someone';

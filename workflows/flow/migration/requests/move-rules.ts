@@ -1,0 +1,89 @@
+import type { Remark } from '../../../contract/migration/messages.ts';
+import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
+import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
+import { readBody } from './message-bodies.ts';
+import { OperatorRequests } from './operator-requests.ts';
+
+export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
+  startCutover: defineRule<StartCutover>({
+    description: 'Cut over a standing replication, or cut over again after a rollback. It asks for an approval first.',
+    body: readBody.startCutover,
+    refuse: refuseCutover,
+    accept: (requests, { by, ...settings }) => {
+      if (requests.tracker.status.standing) requests.moves.unchecked = settings;
+      requests.requestMove('cutover', who({ by }));
+      return 'the cutover is prepared: the run catches up and compares, and then asks for an approval';
+    },
+  }),
+  rollBack: defineRule<Remark>({
+    description: 'Move the clients back, with every write since the cutover. It asks for an approval first.',
+    body: readBody.remark,
+    refuse: (requests) => {
+      const { wayBack } = requests.tracker.status;
+      if (wayBack?.isRolledBack === true && wayBack.ended === undefined)
+        return `it is rolled back already; send startCutover to move the clients to ${wayBack.to} again`;
+      return refuseReturn(requests);
+    },
+    accept: (requests, remark) => {
+      requests.requestMove('rollback', who(remark));
+      return 'the rollback is prepared: the run catches up and compares, and then asks for an approval';
+    },
+  }),
+  completeMigration: defineRule<Remark>({
+    description: 'Close the way back now. The clients stay where they are.',
+    body: readBody.remark,
+    refuse: (requests) => refuseClosed(requests) ?? refuseSecondMove(requests),
+    accept: (requests, remark) => {
+      requests.moves.completedBy = who(remark);
+      return 'closing the way back: its peer is removed, and the regions of the tables reopen once';
+    },
+  }),
+};
+
+function refuseCutover(requests: OperatorRequests, { by: _by, ...settings }: StartCutover): string | undefined {
+  const { standing, wayBack, phase } = requests.tracker.status;
+  if (wayBack?.isRolledBack === true) {
+    const hasSettings = Object.keys(settings.cutover ?? {}).length + (settings.acceptWarnings?.length ?? 0) > 0;
+    return hasSettings ? 'another cutover takes the settings of the first one' : refuseReturn(requests);
+  }
+  if (wayBack !== undefined) return refuseSecondMove(requests) ?? 'it has cut over already';
+  if (!standing) return 'a migration asks for its approval by itself';
+  const isReady = phase === 'replicating';
+  return (
+    refusePastMark(requests) ??
+    refuseAtEnd(requests) ??
+    refuseSecondMove(requests) ??
+    (isReady ? refuseLostPeer(requests) : `too early: the phase is ${phase}`)
+  );
+}
+
+function refuseReturn(requests: OperatorRequests): string | undefined {
+  const { status } = requests.tracker;
+  const refused = refuseClosed(requests) ?? refuseSecondMove(requests) ?? refuseLostPeer(requests);
+  if (refused !== undefined) return refused;
+  if (status.phase !== 'way-back') {
+    const waits = status.blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
+    return [`too early: the cutover has not ended, its phase is ${status.phase}`, ...waits].join('; ');
+  }
+  // The files of a bulk load are carried if they still exist.
+  const lost = status.blockers.filter(({ code }) => code === 'schema-changed' || code === 'table-dropped');
+  return lost.length === 0
+    ? undefined
+    : `${lost.map(({ message }) => message).join(' ')} Change a schema back, or leave the table out by cutOverWithout`;
+}
+
+function refuseClosed({ tracker, moves, isStopping }: OperatorRequests): string | undefined {
+  const { wayBack } = tracker.status;
+  if (wayBack === undefined) return 'there is no way back: it exists after a cutover with `cutover.rollbackWindow`';
+  if (wayBack.ended !== undefined) return `there is no way back any more. ${wayBack.ended.message}`;
+  return moves.completedBy !== undefined || isStopping ? 'the way back is being closed' : undefined;
+}
+
+function refuseSecondMove({ tracker }: OperatorRequests): string | undefined {
+  const { requested } = tracker.status;
+  return requested && `${requested.by} has asked for the ${requested.move} already; cancelMigration takes it back`;
+}
+
+function refuseLostPeer({ tracker }: OperatorRequests): string | undefined {
+  return tracker.status.blockers.find(({ code }) => code === 'peer-changed')?.message;
+}

@@ -1,0 +1,73 @@
+import { type MigrationPlan, toMigrationRef } from '../../../contract/migration/plan.ts';
+import type { Side } from '../../../contract/run.ts';
+import { forEachBounded } from '../../bounded.ts';
+import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
+import { step } from '../../step-proxies.ts';
+import { toPeerRef } from '../peers/peers.ts';
+import { BEFORE_MARK, type ResumePolicy, retryOnResume } from '../retry-on-resume.ts';
+import { getLiveWave, type Run, toFirstState } from '../run.ts';
+
+/** A way back is a second run with the roles exchanged. It has a record, a peer and marks of its own (H65). */
+
+export function wantsWayBack({ plan }: Run): boolean {
+  return plan.request.cutover.rollbackWindowMs !== undefined;
+}
+
+/**
+ * When this resolves, every server of the target retains its WALs for a disabled peer to the source. Only then may the source be
+ * fenced: a write that the target took before its peer could never come back.
+ */
+export async function prepareWayBack(run: Run): Promise<void> {
+  if (!wantsWayBack(run)) return;
+  await dropWayBack(run);
+  const what = `prepare the way back to ${run.ref.source}`;
+  run.tracker.enter('preparing');
+  await run.history.protect(() => retryOnResume(run.tracker, { what }, () => prepare(run, what)));
+}
+
+async function prepare(run: Run, summary: string): Promise<void> {
+  const input = { run: run.ref, request: run.plan.request, tables: getLiveWave(run).map(({ table }) => table) };
+  const { plan = toPreviewedPlan(run) } = await step('planWayBack', input, { summary });
+  const { markerTable, markerSplitKeys: splitKeys, peerId } = plan;
+  const ref = toMigrationRef(plan);
+  if (markerTable !== undefined) {
+    await forEachBounded<Side>(['source', 'target'], 2, async (side) => {
+      const marker = { run: ref, side, table: markerTable, splitKeys, peerId };
+      await step('createMarkerTable', marker, { summary: `marker table of the way back on ${ref[side]}` });
+    });
+  }
+  const peer = toPeerRef({ plan, state: toFirstState(plan) }, peerId);
+  await step('addPeer', { run: ref, peer }, { summary: `add peer ${peerId} on ${ref.source}, disabled` });
+  await step('waitForPeerQueues', { run: ref, peerId }, { summary: `until every server keeps WALs for ${peerId}` });
+  for (const { table, families } of plan.tables) {
+    const scope = { run: ref, table, families: families.map(({ name }) => name), provenBy: run.ref.runId };
+    await step('setReplicationScope', scope, { summary: `replication scope of ${table} on ${ref.source}` });
+  }
+  await step('watchWayBack', { run: ref }, { summary: 'keep the WALs that the compare of a rollback reads' });
+}
+
+/** A dry run cannot ask for the plan of the way back, whose tables are not on the target yet. */
+function toPreviewedPlan(run: Run): MigrationPlan {
+  const { plan } = run;
+  const runId = '<way back>';
+  const rename = (name: string): string => name.replace(plan.runId, runId);
+  const names = { runId, peerId: rename(plan.peerId), markerTable: plan.markerTable && rename(plan.markerTable) };
+  return { ...plan, ...names, source: plan.target, target: plan.source, tables: getLiveWave(run) };
+}
+
+/**
+ * Removes the way back that an attempt has prepared, so that the target does not retain WALs until the next approval. Call it
+ * only when no attempt can cut over any more, or when the offer has ended.
+ */
+export async function dropWayBack(run: Run, policy: ResumePolicy = BEFORE_MARK): Promise<void> {
+  if (!wantsWayBack(run)) return;
+  const summary = 'is a way back prepared?';
+  await retryOnResume(run.tracker, { what: 'remove the way back', policy }, async () => {
+    const { wayBack } = await step('findWayBack', { run: run.ref }, { summary });
+    if (wayBack === undefined) return;
+    const { failures } = await settleAll(wayBack, { outcome: 'undone', provenBy: run.ref.runId });
+    const { leaks, residues } = await auditAndClose(wayBack, 'undone');
+    if (leaks.length > 0) throw toLeaksFailure(wayBack.runId, { leaks, failures });
+    run.tracker.update({ residues: uniqueResidues([...run.tracker.status.residues, ...residues]) });
+  });
+}

@@ -1,0 +1,39 @@
+import { CancelledFailure, condition } from '@temporalio/workflow';
+import type { MigrationReport } from '../../../contract/migration/status.ts';
+import { step } from '../../step-proxies.ts';
+import { definePhase, type Phase } from '../define-phase.ts';
+import type { Run } from '../run.ts';
+
+/** Ends the work of a way back. Its undo is the normal end of the workflow. */
+export class WayBackIsClosed extends CancelledFailure {
+  constructor() {
+    super('The way back is closed.');
+  }
+}
+
+/** The run that has cut over has released its claims a moment ago. */
+export const takeOverClaims: Phase = definePhase({ name: 'claim', what: 'claim the tables' }, async ({ plan }) => {
+  await step('claimRun', { plan, wasReset: true }, { summary: `claim ${plan.tables.length} tables for the way back` });
+});
+
+/** @throws WayBackIsClosed when the time is over, or an operator has closed the way back. */
+export const waitForRollback: Phase = definePhase({ what: 'keep the way back' }, async (run) => {
+  const { tracker, requests, history } = run;
+  const untilMs = Date.parse(tracker.status.wayBack?.until ?? '');
+  const isClosed = (): boolean => requests.moves.completedBy !== undefined || !(Date.now() < untilMs);
+  while (tracker.status.requested === undefined) {
+    if (isClosed()) throw new WayBackIsClosed();
+    tracker.enter('way-back');
+    history.stopIfLong();
+    const isOver = (): boolean => tracker.status.requested !== undefined || isClosed() || history.isLong;
+    await condition(isOver, untilMs - Date.now(), { summary: 'closes the way back' });
+  }
+});
+
+/** The report is that of the last cutover or rollback, which says where the clients are. */
+export function toLastMoveReport({ tracker }: Run): MigrationReport {
+  const { moves = [] } = tracker.status;
+  tracker.update({ ...moves.at(-1), moves: moves.slice(0, -1), backlog: undefined, heldWals: undefined });
+  tracker.enter('done');
+  return tracker.toReport();
+}

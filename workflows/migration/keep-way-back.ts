@@ -1,0 +1,39 @@
+import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
+import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
+import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
+import { startWatch } from '../flow/migration/monitor/watch.ts';
+import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
+import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import type { Ending, Run } from '../flow/migration/run.ts';
+import { openTargetToSink, takeRollbackBack, verifySinceCutover } from '../flow/migration/way-back/roll-back.ts';
+import {
+  takeOverClaims,
+  toLastMoveReport,
+  waitForRollback,
+  WayBackIsClosed,
+} from '../flow/migration/way-back/wait-for-rollback.ts';
+
+/** The recipe of a way back: a migration without a copy, from the cluster that the clients use to the one that they have left. */
+export async function keepWayBack(run: Run): Promise<Ending> {
+  try {
+    await withRollback(run, async () => {
+      await takeOverClaims(run);
+      startWatch(run); // Whatever ends the offer for a table becomes a blocker at once.
+      do
+        await waitForRollback(run); // The disabled peer retains the WALs since the cutover.
+      while (!(await tryRequestedMove(run, { phases: () => rollBack(run), takeBack: takeRollbackBack })));
+    });
+  } catch (error) {
+    if (error instanceof WayBackIsClosed) return { report: toLastMoveReport(run) };
+    throw error;
+  }
+  return finishCutover(run);
+}
+
+async function rollBack(run: Run): Promise<void> {
+  await openTargetToSink(run);
+  await enablePeerAndCatchUp(run);
+  await verifySinceCutover(run);
+  await showPredictedPause(run);
+  await approveAndCutOver(run);
+}
