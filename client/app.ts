@@ -5,7 +5,8 @@ import { backupRoutes } from './commands/backup.ts';
 import { checkCommand } from './commands/check.ts';
 import { compareCommand } from './commands/compare.ts';
 import { completionCommand } from './commands/completion.ts';
-import { completeCommand, cutoverCommand, rollbackCommand } from './commands/migration/moves.ts';
+import { failoverCommand } from './commands/migration/failover.ts';
+import { completeCommand, cutoverCommand, failbackCommand, rollbackCommand } from './commands/migration/moves.ts';
 import { copyCommand } from './commands/table-copy/copy.ts';
 import { demoCommand } from './commands/demo.ts';
 import { inputCommand } from './commands/input.ts';
@@ -56,6 +57,8 @@ const routes = buildRouteMap<string, AppContext>({
     complete: completeCommand,
     replicate: replicateCommand,
     cutover: cutoverCommand,
+    failover: failoverCommand,
+    failback: failbackCommand,
     compare: compareCommand,
     copy: copyCommand,
     leaks: leaksCommand,

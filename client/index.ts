@@ -41,4 +41,4 @@ export type {
 } from '../workflows/contract/local-snapshots/plans.ts';
 export type { RestoreReport } from '../workflows/contract/backup/restore.ts';
 export type { ExportOverview, ExportReport, ImportReport } from '../workflows/contract/backup/export.ts';
-export type { StartCutover } from '../workflows/contract/migration/moves.ts';
+export type { FailBack, FailOver, StartCutover } from '../workflows/contract/migration/moves.ts';

@@ -1,3 +1,9 @@
+import { exportUnshipped } from '../activities/steps/migration/failover/export-unshipped.ts';
+import { fenceOldSource } from '../activities/steps/migration/failover/fence-old-source.ts';
+import { markFailover } from '../activities/steps/migration/failover/mark-failover.ts';
+import { planFailback } from '../activities/steps/migration/failover/plan-failback.ts';
+import { readProvenTimes } from '../activities/steps/migration/failover/read-proven-times.ts';
+import { stopOldPeers } from '../activities/steps/migration/failover/stop-old-peers.ts';
 import { planCutover } from '../activities/steps/migration/plan/plan-cutover.ts';
 import { findWayBack } from '../activities/steps/migration/way-back/find-way-back.ts';
 import { handOverProofs } from '../activities/steps/migration/way-back/hand-over-proofs.ts';
@@ -184,6 +190,12 @@ const STEPS = {
   watchWayBack,
   handOverProofs,
   openToSink,
+  readProvenTimes,
+  markFailover,
+  stopOldPeers,
+  fenceOldSource,
+  exportUnshipped,
+  planFailback,
   carryBulkLoads,
   takeSnapshot,
   exportSnapshot,

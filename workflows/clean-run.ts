@@ -1,6 +1,7 @@
 import type { Requests } from './contract/both/requests.ts';
+import { FAILOVER_EPOCH, toUnshippedResidues } from './contract/migration/failover.ts';
 import type { CleanReport, AuditResult, NoteKind } from './contract/notes.ts';
-import type { Outcome } from './contract/run.ts';
+import type { Outcome, RunRef } from './contract/run.ts';
 import type { RunOverview } from './contract/both/run-overview.ts';
 import { toLateResidues } from './flow/late-loads.ts';
 import { logLine } from './flow/log-line.ts';
@@ -101,11 +102,12 @@ function openEpochs({ notes, marks }: RunOverview): number[] {
 }
 
 /** The run stopped past its mark: the target opens, and every write is proven to have arrived, before the peer goes. */
-async function finishForward({ run, plan, notes }: RunOverview): Promise<CleanReport['residues']> {
+async function finishForward({ run, plan, notes, marks }: RunOverview): Promise<CleanReport['residues']> {
   const onSource = (wanted: NoteKind): string[] =>
     notes.filter(({ side, kind }) => side === 'source' && kind === wanted).map(({ subject }) => subject);
   const peerIds = onSource('peer');
   if (plan === undefined) return [];
+  if (marks.some(({ epoch }) => epoch === FAILOVER_EPOCH)) return peerIds.length === 0 ? [] : finishFailover(run);
   const { markerTable } = plan;
   const fenced = new Set(onSource('fence'));
   const wave = plan.tables.filter(({ table }) => fenced.has(table));
@@ -123,4 +125,12 @@ async function finishForward({ run, plan, notes }: RunOverview): Promise<CleanRe
   );
   await finishRenames(run, renamed);
   return toLateResidues(run, proof);
+}
+
+/** Clients use the target, so the queues of the source are exported instead of shipped (H66). */
+async function finishFailover(run: RunRef): Promise<CleanReport['residues']> {
+  await step('stopOldPeers', { run }, { summary: `disable the peers of ${run.source}` });
+  await step('fenceOldSource', { run }, { summary: `fence ${run.source}` });
+  const summary = `export the writes that never reached ${run.target}`;
+  return toUnshippedResidues(run, await step('exportUnshipped', { run }, { summary }));
 }

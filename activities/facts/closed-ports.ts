@@ -10,12 +10,23 @@ const NAMED = 3;
 /** Connects from one gateway to the addresses that a cluster itself reports, as replication and every request do. */
 export async function findClosedPorts(
   { from, to }: Record<'from' | 'to', { name: string; facts: ClusterFacts }>,
-  { deps }: StepWorld,
+  world: StepWorld,
 ): Promise<ProbedPort[]> {
+  return (await probeShippingPorts({ from: from.name, to }, world)).filter(({ why }) => why !== undefined);
+}
+
+export async function findOpenPorts(way: ShippingWay, world: StepWorld): Promise<ProbedPort[]> {
+  return (await probeShippingPorts(way, world)).filter(({ why }) => why === undefined);
+}
+
+interface ShippingWay {
+  from: string;
+  to: { name: string; facts: ClusterFacts };
+}
+
+async function probeShippingPorts({ from, to }: ShippingWay, { deps }: StepWorld): Promise<ProbedPort[]> {
   const clusterKey = deps.inventory.clusters.get(to.name)?.overrides.clusterKey ?? to.facts.clusterKey;
-  const endpoints = toShippingEndpoints(clusterKey, to.facts);
-  const probed = await (await deps.cluster(from.name)).probePorts(endpoints);
-  return probed.filter(({ why }) => why !== undefined);
+  return (await deps.cluster(from)).probePorts(toShippingEndpoints(clusterKey, to.facts));
 }
 
 /** `r1:16020 (Connection refused), … and 7 more`. */

@@ -115,7 +115,8 @@ export async function settleMarkerTables(settling: Settling): Promise<SettledNot
   return mergeSettled([await settleEach<'marker-table'>(settling, lookAtMarkerTable), { settled: [], kept }]);
 }
 
-const lookAtMarkerTable: Look<NoteValues['marker-table']> = async ({ subject: table }, { cluster, run, world }) => {
+const lookAtMarkerTable: Look<NoteValues['marker-table']> = async ({ subject: table }, settling) => {
+  const { cluster, run, world, isSourceLost } = settling;
   if (!(await cluster.readTable(table))) return { state: 'settled' };
   // A note is a file that anyone may edit; only a table with our own name is ever dropped.
   if (!isOwnName(table, run.runId)) {
@@ -125,7 +126,7 @@ const lookAtMarkerTable: Look<NoteValues['marker-table']> = async ({ subject: ta
       command: `disable '${table}'; drop '${table}'`,
     };
   }
-  const takers = await listMarkerTakers(await world.deps.cluster(run.source), table);
+  const takers = isSourceLost ? [] : await listMarkerTakers(await world.deps.cluster(run.source), table);
   if (takers.length > 0) return keepForOthers(table, takers, run.source);
   return { state: 'there', action: 'drop it', act: () => dropTable(cluster, table) };
 };

@@ -19,6 +19,8 @@ export interface Settling {
   outcome: Outcome;
   dropTargetTables: boolean;
   dryRun: boolean;
+  /** After a failover. `sourceRecord` is then the record of the target. */
+  isSourceLost?: boolean;
   cluster: HBaseCluster;
   jobs: Jobs;
   record: RunRecord;
@@ -47,14 +49,14 @@ const AT_ONCE = 8;
 const REOPENS: ReadonlySet<NoteKind> = new Set<NoteKind>(['scope', 'purge-hold']);
 
 export async function startSettling(input: SettleNotesInput, world: StepWorld): Promise<Settling> {
-  const { run, side, kind, outcome, only, provenBy } = input;
+  const { run, side, kind, outcome, only, provenBy, isSourceLost = false } = input;
   const { deps } = world;
   const name = run[side];
   const [cluster, jobs, records, sourceRecords] = await Promise.all([
     deps.cluster(name),
     deps.jobs(name),
     deps.runs(name),
-    deps.runs(run.source),
+    deps.runs(isSourceLost ? name : run.source),
   ]);
   const record = records.of(run.runId);
   return {
@@ -63,6 +65,7 @@ export async function startSettling(input: SettleNotesInput, world: StepWorld): 
     outcome,
     dropTargetTables: input.dropTargetTables ?? false,
     dryRun: input.dryRun ?? false,
+    isSourceLost,
     cluster,
     jobs,
     record,

@@ -1,37 +1,52 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import { type FailureCode, FAILURES } from '../../workflows/contract/failures.ts';
-import { CUTOVER_REFUSED } from '../../workflows/contract/migration/moves.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { formatStatus, formatStatusLine } from '../render/migration/migration-status.ts';
+import { toCommands } from '../render/migration/to-commands.ts';
 import { createPainter } from '../render/painter.ts';
-import { pollUntilFound, type WatchedRun } from '../runs/watch-run.ts';
+import { ENDED, pollUntilFound, type WatchedRun } from '../runs/watch-run.ts';
 import { isAttended } from './read-unattended.ts';
-import { readAnyView } from './watch-migration.ts';
+import { readAnyView, requireFollowable, requireSuccess } from './watch-migration.ts';
 
-/**
- * Waits until the settings of a cutover are checked, or with `untilGate` until the move waits for a person or has ended.
- *
- * @throws Failure with which the run has refused the cutover.
- */
-export async function waitForMove(watch: WatchedRun & { untilGate: boolean }): Promise<MigrationStatus> {
-  const { workflowId, untilGate, context, output } = watch;
-  const painter = createPainter(context, output);
-  const look = async (): Promise<MigrationStatus | undefined> => {
-    const view = await readAnyView(watch);
-    if (!isAttended(view)) return undefined;
-    const { requested, phase } = view.status;
-    if (untilGate) painter.paint({ full: formatStatus(view), line: formatStatusLine(view) });
-    const isChecked = phase !== 'replicating' && phase !== 'planning';
-    const isAsking = phase === 'awaiting-approval';
-    return requested === undefined || (untilGate ? isAsking : isChecked) ? view.status : undefined;
-  };
-  const comeBack = `temporal-hbase status ${toShellWord(workflowId)} --watch`;
-  const status = await pollUntilFound(watch, { look, comeBack });
-  painter.finish();
-  const [, code, message = ''] = REFUSAL.exec(status.notices.at(-1)?.message ?? '') ?? [];
-  if (code === undefined) return status;
-  throw new Failure(code in FAILURES ? (code as FailureCode) : 'message.refused', message);
+interface FollowedMove extends WatchedRun {
+  isThere: (status: MigrationStatus) => boolean;
+  /** Paints the status meanwhile. */
+  isShown: boolean;
+  /** The first words of the notice by which the run refuses the message. */
+  refusal?: string;
 }
 
-const REFUSAL = new RegExp(`^${CUTOVER_REFUSED}: ([\\w.-]+): (.*)$`, 's');
+/**
+ * A run checks the settings of a move after it has answered the message. So a script learns here whether they were refused.
+ *
+ * @throws Failure with which the run has refused the move, or has ended.
+ */
+export async function followMove(move: FollowedMove, send: () => Promise<string>): Promise<MigrationStatus> {
+  const { workflowId, isThere, isShown, refusal, context, output } = move;
+  const before = await readAnyView(move);
+  const known = new Set(isAttended(before) ? before.status.notices.map(({ at, message }) => at + message) : []);
+  output.note(toCommands(await send(), { workflowId }));
+  const painter = createPainter(context, output);
+  const look = async (): Promise<MigrationStatus | undefined> => {
+    const view = await readAnyView(move);
+    requireFollowable(view, workflowId);
+    if (!isAttended(view)) return undefined;
+    const { status } = view;
+    const refused = status.notices.find(
+      ({ at, message }) => !known.has(at + message) && message.startsWith(`${refusal}: `),
+    );
+    if (refused !== undefined) throw toRefusal(refused.message);
+    if (isShown) painter.paint({ full: formatStatus(view), line: formatStatusLine(view) });
+    return ENDED.has(status.phase) || isThere(status) ? status : undefined;
+  };
+  const comeBack = `temporal-hbase status ${toShellWord(workflowId)} --watch`;
+  const status = await pollUntilFound(move, { look, comeBack }).finally(() => painter.finish());
+  requireSuccess(status);
+  return status;
+}
+
+function toRefusal(notice: string): Failure {
+  const [, code = '', message = notice] = /^[^:]+: ([\w.-]+): (.*)$/s.exec(notice) ?? [];
+  return new Failure(code in FAILURES ? (code as FailureCode) : 'message.refused', message);
+}

@@ -10,7 +10,12 @@ import {
   type Rejection,
   type Resume,
 } from '../../workflows/contract/migration/messages.ts';
-import { MOVE_MESSAGES, type StartCutover } from '../../workflows/contract/migration/moves.ts';
+import {
+  type FailBack,
+  type FailOver,
+  MOVE_MESSAGES,
+  type StartCutover,
+} from '../../workflows/contract/migration/moves.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { MigrateTablesInput } from '../../workflows/contract/migration/requests/migrate-tables.ts';
@@ -157,7 +162,20 @@ export class MigrationClient extends ClusterClient {
     return this.#update(workflowId, MOVE_MESSAGES.rollBack, { by });
   }
 
-  /** Closes the way back before its time. The clients stay where they are. */
+  /**
+   * Without `digest` it makes `failover` of the status show up to when the target has all writes. With the digest shown
+   * there, it moves the clients of a standing replication without the source.
+   */
+  failOver(workflowId: string, failover: FailOver): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.failOver, failover);
+  }
+
+  /** Replicates to the former source, and then waits for `approveCutover`. @throws `message.refused` until that source is fenced. */
+  failBack(workflowId: string, failback: FailBack): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.failBack, failback);
+  }
+
+  /** Closes the way back before its time, or ends a run that has failed over. The clients stay where they are. */
   completeMigration(workflowId: string, by: string): Promise<string> {
     return this.#update(workflowId, MOVE_MESSAGES.completeMigration, { by });
   }

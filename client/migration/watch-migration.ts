@@ -53,7 +53,7 @@ export async function watchMigration(
 }
 
 /** No later look would show this run at its end. */
-function requireFollowable(view: MigrationView, workflowId: string): void {
+export function requireFollowable(view: MigrationView, workflowId: string): void {
   const hasEndedSilently = isAttended(view) ? isCutOff(view.workflow) : !isOpen(view.workflow);
   if (hasEndedSilently) {
     const how = `${workflowId} has ended without a report; Temporal shows it as ${view.workflow}`;
@@ -114,7 +114,7 @@ export function toDocument(view: MigrationView): object {
 }
 
 /** A run that did not succeed is reported like any other failure, with its exit code. */
-function requireSuccess({ phase, workflowId, failure }: MigrationStatus): void {
+export function requireSuccess({ phase, workflowId, failure }: MigrationStatus): void {
   if (!ENDED.has(phase) || phase === 'done') return;
   if (failure !== undefined) throw new Failure(failure.code, failure.message);
   throw new Failure('cancelled', `${workflowId} was cancelled`);

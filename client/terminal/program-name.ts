@@ -20,6 +20,8 @@ export const COMMAND_WORDS = [
   'copy',
   'cutover',
   'demo',
+  'failback',
+  'failover',
   'input',
   'leaks',
   'list',

@@ -199,7 +199,11 @@ function createSurroundingVerbs(state: ClusterState) {
     readPhoenix: async () => ({ tables: 0, indexes: 0, views: 0, systemTables: 1 }),
     readPeerLags: async () => [...state.otherPeerLags],
     probePorts: async (endpoints) =>
-      endpoints.map((one) => (state.down ? { ...one, why: 'Connection refused' } : probePort(one))),
+      endpoints.map((one) =>
+        state.down || (state.isCutOff && !one.host.includes(state.name))
+          ? { ...one, why: 'Connection refused' }
+          : probePort(one),
+      ),
     setQuota: async (request) => {
       const quota = JSON.parse(Buffer.from(request, 'hex').toString()) as { subject: string; text: string };
       state.quotas.push({ ...quota, request });

@@ -135,7 +135,7 @@ function finishShipment(source: Source, entries: number): void {
 
 function tryToApply({ source, peer, edits }: Shipment): boolean {
   const target = source.state.findCluster(peer.clusterKey);
-  if (!target) return false;
+  if (!target || source.state.isCutOff) return false;
   try {
     for (const edit of edits) {
       if (!edit.consumedBy.includes(target.clusterId)) applyShipped(target, edit);

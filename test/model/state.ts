@@ -44,6 +44,8 @@ export interface ClusterState {
   readonly leftWals: WalRoot['left'];
   /** HFiles waiting for bulk-load replication, by peer. */
   readonly hfileRefs: Map<string, number>;
+  /** Nothing of it reaches another cluster. */
+  isCutOff?: boolean;
   /** The cluster a peer's key names. */
   findCluster(clusterKey: string): ClusterState | undefined;
   /** Something has changed that a waiting shipper of any cluster may go on with. */

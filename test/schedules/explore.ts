@@ -1,14 +1,16 @@
+import { runJourneyOfSeed } from './harness/journeys.ts';
 import { runSchedule, type ScheduleResult } from './harness/run-schedule.ts';
 
-/** `node test/schedules/explore.ts <from> <seeds>`: a line per seed as it ends, without the test runner. */
-const [from = '1', seeds = '100'] = process.argv.slice(2);
+/** `node test/schedules/explore.ts <from> <seeds> [journeys]`: a line per seed as it ends, without the test runner. */
+const [from = '1', seeds = '100', kind] = process.argv.slice(2);
+const run = kind === 'journeys' ? runJourneyOfSeed : runSchedule;
 const startedMs = performance.now();
 let bad = 0;
 const told = new Map<string, number>();
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
   const beganMs = performance.now();
-  const result = await runSchedule({ seed, verbose: process.env['VERBOSE'] !== undefined });
+  const result = await run({ seed, verbose: process.env['VERBOSE'] !== undefined });
   if (process.env['VERBOSE']) console.log(result.log.join('\n'));
   report(result, performance.now() - beganMs);
 }

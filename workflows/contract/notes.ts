@@ -39,6 +39,8 @@ export interface SettleNotesInput {
   dryRun?: boolean;
   /** Settles only the note of this name, and the run continues. */
   only?: string;
+  /** After a failover: the source is not asked for anything. */
+  isSourceLost?: true;
   /** Another run, whose proofs must outlast the changes of descriptors. */
   provenBy?: RunId | undefined;
 }

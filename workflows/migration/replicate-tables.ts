@@ -1,4 +1,4 @@
-import { patched } from '@temporalio/workflow';
+import { condition, patched } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
@@ -7,6 +7,7 @@ import { copyTables } from '../flow/migration/copy/copy-tables.ts';
 import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
 import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
+import { answerFailoverQuestions } from '../flow/migration/failover/answer-failover.ts';
 import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
 import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
@@ -20,12 +21,14 @@ import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
 import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
 import { catchUpAndRenew } from '../flow/migration/standing/start-cutover.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { failOver } from './fail-over.ts';
 import { replicateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
 
 /** The recipe of a standing replication: the phases of a migration, with another ending. */
 export async function replicate(run: Run): Promise<Ending> {
-  await withRollback(run, async () => {
+  const working = withRollback(run, async () => {
+    answerFailoverQuestions(run);
     await claimTables(run);
     await followQuietHours(run);
     await addDisabledPeer(run);
@@ -39,6 +42,9 @@ export async function replicate(run: Run): Promise<Ending> {
       await keepInStep(run); // It measures the lag and compares, until an operator asks for a cutover.
     while (!isDryRun() && !(await tryRequestedMove(run, { phases: () => cutOverAsPlanned(run) })));
   });
+  // A failover waits for no step, since the source may never answer one.
+  await Promise.race([working, condition(() => run.requests.isFailedOver)]);
+  if (run.requests.isFailedOver) return failOver(run, working);
   return isDryRun() ? { report: run.tracker.toReport() } : finishCutover(run);
 }
 

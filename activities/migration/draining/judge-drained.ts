@@ -38,6 +38,14 @@ export function judgeDrained(question: DrainQuestion): DrainJudgement {
   return { drained: missing.length === 0, missing, rollAgain: changed.length > 0 };
 }
 
+/** Does every live server ship all that it has written, and nothing else, through one queue with one WAL group? */
+export function isShippedInOrder(peerId: PeerId, queues: PeerQueues): boolean {
+  const question = { peerId, queues, rolled: [] };
+  const gaps = [findCrashes, findMissingQueues, findForeignQueues, findHFileRefs].flatMap((find) => find(question));
+  const groups = new Set(queues.newestWals.filter(isDataWal).map(toGroupKey));
+  return gaps.length === 0 && queues.liveServers.length > 0 && groups.size === queues.liveServers.length;
+}
+
 /** A server that joined was never rolled; one that left has a queue that no one has claimed yet. */
 function findServerChanges({ queues: { liveServers }, rolled }: DrainQuestion): string[] {
   if (liveServers.length === 0) return ['the list of live servers is empty'];

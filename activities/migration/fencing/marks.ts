@@ -2,6 +2,7 @@ import type { RunRef } from '../../../workflows/contract/run.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { Mark } from '../../../workflows/contract/migration/fencing.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
+import { openSide, type StepWorld } from '../../step/define-step.ts';
 
 /** What an attempt at the mark is about. */
 export interface Epoch {
@@ -41,6 +42,12 @@ export async function requireUnfenceMark(record: RunRecord, { run, epoch }: Epoc
 export async function requireNotCutOver(record: RunRecord, run: RunRef): Promise<void> {
   const mark = (await record.readMarks()).find(({ decision }) => decision === 'cut-over');
   if (mark) throw toDecided({ run, epoch: mark.epoch }, mark);
+}
+
+/** Call it before a step changes rows of the target. A failover has its mark there, and a cutover on the source. */
+export async function requireClientsOnSource(run: RunRef, world: Pick<StepWorld, 'deps'>): Promise<void> {
+  for (const side of ['target', 'source'] as const)
+    await requireNotCutOver((await openSide(run, world, side)).record, run);
 }
 
 function toDecided({ run, epoch }: Epoch, { decision, by, at }: Mark): Failure {

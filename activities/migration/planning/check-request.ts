@@ -2,6 +2,11 @@ import type { Problem } from '../../../workflows/contract/failures.ts';
 import type { MigrationRequest } from '../../../workflows/contract/migration/plan.ts';
 import { MIGRATION } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { REPLICATION } from '../../../workflows/contract/migration/requests/replicate-tables.ts';
+import {
+  CUTOVER,
+  type CutoverInput,
+  parseCutover,
+} from '../../../workflows/contract/migration/requests/start-cutover.ts';
 import { problem } from '../../../workflows/contract/requests/fields.ts';
 import type { ParsedRequest } from '../../../workflows/contract/requests/parse-request.ts';
 import { toInvalidMessage } from '../../../workflows/contract/requests/problems.ts';
@@ -31,6 +36,19 @@ export function checkRequest(input: unknown, inventory: Inventory, isStanding = 
   return request;
 }
 
+/**
+ * The request of a standing replication with the settings of its cutover.
+ *
+ * @throws Failure `request.invalid` with all problems at once.
+ */
+export function withCutover(before: MigrationRequest, settings: CutoverInput, inventory: Inventory): MigrationRequest {
+  const { cutover, acceptWarnings } = parseCutover(settings);
+  const request = { ...before, cutover, acceptWarnings: [...new Set([...before.acceptWarnings, ...acceptWarnings])] };
+  const problems = findInventoryProblems(request, inventory);
+  if (problems.length === 0) return request;
+  throw new Failure('request.invalid', toInvalidMessage(problems, CUTOVER.noun), {}, { problems });
+}
+
 export function refuse(problems: Problem[], isStanding = false): void {
   const { noun } = isStanding ? REPLICATION : MIGRATION;
   if (problems.length > 0) throw new Failure('request.invalid', toInvalidMessage(problems, noun), {}, { problems });
@@ -52,7 +70,7 @@ function findUnknownClusters({ source, target }: MigrationRequest, { clusters, f
     .map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` }));
 }
 
-export function findInventoryProblems(request: MigrationRequest, inventory: Inventory): Problem[] {
+function findInventoryProblems(request: MigrationRequest, inventory: Inventory): Problem[] {
   return [...findProtected(request, inventory), ...findUnknownNames(request, inventory)];
 }
 

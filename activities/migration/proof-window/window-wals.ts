@@ -1,3 +1,5 @@
+import type { PeerId } from '../../../workflows/contract/names.ts';
+import type { StepContext } from '../../step/context.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HeldQueue, HeldWal } from '../../hbase/backup-verbs.ts';
@@ -32,19 +34,40 @@ interface HeldWindowWal extends WindowWal {
  *
  * @throws Failure `verify.unreadable` for a WAL that was let go: one that cannot be read is never an empty one.
  */
-export async function listWindowWals(
+export function listWindowWals(
   side: WindowSide,
   { window, world: { ctx } }: { window: ReadWindow; world: StepWorld },
 ): Promise<WindowWal[]> {
+  const mayBeOpen = window.next === undefined;
+  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, () => lookForWals(side, window));
+}
+
+/** The WALs that these disabled peers have not shipped completely, of live and of dead servers. */
+export function listUnshippedWals(
+  { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
+  peerIds: readonly PeerId[],
+): Promise<WindowWal[]> {
+  return waitForReadable({ cluster, ctx, mayBeOpen: true }, async () => {
+    // A queue that another server is claiming is seen nowhere for a moment, so the queues are read twice.
+    const queues = [];
+    for (const id of [...peerIds, ...peerIds]) queues.push(...(await cluster.listHeldWals(id)));
+    return [...new Map(queues.flatMap(toFound).map((wal) => [wal.name, wal])).values()];
+  });
+}
+
+function waitForReadable(
+  { cluster, ctx, mayBeOpen }: { cluster: HBaseCluster; ctx: StepContext; mayBeOpen: boolean },
+  list: () => Promise<HeldWindowWal[]>,
+): Promise<WindowWal[]> {
   let waiting!: HeldWindowWal;
   const late = (): never => {
-    throw toUnreadable(side.cluster, waiting, 'it is not closed yet');
+    throw toUnreadable(cluster, waiting, 'it is not closed yet');
   };
   return waitUntil<WindowWal[]>({ ctx, everyMs: POLL_MS, limitMs: LIMIT_MS, late }, async (look) => {
-    const wals = await lookForWals(side, window);
+    const wals = await list();
     const lost = wals.find(({ path }) => path === undefined);
-    if (lost && look >= LOOKS_FOR_LOST) throw toUnreadable(side.cluster, lost, 'it was not found on the file system');
-    const open = wals.find(({ closed, isWritten }) => !closed && !(isWritten && window.next === undefined)) ?? lost;
+    if (lost && look >= LOOKS_FOR_LOST) throw toUnreadable(cluster, lost, 'it was not found on the file system');
+    const open = wals.find(({ closed, isWritten }) => !closed && !(isWritten && mayBeOpen)) ?? lost;
     if (open === undefined) return { found: wals };
     waiting = open;
     return { missing: `waiting for ${open.name} to be closed` };

@@ -3,6 +3,7 @@ import { METRICS } from '../../../workflows/contract/metrics.ts';
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import { keepProvingArrivals } from '../failover/prove-arrivals.ts';
 import { LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
 import { findResolved, judgeSight, LOOK_KINDS, type Sight, startSight, toBlind } from './watch-sight.ts';
 
@@ -35,6 +36,8 @@ async function watchOn(state: WatchLoop): Promise<WatchEvent> {
   const nowMs = state.world.ctx.nowMs();
   const sights = LOOK_KINDS.map((kind) => startSight(kind, nowMs));
   const loops = [...sights.map((sight) => keepLooking(state, sight)), watchSights(state, sights)];
+  const { input, world } = state;
+  if (input.arrival) loops.push(keepProvingArrivals(input, { world, pause: (ms) => sleepOn(state, ms) }));
   try {
     return await Promise.race(loops);
   } finally {

@@ -12,9 +12,9 @@ export const closeRun = defineActivity({
     undo: 'none',
     doneWhen: 'neither cluster has a record or a claim of this run',
   }),
-  run: async ({ run, outcome }, world) => {
+  run: async ({ run, outcome, only }, world) => {
     // The source last: the marks stand there, and they decide how a half-closed run is cleaned.
-    for (const side of sidesOf(run).toReversed()) {
+    for (const side of only === undefined ? sidesOf(run).toReversed() : [only]) {
       await (await openSide(run, world, side)).record.close(outcome);
     }
     return { changed: true };

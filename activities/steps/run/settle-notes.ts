@@ -19,7 +19,11 @@ export const settleNotes = defineActivity({
     world.ctx.progress({ phase: `settling ${input.kind}` });
     const settling = await startSettling(input, world);
     // Jobs may always be ended: what they write is settled by another kind.
-    if (input.outcome === 'undone' && input.kind !== 'job') await requireNotCutOver(settling.sourceRecord, input.run);
+    if (input.outcome === 'undone' && input.kind !== 'job') {
+      await requireNotCutOver(settling.sourceRecord, input.run);
+      // A failover has its mark on the target.
+      if (input.side === 'target' && settling.notes.length > 0) await requireNotCutOver(settling.record, input.run);
+    }
     // Beside one thing alone others are still being made, and look like late ones.
     return SETTLERS[input.kind](input.only === undefined ? await withLateSnapshots(settling) : settling);
   },

@@ -1,5 +1,7 @@
+import { FAILBACK_REFUSED } from '../../../workflows/contract/migration/failover.ts';
+import { CUTOVER_REFUSED } from '../../../workflows/contract/migration/moves.ts';
 import type { CutoverInput } from '../../../workflows/contract/migration/requests/start-cutover.ts';
-import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { MigrationPhase, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { formatEvidence } from '../../render/migration/migration-status.ts';
@@ -15,16 +17,31 @@ type CutoverFlags = Pick<
 
 const WAIT_FOR_GATE = flag('Follow it until it asks for the approval; Ctrl-C leaves it running');
 
+const CUTOVER_FLAGS = {
+  input: text('JSON file with "cutover" and "acceptWarnings", - for standard input (default: flags only)', 'file'),
+  maxWritePause: REQUEST_FLAGS.maxWritePause,
+  fence: REQUEST_FLAGS.fence,
+  switchClients: REQUEST_FLAGS.switchClients,
+  rollbackWindow: REQUEST_FLAGS.rollbackWindow,
+  approvers: REQUEST_FLAGS.approvers,
+  acceptWarnings: REQUEST_FLAGS.acceptWarnings,
+  wait: WAIT_FOR_GATE,
+};
+
 export const rollbackCommand = defineMessage<{ wait?: boolean }>({
   brief: 'Move the clients back, with every write since the cutover; it asks for an approval first',
   examples: ['temporal-hbase rollback migrate-dc-exit-1 --wait'],
   flags: { wait: WAIT_FOR_GATE },
-  async send(client, sending) {
+  send(client, sending) {
     const { workflowId, by, call } = sending;
-    const before = await client.readStatus(workflowId);
-    const answer = await client.rollBack(workflowId, by);
-    for (const line of formatReturn(before)) call.output.note(line);
-    return followMove({ ...sending, answer });
+    return followToGate(sending, {
+      send: async () => {
+        const before = await client.readStatus(workflowId);
+        const answer = await client.rollBack(workflowId, by);
+        for (const line of formatReturn(before)) call.output.note(line);
+        return answer;
+      },
+    });
   },
 });
 
@@ -34,25 +51,30 @@ export const cutoverCommand = defineMessage<CutoverFlags>({
     'temporal-hbase cutover replicate-shop --switch-clients switch-dns --rollback-window 48h',
     'temporal-hbase cutover migrate-dc-exit-1 --wait',
   ],
+  flags: CUTOVER_FLAGS,
+  async send(client, sending) {
+    const cutover = { ...(await readCutover(sending.flags)), by: sending.by };
+    const send = (): Promise<string> => client.startCutover(sending.workflowId, cutover);
+    return followToGate(sending, { send, refusal: CUTOVER_REFUSED });
+  },
+});
+
+export const failbackCommand = defineMessage<CutoverFlags & { giveUpUnshipped?: boolean }>({
+  brief: 'After a failover: replicate to the former source, and cut over to it; it asks for an approval first',
+  examples: ['temporal-hbase failback replicate-shop --switch-clients switch-dns --wait'],
   flags: {
-    input: text('JSON file with "cutover" and "acceptWarnings", - for standard input (default: flags only)', 'file'),
-    maxWritePause: REQUEST_FLAGS.maxWritePause,
-    fence: REQUEST_FLAGS.fence,
-    switchClients: REQUEST_FLAGS.switchClients,
-    rollbackWindow: REQUEST_FLAGS.rollbackWindow,
-    approvers: REQUEST_FLAGS.approvers,
-    acceptWarnings: REQUEST_FLAGS.acceptWarnings,
-    wait: WAIT_FOR_GATE,
+    ...CUTOVER_FLAGS,
+    giveUpUnshipped: flag('Continue although not all writes that never arrived could be exported; they are lost'),
   },
   async send(client, sending) {
-    const settings = await readCutover(sending.flags);
-    const answer = await client.startCutover(sending.workflowId, { ...settings, by: sending.by });
-    return followMove({ ...sending, answer });
+    const { workflowId, by, flags } = sending;
+    const failback = { ...(await readCutover(flags)), by, giveUpUnshipped: flags.giveUpUnshipped === true };
+    return followToGate(sending, { send: () => client.failBack(workflowId, failback), refusal: FAILBACK_REFUSED });
   },
 });
 
 export const completeCommand = defineMessage({
-  brief: 'Close the way back before its time; the clients stay where they are',
+  brief: 'Close the way back before its time, or end a run that has failed over; the clients stay where they are',
   examples: ['temporal-hbase complete migrate-dc-exit-1'],
   flags: {},
   send: (client, { workflowId, by }) => client.completeMigration(workflowId, by),
@@ -78,16 +100,18 @@ function formatReturn({ source, heldWals, moves = [] }: MigrationStatus): string
   ];
 }
 
-/** The settings of a cutover are checked after the answer, so a script learns here whether they were refused. */
-async function followMove({
-  workflowId,
-  flags,
-  call,
-  answer,
-}: Sending<{ wait?: boolean }> & { answer: string }): Promise<string[]> {
-  const { waitForMove } = await import('../../migration/follow-move.ts');
-  const status = await waitForMove({ ...call, workflowId, untilGate: flags.wait === true });
+const CHECKING: ReadonlySet<MigrationPhase> = new Set(['replicating', 'planning', 'failed-over', 'completing']);
+
+/** Returns when the settings are checked, or with `--wait` when the run asks for the approval. */
+async function followToGate(
+  { workflowId, flags: { wait = false }, call }: Sending<{ wait?: boolean }>,
+  { send, refusal }: { send: () => Promise<string>; refusal?: string },
+): Promise<string[]> {
+  const { followMove } = await import('../../migration/follow-move.ts');
+  const isThere = ({ phase, requested }: MigrationStatus): boolean =>
+    wait ? phase === 'awaiting-approval' || (phase === 'way-back' && !requested) : !CHECKING.has(phase);
+  const status = await followMove({ ...call, workflowId, isThere, isShown: wait, refusal }, send);
   const id = toShellWord(workflowId);
-  if (!status.canCutOver) return [answer, `follow: temporal-hbase status ${id} --watch`];
+  if (!status.canCutOver) return [`follow: temporal-hbase status ${id} --watch`];
   return [...formatEvidence(status), `approve: temporal-hbase approve ${id} --digest ${status.evidenceDigest}`];
 }

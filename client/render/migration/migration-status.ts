@@ -1,3 +1,4 @@
+import { describeFailover } from '../../../workflows/contract/migration/describe-failover.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 import { formatFailed } from '../failed.ts';
 import type { HeldWals, StepProgress } from '../../../workflows/contract/progress.ts';
@@ -31,6 +32,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     `${status.workflowId}: ${describePhase(status, nowMs)}${status.paused ? ' (paused)' : ''}`,
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
     ...formatWayBack(status),
+    ...formatFailover(status),
     ...formatCopyForecast(status, nowMs),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
     ...progress.map((step) => `  now: ${formatProgress(step)}`),
@@ -76,6 +78,16 @@ function formatWayBack(status: MigrationStatus): string[] {
   const id = toShellWord(status.workflowId);
   const command = status.wayBack?.isRolledBack === true ? 'cutover' : 'rollback';
   return [`  ${offer}`, `  go back: temporal-hbase ${command} ${id}`, `  close it now: temporal-hbase complete ${id}`];
+}
+
+function formatFailover(status: MigrationStatus): string[] {
+  const { failover, phase, blockers, workflowId } = status;
+  // The answer to a question that no one has confirmed becomes old, so only `failover` shows it.
+  if (failover?.confirmed === undefined) return [];
+  const id = toShellWord(workflowId);
+  const isIdle = phase === 'failed-over' && blockers.length === 0 && failover.unshipped !== undefined;
+  const next = isIdle ? [`go back: temporal-hbase failback ${id}`, `stay: temporal-hbase complete ${id}`] : [];
+  return [...describeFailover(status), ...next].map((line) => `  ${line}`);
 }
 
 function formatCopyForecast(status: MigrationStatus, nowMs: number): string[] {

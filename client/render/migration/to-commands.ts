@@ -14,6 +14,7 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/(?:send )?cancelMigration/g, 'temporal-hbase cancel {id}'],
   [/send approveCutover with the evidence digest/g, 'temporal-hbase approve {id}'],
   [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
+  [/send failBack with \{"giveUpUnshipped": true\}/g, 'temporal-hbase failback {id} --give-up-unshipped'],
   [/send rollBack/g, 'temporal-hbase rollback {id}'],
   [/send startCutover/g, 'temporal-hbase cutover {id}'],
   [/send completeMigration/g, 'temporal-hbase complete {id}'],

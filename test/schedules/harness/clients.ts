@@ -20,7 +20,9 @@ export interface Clients {
   readonly loads: { table: string; row: string }[];
   runCommand(name: string, call: CommandCall): Promise<CommandResult>;
   /** A person switches the clients of these tables by hand. */
-  switchOver(tables: readonly string[]): void;
+  switchOver(tables: readonly string[], to?: string): void;
+  /** The cluster that the clients of this table write to. */
+  homeOf(table: string): string;
   /** By the application's own fence. */
   isFenced(table: string): boolean;
   /** The fence guard undoes the application's fence. */
@@ -44,7 +46,8 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
   const acknowledged: AcknowledgedWrite[] = [];
   const hidden: string[] = [];
   const loads: Clients['loads'] = [];
-  const switched = new Set<string>();
+  const homes = new Map<string, string>();
+  const homeOf = (table: string): string => homes.get(table) ?? 'old';
   let fenced = new Set<string>();
   let pauseMs = scenario.writePauseMs;
   const writer = startModelWriter({
@@ -53,7 +56,7 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
     ledger,
     tables: scenario.tables,
     route: (table) => {
-      if (switched.has(table)) return world.member('new');
+      if (homeOf(table) === 'new') return world.member('new');
       if (fenced.has(table)) throw new Error('the application is fenced');
       return world.member('old');
     },
@@ -67,8 +70,8 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
     await clock.sleep(random.between(20, 300));
     if (random.chance(0.05)) return { exitCode: 1, outputTail: 'try again' };
     if (check) return { exitCode: 0, outputTail: 'ok' };
-    const { tables } = input as { tables: string[] };
-    if (name !== FENCE_COMMAND) for (const table of tables) switched.add(table);
+    const { tables, to } = input as { tables: string[]; to: string };
+    if (name !== FENCE_COMMAND) for (const table of tables) homes.set(table, to);
     else fenced = new Set(action === 'fence' ? tables : []);
     return { exitCode: random.chance(0.05) ? 1 : 0, outputTail: '' };
   };
@@ -78,9 +81,10 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
     hidden,
     loads,
     runCommand,
-    switchOver: (tables) => {
-      for (const table of tables) switched.add(table);
+    switchOver: (tables, to = 'new') => {
+      for (const table of tables) homes.set(table, to);
     },
+    homeOf,
     isFenced: (table) => fenced.has(table),
     unfence: () => fenced.clear(),
     bulkLoad: (table) => bulkLoad({ world, ledger, random, loads }, table),

@@ -62,7 +62,7 @@ export async function judgeEnd(schedule: Schedule, handle: SimHandle): Promise<E
 }
 
 /** READONLY stops no bulk load: one that lands between the last look and the mark is told of at the end. */
-function isToldLoad(line: string, { clients, told }: { clients: Clients; told: readonly string[] }): boolean {
+export function isToldLoad(line: string, { clients, told }: { clients: Clients; told: readonly string[] }): boolean {
   return clients.loads.some(
     ({ table, row }) =>
       told.some((residue) => residue.includes(`bulk-loaded into ${table} after the last check`)) &&
@@ -71,7 +71,7 @@ function isToldLoad(line: string, { clients, told }: { clients: Clients; told: r
   );
 }
 
-function isLeaks(outcome: Outcome | undefined): boolean {
+export function isLeaks(outcome: Outcome | undefined): boolean {
   return outcome?.kind === 'failed' && outcome.failure.applicationFailureInfo?.type === 'run.leaks';
 }
 
@@ -81,7 +81,7 @@ interface Cleaned {
 }
 
 /** What an operator does after a termination. */
-async function clean(schedule: Schedule): Promise<Cleaned> {
+export async function clean(schedule: Schedule): Promise<Cleaned> {
   const { simulator, clock } = schedule;
   const cleaned: Cleaned = { broken: [], residues: [] };
   const runs = await end(clock, simulator.start('findLeaks', { workflowId: 'leaks' }).result());

@@ -79,7 +79,10 @@ function act(options: PersonOptions, memory: Memory, status: MigrationStatus): v
     cancel(options, status.phase === 'undoing');
   if (status.blockers.some(({ code }) => code === 'clients') && scenario.input.cutover?.switchClients === undefined) {
     const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
-    clients.switchOver(wave.map(({ table }) => table));
+    clients.switchOver(
+      wave.map(({ table }) => table),
+      status.target,
+    );
     handle.signal('clientsSwitched', {});
     return;
   }

@@ -10,6 +10,8 @@ import type { Scenario } from './scenario.ts';
 export interface MarkSeen {
   atMs: number;
   decision: string;
+  /** The source of the attempt. */
+  cluster: string;
   /** Those that are cut over together. */
   tables: string[];
   /** Broken promises at the very moment. */
@@ -17,17 +19,18 @@ export interface MarkSeen {
 }
 
 /** At the mark both sides show the same, and the source takes no write. */
-export function judgeMark(world: ModelWorld, scenario: Pick<Scenario, 'input'>, cutOver: string[]): string[] {
-  const [source, target] = [world.member('old'), world.member('new')];
+export function judgeMark(world: ModelWorld, scenario: Pick<Scenario, 'input'>, cutOver: string[], from = 'old') {
+  const [source, target] = [world.member(from), world.member(from === 'old' ? 'new' : 'old')];
   return cutOver.flatMap((table) => [
     ...compareVisible(source, target, table).map((line) => `I3: at the mark ${line}`),
-    ...judgeFences(world, scenario, [table]).map((line) => `I4: at the mark ${line}`),
+    ...judgeFences(world, scenario, [table], from).map((line) => `I4: at the mark ${line}`),
   ]);
 }
 
 /** The source of what was cut over takes no write, at the mark and for good. */
-export function judgeFences(world: ModelWorld, { input }: Pick<Scenario, 'input'>, cutOver: string[]): string[] {
-  return input.cutover?.fence === 'command' ? [] : cutOver.flatMap((table) => judgeFence(world.member('old'), table));
+export function judgeFences(world: ModelWorld, { input }: Pick<Scenario, 'input'>, cutOver: string[], on = 'old') {
+  const isByCommand = input.cutover?.fence === 'command' && on === 'old';
+  return isByCommand ? [] : cutOver.flatMap((table) => judgeFence(world.member(on), table));
 }
 
 function judgeFence({ state }: ModelMember, name: string): string[] {
@@ -97,7 +100,7 @@ export function judgeStatus(status: MigrationStatus): string[] {
   const verified = status.tables.filter(
     ({ phase, verification }) => phase === 'verified' && verification?.result !== 'equal',
   );
-  const hasMark = status.cutovers.some(({ outcome }) => outcome === 'cut-over');
+  const hasMark = status.failover?.confirmed ?? status.cutovers.some(({ outcome }) => outcome === 'cut-over');
   return [
     ...(status.canCutOver && unproven.length > 0 ? [`I8: canCutOver while ${unproven.join(', ')} is unproven`] : []),
     ...verified.map(({ table }) => `I8: ${table} is called verified without a verdict`),

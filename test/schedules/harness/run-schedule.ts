@@ -138,7 +138,7 @@ export async function runSchedule(options: ScheduleOptions): Promise<ScheduleRes
 }
 
 /** What a run says that it leaves on purpose stays, whatever comes after it. */
-async function keepResidues({ residues }: Schedule, handle: SimHandle): Promise<void> {
+export async function keepResidues({ residues }: Schedule, handle: SimHandle): Promise<void> {
   const status = await handle.query<MigrationStatus>('status');
   residues.push(...status.residues.map(describeResidue));
 }
@@ -147,7 +147,14 @@ function describeEnd(ending: string, { cutOver }: End): string {
   return cutOver.length > 0 ? `${ending}, cut over` : ending;
 }
 
-async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: ScheduleOptions): Promise<Schedule> {
+export async function setUp({
+  seed,
+  sabotage,
+  adjust,
+  verbose,
+  limits,
+  ...options
+}: ScheduleOptions): Promise<Schedule> {
   const random = createRandom(seed);
   const drawn = createScenario(seed, random.fork('scenario'));
   const scenario = adjust ? adjust(drawn) : drawn;
@@ -157,7 +164,11 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
     ? undefined
     : (line: string): void => void log.push(`${((clock.nowMs() - Date.UTC(2026, 0, 1)) / 1_000).toFixed(3)} ${line}`);
   const marks: MarkSeen[] = [];
-  const holder: { onMark?: (content: string) => void; onUnfence?: () => void; onRunStart?: () => void } = {};
+  const holder: {
+    onMark?: (cluster: string, content: string) => void;
+    onUnfence?: () => void;
+    onRunStart?: () => void;
+  } = {};
   const world = createModelWorld({
     clusters: ['old', 'new'],
     clock,
@@ -165,8 +176,8 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
     traits: scenario.traits,
     jobKillChance: scenario.jobKillChance,
     runUnfenceCommand: async () => holder.onUnfence?.(),
-    onFileCreated: (_cluster, path, content) => {
-      if (/\/mark-\d+\.json$/.test(path)) holder.onMark?.(content);
+    onFileCreated: (cluster, path, content) => {
+      if (/\/mark-[1-9]\d*\.json$/.test(path)) holder.onMark?.(cluster, content);
     },
   });
   await buildTables(world, clock, scenario);
@@ -227,7 +238,7 @@ async function setUp({ seed, sabotage, adjust, verbose, limits, ...options }: Sc
   };
   holder.onRunStart = () => note?.('a run of the workflow begins');
   holder.onUnfence = () => clients.unfence();
-  holder.onMark = (content) => takeMark(schedule, content);
+  holder.onMark = (cluster, content) => takeMark(schedule, cluster, content);
   note?.(JSON.stringify(scenario));
   return schedule;
 }
@@ -261,19 +272,20 @@ async function buildTables(world: ModelWorld, clock: VirtualClock, scenario: Sce
   await clock.runUntil(() => waiting === 0);
 }
 
-function takeMark(schedule: Schedule, content: string): void {
+function takeMark(schedule: Schedule, cluster: string, content: string): void {
   const { world, clock, marks, scenario, lastStatus } = schedule;
   const { decision, by } = JSON.parse(content) as { decision: string; by: string };
   schedule.told.add(`mark ${decision} by ${by}`);
   const leftOut =
     lastStatus.value?.tables.filter(({ leftOutBy }) => leftOutBy !== undefined).map(({ table }) => table) ?? [];
-  const wave = scenario.tables.filter((table) => !leftOut.includes(table));
-  const broken = decision === 'cut-over' ? judgeMark(world, scenario, wave) : [];
-  marks.push({ atMs: clock.nowMs(), decision, tables: wave, broken });
+  const before = marks.findLast((mark) => mark.decision === 'cut-over')?.tables ?? scenario.tables;
+  const wave = before.filter((table) => !leftOut.includes(table));
+  const broken = decision === 'cut-over' ? judgeMark(world, scenario, wave, cluster) : [];
+  marks.push({ atMs: clock.nowMs(), decision, cluster, tables: wave, broken });
   if (decision === 'cut-over') for (const tell of schedule.onCutOver) tell();
 }
 
-function takeStatus({ broken, lastStatus, note, told, usedUp }: Schedule, status: MigrationStatus): void {
+export function takeStatus({ broken, lastStatus, note, told, usedUp }: Schedule, status: MigrationStatus): void {
   for (const tag of listTags(status)) told.add(tag);
   if (note && describeStatus(lastStatus.value) !== describeStatus(status)) note(`status ${describeStatus(status)}`);
   lastStatus.value = status;
@@ -287,7 +299,7 @@ function describeStatus(status: MigrationStatus | undefined): string {
 }
 
 /** Of the newest run: a reset ends one and begins another in one go. */
-async function awaitEnd({ clock }: Schedule, handle: () => SimHandle): Promise<string> {
+export async function awaitEnd({ clock }: Schedule, handle: () => SimHandle): Promise<string> {
   await clock.runUntil(() => handle().outcome() !== undefined, LIMITS);
   return handle()
     .result()

@@ -1,4 +1,4 @@
-import type { StepResult, Outcome, RunRef } from '../run.ts';
+import type { Outcome, RunRef, Side, StepResult } from '../run.ts';
 import type { ClusterReport } from '../findings.ts';
 import type { SettleNotesInput, SettledNotes, AuditResult } from '../notes.ts';
 import type { RequestType } from './requests.ts';
@@ -38,7 +38,7 @@ export interface Steps
   /** What the record names and what our prefix finds on both sides. Empty means clean. */
   auditLeaks(input: { run: RunRef; outcome: Outcome }): Promise<AuditResult>;
   /** Releases the claims last and removes the record. */
-  closeRun(input: { run: RunRef; outcome: Outcome }): Promise<StepResult>;
+  closeRun(input: { run: RunRef; outcome: Outcome; only?: Side }): Promise<StepResult>;
   takeSnapshot(input: TakeSnapshotInput): Promise<TakenSnapshot>;
   /** Which tables are compared with which, and how. */
   planCompare(input: { request: unknown; workflowId: string }): Promise<ComparePlan>;

@@ -8,6 +8,18 @@ import type { CutoverInput } from './requests/start-cutover.ts';
 /** Starts the cutover of a standing replication, or another cutover after a rollback. */
 export interface StartCutover extends Remark, CutoverInput {}
 
+/** Without `digest` it only asks what the target has. With the digest of that answer, the clients are moved. */
+export interface FailOver extends Remark {
+  digest?: string;
+  /** Command of the clusters file that switches the clients. @default a person switches them */
+  switchClients?: string;
+}
+
+export interface FailBack extends StartCutover {
+  /** Continue although not all writes that never arrived could be exported. @default false */
+  giveUpUnshipped?: boolean;
+}
+
 /**
  * The messages that move clients, beside those that every migration takes.
  * WARNING: these names are in recorded histories and in users' scripts; never rename one.
@@ -16,6 +28,8 @@ export const MOVE_MESSAGES = {
   startCutover: 'startCutover',
   rollBack: 'rollBack',
   completeMigration: 'completeMigration',
+  failOver: 'failOver',
+  failBack: 'failBack',
 } as const;
 
 export type MoveMessageName = keyof typeof MOVE_MESSAGES;
@@ -24,6 +38,8 @@ export interface MoveMessageBodies {
   startCutover: StartCutover;
   rollBack: Remark;
   completeMigration: Remark;
+  failOver: FailOver;
+  failBack: FailBack;
 }
 
 /** What operators have asked of the clients' place, and the run has not finished. */
@@ -34,6 +50,11 @@ export interface PendingMoves {
   withdrawnBy?: string | undefined;
   /** Who has closed the way back. */
   completedBy?: string | undefined;
+  /** Someone wants to see what a failover would lose. */
+  failoverAsked?: FailOver | undefined;
+  failback?: FailBack | undefined;
+  /** Who has asked for the failback that this run is. It asks for its cutover when the tables are compared. */
+  failbackBy?: string | undefined;
 }
 
 /** The plan of a way back, and how far the proofs of the cutover count for it. */

@@ -30,6 +30,8 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   links?: WatchedLink[];
   /** No proof is renewed while a way back waits, so the watch itself looks for tables that were truncated. */
   isWayBack?: boolean;
+  /** Keep on the target up to which time everything has arrived, for a failover. */
+  arrival?: { markerTable: TableName | undefined };
 }
 
 /** The way from the worker to the gateway of one cluster, and from there to the ZooKeeper of the same cluster or of the other one. */
@@ -50,6 +52,8 @@ export interface WatchClustersInput extends Pick<
   notBegun: TableName[];
   /** Tables whose copy is not on the target. */
   notRestored: TableName[];
+  /** A cutover is near, whose drain needs the marker table for itself. */
+  isMoving?: true;
 }
 
 /** What the request of a standing replication names, and what it found then. */

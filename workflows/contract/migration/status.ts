@@ -2,6 +2,7 @@ import type { ComparedRows } from '../comparing/compare-tables.ts';
 import type { FailureCode } from '../failures.ts';
 import type { Blocker, Finding } from '../findings.ts';
 import type { ReplicationBacklog, HeldWals } from '../progress.ts';
+import type { FailoverStatus } from './failover.ts';
 
 /** WARNING: phase names are in recorded histories and in users' scripts; never rename one. */
 export type MigrationPhase =
@@ -17,6 +18,9 @@ export type MigrationPhase =
   | 'cutting-over'
   /** The clients were switched, and the run keeps a way back for them. */
   | 'way-back'
+  | 'failing-over'
+  /** The clients use the target of a standing replication, and the run waits for its source, or for a failback. */
+  | 'failed-over'
   | 'completing'
   | 'cancelling'
   | 'undoing'
@@ -123,8 +127,8 @@ export interface WayBackStatus {
   ended?: { by: 'time' | 'operator' | 'disk-limit'; message: string };
 }
 
-/** A cutover or a rollback that was completed before the present one. */
-export interface FinishedMove extends Pick<MigrationStatus, 'runId' | 'source' | 'target' | 'cutovers'> {
+/** A cutover, a rollback or a failover that was completed before the present one. */
+export interface FinishedMove extends Pick<MigrationStatus, 'runId' | 'source' | 'target' | 'cutovers' | 'failover'> {
   /** Only the newest one keeps its tables. */
   tables: TableStatus[];
 }
@@ -167,7 +171,9 @@ export interface MigrationStatus {
   cutovers: CutoverAttempt[];
   /** From the mark on, with `cutover.rollbackWindow`. */
   wayBack?: WayBackStatus;
-  /** Earlier cutovers and rollbacks of this workflow, oldest first. */
+  /** From the first `failOver` on. */
+  failover?: FailoverStatus;
+  /** Earlier cutovers, rollbacks and failovers of this workflow, oldest first. */
   moves?: FinishedMove[];
   /** A rollback, or the cutover of a standing replication, that someone has asked for and that is not past its mark. */
   requested?: { move: MoveKind; by: string; at: string; predictedPauseMs?: number };

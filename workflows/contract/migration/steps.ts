@@ -1,4 +1,5 @@
 import type { StepResult, Side, RunRef } from '../run.ts';
+import type { FailoverSteps } from './failover.ts';
 import type { MoveSteps } from './moves.ts';
 import type {
   PeerRef,
@@ -45,7 +46,7 @@ import type {
  *
  * WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one.
  */
-export interface MigrationSteps extends MoveSteps {
+export interface MigrationSteps extends MoveSteps, FailoverSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
   planMigration(input: PlanMigrationInput): Promise<MigrationPlan>;
@@ -54,7 +55,7 @@ export interface MigrationSteps extends MoveSteps {
   /** Opens the record on both clusters and claims every table, before the first other write. */
   claimRun(input: { plan: MigrationPlan; wasReset?: boolean }): Promise<StepResult>;
   /** Which attempts were decided, and how: asked by whatever undoes or begins an attempt, since memory may be reset. */
-  readMarks(input: { run: RunRef; copies?: string[] }): Promise<RunMarks>;
+  readMarks(input: { run: RunRef; copies?: string[]; mayHaveFailedOver?: true }): Promise<RunMarks>;
 
   /** Ends when the cluster no longer fails with `code`. Temporal repeats it until then, which adds nothing to a history. */
   waitForCluster(input: { cluster: ClusterName; code: FailureCode; againMs: number }): Promise<StepResult>;
@@ -182,7 +183,7 @@ export interface MigrationSteps extends MoveSteps {
   /** `renewProofs` as runs of 0.2.0 call it, with the planned tables in the input and every verdict in the answer. */
   compareTouchedRows(input: CompareTouchedInput): Promise<TouchedVerdicts>;
   /** Lets go of every WAL of the run's windows but of those that holder `keep` holds. */
-  closeProofWindow(input: { run: RunRef; keep: number }): Promise<StepResult>;
+  closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
   /** All tables, inside the fence: small ones whole, others by the rows touched since their last proof. */
   compareInsideFence(input: CompareInsideFenceInput): Promise<VerificationVerdict[]>;
   /** POINT OF NO RETURN: create-if-absent; the answer is the winner, which the workflow obeys. */

@@ -1,5 +1,5 @@
 import { defineActivity } from '../../../step/define-step.ts';
-import { openSides, releaseWindowHolders } from '../../../migration/proof-window/window-holders.ts';
+import { openSides, openWindowSide, releaseWindowHolders } from '../../../migration/proof-window/window-holders.ts';
 
 /** Lets go of the WALs of which every row that they touch is proven. */
 export const closeProofWindow = defineActivity({
@@ -10,8 +10,8 @@ export const closeProofWindow = defineActivity({
     undo: 'none: the rows in its WALs are compared',
     doneWhen: 'peer and queues are gone',
   }),
-  run: async ({ run, keep }, world) => {
-    const sides = await openSides(run, world);
+  run: async ({ run, keep, only }, world) => {
+    const sides = only === undefined ? await openSides(run, world) : [await openWindowSide(run, world, only)];
     const changed = await Promise.all(sides.map((side) => releaseWindowHolders(side, { keep: [keep], world })));
     return { changed: changed.includes(true) };
   },

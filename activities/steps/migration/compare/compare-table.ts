@@ -1,13 +1,13 @@
 import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
-import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
+import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import { type Comparison, MOST_SUSPECTS } from '../../../comparing/comparison.ts';
 import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
-import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
+import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
 import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
@@ -37,11 +37,10 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const { markerTable, request, wayBack } = await readPlan(run, world.deps);
   const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
   const input = { ...asked, table };
-  const { record } = await openSide(run, world);
   // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it
   // knows, and so does a way back, which never copies.
   const mostRows = (request.standing ?? wayBack) && MOST_SUSPECTS;
-  const repair = input.repair === true ? { repair: () => requireNotCutOver(record, run), mostRows } : {};
+  const repair = input.repair === true ? { repair: () => requireClientsOnSource(run, world), mostRows } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);

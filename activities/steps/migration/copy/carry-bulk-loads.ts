@@ -5,7 +5,7 @@ import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import type { LoadedFile } from '../../../hbase/replication-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
-import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
+import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
 import { ensureStagingOwner } from '../../../run-record/staging-owner.ts';
 import { defineActivity, openSide, type RunSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
@@ -24,7 +24,7 @@ export const carryBulkLoads = defineActivity({
   run: async (input, world) => {
     const { run, table } = input;
     const [source, target] = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
-    await requireNotCutOver(source.record, run);
+    await requireClientsOnSource(run, world);
     const plan = await readPlan(run, world.deps);
     const { loaded, loadedUntilMs } = await listLoaded(input, source, world);
     const families = plan.tables.find((one) => one.table === table)?.families.map(({ name }) => name) ?? [];

@@ -1,7 +1,7 @@
 import type { RestoreTableInput } from '../../../../workflows/contract/migration/bootstrap.ts';
 import type { CarriedLimits, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
-import { defineStep, observeOpen, openSide } from '../../../step/define-step.ts';
-import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
+import { defineStep, observeOpen } from '../../../step/define-step.ts';
+import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
 import { bringBack } from '../../../restoring/bring-back.ts';
 import { ensureNamespace } from '../../../restoring/ensure-namespace.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
@@ -36,7 +36,7 @@ export const restoreTable = defineStep({
   },
   apply: async (input, { cluster, record, deps, ctx }) => {
     const { run, table, snapshot } = input;
-    await requireNotCutOver((await openSide(run, { deps })).record, run);
+    await requireClientsOnSource(run, { deps });
     const target = { cluster, record, table };
     if (findUnrestored(await cluster.readTable(table.table), { table, snapshot }) !== undefined) {
       await ensureNamespace({ ...target, like: await deps.cluster(run.source) });

@@ -1,4 +1,6 @@
-import { defineStep } from '../../../step/define-step.ts';
+import { FAILOVER_EPOCH } from '../../../../workflows/contract/migration/failover.ts';
+import { requireUnmarked } from '../../../migration/fencing/marks.ts';
+import { defineStep, openSide } from '../../../step/define-step.ts';
 import { requirePeer } from '../../../replication/peers.ts';
 
 export const enablePeer = defineStep({
@@ -13,5 +15,9 @@ export const enablePeer = defineStep({
     const peer = await requirePeer(cluster, peerId);
     return peer.enabled ? { done: true, result: {} } : { done: false, why: `peer ${peerId} is disabled` };
   },
-  apply: ({ peerId }, { cluster }) => cluster.enablePeer(peerId),
+  apply: async ({ run, peerId }, { cluster, deps }) => {
+    // A run that was reset past a failover comes here again, and the queue must never reach the tables that clients use.
+    await requireUnmarked((await openSide(run, { deps }, 'target')).record, { run, epoch: FAILOVER_EPOCH });
+    await cluster.enablePeer(peerId);
+  },
 });

@@ -4,7 +4,7 @@ import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { findOpenWorkflows } from '../../../step/open-workflows.ts';
 import type { NoteValues } from '../../../run-record/note-values.ts';
-import type { RunNote } from '../../../run-record/run-record.ts';
+import type { RunNote, RunRecord } from '../../../run-record/run-record.ts';
 
 /** The marks decide, never memory: a reset rebuilds a workflow without them, and their files stay. */
 export const readMarks = defineActivity({
@@ -15,16 +15,19 @@ export const readMarks = defineActivity({
     undo: 'none needed: it only looks',
     doneWhen: 'all marks are read',
   }),
-  run: async ({ run, copies = [] }, world) => ({
-    ...(await readAll(run, world)),
-    copying: await findOpenWorkflows(copies, world),
-  }),
+  run: async ({ run, copies = [], mayHaveFailedOver }, world) => {
+    const found = await readAll(run, world);
+    const ofTarget = mayHaveFailedOver ? await askTarget(run, world, (record) => record.readMarks()) : [];
+    return { ...found, marks: [...(ofTarget ?? []), ...found.marks], copying: await findOpenWorkflows(copies, world) };
+  },
 });
 
 async function readAll(run: RunRef, world: StepWorld): Promise<Omit<RunMarks, 'copying'>> {
   const { record: source } = await openSide(run, world);
   const [marks, notes, exists] = await Promise.all([source.readMarks(), source.readNotes(), source.exists()]);
-  const isEmpty = notes.length === 0 && (run.source === run.target || (await isTargetEmpty(run, world)));
+  const isEmpty =
+    notes.length === 0 &&
+    (run.source === run.target || (await askTarget(run, world, (record) => record.readNotes()))?.length === 0);
   const subjects = (kind: RunNote['kind']): string[] =>
     notes.filter((note) => note.kind === kind).map(({ subject }) => subject);
   const guards = notes.filter(({ kind }) => kind === 'guard') as (RunNote & { value: Partial<NoteValues['guard']> })[];
@@ -40,14 +43,17 @@ async function readAll(run: RunRef, world: StepWorld): Promise<Omit<RunMarks, 'c
   };
 }
 
-/** One that does not answer may have notes: the undo finds out. It must not wait for that before it begins with the source. */
-async function isTargetEmpty(run: RunRef, world: StepWorld): Promise<boolean> {
+/** @returns undefined if it does not answer. The undo must not wait for the target before it begins with the source. */
+async function askTarget<T>(
+  run: RunRef,
+  world: StepWorld,
+  read: (record: RunRecord) => Promise<T>,
+): Promise<T | undefined> {
   try {
-    const { record } = await openSide(run, world, 'target');
-    return (await record.readNotes()).length === 0;
+    return await read((await openSide(run, world, 'target')).record);
   } catch (error) {
     world.ctx.signal.throwIfAborted();
-    if (error instanceof Failure && error.retryable) return false;
+    if (error instanceof Failure && error.retryable) return undefined;
     throw error;
   }
 }

@@ -23,7 +23,7 @@ export const watchClusters = defineActivity({
 });
 
 function withPlan(
-  { leftOut, notBegun, notRestored, ...input }: WatchClustersInput,
+  { leftOut, notBegun, notRestored, isMoving, ...input }: WatchClustersInput,
   plan: MigrationPlan,
 ): WatchRunInput {
   const { request, tables, target, findings, createdAt } = plan;
@@ -38,6 +38,7 @@ function withPlan(
     restored: allBut(notRestored),
     accepted: findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
     links: listLinks(plan),
+    ...(request.standing && !isMoving && { arrival: { markerTable: plan.markerTable } }),
     ...(plan.wayBack && { isWayBack: true }),
     diskLimitPercent: request.diskLimitPercent,
     ...(request.standing && { standing: { patterns: request.tables, known: names, clusterKey: target.clusterKey } }),

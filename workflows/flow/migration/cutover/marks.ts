@@ -2,6 +2,7 @@
  * A mark is the commit marker of one cutover attempt: a file on the source that says `cut-over` or `unfence`. The marks decide,
  * never the workflow's memory, since a reset makes the workflow forget its cutover.
  */
+import { FAILOVER_EPOCH } from '../../../contract/migration/failover.ts';
 import type { RunMarks } from '../../../contract/migration/fencing.ts';
 import { describeEnded } from '../../../contract/run.ts';
 import { step } from '../../step-proxies.ts';
@@ -55,7 +56,8 @@ export function hasRemovedPeers({ state }: Run): boolean {
 
 async function readAndDecide(run: Run, more: { copies?: string[] } = {}): Promise<RunMarks & { hasCutOver: boolean }> {
   const { ref, state } = run;
-  const found = await step('readMarks', { run: ref, ...more }, { summary: `what the marks of run ${ref.runId} say` });
+  const input = { run: ref, ...more, ...(run.plan.request.standing && { mayHaveFailedOver: true as const }) };
+  const found = await step('readMarks', input, { summary: `what the marks of run ${ref.runId} say` });
   if (found.isGone && isClaimed(run)) throw failWith('run.ended', describeEnded(ref));
   const marked = found.marks.find(({ decision }) => decision === 'cut-over')?.epoch;
   const epoch = marked ?? (await decideOpenAttempts(run, found));
@@ -79,7 +81,9 @@ async function decideOpenAttempts({ ref }: Run, { marks, guarded }: RunMarks): P
 }
 
 function adoptCutover(run: Run, { marks, fenced, peerIds }: RunMarks, epoch: number): void {
-  const { tracker, state } = run;
+  const { tracker, state, requests } = run;
+  // The record on the target has the tables and their times, and the failover reads them again.
+  if (epoch === FAILOVER_EPOCH) return requests.confirmFailover({ tables: [], digest: '' }, 'an earlier decision');
   state.epoch = epoch;
   state.peers = peerIds.map(
     (id) => state.peers.find((peer) => peer.id === id) ?? { id, tables: [], state: 'shipping' },

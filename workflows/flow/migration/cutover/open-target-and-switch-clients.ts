@@ -32,7 +32,7 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     attempt.time('open', () => step('openTarget', input, { summary: `open ${ref.target} for writes` })),
   );
   for (const table of tables) tracker.setTable(table, { phase: 'cut-over' });
-  await attempt.time('switch', () => switchClients(run, tables));
+  await attempt.time('switch', () => switchClients(run, { tables, command: plan.request.cutover.switchClients }));
   attempt.endPause();
   attempt.reportPause();
   setUrgentTaskQueue(undefined);
@@ -43,9 +43,11 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
 }
 
 /** Runs the switch command, or waits for an operator. An operator's confirmation also ends a command that keeps failing. */
-async function switchClients(run: Run, tables: TableName[]): Promise<void> {
-  const { tracker, requests, ref, plan } = run;
-  const command = plan.request.cutover.switchClients;
+export async function switchClients(
+  run: Run,
+  { tables, command }: { tables: TableName[]; command: string | undefined },
+): Promise<void> {
+  const { tracker, requests, ref } = run;
   tracker.block({
     code: 'clients',
     message: `the target ${ref.target} is open; ${command ?? 'a person'} switches the clients`,

@@ -32,6 +32,12 @@ export async function removePeerAndCleanUp(run: Run, wayBackId?: RunId): Promise
   else await retryOnResume(tracker, { what: 'clean up', policy }, () => cleanUp(run, wayBackId));
 }
 
+/** The queues of the peers are never shipped, so nothing is drained. */
+export async function cleanUpAfterFailover(run: Run): Promise<void> {
+  run.tracker.enter('completing');
+  await retryOnResume(run.tracker, { what: 'clean up', policy }, () => cleanUp(run));
+}
+
 async function cleanUp({ tracker, ref }: Run, provenBy?: RunId): Promise<void> {
   const { residues, failures } = await settleAll(ref, { outcome: 'completed', provenBy });
   const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));

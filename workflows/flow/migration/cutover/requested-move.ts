@@ -38,6 +38,7 @@ export async function tryRequestedMove(run: Run, { phases, takeBack }: Move): Pr
   if (await retryOnResume(tracker, { what: `cancel the ${move}` }, () => withdraw(run, takeBack))) return true;
   tracker.notice(`${requests.moves.withdrawnBy} cancelled the ${move}; the clients stay on ${run.ref.source}`);
   requests.endMove();
+  await restartWatch(run);
   return false;
 }
 
@@ -57,7 +58,6 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   await takeBack?.(run);
   await dropWayBack(run);
   run.bandwidth.isLifted = false;
-  await restartWatch(run);
   return false;
 }
 

@@ -15,6 +15,7 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   watch: { code: 'watch-blind', level: 'error' },
   disk: { code: 'disk', level: 'error' },
   held: { code: 'held', level: 'error' },
+  'old-source': { code: 'blocked', level: 'error' },
 };
 const FULL_SOON_MS = 86_400_000;
 
@@ -38,10 +39,11 @@ export function getNextDueMs(status: MigrationStatus, timing: AlarmTiming): numb
 
 const LEVEL_OF_END: Partial<Record<MigrationStatus['phase'], Health>> = { done: 'ok', cancelled: 'warn' };
 
-export function toEndAlarm({ phase, failure, tables, wayBack }: MigrationStatus, since: string): Alarm {
+export function toEndAlarm({ phase, failure, tables, wayBack, failover }: MigrationStatus, since: string): Alarm {
   const over = tables.filter((table) => table.phase === 'cut-over').length;
   const why = failure === undefined ? '' : `: ${failure.code}: ${failure.message}`;
-  const moved = `${over} tables were ${wayBack?.isRolledBack === true ? 'rolled back' : 'cut over'}`;
+  const how = failover?.confirmed ? 'failed over' : wayBack?.isRolledBack === true ? 'rolled back' : 'cut over';
+  const moved = `${over} tables were ${how}`;
   const closed = wayBack?.ended === undefined ? '' : `; there is no way back any more. ${wayBack.ended.message}`;
   const message = phase === 'done' ? `done: ${moved}${closed}` : `ended as ${phase}${why}`;
   const level = wayBack?.ended?.by === 'disk-limit' ? 'error' : (LEVEL_OF_END[phase] ?? 'error');

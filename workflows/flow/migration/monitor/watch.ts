@@ -148,6 +148,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     seen: watched.seen.map(({ key }) => key),
     loadedUntilMs,
     unloggedFrom: watched.unloggedFrom,
+    ...(run.tracker.status.requested && { isMoving: true as const }),
   };
   const what = 'disk, schemas, bulk loads, unlogged writes, foreign changes';
   if (!once) return step('watchClusters', input, { summary: `watch ${what}` });

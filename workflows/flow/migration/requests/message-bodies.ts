@@ -9,7 +9,7 @@ import type {
   Resume,
   RetryTable,
 } from '../../../contract/migration/messages.ts';
-import type { StartCutover } from '../../../contract/migration/moves.ts';
+import type { FailBack, FailOver, StartCutover } from '../../../contract/migration/moves.ts';
 import { parseInstant } from '../../../contract/parse-time.ts';
 
 /** The shape of the JSON object that a message carries. */
@@ -55,6 +55,13 @@ export const readBody = {
   startCutover: body<StartCutover>(
     { by: 'your name', cutover: { maxWritePause: '30s', rollbackWindow: '48h' } },
     (raw) => mayHaveText(raw, 'by'),
+  ),
+  failOver: body<FailOver>({ by: 'your name' }, (raw) =>
+    ['by', 'digest', 'switchClients'].every((name) => mayHaveText(raw, name)),
+  ),
+  failBack: body<FailBack>(
+    { by: 'your name', cutover: { maxWritePause: '30s' } },
+    (raw) => mayHaveText(raw, 'by') && mayHaveFlag(raw, 'giveUpUnshipped'),
   ),
   remark: body<Remark>({ by: 'your name' }, (raw) => mayHaveText(raw, 'by')),
 };

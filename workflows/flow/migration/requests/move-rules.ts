@@ -1,6 +1,7 @@
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
 import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
+import { failBackRule, failOverRule } from './failover-rules.ts';
 import { readBody } from './message-bodies.ts';
 import { OperatorRequests } from './operator-requests.ts';
 
@@ -30,14 +31,20 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
     },
   }),
   completeMigration: defineRule<Remark>({
-    description: 'Close the way back now. The clients stay where they are.',
+    description: 'Close the way back now, or end a run that has failed over. The clients stay where they are.',
     body: readBody.remark,
-    refuse: (requests) => refuseClosed(requests) ?? refuseSecondMove(requests),
+    refuse: (requests) =>
+      requests.isFailedOver
+        ? requests.moves.failback && 'a failback was asked for'
+        : (refuseClosed(requests) ?? refuseSecondMove(requests)),
     accept: (requests, remark) => {
       requests.moves.completedBy = who(remark);
+      if (requests.isFailedOver) return 'ending without a failback: the report names what is left';
       return 'closing the way back: its peer is removed, and the regions of the tables reopen once';
     },
   }),
+  failOver: failOverRule,
+  failBack: failBackRule,
 };
 
 function refuseCutover(requests: OperatorRequests, { by: _by, ...settings }: StartCutover): string | undefined {

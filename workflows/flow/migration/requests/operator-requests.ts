@@ -1,4 +1,5 @@
 import type { Blocker } from '../../../contract/findings.ts';
+import type { FailoverStatus } from '../../../contract/migration/failover.ts';
 import type {
   Approval,
   CancelMigration,
@@ -74,6 +75,7 @@ export class OperatorRequests {
     for (const table of repairs) this.repairs.add(table);
     Object.assign(this, { copyLimits, approval, isCancelledFromOutside, moves });
     if (cancel !== undefined) this.requestCancel(cancel);
+    if (this.isFailedOver) this.stopWork();
   }
 
   get approval(): Approval | undefined {
@@ -87,7 +89,11 @@ export class OperatorRequests {
 
   /** The mark says `cut-over`, so the run only completes forward. */
   get isPastNoReturn(): boolean {
-    return this.tracker.status.cutovers.some(({ outcome }) => outcome === 'cut-over');
+    return this.isFailedOver || this.tracker.status.cutovers.some(({ outcome }) => outcome === 'cut-over');
+  }
+
+  get isFailedOver(): boolean {
+    return this.tracker.status.failover?.confirmed !== undefined;
   }
 
   get hasEnded(): boolean {
@@ -171,6 +177,12 @@ export class OperatorRequests {
     );
   }
 
+  /** Stops the work before the mark, and undoes none of it. */
+  confirmFailover(failover: FailoverStatus, by: string): void {
+    this.tracker.update({ failover: { ...failover, confirmed: { by, at: toIso(Date.now()) } } });
+    this.stopWork();
+  }
+
   withdrawMove(by: string): void {
     this.moves.withdrawnBy = by;
     this.tracker.update({ canCutOver: false });
@@ -181,7 +193,7 @@ export class OperatorRequests {
   endMove(): void {
     if (this.isPastNoReturn && this.moves.withdrawnBy !== undefined)
       this.tracker.notice('cancel was refused: the mark was set first, the clients move now');
-    this.moves = { completedBy: this.moves.completedBy };
+    this.moves = { ...this.moves, unchecked: undefined, withdrawnBy: undefined };
     this.tracker.update({ requested: undefined });
   }
 

@@ -7,7 +7,7 @@ import { undo } from './undo.ts';
 
 /**
  * Runs the phases before the mark. If they fail or are cancelled, everything that they have made is undone. It returns when the
- * phases have ended, and also when the undo finds that an attempt has set the mark.
+ * phases have ended, when the undo finds that an attempt has set the mark, and when a failover has stopped them.
  *
  * @throws the failure or the cancellation with which the workflow ends; or HistoryIsLong, and then nothing was undone.
  */
@@ -20,6 +20,7 @@ export async function withRollback(run: Run, phases: () => Promise<void>): Promi
       undoableWork.run(() => runWithBackgroundTasks(run, phases)),
     );
   } catch (error) {
+    if (requests.isFailedOver) return;
     if (error instanceof HistoryIsLong && !requests.isStopping) throw error;
     undoableWork.cancel();
     const ending = await undo(run, requests.cancel === undefined ? (requests.givenUp ?? error) : error);

@@ -25,10 +25,13 @@ const BEHIND = 'replication-lag';
 
 /** Measures the lag, compares what was written, and carries out the operators' requests, until an operator asks for a cutover. */
 export const keepInStep: Phase = definePhase({ what: 'keep the target in step' }, async (run) => {
-  const { tracker, state, history } = run;
+  const { tracker, state, history, requests } = run;
   noteWait(toPlannedWait(run));
   if (isDryRun()) return;
   state.comparedAtMs ??= Date.now();
+  const { failbackBy } = requests.moves;
+  requests.moves.failbackBy = undefined;
+  if (failbackBy !== undefined) requests.requestMove('cutover', failbackBy);
   const isRequested = (): boolean =>
     isMoveRequested(run) || listRemovedPeers(run).length > 0 || (hasRequestedWork(run) && mayDoRequestedWork(run));
   for (;;) {

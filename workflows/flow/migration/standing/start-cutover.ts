@@ -2,6 +2,7 @@ import { CUTOVER_REFUSED } from '../../../contract/migration/moves.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
+import { restartWatch } from '../monitor/watch.ts';
 import { catchUp } from '../peers/peers.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { renewProofs } from '../verify/renew-proofs.ts';
@@ -32,6 +33,7 @@ export const catchUpAndRenew: Phase = definePhase({ what: 'catch up, and compare
   // A new run of the workflow continues at the gate.
   if (tracker.status.phase === 'awaiting-approval') return;
   tracker.enter('catching-up');
+  await restartWatch(run);
   await catchUp(run, ref.target);
   tracker.unblock('replication-lag');
   tracker.enter('verifying');

@@ -1,3 +1,4 @@
+import { describeFailover } from '../../../contract/migration/describe-failover.ts';
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
@@ -10,7 +11,19 @@ const MOST_BLOCKERS = 6;
 
 /** What the Web UI shows on top of a migration, the most important first. */
 export function toCurrentDetails(status: MigrationStatus): string {
-  const parts = [headline, failure, wayBack, approval, blockers, cutover, backlog, tableList, residues, lastNotice];
+  const parts = [
+    headline,
+    failure,
+    wayBack,
+    failover,
+    approval,
+    blockers,
+    cutover,
+    backlog,
+    tableList,
+    residues,
+    lastNotice,
+  ];
   return toDetails(parts.map((part) => part(status)));
 }
 
@@ -27,6 +40,15 @@ function wayBack(status: MigrationStatus): string {
   const message = status.wayBack?.isRolledBack === true ? 'startCutover' : 'rollBack';
   const isOpen = status.phase === 'way-back';
   return `**${toMarkdownText(offer, 300)}**${isOpen ? `\n\nSend \`${message}\` to move the clients, or \`completeMigration\`.` : ''}`;
+}
+
+function failover(status: MigrationStatus): string {
+  const [head, ...lines] = describeFailover(status);
+  if (head === undefined) return '';
+  const body = `{"by": "your name", "digest": ${JSON.stringify(status.failover?.digest)}}`;
+  const confirm = status.failover?.confirmed ? [] : ['', `**To fail over**, send \`failOver\` with:\n\n\`${body}\``];
+  const items = lines.slice(0, MOST_BLOCKERS).map((line) => `- ${toMarkdownText(line, 160)}`);
+  return [`**${toMarkdownText(head)}**`, '', ...items, ...andMore(lines.length - MOST_BLOCKERS), ...confirm].join('\n');
 }
 
 function failure({ failure: cause }: MigrationStatus): string {

@@ -11,6 +11,7 @@ import { toCause } from '../../workflow-failure.ts';
 import { waitForOtherCommands } from '../background-tasks.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { createRun, getLiveWave, getWave, type Run, toFirstState } from '../run.ts';
+import { startNextMove } from '../start-next-move.ts';
 import { Proofs } from '../verify/proofs.ts';
 import { dropWayBack, wantsWayBack } from './prepare-way-back.ts';
 
@@ -86,21 +87,14 @@ export async function takeOverProofs(run: Run): Promise<HandedOverProofs | undef
 
 /** The run of the way back, with the same status and the same operators. Its peer and its scopes exist already. */
 export function turnAround(run: Run, { plan, sinceMs, proofs: names, outdated }: HandedOverProofs): Run {
-  const { tracker, requests } = run;
-  const { runId, source, target, cutovers, tables: moved, moves = [] } = tracker.status;
-  const tables = moved.flatMap((row): TableStatus[] => {
+  const { tracker } = run;
+  const tables = tracker.status.tables.flatMap((row): TableStatus[] => {
     const proof = names[row.table];
     const verification = row.verification && { ...row.verification, provenUntilMs: sinceMs, proof };
     return proof === undefined ? [] : [{ ...row, attempts: Math.max(1, row.attempts), verification }];
   });
-  tracker.update({
-    moves: [...moves.map((move) => ({ ...move, tables: [] })), { runId, source, target, cutovers, tables: moved }],
-    tables,
-    cutovers: [],
-    blockers: [],
-    ...FORGOTTEN,
-  });
-  requests.forgetRun();
+  startNextMove(run);
+  tracker.update({ tables });
   const state: RunState = {
     ...toFirstState(plan),
     finishedPhases: ['add-peer', 'scopes'],
@@ -114,16 +108,6 @@ export function turnAround(run: Run, { plan, sinceMs, proofs: names, outdated }:
   tracker.enter('way-back');
   return next;
 }
-
-/** What the status has said of the other direction. */
-const FORGOTTEN = {
-  standing: undefined,
-  evidenceDigest: undefined,
-  approvalExpiresAt: undefined,
-  backlog: undefined,
-  heldWals: undefined,
-  leaks: undefined,
-} as const;
 
 function toPlannedWait({ ref }: Run, windowMs: number): Omit<PlannedStep, 'step'> {
   const id = toShellWord(ref.workflowId);

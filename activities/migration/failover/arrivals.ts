@@ -1,0 +1,29 @@
+import type { PeerId } from '../../../workflows/contract/names.ts';
+import type { RunSide } from '../../step/define-step.ts';
+
+/**
+ * For each peer, the time on the source before which every acknowledged write has arrived. It is kept in the record on the
+ * target, as the name of an empty file, since a failover can ask nothing else (H66).
+ */
+
+export async function readArrivals(target: RunSide): Promise<Map<PeerId, number>> {
+  const oldestFirst = (await listArrivals(target)).toSorted((a, b) => a.untilMs - b.untilMs);
+  return new Map(oldestFirst.map(({ peerId, untilMs }) => [peerId, untilMs]));
+}
+
+export async function keepArrival(target: RunSide, arrival: { peerId: PeerId; untilMs: number }): Promise<void> {
+  const { cluster, record } = target;
+  const folder = toFolder(target);
+  await cluster.files.create(`${folder}/${arrival.peerId}.${arrival.untilMs}`, '', { within: record.folder });
+  for (const { name, peerId, untilMs } of await listArrivals(target))
+    if (peerId === arrival.peerId && untilMs < arrival.untilMs) await cluster.files.remove(`${folder}/${name}`);
+}
+
+async function listArrivals(target: RunSide): Promise<{ name: string; peerId: PeerId; untilMs: number }[]> {
+  return (await target.cluster.files.list(toFolder(target))).flatMap(({ name }) => {
+    const [, peerId, untilMs] = /^(\w+)\.(\d+)$/.exec(name) ?? [];
+    return peerId === undefined ? [] : [{ name, peerId, untilMs: Number(untilMs) }];
+  });
+}
+
+const toFolder = ({ record }: RunSide): string => `${record.folder}/arrived`;

@@ -1,0 +1,96 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
+import { readOldestClockMs } from '../../facts/read-clocks.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import type { PeerInfo } from '../../hbase/replication-verbs.ts';
+import { toFreeMarker } from '../../replication/marker-takers.ts';
+import { type StepContext, withProgress } from '../../step/context.ts';
+import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
+import { waitUntil } from '../../step/wait-until.ts';
+import { isShippedInOrder } from '../draining/judge-drained.ts';
+import { measureDrain } from '../draining/measure-drain.ts';
+import { listMissingSentinels, putSentinels, type Sentinels } from '../draining/sentinels.ts';
+import { keepArrival } from './arrivals.ts';
+
+const EVERY_MS = 15_000;
+/** A roll makes a file on every server, and many small WALs force flushes. */
+const ROLL_EVERY_MS = 5 * 60_000;
+const DRAIN_LIMIT_MS = 30_000;
+/** A target that is this far behind is asked again with new probe rows, since another step may have replaced these. */
+const PROBE_LIMIT_MS = 10_000;
+const POLL_MS = 500;
+
+interface Pair {
+  source: HBaseCluster;
+  target: RunSide;
+  ctx: StepContext;
+}
+
+/** Runs beside the watch of a standing replication. While a cluster fails, the times on the target just become older. */
+export async function keepProvingArrivals(
+  { run, peerIds, arrival }: WatchRunInput,
+  { world, pause }: { world: StepWorld; pause: (ms: number) => Promise<void> },
+): Promise<never> {
+  const { ctx, deps } = world;
+  for (let rolledMs = ctx.nowMs(); ; await pause(EVERY_MS)) {
+    try {
+      const pair = { source: await deps.cluster(run.source), target: await openSide(run, world, 'target'), ctx };
+      const proven = await proveByProbes(pair, { peerIds, planned: arrival?.markerTable });
+      const others = peerIds.filter((id) => id !== proven);
+      if (others.length === 0 || ctx.nowMs() - rolledMs < ROLL_EVERY_MS) continue;
+      rolledMs = ctx.nowMs();
+      await proveByRoll(pair, others);
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof Failure)) throw error;
+      ctx.log(`the time up to which ${run.target} has all writes was not renewed: ${error.message}`);
+    }
+  }
+}
+
+/**
+ * A server ships its WAL in order. So a probe row that has arrived proves all earlier writes of its server, if that server has
+ * one WAL and no queue of another server (H7).
+ *
+ * @returns the peer whose time was renewed.
+ */
+async function proveByProbes(
+  { source, target, ctx }: Pair,
+  { peerIds, planned }: { peerIds: PeerId[]; planned: TableName | undefined },
+): Promise<PeerId | undefined> {
+  const markerTable = await toFreeMarker(source, planned);
+  const ships = ({ id, enabled, tables }: PeerInfo): boolean =>
+    enabled && peerIds.includes(id) && tables.some(({ table }) => table === markerTable);
+  const peerId = (await source.listPeers()).find(ships)?.id;
+  if (markerTable === undefined || peerId === undefined) return undefined;
+  const untilMs = await readOldestClockMs(source);
+  const readPlaces = async (): Promise<string | undefined> => {
+    const [regions, queues] = await Promise.all([source.listRegions(markerTable), source.readPeerQueues(peerId)]);
+    const hosts = regions.map(({ server }) => server);
+    const isCovered = queues.liveServers.every((server) => hosts.includes(server));
+    return isCovered && isShippedInOrder(peerId, queues) ? hosts.join() : undefined;
+  };
+  const before = await readPlaces();
+  if (before === undefined) return undefined;
+  const sentinels: Sentinels = new Map();
+  await putSentinels({ source, markerTable }, { sentinels, value: `arrival ${ctx.nowMs()}` });
+  const waiting = { ctx: withProgress(ctx, () => undefined), everyMs: POLL_MS, limitMs: PROBE_LIMIT_MS };
+  const haveArrived = await waitUntil<boolean>({ ...waiting, late: () => false }, async () => {
+    const { length } = await listMissingSentinels({ target: target.cluster, markerTable }, sentinels);
+    return length === 0 ? { found: true } : { missing: `${length} probe rows are on their way` };
+  });
+  if (!haveArrived || (await readPlaces()) !== before) return undefined;
+  await keepArrival(target, { peerId, untilMs });
+  return peerId;
+}
+
+async function proveByRoll({ source, target, ctx }: Pair, peerIds: PeerId[]): Promise<void> {
+  const untilMs = await readOldestClockMs(source);
+  const quiet = withProgress(ctx, () => undefined);
+  const enabled = (await source.listPeers()).filter((peer) => peer.enabled && peerIds.includes(peer.id));
+  if (enabled.length === 0) return;
+  const drain = { ctx: quiet, source, target: target.cluster, timeLimitMs: DRAIN_LIMIT_MS };
+  if ((await measureDrain({ ...drain, peerIds: enabled.map(({ id }) => id) })) === undefined) return;
+  for (const { id } of enabled) await keepArrival(target, { peerId: id, untilMs });
+}

@@ -1,0 +1,70 @@
+import { compareLevels, type Finding } from '../../../workflows/contract/findings.ts';
+import type { MigrationPlan, PlanMigrationInput } from '../../../workflows/contract/migration/plan.ts';
+import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import type { PreflightFacts } from '../../facts/facts.ts';
+import { withoutStatistics } from '../../facts/phoenix.ts';
+import { readPreflightFacts } from '../../facts/read-facts.ts';
+import { requireAcceptable } from '../../facts/require-acceptable.ts';
+import { resolveTables } from '../../facts/resolve-tables.ts';
+import { digestUse } from '../../inventory/digest.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { runPreflight } from '../preflight/run-preflight.ts';
+import { foreseeWayBack } from '../way-back/way-back-facts.ts';
+import { buildPlan } from './build-plan.ts';
+import { refuse, toUse } from './check-request.ts';
+
+interface Planning extends Pick<PlanMigrationInput, 'workflowId' | 'firstRunId' | 'isPreview'> {
+  facts: PreflightFacts;
+}
+
+/** @throws Failure `request.invalid` if a pattern matches no table. */
+export async function readRequestFacts(request: MigrationRequest, world: StepWorld): Promise<PreflightFacts> {
+  const tables = await resolve(request, world);
+  return readPreflightFacts({ request, tables, stagingRoot: toStagingRoot(request, world) }, world);
+}
+
+/** @throws Failure `preflight.failed` with all reasons at once. */
+export async function planByFacts({ facts, isPreview, ...names }: Planning, world: StepWorld): Promise<MigrationPlan> {
+  const { request } = facts;
+  const { deps } = world;
+  const findings = [...runPreflight(facts), ...(await foreseeWayBack(facts, world))].toSorted(compareLevels);
+  if (isPreview !== true || findings.some(({ level }) => level === 'error')) {
+    const refusal = `${request.source} → ${request.target} cannot be ${request.standing ? 'replicated' : 'migrated'} yet`;
+    requireAcceptable(findings, { refusal, acceptWarnings: listAccepted(request, findings) });
+  }
+  // Else days of copying would pass before the first fence guard says so.
+  await (await deps.jobs(request.source)).probeLasting();
+  return buildPlan({
+    ...names,
+    stagingRoot: toStagingRoot(request, world),
+    request,
+    facts,
+    findings,
+    inventory: deps.inventory,
+    inventoryDigest: await digestUse(deps, toUse(request)),
+    runId: deps.mintId(),
+    nowMs: deps.nowMs(),
+  });
+}
+
+function toStagingRoot({ copy }: MigrationRequest, { deps }: StepWorld): string | undefined {
+  return deps.inventory.storageRoots.get(copy.staging ?? '')?.uri;
+}
+
+async function resolve(request: MigrationRequest, { deps, ctx }: StepWorld): Promise<string[]> {
+  // Both are asked, so that both agents start at the same time; what is on the target is read with its facts.
+  const clusters = await Promise.all([deps.cluster(request.source), deps.cluster(request.target)]);
+  const [existing = []] = await Promise.all(clusters.map((cluster) => cluster.listTables()));
+  ctx.progress({ phase: `listed tables of ${request.source}` });
+  const patterns = withoutStatistics(request.tables);
+  const { tables, problems } = resolveTables(patterns, { existing, cluster: request.source });
+  refuse(problems, request.standing !== undefined);
+  return tables;
+}
+
+/** Release 0.1.0 called `disk.nearly-full` of the source `disk.source-nearly-full`. That name never accepts a full target. */
+function listAccepted({ source, acceptWarnings }: MigrationRequest, findings: Finding[]): string[] {
+  const isOnlySource = findings.every(({ code, cluster }) => code !== 'disk.nearly-full' || cluster === source);
+  const hasOldName = acceptWarnings.includes('disk.source-nearly-full');
+  return hasOldName && isOnlySource ? [...acceptWarnings, 'disk.nearly-full'] : acceptWarnings;
+}

@@ -1,0 +1,36 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { withCutover } from '../../../migration/planning/check-request.ts';
+import { planByFacts, readRequestFacts } from '../../../migration/planning/plan-request.ts';
+import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
+import { defineActivity } from '../../../step/define-step.ts';
+
+/** A replication continues from a copy that is labelled as stale, and repairs the rows that differ (H63). */
+export const planFailback = defineActivity({
+  name: 'planFailback',
+  evenEnded: true,
+  run: async ({ run, firstRunId, request: before, settings, tables }, world) => {
+    const { source: target, target: source } = run;
+    // What was carried to the new cluster, or left out there, is on the old one as it was.
+    const { carry: _carry, coprocessors: _coprocessors, ...kept } = before;
+    const request = withCutover({ ...kept, source, target, tables }, settings, world.deps.inventory);
+    const old = await world.deps.cluster(target);
+    const found = (await inParallel({ items: tables, limit: 8 }, (table) => old.readTable(table))).flatMap(
+      (one) => one ?? [],
+    );
+    const open = found.filter(({ enabled, readOnly }) => enabled && !readOnly).map(({ table }) => table);
+    if (open.length > 0) {
+      const message =
+        `Someone has lifted the fence of ${open.join(', ')} on ${target}, so it may have writes that no export has. ` +
+        `Save them, then set READONLY again or drop the table there.`;
+      throw new Failure('target.has-data', message, { cluster: target });
+    }
+    for (const { table, attributes } of found)
+      if (attributes[STALE_ATTRIBUTE] === undefined)
+        await old.alterTable(table, { attributes: { [STALE_ATTRIBUTE]: run.runId } });
+    return planByFacts(
+      { facts: await readRequestFacts(request, world), workflowId: run.workflowId, firstRunId },
+      world,
+    );
+  },
+});

@@ -1,0 +1,31 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { FailoverTable } from '../../../../workflows/contract/migration/failover.ts';
+import { toIso } from '../../../../workflows/contract/quantities.ts';
+import { digestOf } from '../../../digest.ts';
+import { readArrivals } from '../../../migration/failover/arrivals.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
+
+/** A time is the later one of the last compare and the last proof that the queues were shipped (H66). */
+export const readProvenTimes = defineActivity({
+  name: 'readProvenTimes',
+  on: ({ run }) => run.target,
+  evenEnded: true,
+  run: async ({ run, tables: asked, switchClients }, world) => {
+    const { commands, file } = world.deps.inventory;
+    if (switchClients !== undefined && !commands.has(switchClients)) {
+      const known = [...commands.keys()].join(', ') || 'none';
+      throw new Failure(
+        'request.invalid',
+        `switchClients: "${switchClients}" is not in ${file}; known names: ${known}`,
+      );
+    }
+    const target = await openSide(run, world, 'target');
+    const [arrivals, existing] = await Promise.all([readArrivals(target), target.cluster.listTables()]);
+    const tables = asked.map(({ table, comparedUntilMs, peerId = '' }): FailoverTable => {
+      if (!existing.includes(table)) return { table, isMissing: true };
+      if (comparedUntilMs === undefined) return { table };
+      return { table, provenUntil: toIso(Math.max(comparedUntilMs, arrivals.get(peerId) ?? 0)) };
+    });
+    return { tables, switchClients, digest: digestOf({ runId: run.runId, tables, switchClients }) };
+  },
+});

@@ -1,0 +1,28 @@
+import { FAILOVER_EPOCH, type ReturnedSource } from '../../../../workflows/contract/migration/failover.ts';
+import { toIso } from '../../../../workflows/contract/quantities.ts';
+import { findOpenPorts } from '../../../facts/closed-ports.ts';
+import { readReachableFacts } from '../../../facts/read-facts.ts';
+import { readNotedPeers } from '../../../replication/retired-peers.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
+
+/**
+ * Nothing on the target can refuse one cluster's replicated writes, so a person keeps the network closed until this step has
+ * run. The step checks that from the gateway, which stands in for the region servers (H66).
+ */
+export const stopOldPeers = defineActivity({
+  name: 'stopOldPeers',
+  on: ({ run }) => run.source,
+  run: async ({ run }, world) => {
+    const { cluster, record } = await openSide(run, world);
+    const noted = new Set((await readNotedPeers(record)).map(({ id }) => id));
+    const enabled = (await cluster.listPeers()).filter((peer) => peer.enabled && noted.has(peer.id));
+    for (const { id } of enabled) await cluster.disablePeer(id);
+    await record.setMark(FAILOVER_EPOCH, 'cut-over', 'failover');
+    return record.keepFirst('returned', async (): Promise<ReturnedSource> => {
+      const at = toIso(world.ctx.nowMs());
+      const facts = await readReachableFacts(await world.deps.cluster(run.target));
+      const open = await findOpenPorts({ from: run.source, to: { name: run.target, facts } }, world);
+      return { at, wasCutOff: open.length === 0 };
+    });
+  },
+});

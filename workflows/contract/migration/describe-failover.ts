@@ -1,0 +1,27 @@
+import type { FailoverTable } from './failover.ts';
+import type { MigrationStatus } from './status.ts';
+
+/** The lines about a failover that `status`, the question of `failover` and the Web UI share. */
+export function describeFailover({ failover, source, target }: MigrationStatus): string[] {
+  if (failover === undefined) return [];
+  const { confirmed, returned, unshipped, tables } = failover;
+  const rows = new Map(unshipped?.tables.map((one) => [one.table, one.rows]));
+  return [
+    confirmed
+      ? `failed over to ${target} by ${confirmed.by} at ${confirmed.at}`
+      : `a failover to ${target} would have:`,
+    ...tables.map((one) => {
+      const exported = rows.has(one.table) ? `; ${rows.get(one.table)} rows exported` : '';
+      return `${one.table}: ${describeTime(one, target)}${exported}`;
+    }),
+    ...(returned?.wasCutOff === false
+      ? [`${source} reached ${target} at ${returned.at}: late writes may have arrived`]
+      : []),
+    ...(unshipped?.gaps ?? []).map((gap) => `the export may lack writes: ${gap}`),
+  ];
+}
+
+function describeTime({ provenUntil, isMissing }: FailoverTable, target: string): string {
+  if (isMissing) return `not on ${target}, its clients are not switched`;
+  return provenUntil === undefined ? 'NOT PROVEN: any write may be missing' : `every write before ${provenUntil}`;
+}

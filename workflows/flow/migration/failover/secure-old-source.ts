@@ -1,0 +1,105 @@
+import { CancellationScope, condition } from '@temporalio/workflow';
+import { HOW_TO_GIVE_UP_WRITES, toUnshippedResidues } from '../../../contract/migration/failover.ts';
+import { step } from '../../step-proxies.ts';
+import { ignoreCancellation } from '../../workflow-failure.ts';
+import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
+import type { Run } from '../run.ts';
+import { getFailover } from './open-after-failover.ts';
+
+const WAITING = 'old-source';
+
+/**
+ * Waits until the source answers again, for weeks if need be. Then it disables the peers, fences the tables, and exports the
+ * writes that never arrived.
+ *
+ * @param abandoned ends with the work that the failover has interrupted, which may still give writes back to the source.
+ * @returns false if an operator has given the source up.
+ */
+export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Promise<boolean> {
+  const { tracker, requests, ref } = run;
+  const insist = <T>(what: string, work: (summary: string) => Promise<T>): Promise<T> =>
+    retryOnResume(tracker, { what, policy: MUST_FINISH }, () => work(what));
+  tracker.block({
+    code: WAITING,
+    message: `${ref.source} still has its peers, and would ship its last writes into the tables that clients use now`,
+    fix: `close the network from ${ref.source} to ${ref.target} before its region servers run again, and keep it closed while this is shown; if ${ref.source} is lost for good, send completeMigration`,
+  });
+  tracker.recordMilestone('wait');
+  const returned = await unless(
+    () => requests.moves.completedBy !== undefined,
+    () => insist(`disable the peers of ${ref.source}`, (summary) => step('stopOldPeers', { run: ref }, { summary })),
+  );
+  tracker.unblock(WAITING);
+  if (returned === undefined) return false;
+  tracker.update({ failover: { ...getFailover(run), returned } });
+  tracker.notice(
+    returned.wasCutOff
+      ? `the peers of ${ref.source} are disabled: the network to ${ref.target} may be opened`
+      : `the network to ${ref.target} was open when ${ref.source} answered: its last writes may have reached the tables in use before its peers were disabled`,
+  );
+  await abandoned;
+  await insist(`fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
+  await exportOrGiveUp(run);
+  return true;
+}
+
+async function exportOrGiveUp(run: Run): Promise<void> {
+  const { tracker, requests, ref } = run;
+  const isGivenUp = (): boolean => requests.moves.failback?.giveUpUnshipped === true;
+  const summary = `export the writes that never reached ${ref.target}`;
+  const policy = { fix: `fix the cause, then send resume; or ${HOW_TO_GIVE_UP_WRITES}` };
+  const unshipped = await unless(
+    () => isGivenUp() && tracker.isBlockedBy('held'),
+    () => retryOnResume(tracker, { what: summary, policy }, () => step('exportUnshipped', { run: ref }, { summary })),
+  );
+  if (unshipped === undefined) return;
+  const residues = [...tracker.status.residues, ...toUnshippedResidues(ref, unshipped)];
+  tracker.update({ failover: { ...getFailover(run), unshipped }, residues });
+}
+
+/** @returns undefined if the work was cancelled since `isOver` came true. */
+async function unless<T>(isOver: () => boolean, work: () => Promise<T>): Promise<T | undefined> {
+  const scope = new CancellationScope();
+  const working = scope.run(work);
+  void scope.run(() => condition(isOver).then(() => scope.cancel())).catch(ignoreCancellation);
+  try {
+    return await working;
+  } catch (error) {
+    ignoreCancellation(error);
+    return undefined;
+  } finally {
+    scope.cancel();
+  }
+}
+
+/** What the run has made on the target. Its tables stay. */
+const ON_TARGET = [
+  'job',
+  'snapshot',
+  'imported-snapshot',
+  'staging',
+  'purge-hold',
+  'target-table',
+  'marker-table',
+] as const;
+
+/** The source keeps its record, by which `clean` removes the peers if it ever runs again. */
+export async function cleanUpWithoutSource({ tracker, ref }: Run): Promise<void> {
+  const { runId, source, target } = ref;
+  tracker.enter('completing');
+  await retryOnResume(tracker, { what: `clean up ${target}`, policy: MUST_FINISH }, async () => {
+    for (const kind of ON_TARGET) {
+      const input = { run: ref, side: 'target', kind, outcome: 'completed', isSourceLost: true } as const;
+      await step('settleNotes', input, { summary: `complete ${kind} on ${target}` });
+    }
+    await step(
+      'closeRun',
+      { run: ref, outcome: 'completed', only: 'target' },
+      { summary: `close the record on ${target}` },
+    );
+  });
+  const what = `its peers to ${target}: if ${source} ever runs again, keep the network to ${target} closed until they are removed`;
+  tracker.update({
+    residues: [...tracker.status.residues, { cluster: source, what, command: `temporal-hbase clean ${runId}` }],
+  });
+}
