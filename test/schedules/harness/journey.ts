@@ -49,6 +49,9 @@ export async function runJourney(
     const onStatus = (status: MigrationStatus) => {
       takeStatus(schedule, status);
       journey.act(status);
+      // A reset can make a run ask for WALs that it has released since.
+      for (const { table, phase, failure } of status.tables)
+        if (phase === 'restored' && failure !== undefined) handle().signal('retryTable', { table });
     };
     startPerson({ ...schedule, source: world.member('old'), target: world.member('new'), handle, onStatus });
     ending = await awaitEnd(schedule, handle);

@@ -33,6 +33,10 @@ async function planNow(input: StepInput<'planWayBack'>, world: StepWorld): Promi
   const { deps } = world;
   const facts = await readWayBackFacts(input, world);
   const { request } = facts;
+  // The plan would take a table that someone has disabled for a moment for one that no client writes to.
+  const disabled = facts.tables.find(({ source }) => !source.enabled)?.table;
+  if (disabled !== undefined)
+    throw new Failure('step.not-converged', `${disabled} is disabled on ${run.target}.`, { table: disabled });
   const findings = judgeWayBack(facts, ofCutover.cutover.rollbackWindowMs ?? 0);
   // No one can accept a warning any more, so only one that would send the rows to a third cluster stops the run (I6).
   const binding = findings.filter(({ level, code }) => level === 'error' || code.startsWith('peer.matches-table:'));
