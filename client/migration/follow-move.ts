@@ -22,11 +22,15 @@ interface FollowedMove extends WatchedRun {
  *
  * @throws Failure with which the run has refused the move, or has ended.
  */
-export async function followMove(move: FollowedMove, send: () => Promise<string>): Promise<MigrationStatus> {
+export async function followMove(
+  move: FollowedMove,
+  send: (before?: MigrationStatus) => Promise<string>,
+): Promise<MigrationStatus> {
   const { workflowId, isThere, isShown, refusal, context, output } = move;
-  const before = await readAnyView(move);
-  const known = new Set(isAttended(before) ? before.status.notices.map(({ at, message }) => at + message) : []);
-  output.note(toCommands(await send(), { workflowId }));
+  const first = await readAnyView(move);
+  const before = isAttended(first) ? first.status : undefined;
+  const known = new Set(before?.notices.map(({ at, message }) => at + message));
+  output.note(toCommands(await send(before), { workflowId }));
   const painter = createPainter(context, output);
   const look = async (): Promise<MigrationStatus | undefined> => {
     const view = await readAnyView(move);

@@ -85,7 +85,10 @@ async function readView({ connected, workflowId, context }: Omit<WatchedRun, 'ou
   const { status, pending, workflow } = await readStatus(client, { workflowId, ask });
   const children = await readChildStatuses(client, pending);
   const view = { pending, progress: progressOf(pending), nowMs: context.nowMs() };
-  return { ...view, workflow, status: { ...status, tables: joinTables(status.tables, { ...view, children }) } };
+  // The workflow hears of the WALs only now and then, but each heartbeat of its watch has them.
+  const heldWals = view.progress.find((step) => step.heldWals)?.heldWals ?? status.heldWals;
+  const tables = joinTables(status.tables, { ...view, children });
+  return { ...view, workflow, status: { ...status, tables, ...(heldWals && { heldWals }) } };
 }
 
 /** Retries until the worker answers: the demo starts its own worker and kills it. */

@@ -26,7 +26,7 @@ if (chosen.length === 0) throw new Error(`${folder} has these histories already,
 
 /** The environment of 0.2.0 always has short histories and can be started only once. Its migrations never continue as new. */
 const needsShortHistories = (name: string): boolean =>
-  folder.endsWith('0.2.0') || /^replicateTables|-continued/.test(name);
+  folder.endsWith('0.2.0') || (/^replicateTables|-continued/.test(name) && !name.includes('-moved-'));
 
 const environments = new Map<boolean, ModelEnvironment>();
 beforeAll(async () => {

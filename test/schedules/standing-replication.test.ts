@@ -52,7 +52,7 @@ test('a standing replication: a target that is behind is shown and reported, and
   clock.stop();
 });
 
-test('a standing replication: a table that is copied again gets a peer of its own, and nothing is ever approved', async () => {
+test('a standing replication: a table that is copied again gets a peer of its own, and nothing is approved unasked', async () => {
   const { run, clock, stubs, sights, count } = await startReplication();
   await run.until(({ phase }) => phase === 'replicating');
   sights.events = [{ key: `bulk-load:shop:a:${Date.now()}`, kind: 'bulk-load', table: 'shop:a', message: '2 files' }];
@@ -60,7 +60,7 @@ test('a standing replication: a table that is copied again gets a peer of its ow
   await clock.runFor(MINUTE_MS);
   const released = stubs.names().filter((name) => name === 'settle snapshot source').length;
   expect(await run.send('approveCutover', { by: 'ann', digest: 'x' })).toMatchObject({
-    message: expect.stringContaining('cuts nothing over') as string,
+    message: expect.stringContaining('send startCutover first') as string,
   });
   await run.send('retryTable', { table: 'shop:a' });
   await run.until(() => count('addPeer') === 2);

@@ -3,7 +3,7 @@ import { describeFailover } from '../../../workflows/contract/migration/describe
 import { FAILOVER_REFUSED } from '../../../workflows/contract/migration/failover.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
-import { MigrationClient } from '../../migration/migration-client.ts';
+import type { MigrationClient } from '../../migration/migration-client.ts';
 import { confirm, isAsked } from '../../terminal/confirm.ts';
 import { flag, text } from '../../terminal/flags.ts';
 import { defineMessage, NOT_APPROVED, type Sending } from './define-message.ts';

@@ -35,10 +35,9 @@ export const rollbackCommand = defineMessage<{ wait?: boolean }>({
   send(client, sending) {
     const { workflowId, by, call } = sending;
     return followToGate(sending, {
-      send: async () => {
-        const before = await client.readStatus(workflowId);
+      send: async (before) => {
         const answer = await client.rollBack(workflowId, by);
-        for (const line of formatReturn(before)) call.output.note(line);
+        if (before !== undefined) for (const line of formatReturn(before)) call.output.note(line);
         return answer;
       },
     });
@@ -105,7 +104,7 @@ const CHECKING: ReadonlySet<MigrationPhase> = new Set(['replicating', 'planning'
 /** Returns when the settings are checked, or with `--wait` when the run asks for the approval. */
 async function followToGate(
   { workflowId, flags: { wait = false }, call }: Sending<{ wait?: boolean }>,
-  { send, refusal }: { send: () => Promise<string>; refusal?: string },
+  { send, refusal }: { send: (before?: MigrationStatus) => Promise<string>; refusal?: string },
 ): Promise<string[]> {
   const { followMove } = await import('../../migration/follow-move.ts');
   const isThere = ({ phase, requested }: MigrationStatus): boolean =>

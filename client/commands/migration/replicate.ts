@@ -22,7 +22,7 @@ export const replicateCommand = defineCommand<ReplicateFlags>({
   brief: 'Copy tables to another cluster, and keep them up to date there until you cancel it',
   description:
     'Copies tables to another cluster while clients write, compares them, and keeps them up to date there for years. `status` ' +
-    'shows what it waits for; `cancel` ends it, and the copies stay.',
+    'shows what it waits for; `cutover` and `failover` move the clients; `cancel` ends it, and the copies stay.',
   examples: [
     "temporal-hbase replicate --source old --target new --tables 'shop:*' --plan",
     "temporal-hbase replicate --source old --target new --tables 'shop:*' --name shop --alert-to on-call --wait",

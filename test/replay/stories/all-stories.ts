@@ -1,5 +1,6 @@
 import { BACKUP_STORIES } from './backup-stories.ts';
 import { MIGRATION_STORIES } from './migration-stories.ts';
+import { MOVE_STORIES } from './move-stories.ts';
 import { ROOT_COPY_STORIES } from './root-copy-stories.ts';
 import { SMALL_STORIES } from './small-stories.ts';
 import { SNAPSHOT_STORIES } from './snapshot-stories.ts';
@@ -10,6 +11,7 @@ import { WAIT_STORIES } from './wait-stories.ts';
 export const STORIES = [
   MIGRATION_STORIES,
   WAIT_STORIES,
+  MOVE_STORIES,
   BACKUP_STORIES,
   SNAPSHOT_STORIES,
   SMALL_STORIES,

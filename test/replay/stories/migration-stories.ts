@@ -171,7 +171,7 @@ async function inStep(stage: Stage, more: object = {}): Promise<Handle> {
   return handle;
 }
 
-async function firstRunOf({ env }: Stage, handle: Handle): Promise<WorkflowHandle> {
+export async function firstRunOf({ env }: Stage, handle: Handle): Promise<WorkflowHandle> {
   const { raw } = await handle.describe();
   return env.temporal.client.workflow.getHandle(handle.workflowId, raw.workflowExecutionInfo?.firstRunId ?? '');
 }

@@ -38,7 +38,7 @@ interface ClientsOptions {
   world: ModelWorld;
   clock: ModelClock;
   random: Random;
-  scenario: Pick<Scenario, 'tables' | 'writePauseMs'>;
+  scenario: Pick<Scenario, 'tables' | 'writePauseMs' | 'commandFailChance'>;
 }
 
 export function startClients({ world, clock, random, scenario }: ClientsOptions): Clients {
@@ -68,12 +68,12 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
   });
   const runCommand: Clients['runCommand'] = async (name, { check, action, input }) => {
     await clock.sleep(random.between(20, 300));
-    if (random.chance(0.05)) return { exitCode: 1, outputTail: 'try again' };
+    if (random.chance(scenario.commandFailChance ?? 0.05)) return { exitCode: 1, outputTail: 'try again' };
     if (check) return { exitCode: 0, outputTail: 'ok' };
     const { tables, to } = input as { tables: string[]; to: string };
     if (name !== FENCE_COMMAND) for (const table of tables) homes.set(table, to);
     else fenced = new Set(action === 'fence' ? tables : []);
-    return { exitCode: random.chance(0.05) ? 1 : 0, outputTail: '' };
+    return { exitCode: random.chance(scenario.commandFailChance ?? 0.05) ? 1 : 0, outputTail: '' };
   };
   return {
     ledger,

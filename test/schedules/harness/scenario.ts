@@ -21,6 +21,8 @@ export interface Scenario {
   /** Steps that a worker runs at once. */
   slots: number;
   jobKillChance: number;
+  /** Chance that a command of the clients fails (default: 0.05). */
+  commandFailChance?: number;
   accidents: Accident[];
   /** Somebody else's peer from the source, which takes everything but the wave. */
   otherPeer: 'none' | 'enabled' | 'disabled';

@@ -13,7 +13,9 @@ export const planFailback = defineActivity({
     const { source: target, target: source } = run;
     // What was carried to the new cluster, or left out there, is on the old one as it was.
     const { carry: _carry, coprocessors: _coprocessors, ...kept } = before;
-    const request = withCutover({ ...kept, source, target, tables }, settings, world.deps.inventory);
+    // To make the old tables equal to the new ones is what a failback asks for.
+    const acceptWarnings = [...kept.acceptWarnings, 'target.earlier-copy'];
+    const request = withCutover({ ...kept, source, target, tables, acceptWarnings }, settings, world.deps.inventory);
     const old = await world.deps.cluster(target);
     const found = (await inParallel({ items: tables, limit: 8 }, (table) => old.readTable(table))).flatMap(
       (one) => one ?? [],

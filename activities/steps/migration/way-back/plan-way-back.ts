@@ -1,3 +1,4 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { digestUse } from '../../../inventory/digest.ts';

@@ -252,7 +252,7 @@ describe('plan', () => {
     findings: [{ code: 'clock.skew', level: 'warn', message: '6 s apart.', fix: 'Use NTP.' }],
   };
   const answers = (acceptWarnings: string[]) => ({
-    planMigration: { plan: { ...plan, request: { acceptWarnings } }, steps: [] },
+    planMigration: { plan: { ...plan, request: { acceptWarnings, cutover: {} } }, steps: [] },
   });
 
   test('a warning that is not accepted: stands beside the plan, and the exit code is that of migrate', async () => {

@@ -17,6 +17,7 @@ export const openTargetToSink: Phase = definePhase(
     const { tracker, proofs, ref } = run;
     await waitWhilePaused(run);
     tracker.enter('preparing');
+    await checkClustersNow(run);
     // From here on the compare finds what someone writes to the opened tables.
     await openFirstWindow(run);
     for (const { table } of getWave(run)) {

@@ -2,6 +2,7 @@ import { CancelledFailure, condition } from '@temporalio/workflow';
 import type { MigrationReport } from '../../../contract/migration/status.ts';
 import { step } from '../../step-proxies.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
+import { checkClustersNow } from '../monitor/watch.ts';
 import type { Run } from '../run.ts';
 
 /** Ends the work of a way back. Its undo is the normal end of the workflow. */
@@ -16,6 +17,9 @@ export const takeOverClaims: Phase = definePhase({ name: 'claim', what: 'claim t
   await step('claimRun', { plan, wasReset: true }, { summary: `claim ${plan.tables.length} tables for the way back` });
 });
 
+/** The watch answers only when a decision changes, but the Web UI should show how the WALs grow. */
+const FIGURES_EVERY_MS = 3_600_000;
+
 /** @throws WayBackIsClosed when the time is over, or an operator has closed the way back. */
 export const waitForRollback: Phase = definePhase({ what: 'keep the way back' }, async (run) => {
   const { tracker, requests, history } = run;
@@ -25,8 +29,10 @@ export const waitForRollback: Phase = definePhase({ what: 'keep the way back' },
     if (isClosed()) throw new WayBackIsClosed();
     tracker.enter('way-back');
     history.stopIfLong();
+    await checkClustersNow(run);
     const isOver = (): boolean => tracker.status.requested !== undefined || isClosed() || history.isLong;
-    await condition(isOver, untilMs - Date.now(), { summary: 'closes the way back' });
+    const waitMs = Math.max(1, Math.min(untilMs - Date.now(), FIGURES_EVERY_MS));
+    await condition(isOver, waitMs, { summary: 'reads the size of the WALs, or closes the way back' });
   }
 });
 

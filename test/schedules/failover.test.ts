@@ -1,0 +1,168 @@
+import { expect, test } from 'vitest';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { SWITCH_COMMAND } from '../model/model-deps.ts';
+import { readCells } from '../model/row-verbs.ts';
+import { clean } from './harness/ending.ts';
+import { compareVisible } from './harness/properties.ts';
+import { isBlockedBy, isFenced, put, startSteeredRun, type SteeredRun, TABLES } from './harness/steered-run.ts';
+
+const CUTOVER = { switchClients: SWITCH_COMMAND, maxWritePause: '2m' };
+
+async function replicate(steering: Parameters<typeof startSteeredRun>[0] = {}) {
+  const run = await startSteeredRun({ ...steering, isStanding: true });
+  await run.until(({ phase }) => phase === 'replicating');
+  await run.clock.runFor(420_000);
+  return run;
+}
+
+/** One write is acknowledged that can never arrive. */
+function loseSource(run: SteeredRun) {
+  run.old.state.isCutOff = true;
+  run.old.mutate('shop:orders', put('77'));
+  run.setReachable('old', false);
+}
+
+async function ask(run: SteeredRun) {
+  await run.send('failOver', { switchClients: SWITCH_COMMAND });
+  return (await run.until(({ failover }) => failover)).failover!;
+}
+
+async function failOver(run: SteeredRun) {
+  await run.send('failOver', { digest: (await ask(run)).digest });
+  await run.until(isBlockedBy('old-source'), 30_000);
+}
+
+async function bringSourceBack(run: SteeredRun) {
+  run.setReachable('old', true);
+  const status = await run.until(({ phase, leaks }) => phase === 'failed-over' && leaks);
+  run.old.state.isCutOff = false;
+  return status;
+}
+
+const hasRow = ({ state }: SteeredRun['old'], row: string) =>
+  readCells(state, state.tables.get('shop:orders')!, row).length > 0;
+
+test.each([
+  ['one WAL on each server', 1, 60_000],
+  ['several WALs on each server', 2, 360_000],
+])('with %s the time is a lower bound, and so old at most: %i, %i ms', async (_, walGroups, mostMs) => {
+  const run = await replicate({ traits: { walGroups } });
+  const lostMs = run.clock.nowMs();
+  loseSource(run);
+  await run.clock.runFor(300_000);
+  const ages = (await ask(run)).tables.map(({ provenUntil }) => lostMs - Date.parse(provenUntil!));
+  expect(ages.filter((ageMs) => ageMs >= 0 && ageMs < mostMs)).toHaveLength(2);
+});
+
+test('asking changes nothing, and only the digest that was shown confirms', async () => {
+  const run = await replicate();
+  await expect(run.send('failOver', { digest: 'guessed' })).rejects.toThrow('without a digest first');
+  const { digest } = await ask(run);
+  await run.clock.runFor(60_000);
+  await ask(run);
+  await expect(run.send('failOver', { digest })).rejects.toThrow('out of date');
+  expect([run.clients.homeOf('shop:orders'), run.countSteps('markFailover')]).toEqual(['old', 0]);
+});
+
+test('the write that never arrived is exported, and the failback makes the old tables equal without a copy', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  expect([run.clients.homeOf('shop:orders'), run.new.state.peers.size]).toEqual(['new', 0]);
+  await expect(run.send('failBack')).rejects.toThrow('old has not answered yet');
+  await expect(run.send('cancelMigration', { dropTargetTables: true })).rejects.toThrow('only goes forward');
+  const { failover, residues } = await bringSourceBack(run);
+  expect(failover!.returned!.wasCutOff).toBe(true);
+  expect(residues).toContainEqual(
+    expect.objectContaining({ command: `hdfs dfs -rm -r ${failover!.unshipped!.folder}` }),
+  );
+  const exported = [...run.old.state.fileSystem.nodes].filter(([path]) => path.startsWith(failover!.unshipped!.folder));
+  const lines = exported.flatMap(([, { content }]) => content.trimEnd().split('\n')).map((line) => JSON.parse(line));
+  expect(lines.find(({ row }) => row === '77')).toMatchObject({ source: [{ value: 'aa' }], target: [] });
+  expect([isFenced(run.old, 'shop:orders'), run.old.state.peers.size, hasRow(run.new, '77')]).toEqual([true, 0, false]);
+
+  await run.send('failBack', { cutover: CUTOVER });
+  await run.approve();
+  expect(await run.end()).toMatchObject({ phase: 'done', source: 'new', target: 'old', moves: [{ failover: {} }] });
+  expect([run.clients.homeOf('shop:orders'), run.countSteps('takeSnapshot')]).toEqual(['old', 2]);
+  expect([run.marks.flatMap(({ broken }) => broken), hasRow(run.old, '77')]).toEqual([[], false]);
+});
+
+test('a source that comes back with an open network is reported', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  run.old.state.isCutOff = false;
+  const { failover, notices } = await bringSourceBack(run);
+  expect(failover!.returned!.wasCutOff).toBe(false);
+  expect(notices.map(({ message }) => message).join()).toContain('may have reached the tables in use');
+});
+
+test('writes that cannot be exported hold the failback until a person gives them up', async () => {
+  const unreadable = () => Promise.reject(new Failure('verify.unreadable', 'a WAL is damaged'));
+  const run = await replicate({ sabotage: { exportUnshipped: unreadable } });
+  loseSource(run);
+  await failOver(run);
+  run.setReachable('old', true);
+  await run.until(({ blockers }) => blockers.some(({ message }) => message.includes('a WAL is damaged')));
+  expect(run.old.state.peers.size).toBeGreaterThan(0);
+  await expect(run.send('failBack')).rejects.toThrow('not exported yet');
+  run.old.state.isCutOff = false;
+  await run.send('failBack', { giveUpUnshipped: true, cutover: CUTOVER });
+  expect(await run.until(({ source }) => source === 'new')).toMatchObject({
+    moves: [{ failover: { givenUpBy: 'ann' } }],
+  });
+});
+
+test('a fence that someone has lifted refuses the failback', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  await bringSourceBack(run);
+  await run.settle(run.old.cluster.alterTable('shop:items', { readOnly: false }));
+  await run.send('failBack');
+  const refused = await run.until(({ notices }) => notices.at(-1)!.message.includes('lifted the fence of shop:items'));
+  expect(refused.phase).toBe('failed-over');
+});
+
+test('a source that is lost for good: complete leaves nothing on the target', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  await run.send('completeMigration');
+  expect(await run.end()).toMatchObject({ phase: 'done', residues: [{ cluster: 'old' }] });
+  const { tables, peers, fileSystem } = run.new.state;
+  expect([...tables.keys(), ...peers.keys()].toSorted()).toEqual(['shop:items', 'shop:orders', 'theirs']);
+  expect(tables.get('shop:orders')!.attributes).toEqual({});
+  expect([...fileSystem.nodes.keys()].filter((path) => path.includes('.temporal-hbase'))).toEqual([]);
+});
+
+test('after a termination, clean drops no table that clients use, and ships nothing into it', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  run.handle().terminate();
+  run.setReachable('old', true);
+  const { broken, residues } = await clean(run);
+  expect([broken, residues.join()]).toEqual([[], expect.stringContaining('/unshipped/')]);
+  expect(run.new.state.tables.get('shop:orders')!.attributes).toEqual({});
+  expect([isFenced(run.old, 'shop:orders'), run.old.state.peers.size, hasRow(run.new, '77')]).toEqual([true, 0, false]);
+});
+
+test('a source that dies inside the fence of a cutover does not hold up the failover', async () => {
+  const run = await replicate();
+  await run.send('startCutover', { cutover: { ...CUTOVER, rollbackWindow: '1h' } });
+  run.workers.onStep = (type) => {
+    if (type !== 'hbase.proveDrained') return;
+    run.old.state.isCutOff = true;
+    run.setReachable('old', false);
+  };
+  await run.approve();
+  await run.until(({ cutovers }) => cutovers[0]?.fencedAt);
+  await failOver(run);
+  await run.clock.runFor(300_000);
+  expect(run.new.state.peers.size).toBe(0);
+  await bringSourceBack(run);
+  expect(TABLES.map((table) => isFenced(run.old, table))).toEqual([true, true]);
+  expect(compareVisible(run.old, run.new, 'shop:orders')).not.toEqual([]);
+});

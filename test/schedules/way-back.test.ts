@@ -1,0 +1,241 @@
+import { expect, test } from 'vitest';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
+import { listAlarms } from '../../workflows/flow/migration/monitor/alarms.ts';
+import { FENCE_COMMAND } from '../model/model-deps.ts';
+import { truncateRegion } from '../model/writes.ts';
+import { judgeLeftovers, judgeMoves, toHome } from './harness/journey.ts';
+import { isBlockedBy, isFenced, put, startSteeredRun, type SteeredRun } from './harness/steered-run.ts';
+
+const isOfferedFrom = (cluster: string) => (status: MigrationStatus) =>
+  status.phase === 'way-back' && status.source === cluster && status.requested === undefined;
+
+async function cutOver(...steering: Parameters<typeof startSteeredRun>) {
+  const run = await startSteeredRun(...steering);
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  await run.clock.runFor(30_000);
+  return run;
+}
+
+async function rollBack(run: SteeredRun) {
+  await run.send('rollBack');
+  await run.approve();
+  await run.until(isOfferedFrom('old'));
+}
+
+/** Closes the way back, and judges both clusters. */
+async function complete(run: SteeredRun) {
+  await run.send('completeMigration');
+  const report = await run.end();
+  run.clients.stop();
+  await run.clock.runFor(10_000);
+  const homeOf = (table: string) => toHome(run.marks, table);
+  const ofMarks = run.marks.flatMap(({ broken }) => broken);
+  expect([...run.broken, ...ofMarks, ...judgeMoves(run), ...judgeLeftovers(run, { homeOf, residues: [] })]).toEqual([]);
+  return report;
+}
+
+test('a rollback and a second cutover compare only the rows that were written since', async () => {
+  const run = await cutOver();
+  await rollBack(run);
+  await expect(run.send('rollBack')).rejects.toThrow('rolled back already');
+  await run.send('startCutover');
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  const report = await complete(run);
+  expect([run.countSteps('compareTable'), run.countSteps('takeSnapshot')]).toEqual([2, 2]);
+  expect(report).toMatchObject({ source: 'old', target: 'new', wayBack: { isRolledBack: false } });
+  expect(report.moves!.map(({ source }) => source)).toEqual(['old', 'new']);
+  expect(report.residues.map(({ cluster }) => cluster)).toEqual(['old', 'old']);
+});
+
+test.each([{ fence: 'disable' }, { fence: 'command', fenceCommand: FENCE_COMMAND }] as const)(
+  'after the fence %j the tables are compared whole, and take writes again',
+  async (cutover) => {
+    const run = await cutOver({ input: { cutover } });
+    await rollBack(run);
+    const before = run.clients.acknowledged.length;
+    await run.clock.runFor(10_000);
+    expect(run.clients.acknowledged.slice(before).map(({ cluster }) => cluster)).toContain('old');
+    expect(run.countSteps('compareTable')).toBe(4);
+    await complete(run);
+  },
+);
+
+test('without the queues of the reverse peer nothing is fenced, and a cancel removes the peer', async () => {
+  const run = await startSteeredRun({
+    sabotage: {
+      waitForPeerQueues: (input, real) =>
+        (input as { run: { source: string } }).run.source === 'new'
+          ? Promise.reject(new Failure('hbase.denied', 'no queues'))
+          : real(input),
+    },
+  });
+  await run.approve();
+  await run.until(isBlockedBy('held'));
+  expect([run.countSteps('fenceTables'), run.new.state.peers.size]).toEqual([0, 2]);
+  await run.send('cancelMigration');
+  await expect(run.end()).rejects.toThrow('cancelled');
+  expect(judgeLeftovers(run, { homeOf: () => 'old', residues: [] })).toEqual([]);
+});
+
+test('an attempt that fails leaves no reverse peer, and costs no whole compare', async () => {
+  let fails = true;
+  const run = await startSteeredRun({
+    sabotage: {
+      waitForClocks: (input, real) => (fails ? Promise.reject(new Failure('cutover.failed', 'clocks')) : real(input)),
+    },
+  });
+  await run.approve();
+  await run.until(({ cutovers, canCutOver }) => cutovers.length === 1 && canCutOver);
+  expect([...run.new.state.peers.values()].filter(({ endpoint }) => endpoint === undefined)).toEqual([]);
+  fails = false;
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  await rollBack(run);
+  expect(run.countSteps('compareTable')).toBe(2);
+  await complete(run);
+});
+
+test('the window ends by its time, also while no one has switched the clients', async () => {
+  const run = await startSteeredRun({ input: { cutover: { rollbackWindow: '2m', switchClients: undefined } } });
+  await run.approve();
+  await run.until(isBlockedBy('clients'));
+  await expect(run.send('rollBack')).rejects.toThrow(/too early.*clientsSwitched/);
+  await run.clock.runFor(180_000);
+  expect([...run.new.state.peers.values()].filter(({ endpoint }) => endpoint === undefined)).toEqual([]);
+  await expect(run.send('rollBack')).rejects.toThrow('no way back any more. Its time was over');
+  await run.send('clientsSwitched');
+  expect(await run.end()).toMatchObject({ phase: 'done', wayBack: { ended: { by: 'time' } } });
+});
+
+test('a cancelled rollback fences the tables again, and another one is possible', async () => {
+  const run = await cutOver();
+  await expect(run.send('cancelMigration')).rejects.toThrow('send completeMigration to close the way back');
+  await run.send('rollBack');
+  const { requested } = await run.until(({ canCutOver }) => canCutOver);
+  expect([isFenced(run.old, 'shop:orders'), requested!.predictedPauseMs! > 0]).toEqual([false, true]);
+  await run.send('cancelMigration');
+  await run.until(isOfferedFrom('new'));
+  expect(isFenced(run.old, 'shop:orders')).toBe(true);
+  await run.clock.runFor(120_000);
+  await rollBack(run);
+  expect(await complete(run)).toMatchObject({ source: 'new', target: 'old' });
+});
+
+test('the approval of the cutover does not count for the rollback', async () => {
+  const run = await startSteeredRun();
+  const { evidenceDigest: digest } = await run.until(({ canCutOver }) => canCutOver);
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  await expect(run.send('approveCutover', { digest })).rejects.toThrow('out of date');
+});
+
+test.each([
+  ['a write to the opened source', (run: SteeredRun) => run.old.mutate('shop:orders', put('77')), 'opened'],
+  ['a bulk load into the fenced source', (run: SteeredRun) => run.old.bulkLoad('shop:orders', [put('77')]), 'fenced'],
+  ['a truncated region', (run: SteeredRun) => truncateRegion(run.new.state, 'shop:orders', '10'), 'fenced'],
+])('%s is a conflict, which blocks until a person decides', async (_, spoil, when) => {
+  const run = await cutOver();
+  if (when === 'fenced') spoil(run);
+  await run.send('rollBack');
+  if (when === 'opened') {
+    await run.until(({ canCutOver }) => canCutOver);
+    spoil(run);
+    await run.approve();
+  }
+  const { blockers } = await run.until(
+    ({ phase, tables }) => phase === 'awaiting-approval' && tables.some((row) => row.phase === 'mismatch'),
+  );
+  expect(blockers).toMatchObject([{ table: 'shop:orders', message: expect.stringMatching(/^conflict: /) }]);
+  await run.send('retryTable', { table: 'shop:orders' });
+  await run.clock.runFor(120_000);
+  expect(await run.until(({ phase }) => phase === 'awaiting-approval')).toMatchObject({ canCutOver: false });
+  await run.send('retryTable', { table: 'shop:orders', repair: true });
+  await run.approve();
+  await run.until(isOfferedFrom('old'));
+  expect([run.countSteps('takeSnapshot'), run.marks.flatMap(({ broken }) => broken)]).toEqual([2, []]);
+});
+
+async function truncate({ cluster, state }: SteeredRun['new'], table: string) {
+  const families = [...state.tables.get(table)!.families.values()];
+  await cluster.disableTable(table);
+  await cluster.deleteTable(table);
+  await cluster.createTable({ table, families, splitKeys: [] });
+}
+
+test.each([
+  [
+    'schema-changed',
+    (run: SteeredRun) => run.new.cluster.alterTable('shop:items', { attributes: { MAX_FILESIZE: '1' } }),
+  ],
+  ['table-dropped', (run: SteeredRun) => truncate(run.new, 'shop:items')],
+])('%s: is an alarm at once, and the other tables can go back', async (code, change) => {
+  const run = await cutOver();
+  await run.settle(change(run));
+  const status = await run.until(isBlockedBy(code), 30_000);
+  const alarms = listAlarms(status, { blockerAfterMs: 600_000, nowMs: run.clock.nowMs() });
+  expect(alarms).toContainEqual(expect.objectContaining({ subject: `${code} shop:items` }));
+  await expect(run.send('rollBack')).rejects.toThrow('cutOverWithout');
+  await run.send('cutOverWithout', { tables: ['shop:items'] });
+  await rollBack(run);
+  expect(['shop:orders', 'shop:items'].map((table) => run.clients.homeOf(table))).toEqual(['old', 'new']);
+  expect([isFenced(run.old, 'shop:items'), isFenced(run.new, 'shop:items')]).toEqual([true, false]);
+});
+
+test('a bulk load in the window is an alarm at once, and is carried by the rollback', async () => {
+  const run = await cutOver();
+  run.new.bulkLoad('shop:orders', [put('77')]);
+  const status = await run.until(isBlockedBy('bulk-load'), 60_000);
+  expect(listAlarms(status, { blockerAfterMs: 600_000, nowMs: run.clock.nowMs() })).toHaveLength(1);
+  await rollBack(run);
+  expect([run.countSteps('carryBulkLoads'), run.marks.flatMap(({ broken }) => broken)]).toEqual([1, []]);
+});
+
+test('a reverse peer that someone has removed ends the offer', async () => {
+  const run = await cutOver();
+  const peer = [...run.new.state.peers.values()].find(({ endpoint }) => endpoint === undefined)!;
+  await run.settle(run.new.cluster.removePeer(peer.id));
+  await run.until(isBlockedBy('peer-changed'), 30_000);
+  await expect(run.send('rollBack')).rejects.toThrow('was removed');
+  await complete(run);
+});
+
+test('at the limit of the disk the way back is given up, and the migration is done', async () => {
+  const run = await cutOver();
+  Object.assign(run.new.state.traits, { capacityBytes: 1_000 });
+  expect(await run.end()).toMatchObject({ phase: 'done', target: 'new', wayBack: { ended: { by: 'disk-limit' } } });
+  expect(run.new.state.peers.size).toBe(0);
+});
+
+test('the preflight runs in both directions', async () => {
+  const run = await startSteeredRun({ traits: { version: '2.4.17' }, input: { acceptWarnings: [] } });
+  await expect(run.end()).rejects.toThrow(/For a rollback: HBase 2.4.17 on old has HBASE-28850/);
+});
+
+test('a new name and a window are refused together', async () => {
+  const run = await startSteeredRun({ input: { tables: [{ table: 'shop:orders', as: 'shop:new' }] } });
+  await expect(run.end()).rejects.toThrow(/cutover.rollbackWindow.*cannot be used with "as"/);
+});
+
+test('a standing replication cuts over without another copy, and a cancel takes back only the cutover', async () => {
+  const run = await startSteeredRun({ isStanding: true });
+  await run.until(({ phase }) => phase === 'replicating');
+  await run.send('startCutover', { cutover: { maxWritePause: 'soon', fence: 'wall' } });
+  const { notices } = await run.until(({ requested }) => !requested);
+  expect(notices.at(-1)!.message).toMatch(/the cutover was refused.*maxWritePause.*fence/s);
+  const { cutover } = run.scenario.input;
+  await run.send('startCutover', { cutover });
+  await run.until(({ canCutOver }) => canCutOver);
+  await run.send('cancelMigration');
+  await run.until(({ phase }) => phase === 'replicating');
+  await run.send('startCutover', { cutover });
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  expect([run.countSteps('takeSnapshot'), run.countSteps('compareTable')]).toEqual([2, 2]);
+  await rollBack(run);
+  await complete(run);
+});
