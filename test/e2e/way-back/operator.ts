@@ -8,7 +8,7 @@ export function createOperator(bench: Bench, workflowId: string) {
   const run = async (command: string, ...options: string[]) => {
     const { exitCode, stdout, stderr } = await runCli(bench, [command, workflowId, ...options]);
     expect(exitCode, stderr).toBe(0);
-    return stdout + stderr;
+    return stderr + stdout;
   };
   const until = (what: string, is: (status: MigrationStatus) => boolean) =>
     waitForStatus(bench, workflowId, { what, is, timeoutMs: 300_000 });

@@ -83,7 +83,8 @@ function refuseClosed({ tracker, moves, isStopping }: OperatorRequests): string 
   const { wayBack } = tracker.status;
   if (wayBack === undefined) return 'there is no way back: it exists after a cutover with `cutover.rollbackWindow`';
   if (wayBack.ended !== undefined) return `there is no way back any more. ${wayBack.ended.message}`;
-  return moves.completedBy !== undefined || isStopping ? 'the way back is being closed' : undefined;
+  const isLate = tracker.status.requested === undefined && Date.now() >= Date.parse(wayBack.until);
+  return moves.completedBy !== undefined || isStopping || isLate ? 'the way back is being closed' : undefined;
 }
 
 function refuseSecondMove({ tracker }: OperatorRequests): string | undefined {

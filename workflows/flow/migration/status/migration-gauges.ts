@@ -17,21 +17,27 @@ export function createMigrationGauges(): MigrationGauges {
   const phases = new Set<string>();
   const tablePhases = new Set<string>();
   const kinds = new Set<string>();
+  const record = (status: MigrationStatus): void => {
+    const { source, target, workflowId: migration } = status;
+    const labels = { source, target, migration };
+    for (const [phase, count] of countUp(phases, [status.phase])) {
+      recordMetric(METRICS.phase, count, { ...labels, phase });
+    }
+    const nowIn = waveTables(status).map(({ phase }) => phase);
+    for (const [phase, count] of countUp(tablePhases, nowIn)) {
+      recordMetric(METRICS.tables, count, { ...labels, phase });
+    }
+    recordBlockers(status, { labels, kinds });
+    recordAttempts(status.cutovers, labels);
+    recordRows(status, labels);
+    recordMetric(METRICS.statusAt, toSeconds(status.asOf), labels);
+  };
+  let last: MigrationStatus | undefined;
   return {
     take: (status) => {
-      const { source, target, workflowId: migration } = status;
-      const labels = { source, target, migration };
-      for (const [phase, count] of countUp(phases, [status.phase])) {
-        recordMetric(METRICS.phase, count, { ...labels, phase });
-      }
-      const nowIn = waveTables(status).map(({ phase }) => phase);
-      for (const [phase, count] of countUp(tablePhases, nowIn)) {
-        recordMetric(METRICS.tables, count, { ...labels, phase });
-      }
-      recordBlockers(status, { labels, kinds });
-      recordAttempts(status.cutovers, labels);
-      recordRows(status, labels);
-      recordMetric(METRICS.statusAt, toSeconds(status.asOf), labels);
+      // On a way back the clusters change places, and the series of the other direction must not look like a run that hangs.
+      if (last?.runId !== undefined && last.source !== status.source) record({ ...last, phase: 'done', blockers: [] });
+      record((last = status));
     },
   };
 }
