@@ -57,6 +57,9 @@ function runAttempt<N extends StepName>(
   });
 }
 
+/** A source that hangs must not delay the next attempt of a step on the target, such as the switch of a failover. */
+const RECORD_LIMIT_MS = 5_000;
+
 /**
  * Whatever a step of a migration stumbles over, a run without a record has ended: its workflow was reset after that, and
  * a peer or a table that is gone is no accident.
@@ -73,7 +76,8 @@ async function runUnlessEnded<N extends StepName>(
     if (run === undefined || run.source === run.target || activity.evenEnded || !(error instanceof Failure))
       throw error;
     const records = world.deps.runs(run.source);
-    const found: unknown = await records.then((all) => requireOpen(all, run)).catch((why: unknown) => why);
+    const asked = records.then((all) => requireOpen(all, run));
+    const found: unknown = await Promise.race([asked, world.ctx.sleep(RECORD_LIMIT_MS)]).catch((why: unknown) => why);
     throw found instanceof Failure && found.code === 'run.ended' ? found : error;
   }
 }

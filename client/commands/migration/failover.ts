@@ -39,7 +39,7 @@ export const failoverCommand = defineMessage<FailoverFlags>({
       phase !== 'failing-over'
         ? failover?.returned !== undefined || phase === 'failed-over'
         : waitsForPerson(blockers, failover);
-    const status = await followMove({ ...call, workflowId, isThere, isShown: false }, () =>
+    const status = await followMove({ ...call, workflowId, isThere, isShown: true }, () =>
       client.failOver(workflowId, { by, digest, switchClients: flags.switchClients }),
     );
     const waits = status.blockers.filter(({ code }) => code === 'clients' || code === 'old-source');

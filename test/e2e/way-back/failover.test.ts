@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
-import { startSandbox } from '../../../sandbox/index.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
-import { openBench, startTraffic } from '../support.ts';
+import { useHosts } from '../profiles/hosts-world.ts';
+import { startTraffic } from '../support.ts';
 import { ACCEPTED_BOTH_WAYS, createOperator } from './operator.ts';
 
 const QUICK = {
@@ -13,9 +13,10 @@ const QUICK = {
   'replication.source.maxretriesmultiplier': 5,
 };
 
+const profile = useHosts({ hbaseSite: { old: QUICK } });
+
 test('a killed source loses only the writes that the failover has named', { timeout: 1_200_000 }, async () => {
-  await using sandbox = await startSandbox({ like: 'hosts', pinnedTemporal: true, hbaseSite: { old: QUICK } });
-  await using bench = await openBench(sandbox.description, 'failover');
+  const { sandbox, bench } = profile;
   const { clusters, links } = sandbox;
   const name = newNamespace();
   const table = `${name}:t`;
@@ -24,11 +25,14 @@ test('a killed source loses only the writes that the failover has named', { time
   const { workflowId } = await bench.hbase.startReplication(request);
   const operator = createOperator(bench, workflowId);
   const standing = await operator.until('the standing replication', ({ phase }) => phase === 'replicating');
-  await writer.waitForAcknowledged(300);
+  await writer.waitForAcknowledged(200, 120_000);
 
   await links!.breakLink('old to new', 'cut');
   const cutMs = Date.now();
   await writer.waitForAcknowledged(30);
+  // The writer has one thread, which would wait in a call to a cluster without servers.
+  await writer.setRate(0);
+  await writer.fence();
   await links!.breakLink('worker to old-gateway', 'half-open');
   const servers = [1, 2, 3];
   await Promise.all(servers.map((index) => clusters.old.killRegionServer(index)));
@@ -40,6 +44,8 @@ test('a killed source loses only the writes that the failover has named', { time
   expect(provenMs).toBeGreaterThan(standing.tables[0]!.verification!.provenUntilMs);
   expect(cutMs - provenMs).toSatisfy((ageMs: number) => ageMs > 0 && ageMs < 60_000);
   expect(await operator.run('failover', '--digest', failover!.digest)).toContain('close the network from old to new');
+  await writer.unfence();
+  await writer.setRate(10);
   await writer.waitForAcknowledged(30, 120_000);
   expect((await operator.refuse('failback')).stderr).toContain('old has not answered yet');
 
