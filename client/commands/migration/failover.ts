@@ -35,29 +35,31 @@ export const failoverCommand = defineMessage<FailoverFlags>({
     const digest = flags.digest ?? (await askForFailover(client, sending));
     if (digest === undefined) return NOT_APPROVED;
     const { followMove } = await import('../../migration/follow-move.ts');
-    const isThere = ({ phase, blockers, failover }: MigrationStatus): boolean =>
-      phase !== 'failing-over'
-        ? failover?.returned !== undefined || phase === 'failed-over'
-        : waitsForPerson(blockers, failover);
-    const status = await followMove({ ...call, workflowId, isThere, isShown: true }, () =>
+    const status = await followMove({ ...call, workflowId, isThere: needsPerson, isShown: true }, () =>
       client.failOver(workflowId, { by, digest, switchClients: flags.switchClients }),
     );
-    const waits = status.blockers.filter(({ code }) => code === 'clients' || code === 'old-source');
+    const waits = status.blockers.filter(({ code }) => ['clients', 'held', 'old-source'].includes(code));
     return [...describeFailover(status), ...waits.map(({ message, fix }) => `${message} → ${fix}`)];
   },
 });
 
-function waitsForPerson(blockers: MigrationStatus['blockers'], failover: MigrationStatus['failover']): boolean {
+/** The command returns when the clients are switched, or when the switch waits for a person. */
+function needsPerson({ phase, blockers, failover }: MigrationStatus): boolean {
+  if (phase !== 'failing-over') return phase === 'failed-over' || failover?.returned !== undefined;
   return blockers.some(({ code }) => code === 'held' || (code === 'clients' && failover?.switchClients === undefined));
+}
+
+function hasTimes({ failover }: MigrationStatus): boolean {
+  return failover !== undefined;
 }
 
 async function askForFailover(client: MigrationClient, sending: Sending<FailoverFlags>): Promise<string | undefined> {
   const { workflowId, by, flags, call } = sending;
   const { context, output } = call;
   const { followMove } = await import('../../migration/follow-move.ts');
-  const isThere = ({ failover }: MigrationStatus): boolean => failover !== undefined;
-  const status = await followMove({ ...call, workflowId, isThere, isShown: false, refusal: FAILOVER_REFUSED }, () =>
-    client.failOver(workflowId, { by, switchClients: flags.switchClients }),
+  const status = await followMove(
+    { ...call, workflowId, isThere: hasTimes, isShown: false, refusal: FAILOVER_REFUSED },
+    () => client.failOver(workflowId, { by, switchClients: flags.switchClients }),
   );
   const { source, target, failover } = status;
   const id = toShellWord(workflowId);

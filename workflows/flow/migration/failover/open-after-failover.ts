@@ -13,23 +13,21 @@ export async function openAfterFailover(run: Run): Promise<void> {
   const { tracker, ref, plan } = run;
   tracker.update({ blockers: [], canCutOver: false, paused: false, requested: undefined, backlog: undefined });
   tracker.enter('failing-over');
-  const insist = <T>(what: string, work: (summary: string) => Promise<T>): Promise<T> =>
-    retryOnResume(tracker, { what, policy: MUST_FINISH }, () => work(what));
   const confirmed = getFailover(run);
-  const failover = await insist(`set the mark on ${ref.target}`, (summary) =>
+  const failover = await insist(run, `set the mark on ${ref.target}`, (summary) =>
     step('markFailover', { run: ref, failover: confirmed }, { summary }),
   );
   tracker.update({ failover });
   await waitForOpenSteps(tracker, ['target-table']);
   const tables = listFailedOver(run);
   const live = tables.filter((table) => isLive(getPlannedTable(run, table)));
-  await insist(`open ${ref.target} for writes`, (summary) =>
+  await insist(run, `open ${ref.target} for writes`, (summary) =>
     step('openTarget', { run: ref, markerTable: plan.markerTable, tables: live }, { summary }),
   );
   for (const table of tables) tracker.setTable(table, { phase: 'cut-over' });
   await switchClients(run, { tables, command: failover.switchClients });
   await waitForOpenSteps(tracker, ['wal-holder']);
-  await insist(`release the WALs of ${ref.target}`, (summary) =>
+  await insist(run, `release the WALs of ${ref.target}`, (summary) =>
     step('closeProofWindow', { run: ref, keep: 0, only: 'target' }, { summary }),
   );
   tracker.update({ heldWals: undefined });
@@ -44,4 +42,9 @@ export function getFailover({ tracker }: Run): FailoverStatus {
 
 export function listFailedOver(run: Run): TableName[] {
   return getFailover(run).tables.flatMap(({ table, isMissing }) => (isMissing ? [] : [table]));
+}
+
+/** A failover only goes forward, so work that fails waits for `resume`. */
+export function insist<T>({ tracker }: Run, what: string, work: (summary: string) => Promise<T>): Promise<T> {
+  return retryOnResume(tracker, { what, policy: MUST_FINISH }, () => work(what));
 }

@@ -4,7 +4,7 @@ import { step } from '../../step-proxies.ts';
 import { ignoreCancellation } from '../../workflow-failure.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
-import { getFailover } from './open-after-failover.ts';
+import { getFailover, insist } from './open-after-failover.ts';
 
 const WAITING = 'old-source';
 
@@ -17,8 +17,6 @@ const WAITING = 'old-source';
  */
 export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Promise<boolean> {
   const { tracker, requests, ref } = run;
-  const insist = <T>(what: string, work: (summary: string) => Promise<T>): Promise<T> =>
-    retryOnResume(tracker, { what, policy: MUST_FINISH }, () => work(what));
   tracker.block({
     code: WAITING,
     message: `${ref.source} still has its peers, and would ship its last writes into the tables that clients use now`,
@@ -27,7 +25,8 @@ export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Pr
   tracker.recordMilestone('wait');
   const returned = await unless(
     () => requests.moves.completedBy !== undefined,
-    () => insist(`disable the peers of ${ref.source}`, (summary) => step('stopOldPeers', { run: ref }, { summary })),
+    () =>
+      insist(run, `disable the peers of ${ref.source}`, (summary) => step('stopOldPeers', { run: ref }, { summary })),
   );
   tracker.unblock(WAITING);
   if (returned === undefined) return false;
@@ -38,7 +37,7 @@ export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Pr
       : `the network to ${ref.target} was open when ${ref.source} answered: its last writes may have reached the tables in use before its peers were disabled`,
   );
   await abandoned;
-  await insist(`fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
+  await insist(run, `fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
   await exportOrGiveUp(run);
   return true;
 }

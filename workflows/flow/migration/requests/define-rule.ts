@@ -1,7 +1,7 @@
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MessageVerdict } from '../../take-message.ts';
 import type { Body } from './message-bodies.ts';
-import { OperatorRequests } from './operator-requests.ts';
+import type { OperatorRequests } from './operator-requests.ts';
 
 /** One message that an operator may send, as a signal or as an update. A rule is synchronous, since validators cannot wait. */
 export interface MessageRule {

@@ -2,7 +2,7 @@ import { HOW_TO_GIVE_UP_WRITES } from '../../../contract/migration/failover.ts';
 import type { FailBack, FailOver } from '../../../contract/migration/moves.ts';
 import { defineRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { readBody } from './message-bodies.ts';
-import { OperatorRequests } from './operator-requests.ts';
+import type { OperatorRequests } from './operator-requests.ts';
 
 export const failOverRule = defineRule<FailOver>({
   description:

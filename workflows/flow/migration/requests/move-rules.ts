@@ -3,7 +3,7 @@ import type { MoveMessageName, StartCutover } from '../../../contract/migration/
 import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { failBackRule, failOverRule } from './failover-rules.ts';
 import { readBody } from './message-bodies.ts';
-import { OperatorRequests } from './operator-requests.ts';
+import type { OperatorRequests } from './operator-requests.ts';
 
 export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
   startCutover: defineRule<StartCutover>({
