@@ -36,7 +36,8 @@ export async function runCopy(copy: Copy): Promise<CopyResult> {
     return toResult(await jobs.poll(job.key), { checksum, durationMs: 0, changed: false });
   }
   const { table, totalBytes } = input;
-  const finished = await runJob({ world, cluster, job, phase: copy.phase, table, totalBytes });
+  const requireReachable = (): Promise<unknown> => look(copy);
+  const finished = await runJob({ world, cluster, job, phase: copy.phase, table, totalBytes, requireReachable });
   const counted = findBadCounters(finished);
   const found = await look(copy);
   if (counted === undefined && isWhole(found)) {

@@ -21,6 +21,8 @@ export interface RunJobOptions {
   relaunches?: number;
   /** Is called before each look at the job. What it throws ends the wait, not the job. */
   meanwhile?: () => Promise<void>;
+  /** Is called after a launch has failed. It throws while another one would fail too, so that an outage uses up no launches. */
+  requireReachable?: () => Promise<unknown>;
 }
 
 interface EndedJob extends JobState {
@@ -54,6 +56,7 @@ export async function runJob(options: RunJobOptions): Promise<FinishedJob> {
     const key = launch === 0 ? options.job.key : `${options.job.key}.${launch}`;
     const finished = await runLaunch({ ...options, job: { ...options.job, key } }, jobs);
     if (!mayHeal(finished) || launch === relaunches) return requireExited(options, finished);
+    await options.requireReachable?.();
     options.world.ctx.log(toRelaunchLine(options, finished));
     await options.world.ctx.sleep(RELAUNCH_PAUSE_MS * (launch + 1));
   }

@@ -40,10 +40,10 @@ module TemporalHBase
   end
 
   # What runs as a job on a gateway: script <settings file>. Its folder is that of the file, its exit code the job's.
-  def self.run_detached(job)
+  def self.run_detached(job, limits = {})
     settings_file = java.io.File.new(ARGV[0]).getAbsoluteFile
     settings = Json.parse(File.read(settings_file.getPath))
-    exit_code = job.new(areas(Cluster.new), settings, settings_file.getParent).run
+    exit_code = job.new(areas(Cluster.new(limits)), settings, settings_file.getParent).run
     $stdout.flush
     # Threads of HBase and ZooKeeper may hold the JVM (HB74).
     java.lang.Runtime.getRuntime.halt(exit_code)

@@ -164,8 +164,9 @@ module TemporalHBase
     # `fan_out` is for short calls; `bulk_fan_out` for long reads, which wait for each other.
     attr_reader :conf, :fan_out, :bulk_fan_out, :nameservices
 
-    def initialize
+    def initialize(limits = {})
       @conf = bounded(HB::HBaseConfiguration.create)
+      limits.each { |name, value| @conf.setInt(name, value) }
       # Without it a cell that is read or written loses its tags (HB153).
       @conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
       Login.start(@conf)

@@ -19,6 +19,11 @@ module TemporalHBase
     ORDER_POLL_SECONDS = 0.1
     # `launch.sh` leaves the time of a look only beside it.
     WARM_FILE = 'guard-warm'
+    # After an outage an old connection can stay silent for as long again, but a new one answers at once (HB155).
+    HDFS_LIMITS = {
+      'ipc.client.rpc-timeout.ms' => 10_000, 'ipc.ping.interval' => 10_000, 'ipc.client.connect.timeout' => 5000,
+      'dfs.client.socket-timeout' => 10_000, 'dfs.client.failover.sleep.max.millis' => 2000
+    }
 
     def initialize(areas, settings, folder)
       @areas = areas
@@ -219,4 +224,4 @@ module TemporalHBase
   end
 end
 
-TemporalHBase.run_detached(TemporalHBase::Guard)
+TemporalHBase.run_detached(TemporalHBase::Guard, TemporalHBase::Guard::HDFS_LIMITS)

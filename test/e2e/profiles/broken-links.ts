@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
-import type { LinkFault, LinkName } from '../../../sandbox/index.ts';
-import { type LiveMigration, MAX_WRITE_PAUSE_MS, startLiveMigration, useHosts } from './hosts-world.ts';
+import { type LinkFault, type LinkName, loadTables } from '../../../sandbox/index.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { newNamespace } from '../hbase/open-clusters.ts';
+import { openPlainClient } from '../plain-client.ts';
+import { type LiveMigration, MAX_WRITE_PAUSE_MS, SLOW_MS, startLiveMigration, useHosts } from './hosts-world.ts';
 import type { Profile } from './profile-tests.ts';
 
+/** The link between the clusters comes last, since a drain that has shipped everything ends the migration without it. */
 const NAMED: Record<LinkName, string> = {
   'worker to old-gateway': 'The worker does not reach the gateway of old',
   'worker to new-gateway': 'The worker does not reach the gateway of new',
@@ -10,6 +14,8 @@ const NAMED: Record<LinkName, string> = {
   'new-gateway to new': 'The gateway of new does not reach new',
   'old to new': 'The gateway of old does not reach new',
 };
+const LINKS = Object.keys(NAMED) as LinkName[];
+const LIMIT = { timeout: 1_500_000 };
 
 interface Outage {
   profile: Profile;
@@ -18,72 +24,106 @@ interface Outage {
   fault: LinkFault;
 }
 
-type Break = [link: LinkName, fault: LinkFault];
+const isNamed = (link: LinkName, { blockers }: MigrationStatus) =>
+  blockers.some(({ code, message }) => code === 'link' && message.includes(NAMED[link]));
 
-/** Defines a test that breaks links during one migration. Each break inside the fence has a cutover attempt of its own. */
-export function defineBrokenLinksTest(breaks: { copy: Break; catchUp: Break; fence: Break[]; drain: Break }): void {
+/** Each link breaks during the export of another table, and then each one during the catch-up. */
+export function defineCopyLinksTest(fault: LinkFault): void {
   const profile = useHosts();
 
-  test(
-    `like hosts: a migration loses nothing if links break: ${JSON.stringify(breaks)}`,
-    { timeout: 1_200_000 },
-    async () => {
-      await using migration = await startLiveMigration(profile);
-      const toOutage = ([link, fault]: Break) => ({ profile, migration, link, fault });
-      await breakDuring('exportSnapshot', toOutage(breaks.copy));
-      await breakDuring('waitForCatchUp', toOutage(breaks.catchUp));
-      for (const one of breaks.fence) expect(await breakInsideFence('fenceTables', toOutage(one))).toBe('unfenced');
-      // A drain that had shipped everything before the link broke may still be proven.
-      if ((await breakInsideFence('proveDrained', toOutage(breaks.drain))) === 'unfenced') await migration.approve();
-      await migration.expectNothingLost();
-    },
-  );
+  test(`like hosts: nothing is lost if each link is ${fault} during the copy and the catch-up`, LIMIT, async () => {
+    const namespace = newNamespace();
+    // At 1 MB/s the export of each table lasts long enough to meet the break.
+    const slow = LINKS.map((_, index) => ({ name: `${namespace}:t${index}`, rows: 800, bytesPerRow: 10_000 }));
+    await loadTables(profile.sandbox.clusters.old, slow);
+    await using onNew = openPlainClient(profile.sandbox.clusters.new);
+    const names = slow.map(({ name }) => name);
+    await using migration = await startLiveMigration(profile, names, { parallelTables: 1, mappers: 1, bandwidthMb: 1 });
+    const exporting = ({ tables }: MigrationStatus) =>
+      tables.find(({ table, phase }) => names.includes(table) && phase === 'export')?.table;
+
+    const met = new Set<string | undefined>([undefined]);
+    for (const link of LINKS) {
+      const table = exporting(await migration.until('the next export', (status) => !met.has(exporting(status))))!;
+      met.add(table);
+      await expect.poll(() => onNew.run(toHasArrived(table)), { interval: 200, timeout: SLOW_MS }).toBe('true');
+      await breakUntilNamed({ profile, migration, link, fault });
+    }
+
+    await migration.untilStep('waitForCatchUp');
+    // Each break follows the one before at once, so that the catch-up cannot end in between.
+    for (const link of LINKS) {
+      expect(await breakUntilNamed({ profile, migration, link, fault })).toMatchObject({ phase: 'catching-up' });
+    }
+    await migration.approve();
+    await migration.expectNothingLost();
+    await migration.expectSameCells(names);
+  });
 }
 
-async function breakDuring(step: string, outage: Outage) {
-  const { profile, migration, link, fault } = outage;
-  await migration.untilStep(step);
+/** ExportSnapshot creates this folder with the first file that it writes. */
+function toHasArrived(table: string) {
+  const folder = `plain_admin.getConfiguration.get('hbase.rootdir') + '/archive/data/${table.replace(':', '/')}'`;
+  return `org.apache.hadoop.fs.Path.new(${folder}).tap { |path| break path.getFileSystem(plain_admin.getConfiguration).exists(path) }`;
+}
+
+async function breakUntilNamed({ profile, migration, link, fault }: Outage) {
   await profile.sandbox.links!.breakLink(link, fault);
-  await untilNamed(outage);
+  const named = await migration.until(`the name of the link ${link}`, (status) => isNamed(link, status), 120_000);
   await migration.writer.waitForAcknowledged(10, 10_000);
   await profile.sandbox.links!.healLinks();
+  return named;
 }
 
-function untilNamed({ migration, link }: Outage) {
-  return migration.until(
-    `the name of the link ${link}`,
-    ({ blockers }) => blockers.some(({ code, message }) => code === 'link' && message.includes(NAMED[link])),
-    120_000,
-  );
+/** Each link breaks in a cutover attempt of its own, while this step runs. */
+export function defineCutoverLinksTest(step: 'fenceTables' | 'proveDrained', fault: LinkFault): void {
+  const profile = useHosts();
+
+  test(`like hosts: writes come back and none is lost if each link is ${fault} during ${step}`, LIMIT, async () => {
+    await using migration = await startLiveMigration(profile);
+    const outcomes = [];
+    for (const link of LINKS) outcomes.push(await breakInsideFence(step, { profile, migration, link, fault }));
+    const mustFail = step === 'proveDrained' ? outcomes.slice(0, -1) : outcomes;
+    expect(new Set(mustFail)).toEqual(new Set(['unfenced']));
+    if (outcomes.at(-1) === 'unfenced') await migration.approve();
+    await migration.expectNothingLost();
+  });
 }
 
-async function breakInsideFence(step: string, outage: Outage) {
-  const { profile, migration, link, fault } = outage;
+async function breakInsideFence(step: string, { profile, migration, link, fault }: Outage) {
   const { writer } = migration;
   const epoch = await migration.approve();
   const approvedMs = Date.now();
+  const readPauses = async () => (await writer.readRefusals()).filter(({ fromMs }) => fromMs >= approvedMs);
+  const getOutcome = ({ cutovers }: MigrationStatus) => cutovers[epoch - 1]?.outcome;
   const { refused } = await writer.readCounts();
   await migration.untilStep(step);
   await expect
     .poll(async () => (await writer.readCounts()).refused, { interval: 20, timeout: 30_000 })
     .toBeGreaterThan(refused);
+
   await profile.sandbox.links!.breakLink(link, fault);
-  const named = await untilNamed(outage);
+  const brokenMs = Date.now();
+  const isSeen = (status: MigrationStatus) => isNamed(link, status) || getOutcome(status) === 'cut-over';
+  await migration.until(`the name of the link ${link}`, isSeen, 120_000);
   const isGuardCutOff = link === 'old-gateway to old';
-  const isPastMark = named.cutovers[epoch - 1]?.outcome === 'cut-over';
-  if (!isGuardCutOff && !isPastMark) await writer.waitForAcknowledged(10, MAX_WRITE_PAUSE_MS);
+  // TCP repeats a lost packet ever more seldom, so only a long outage shows whether the guard waits for that.
+  if (isGuardCutOff) {
+    await expect.poll(() => Date.now() - brokenMs, { timeout: SLOW_MS }).toBeGreaterThan(1.5 * MAX_WRITE_PAUSE_MS);
+  } else {
+    await expect
+      .poll(async () => (await readPauses()).at(-1)?.untilMs, { interval: 500, timeout: 60_000 })
+      .toBeDefined();
+  }
   await profile.sandbox.links!.healLinks();
   const healedMs = Date.now();
-  await writer.waitForAcknowledged(10, MAX_WRITE_PAUSE_MS);
 
-  const pauses = (await writer.readRefusals()).filter(({ fromMs }) => fromMs >= approvedMs);
-  expect(pauses).not.toEqual([]);
+  const ended = await migration.until(`the end of attempt ${epoch}`, (status) => getOutcome(status) !== undefined);
+  await writer.waitForAcknowledged(10, MAX_WRITE_PAUSE_MS);
+  const pauses = await readPauses();
+  expect(pauses, link).not.toEqual([]);
   for (const { fromMs, untilMs = Infinity } of pauses) {
-    expect(untilMs - (isGuardCutOff || isPastMark ? healedMs : fromMs)).toBeLessThanOrEqual(MAX_WRITE_PAUSE_MS);
+    expect(untilMs - (isGuardCutOff ? healedMs : fromMs), link).toBeLessThanOrEqual(MAX_WRITE_PAUSE_MS);
   }
-  const ended = await migration.until(
-    `the end of attempt ${epoch}`,
-    ({ cutovers }) => cutovers[epoch - 1]?.outcome !== undefined,
-  );
-  return ended.cutovers[epoch - 1]!.outcome;
+  return getOutcome(ended);
 }

@@ -1,8 +1,9 @@
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
-import { startSandbox, type StartedWriter } from '../../../sandbox/index.ts';
+import { type SandboxOptions, startSandbox, type StartedWriter } from '../../../sandbox/index.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
+import { openPlainClient } from '../plain-client.ts';
 import { ACCEPTED, listRunningSteps, openBench, startTraffic, waitForStatus } from '../support.ts';
 import type { Profile } from './profile-tests.ts';
 
@@ -11,10 +12,10 @@ export const MAX_WRITE_PAUSE_MS = 40_000;
 export const SLOW_MS = 420_000;
 
 /** Starts the profile `hosts` for the file. */
-export function useHosts(): Profile {
+export function useHosts(options: Pick<SandboxOptions, 'hbaseSite'> = {}): Profile {
   const profile = {} as Profile;
   beforeAll(async () => {
-    profile.sandbox = await startSandbox({ like: 'hosts', pinnedTemporal: true });
+    profile.sandbox = await startSandbox({ like: 'hosts', pinnedTemporal: true, ...options });
     profile.bench = await openBench(profile.sandbox.description, 'profile');
   });
   afterEach(() => profile.sandbox.links!.healLinks());
@@ -35,11 +36,14 @@ export interface LiveMigration extends AsyncDisposable {
   approve(): Promise<number>;
   /** Waits for the end, and judges the target by the writer's ledger. */
   expectNothingLost(): Promise<void>;
+  /** Judges tables that the writer does not know by HBase's own shell. */
+  expectSameCells(tables: string[]): Promise<void>;
 }
 
 export async function startLiveMigration(
   { bench, sandbox }: Profile,
   otherTables: string[] = [],
+  copy?: { parallelTables: number; mappers: number; bandwidthMb: number },
 ): Promise<LiveMigration> {
   const name = newNamespace();
   const table = `${name}:t`;
@@ -49,6 +53,7 @@ export async function startLiveMigration(
     target: 'new',
     tables: [table, ...otherTables],
     name,
+    copy,
     cutover: { switchClients: 'switch-writers', maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s` },
     acceptWarnings: ACCEPTED,
   });
@@ -76,6 +81,13 @@ export async function startLiveMigration(
       expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
       expect(await bench.findNewLeaks()).toEqual([]);
     },
+    expectSameCells: (tables) => expectSameCells(sandbox.clusters, tables),
     [Symbol.asyncDispose]: () => writer.stop(),
   };
+}
+
+async function expectSameCells(clusters: Profile['sandbox']['clusters'], tables: string[]) {
+  await using onOld = openPlainClient(clusters.old);
+  await using onNew = openPlainClient(clusters.new);
+  for (const table of tables) expect(await onNew.readCells(table)).toEqual(await onOld.readCells(table));
 }

@@ -22,8 +22,14 @@ export PATH="$LOGIN_BIN:$PATH"
 export "$mark"
 sh -c "$SSH_ORIGINAL_COMMAND"
 code=$?
-for pid in $(grep -lzxF -- "$mark" /proc/[0-9]*/environ 2>/dev/null | sed 's|^/proc/\\([0-9]*\\)/.*|\\1|'); do
-  [ "$pid" = "$$" ] || kill -9 "$pid" 2>/dev/null
+unset LOGIN_SESSION
+# One look misses a process that forks after it, and one in the middle of an exec, whose environment reads as empty.
+quiet=0
+while [ "$quiet" -lt 3 ]; do
+  quiet=$((quiet + 1))
+  for pid in $(grep -lzxF -- "$mark" /proc/[0-9]*/environ 2>/dev/null | sed 's|^/proc/\\([0-9]*\\)/.*|\\1|'); do
+    kill -9 "$pid" 2>/dev/null && quiet=0
+  done
 done
 exit "$code"
 `;

@@ -1,5 +1,6 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { MigrationPlan, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
+import type { PreflightFinding } from '../../../../workflows/contract/migration/preflight-codes.ts';
 import type { RunId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import type { PreflightFacts, SideFacts } from '../../../facts/facts.ts';
@@ -26,7 +27,7 @@ export const replanTable = defineActivity({
     const read = await readPreflightFacts({ request, tables: [table], stagingRoot }, world);
     const before = plan.tables.find((one) => one.table === table);
     const facts = withoutOwn(read, { runId: run.runId, hasCopy: before !== undefined });
-    const findings = runPreflight(facts).filter((finding) => finding.table === table);
+    const findings = runPreflight(facts).filter((finding) => isAbout(finding, { table, isNew: before === undefined }));
     requireAcceptable(findings, { refusal: `This replication cannot take ${table} as it is now`, ...request });
     const [found] = read.tables;
     const [judged] = facts.tables;
@@ -38,6 +39,11 @@ export const replanTable = defineActivity({
     return { planned, isOnTarget: before ? isLikeSource(found, read) : now.targetBefore === 'copy' };
   },
 });
+
+/** The labels and the free space of the target are not findings about one table, but they decide whether it can be copied. */
+function isAbout({ code, table }: PreflightFinding, wanted: { table: TableName; isNew: boolean }): boolean {
+  return table === wanted.table || code === 'cells.labels-differ' || (wanted.isNew && code === 'disk.target-full');
+}
 
 async function requireWanted({ request, tables }: MigrationPlan, table: TableName, { deps }: StepWorld): Promise<void> {
   const cluster = request.source;

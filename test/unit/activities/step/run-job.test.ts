@@ -87,6 +87,18 @@ describe('runJob', () => {
     expect(called).toHaveLength(4);
   });
 
+  test('a job that failed in an outage: is not started again before its end', async () => {
+    const { jobs, called } = createJobs({
+      [job.key]: [{ phase: 'exited', exitCode: 1 }],
+      [`${job.key}.1`]: [{ phase: 'exited', exitCode: 0 }],
+    });
+    const options = { world: worldOf(jobs), cluster: 'old', job, phase: 'export' };
+    const requireReachable = () => Promise.reject(new Error('connection refused'));
+    await expect(runJob({ ...options, requireReachable })).rejects.toThrow('connection refused');
+    expect(called).toEqual([`ensure ${job.key}`]);
+    expect(await runJob({ ...options, requireReachable: async () => {} })).toMatchObject({ exitCode: 0 });
+  });
+
   test('a job that met its time limit: is not started again', async () => {
     const { jobs, called } = createJobs({ [job.key]: [{ phase: 'exited', exitCode: 124 }] });
     expect(await run(worldOf(jobs))).toMatchObject({ exitCode: 124 });

@@ -1,7 +1,7 @@
 import type { TableName, PeerId, SnapshotName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { requireNotCutOver } from '../cutover/marks.ts';
-import { addPeer, catchUp, enablePeer, getPeerOf, takeTablesFromPeer } from '../peers/peers.ts';
+import { addPeer, catchUp, enablePeer, takeTablesFromPeer } from '../peers/peers.ts';
 import { setReplicationScope } from '../prepare/set-replication-scopes.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
@@ -73,9 +73,9 @@ async function copyAgain(run: Run, table: TableName): Promise<void> {
 /** The new peer retains the table's edits before the former one loses it, so only the rows of new families need a repair. */
 async function keepCopy(run: Run, table: TableName): Promise<void> {
   run.tracker.enter('copying');
-  const former = getPeerOf(run, table);
   const { peerId, snapshot } = await moveToOwnPeer(run, table);
-  if (former && former.id !== peerId) {
+  // An attempt that has failed here may have left the table in two peers.
+  for (const former of run.state.peers.filter(({ id, tables }) => id !== peerId && tables.includes(table))) {
     // Edits of a family that was dropped may be what stops the queue (HB16).
     if (former.state === 'shipping' && !run.tracker.isBlockedBy('replication-lag')) await catchUp(run, table);
     await takeTablesFromPeer(run, former, [table]);

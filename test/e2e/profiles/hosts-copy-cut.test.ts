@@ -1,0 +1,3 @@
+import { defineCopyLinksTest } from './broken-links.ts';
+
+defineCopyLinksTest('cut');
