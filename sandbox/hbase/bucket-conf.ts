@@ -4,9 +4,9 @@ const HDFS_BYTES = 8 * 1024 ** 3;
 
 /** What EMR on S3 and HDInsight have: tables in a bucket that is the default file system, and WALs on a small HDFS. */
 export function getBucketConf(rootDir: string, hdfs: string): { coreSite: Properties; hbaseSite: Properties } {
-  const { protocol, host } = new URL(rootDir);
+  const bucket = rootDir.split('/', 3).join('/');
   return {
-    coreSite: { 'fs.defaultFS': `${protocol}//${host}`, 'sandbox.hdfs.uri': hdfs, 'sandbox.hdfs.bytes': HDFS_BYTES },
+    coreSite: { 'fs.defaultFS': bucket, 'sandbox.hdfs.uri': hdfs, 'sandbox.hdfs.bytes': HDFS_BYTES },
     hbaseSite: {
       'hbase.wal.dir': `${hdfs}/hbase-wals`,
       // A rename is a copy in a bucket, so a store lists its files in a file instead of moving them into place.

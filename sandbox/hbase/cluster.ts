@@ -190,7 +190,8 @@ function placeRoot(
 ): ClusterState {
   if (state.traits?.root === undefined) return state;
   if (state.traits.root === 'home') return { ...state, rootDir: `${toDefaultFs(state)}/user/${HDFS_USER}` };
-  const bucket = storages.find(({ name }) => name === 's3')?.buckets?.['s3'];
+  const buckets = Object.assign({}, ...storages.map((storage) => storage.buckets)) as Record<string, string>;
+  const bucket = buckets['abfs'] ?? buckets['s3'];
   if (bucket === undefined)
     throw new Failure('sandbox.failed', `The root directory of ${state.name} needs the storage s3.`);
   return { ...state, rootDir: `${bucket}/${state.name}/hbase`, serverJars: clientJars };

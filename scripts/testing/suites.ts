@@ -46,7 +46,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   cdh5: e2e('profiles/cdh5'),
   cdh6: e2e('profiles/cdh6*'),
   emr: e2e('profiles/emr'),
-  bucket: e2e('profiles/bucket'),
+  bucket: e2e('profiles/bucket*'),
   'secure-ha': e2e('profiles/secure-ha'),
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),

@@ -45,7 +45,7 @@ test('a rollback and a second cutover compare only the rows that were written si
   await run.until(isOfferedFrom('new'));
   const report = await complete(run);
   expect([run.countSteps('compareTable'), run.countSteps('takeSnapshot')]).toEqual([2, 2]);
-  expect(report).toMatchObject({ source: 'old', target: 'new', wayBack: { isRolledBack: false } });
+  expect(report).toMatchObject({ source: 'old', target: 'new', wayBack: { isRolledBack: false }, leaks: [] });
   expect(report.moves!.map(({ source }) => source)).toEqual(['old', 'new']);
   expect(report.residues.map(({ cluster }) => cluster)).toEqual(['old', 'old']);
 });

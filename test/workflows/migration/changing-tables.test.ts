@@ -100,6 +100,11 @@ test('a new table: is added by a retry, unless its preflight refuses it', async 
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
     await until(handle, ({ notices }) => notices.some(({ message }) => message.includes('table.read-only')));
     await source.cluster.alterTable('shop:b', { readOnly: false });
+    const { capacityBytes } = target.state.traits;
+    target.state.traits.capacityBytes = 1;
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
+    await until(handle, ({ notices }) => notices.some(({ message }) => message.includes('disk.target-full')));
+    target.state.traits.capacityBytes = capacityBytes;
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
     await until(handle, isInStep([1, 1]));
     source.mutate('shop:b', put('16'));

@@ -1,0 +1,3 @@
+import { defineProfileTests } from './profile-tests.ts';
+
+defineProfileTests({ like: 'bucket', storage: ['azure'] });
