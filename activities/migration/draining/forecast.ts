@@ -151,7 +151,8 @@ function predictCompareMs({ tables, cells = {}, request: { verify } }: ForecastI
 export function toForecast(costs: CutoverCosts, boundMs: number): CutoverForecast {
   const { fenceMs, drainMs, clocksMs, compareMs, openMs, renameMs = 0, unfenceMs, pausesMs } = costs;
   const predictedPauseMs = Math.round(fenceMs + drainMs + clocksMs + compareMs + renameMs + openMs);
-  const marginMs = Math.max(1_000, Math.round(boundMs * 0.05));
+  // The guard sets its mark first, and its JVM has never changed a table, so it is slower than the worker's agent.
+  const marginMs = Math.max(1_000, Math.round(boundMs * 0.1));
   const guardDeadlineMs = Math.max(0, Math.round(boundMs - unfenceMs - marginMs));
   const fits = predictedPauseMs <= guardDeadlineMs;
   const parts =
