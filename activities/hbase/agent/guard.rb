@@ -62,6 +62,7 @@ module TemporalHBase
     def warm_up
       persistently('warm-up') do
         @areas[:tables].warm_up
+        TableWork::Work.read(@areas[:cluster]) unless @settings['tables'].empty?
         @areas[:cluster].fan_out.map(@settings['tables']) { |entry| @areas[:fences].probe(name_of(entry)) }
         true
       end

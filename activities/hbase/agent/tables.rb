@@ -16,7 +16,6 @@ module TemporalHBase
     def warm_up
       @cluster.admin { |admin| admin.listTableNames }
       @cluster.files.getFileStatus(@cluster.root_dir)
-      TableWork::Work.read(@cluster)
     end
 
     def list_tables(_request)
