@@ -89,7 +89,7 @@ test("a defect in the workflow's own code at the gate: holds the run, and only c
   const stubs = createStubSteps(['shop:a']);
   spoil(stubs, 'planMigration', (works) => async (input) => {
     const { request, ...plan } = (await works(input)) as MigrationPlan;
-    return { ...plan, request: { ...request, cutover: undefined } };
+    return { ...plan, request: { ...request, cutover: { ...request.cutover, approvalExpiresMs: undefined } } };
   });
   const run = await startStubbedRun(stubs);
   const gates = (): number => stubs.names().filter((name) => name === 'sealEvidence').length;
