@@ -11,6 +11,8 @@ const LINKS = {
     ['old', 'old-gateway'],
     ['new', 'new-gateway'],
   ],
+  // Replication stops, while clients on the gateways still reach both clusters.
+  'old servers to new': [['old'], ['new', 'new-gateway']],
 } as const satisfies Record<string, readonly [readonly HostName[], readonly HostName[]]>;
 
 /** A link between hosts of the profile `hosts`. */

@@ -176,9 +176,10 @@ module TemporalHBase
     end
 
     # Raw bytes, replicas counted; nil without a quota.
+    # Only HDFS has quotas. A bucket would answer too, but only after a walk over every file of the root.
     def space_left
       root, files = root_and_files
-      return nil unless files.respond_to?(:getQuotaUsage)
+      return nil unless %w[hdfs viewfs].include?(files.getUri.getScheme) && files.respond_to?(:getQuotaUsage)
       usage = files.getQuotaUsage(root)
       usage.getSpaceQuota < 0 ? nil : usage.getSpaceQuota - usage.getSpaceConsumed
     end

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type LinkFault, type LinkName, loadTables } from '../../../sandbox/index.ts';
+import { type LinkFault, loadTables } from '../../../sandbox/index.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
@@ -7,13 +7,14 @@ import { type LiveMigration, MAX_WRITE_PAUSE_MS, SLOW_MS, startLiveMigration, us
 import type { Profile } from './profile-tests.ts';
 
 /** The link between the clusters comes last, since a drain that has shipped everything ends the migration without it. */
-const NAMED: Record<LinkName, string> = {
+const NAMED = {
   'worker to old-gateway': 'The worker does not reach the gateway of old',
   'worker to new-gateway': 'The worker does not reach the gateway of new',
   'old-gateway to old': 'The gateway of old does not reach old',
   'new-gateway to new': 'The gateway of new does not reach new',
   'old to new': 'The gateway of old does not reach new',
 };
+type LinkName = keyof typeof NAMED;
 const LINKS = Object.keys(NAMED) as LinkName[];
 const LIMIT = { timeout: 1_500_000 };
 
@@ -40,7 +41,7 @@ export function defineCopyLinksTest(fault: LinkFault): void {
     const names = slow.map(({ name }) => name);
     await using migration = await startLiveMigration(profile, names, { parallelTables: 1, mappers: 1, bandwidthMb: 1 });
     const exporting = ({ tables }: MigrationStatus) =>
-      tables.find(({ table, phase }) => names.includes(table) && phase === 'export')?.table;
+      tables.find(({ table, phase }) => names.includes(table) && phase === 'copying')?.table;
 
     const met = new Set<string | undefined>([undefined]);
     for (const link of LINKS) {

@@ -27,7 +27,7 @@ test('a killed source loses only the writes that the failover has named', { time
   const standing = await operator.until('the standing replication', ({ phase }) => phase === 'replicating');
   await writer.waitForAcknowledged(200, 120_000);
 
-  await links!.breakLink('old to new', 'cut');
+  await links!.breakLink('old servers to new', 'cut');
   const cutMs = Date.now();
   await writer.waitForAcknowledged(30);
   // The writer has one thread, which would wait in a call to a cluster without servers.
@@ -50,7 +50,7 @@ test('a killed source loses only the writes that the failover has named', { time
   expect((await operator.refuse('failback')).stderr).toContain('old has not answered yet');
 
   await links!.healLinks();
-  await links!.breakLink('old to new', 'cut');
+  await links!.breakLink('old servers to new', 'cut');
   await Promise.all(servers.map((index) => clusters.old.startRegionServer(index)));
   const secured = await operator.until(
     'the export',
