@@ -40,10 +40,10 @@ inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
 peer.slow peer.too-old phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
-rename.planned rename.refused request.expired rollback.no-live-table rollback.window
+rename.planned rename.refused request.expired
 request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
-restore.schema-unknown restore.ttl restore.write-order
+restore.schema-unknown restore.ttl restore.write-order rollback.no-live-table rollback.window
 root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
 root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different
 rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record rootdir.other-files rootdir.protected
