@@ -49,6 +49,8 @@ export interface SandboxOptions {
   pair?: HBasePair;
   /** Region servers of each cluster. @default 1 */
   regionServers?: number;
+  /** Each master in a process of its own, so that it can be killed. @default false */
+  ownMaster?: boolean;
   /** Several WALs per region server. @default false */
   multiwal?: boolean;
   /** MapReduce on YARN instead of inside the driver. @default false */
@@ -255,7 +257,7 @@ async function startClusters(
       hbaseSite: { ...(options.acl && getAclSite([HDFS_USER, userInfo().username])), ...options.hbaseSite?.[name] },
       nameservice: options.nameservice,
       isLarge: options.isLarge ?? false,
-      traits: getTraits(options.like, name),
+      traits: { ...(options.ownMaster && { hasOwnMaster: true }), ...getTraits(options.like, name) },
       realm: realms?.[name],
       place: findPlace(options.stateDir, name),
       storages,

@@ -50,6 +50,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'secure-ha': e2e('profiles/secure-ha'),
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),
+  kills: e2e('kills/*'),
   permissions: e2e('migrate/with-permissions', 'rights/*'),
   phoenix: e2e('migrate/phoenix'),
   'lost-servers': e2e('faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway}'),

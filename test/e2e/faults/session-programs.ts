@@ -65,6 +65,16 @@ export function watchJobs(stateDir: string): JobWatch {
   };
 }
 
+/** kill -9 of the fence guards, or only of the shells that supervise them as jobs. Returns how many there were. */
+export async function killGuards(stateDir: string, part: 'program' | 'supervisor'): Promise<number> {
+  const guards = (await listJobs(stateDir)).filter(({ key, hasEnded }) => key.includes('/fence-guard/') && !hasEnded);
+  const identities = guards
+    .map(({ identity }) => (part === 'program' ? identity : identity.split(' ').slice(3).join(' ')))
+    .filter(isAlive);
+  for (const identity of identities) process.kill(toPid(identity), 'SIGKILL');
+  return identities.length;
+}
+
 const toPid = (identity: string): number => Number(identity.split(' ')[0]);
 const isAlive = (identity: string): boolean => readStartTime(toPid(identity)) === identity.split(' ')[1];
 

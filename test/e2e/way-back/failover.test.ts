@@ -1,10 +1,9 @@
-import path from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { useHosts } from '../profiles/hosts-world.ts';
 import { startTraffic } from '../support.ts';
+import { expectOnlyNamedWritesLost } from './named-losses.ts';
 import { ACCEPTED_BOTH_WAYS, createOperator } from './operator.ts';
 
 const QUICK = {
@@ -73,19 +72,6 @@ test('a killed source loses only the writes that the failover has named', { time
   await writer.waitForAcknowledged(20);
   await writer.stop();
 
-  const cat = [path.join(clusters.old.binDir, 'hdfs'), 'dfs', '-cat', `${secured.failover!.unshipped!.folder}/*`];
-  const lines = (await runProgramOrFail(cat, { timeoutMs: 60_000 })).split('\n').filter((line) => line.startsWith('{'));
-  const toText = (hex: string) => Buffer.from(hex, 'hex').toString();
-  const exported = new Set(lines.map((line) => toText(JSON.parse(line).row)));
-  const { ops } = await writer.readLedger();
-  const mayBeMissing = ops.filter(
-    ({ cluster, triedMs, endedMs = Infinity }) =>
-      cluster === 'old' && endedMs >= provenMs && triedMs < Date.parse(secured.failover!.returned!.at),
-  );
-  const named = new Set(mayBeMissing.map(({ row }) => toText(row)));
-  const { lost, resurrected, unexpected } = await writer.check(clusters.old);
-  expect(lost).not.toEqual([]);
-  expect([...lost, ...resurrected, ...unexpected].filter(({ row }) => !named.has(row))).toEqual([]);
-  expect(lost.filter(({ row }) => !exported.has(row))).toEqual([]);
+  expect(await expectOnlyNamedWritesLost({ writer, failover: secured.failover!, ...clusters }, 'old')).not.toEqual([]);
   expect(await bench.findNewLeaks()).toEqual([]);
 });

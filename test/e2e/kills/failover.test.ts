@@ -1,0 +1,3 @@
+import { defineKilledFailoverTests } from './killed-moves.ts';
+
+defineKilledFailoverTests();

@@ -1,0 +1,3 @@
+import { defineKilledRollbackTest } from './killed-moves.ts';
+
+defineKilledRollbackTest(2);
