@@ -1,7 +1,5 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { WatchedLink, WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
-import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { namePorts } from '../../facts/closed-ports.ts';
 import { parseQuorum } from '../../facts/endpoints.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
@@ -15,19 +13,6 @@ export interface LinksWatch {
   world: StepWorld;
   /** Keys of the links that were broken at the last check. */
   brokenLinks: Set<string>;
-}
-
-/** Leaves out the links that the preflight has found closed, since someone has accepted that. */
-export function listLinks({ source, target, findings }: MigrationPlan): WatchedLink[] {
-  const isAccepted = (from: ClusterName, to: ClusterName): boolean => {
-    const wanted = from === to ? 'network.server-unreachable' : 'network.target-unreachable';
-    return findings.some(({ code, cluster }) => code === wanted && cluster === from);
-  };
-  return [
-    { from: source.name, to: source.name, clusterKey: source.clusterKey },
-    { from: target.name, to: target.name, clusterKey: target.clusterKey },
-    { from: source.name, to: target.name, clusterKey: target.clusterKey },
-  ].filter(({ from, to }) => !isAccepted(from, to));
 }
 
 /** A step that waits behind a broken link only sees time-outs. This check names the link. */

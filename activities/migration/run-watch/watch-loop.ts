@@ -4,6 +4,7 @@ import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migr
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { keepProvingArrivals } from '../failover/prove-arrivals.ts';
+import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
 import { findResolved, judgeSight, LOOK_KINDS, type Sight, startSight, toBlind } from './watch-sight.ts';
 
@@ -23,6 +24,32 @@ export async function watchUntilChange(input: WatchRunInput, world: StepWorld): 
   const event = input.once === true ? await lookAtAll(state) : await watchOn(state);
   const { heldWals } = state.watch;
   return heldWals === undefined ? event : { heldWals, ...event };
+}
+
+/**
+ * A watch begins by reading the plan from the source. If a broken link prevents that, this answers with the link.
+ *
+ * @returns undefined when the reading has ended, and the links have no news.
+ */
+export async function watchLinksUntilRead(
+  reading: Promise<unknown>,
+  input: Pick<WatchRunInput, 'run' | 'links' | 'seen'>,
+  world: StepWorld,
+): Promise<WatchEvent | undefined> {
+  const watch: LinksWatch = { input, world, brokenLinks: new Set() };
+  const ended = Promise.allSettled([reading]).then(([{ status }]) => status);
+  const isUnseen = (key: string): boolean => !input.seen.includes(key);
+  for (;;) {
+    const state = await Promise.race([ended, world.ctx.sleep(LINKS_EVERY_MS)]);
+    if (state === 'fulfilled') return undefined;
+    const sight = { ...startSight('links', world.ctx.nowMs()), events: await watchLinks(watch) };
+    const event = toAnswer([...sight.events.filter(({ key }) => isUnseen(key)), ...findResolved(sight, input)]);
+    if (event !== undefined) return event;
+    if (state !== 'rejected') continue;
+    // A link that was broken for the first time needs a second check.
+    if (![...watch.brokenLinks].some(isUnseen)) return undefined;
+    await world.ctx.sleep(LINKS_EVERY_MS);
+  }
 }
 
 interface WatchLoop {

@@ -2,7 +2,7 @@ import type { RunRef } from '../run.ts';
 import type { HeldWals } from '../progress.ts';
 import type { ClusterName, PeerId, TableName } from '../names.ts';
 import type { CopiedLoads } from './draining.ts';
-import type { PlannedTable } from './plan.ts';
+import type { MigrationPlan, PlannedTable } from './plan.ts';
 
 export interface WatchRunInput extends Partial<CopiedLoads> {
   run: RunRef;
@@ -41,10 +41,23 @@ export interface WatchedLink {
   clusterKey: string;
 }
 
+/** Leaves out the links that the preflight has found closed, since someone has accepted that. */
+export function listLinks({ source, target, findings }: MigrationPlan): WatchedLink[] {
+  const isAccepted = (from: ClusterName, to: ClusterName): boolean => {
+    const wanted = from === to ? 'network.server-unreachable' : 'network.target-unreachable';
+    return findings.some(({ code, cluster }) => code === wanted && cluster === from);
+  };
+  return [
+    { from: source.name, to: source.name, clusterKey: source.clusterKey },
+    { from: target.name, to: target.name, clusterKey: target.clusterKey },
+    { from: source.name, to: target.name, clusterKey: target.clusterKey },
+  ].filter(({ from, to }) => !isAccepted(from, to));
+}
+
 /** The input of `watchClusters`, which reads the rest from the plan in the run record. */
 export interface WatchClustersInput extends Pick<
   WatchRunInput,
-  'run' | 'peerIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs'
+  'run' | 'peerIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs' | 'links'
 > {
   /** Tables of the plan that are no part of the wave any more. */
   leftOut: TableName[];

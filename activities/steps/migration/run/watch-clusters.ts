@@ -1,11 +1,12 @@
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
-import { listLinks } from '../../../migration/run-watch/watch-links.ts';
-import { watchUntilChange } from '../../../migration/run-watch/watch-loop.ts';
+import { watchLinksUntilRead, watchUntilChange } from '../../../migration/run-watch/watch-loop.ts';
 import { requireOpen } from '../../../run-record/require-open.ts';
 import { defineActivity } from '../../../step/define-step.ts';
+import type { StepDeps } from '../../../step/deps.ts';
 
 /** Watches the disks, schemas, peers, bulk loads and unlogged writes of a run, until something changes. */
 export const watchClusters = defineActivity({
@@ -17,10 +18,16 @@ export const watchClusters = defineActivity({
     doneWhen: 'nothing was found that prevents the cutover',
   }),
   run: async (input, world) => {
-    await requireOpen(await world.deps.runs(input.run.source), input.run);
-    return watchUntilChange(withPlan(input, await readPlan(input.run, world.deps)), world);
+    const reading = readOpenPlan(input.run, world.deps);
+    const event = input.once === true ? undefined : await watchLinksUntilRead(reading, input, world);
+    return event ?? watchUntilChange(withPlan(input, await reading), world);
   },
 });
+
+async function readOpenPlan(run: RunRef, deps: StepDeps): Promise<MigrationPlan> {
+  await requireOpen(await deps.runs(run.source), run);
+  return readPlan(run, deps);
+}
 
 function withPlan(
   { leftOut, notBegun, notRestored, isMoving, ...input }: WatchClustersInput,
@@ -37,7 +44,6 @@ function withPlan(
     scoped: allBut(notBegun),
     restored: allBut(notRestored),
     accepted: findings.map(({ code }) => code).filter((code) => code.startsWith('peer.matches-table:')),
-    links: listLinks(plan),
     ...(request.standing && !isMoving && { arrival: { markerTable: plan.markerTable } }),
     ...(plan.wayBack && { isWayBack: true }),
     diskLimitPercent: request.diskLimitPercent,

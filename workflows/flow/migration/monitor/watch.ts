@@ -1,6 +1,6 @@
 /** The watch is one long step that answers when something has changed, so that days of watching cost a few events (H35). */
 import { condition } from '@temporalio/workflow';
-import type { WatchEvent } from '../../../contract/migration/run-watch.ts';
+import { listLinks, type WatchEvent } from '../../../contract/migration/run-watch.ts';
 import type { TablePhase, TableStatus } from '../../../contract/migration/status.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { isUsedUp, isWornOut, type RetryPause, toPauseMs } from '../../held-steps.ts';
@@ -146,6 +146,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     notBegun: listTables(({ attempts }) => attempts === 0),
     notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),
     seen: watched.seen.map(({ key }) => key),
+    links: listLinks(run.plan),
     loadedUntilMs,
     unloggedFrom: watched.unloggedFrom,
     ...(run.tracker.status.requested && { isMoving: true as const }),

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { listLinks, watchLinks } from '../../../../../activities/migration/run-watch/watch-links.ts';
+import { watchLinks } from '../../../../../activities/migration/run-watch/watch-links.ts';
 import { Failure } from '../../../../../workflows/contract/failure.ts';
+import { listLinks } from '../../../../../workflows/contract/migration/run-watch.ts';
 import { createStepsFixture } from '../../steps/steps-fixture.ts';
 
 /** The model refuses every connection to port 1. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { watchClusters } from '../../../../../../activities/steps/migration/run/watch-clusters.ts';
+import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, TABLE } from '../../steps-fixture.ts';
 
 test.each([
@@ -13,4 +14,26 @@ test.each([
   const input = { run: fixture.run, peerIds: [PEER_ID], seen: [], leftOut: [], notBegun: [], notRestored: [] };
   const { events } = await fixture.call(watchClusters, { ...input, ...lists, once: true });
   expect(events.map(({ key }) => key)).toEqual(keys);
+});
+
+const WATCHED = { peerIds: [PEER_ID], seen: [], leftOut: [], notBegun: [], notRestored: [] };
+const toLinks = (quorum: string) => [{ from: 'old', to: 'old', clusterKey: `${quorum}:2181:/hbase` }];
+const refuse = () => Promise.reject(new Failure('hbase.failed', 'Connection refused'));
+
+test.each([
+  ['hangs', () => new Promise<never>(() => undefined)],
+  ['fails', refuse],
+])('a watch whose reading of the plan %s behind a broken link names that link', async (_, runs) => {
+  const fixture = await createStepsFixture();
+  fixture.deps.runs = runs;
+  // The model refuses every connection to port 1.
+  const event = await fixture.call(watchClusters, { ...WATCHED, run: fixture.run, links: toLinks('z1:1') });
+  expect(event).toMatchObject({ key: 'link:old:old', message: expect.stringContaining('does not reach old') });
+});
+
+test('a watch that cannot read the plan, although its links work, fails', async () => {
+  const fixture = await createStepsFixture();
+  fixture.deps.runs = refuse;
+  const watching = fixture.call(watchClusters, { ...WATCHED, run: fixture.run, links: toLinks('z1:2181') });
+  await expect(watching).rejects.toThrow('Connection refused');
 });
