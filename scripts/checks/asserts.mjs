@@ -34,6 +34,7 @@ const BY_THE_CLOCK = {
   'test/support/keep-looking.ts': 'looks again and again until it is stopped',
   'test/e2e/migrate/beside-other-peers.test.ts': 'is the pace of a writer',
   'test/e2e/faults/dying-worker.ts': 'kills itself in the middle of a long step',
+  'test/e2e/kills/asking-worker.ts': 'lets a kill meet the middle of a long step',
   'test/replay/stories/wait-stories.ts': 'polls for waits that take minutes',
   'test/package/foreign-project.ts': 'is the limit of a program',
 };

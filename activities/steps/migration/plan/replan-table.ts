@@ -1,6 +1,6 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { Finding } from '../../../../workflows/contract/findings.ts';
 import type { MigrationPlan, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
-import type { PreflightFinding } from '../../../../workflows/contract/migration/preflight-codes.ts';
 import type { RunId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import type { PreflightFacts, SideFacts } from '../../../facts/facts.ts';
@@ -41,7 +41,7 @@ export const replanTable = defineActivity({
 });
 
 /** The labels and the free space of the target are not findings about one table, but they decide whether it can be copied. */
-function isAbout({ code, table }: PreflightFinding, wanted: { table: TableName; isNew: boolean }): boolean {
+function isAbout({ code, table }: Finding, wanted: { table: TableName; isNew: boolean }): boolean {
   return table === wanted.table || code === 'cells.labels-differ' || (wanted.isNew && code === 'disk.target-full');
 }
 
