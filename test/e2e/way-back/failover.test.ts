@@ -1,8 +1,13 @@
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { expect, test } from 'vitest';
+import { SESSION_VARIABLE } from '../../../sandbox/host/session-processes.ts';
+import { loadTables, startWriter } from '../../../sandbox/index.ts';
+import { toEnterFile } from '../../../sandbox/network/hosts.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { useHosts } from '../profiles/hosts-world.ts';
-import { startTraffic } from '../support.ts';
 import { expectOnlyNamedWritesLost } from './named-losses.ts';
 import { ACCEPTED_BOTH_WAYS, createOperator } from './operator.ts';
 
@@ -14,12 +19,26 @@ const QUICK = {
 
 const profile = useHosts({ hbaseSite: { old: QUICK } });
 
+/** Other writers run on the host of the source's servers, from which the target is cut off here. */
+async function startWriterOnGateway(table: string) {
+  const { stateDir, clusters } = profile.sandbox;
+  const binDir = await mkdtemp(path.join(stateDir, 'on-gateway-'));
+  const program = path.join(clusters.old.binDir, 'hbase');
+  const words = [toEnterFile(stateDir, 'old-gateway'), 'env', `${SESSION_VARIABLE}=${stateDir}`, program];
+  await writeFile(path.join(binDir, 'hbase'), `#!/bin/sh\nexec ${words.map(toShellWord).join(' ')} "$@"\n`, {
+    mode: 0o755,
+  });
+  await loadTables(clusters.old, [{ name: table, regions: 3, rows: 300 }]);
+  const tables = [{ name: table, preloadedRows: 300 }];
+  return startWriter({ stateDir, cluster: { ...clusters.old, binDir }, other: clusters.new, tables, rate: 10 });
+}
+
 test('a killed source loses only the writes that the failover has named', { timeout: 1_200_000 }, async () => {
   const { sandbox, bench } = profile;
   const { clusters, links } = sandbox;
   const name = newNamespace();
   const table = `${name}:t`;
-  await using writer = await startTraffic(bench, [{ name: table, regions: 3, rows: 300 }], { name, rate: 10 });
+  await using writer = await startWriterOnGateway(table);
   const request = { source: 'old', target: 'new', tables: [table], name, acceptWarnings: ACCEPTED_BOTH_WAYS };
   const { workflowId } = await bench.hbase.startReplication(request);
   const operator = createOperator(bench, workflowId);
@@ -71,6 +90,7 @@ test('a killed source loses only the writes that the failover has named', { time
   expect(report).toMatchObject({ phase: 'done', source: 'new', target: 'old', leaks: [] });
   await writer.waitForAcknowledged(20);
   await writer.stop();
+  expect(await operator.run('report')).toMatch(/Failover, old → new: confirmed by .*Cutover \d, new → old: cut-over/s);
 
   expect(await expectOnlyNamedWritesLost({ writer, failover: secured.failover!, ...clusters }, 'old')).not.toEqual([]);
   expect(await bench.findNewLeaks()).toEqual([]);
