@@ -27,6 +27,7 @@ import { adviseCommand } from './commands/migration/advise.ts';
 import { planCommand } from './commands/migration/plan.ts';
 import { replicateCommand } from './commands/migration/replicate.ts';
 import { listCommand } from './commands/list.ts';
+import { reportCommand } from './commands/report.ts';
 import { unfenceCommand } from './commands/migration/unfence.ts';
 import { sandboxRoutes } from './commands/sandbox.ts';
 import { snapshotRoutes } from './commands/snapshot.ts';
@@ -65,6 +66,7 @@ const routes = buildRouteMap<string, AppContext>({
     clean: cleanCommand,
     unfence: unfenceCommand,
     list: listCommand,
+    report: reportCommand,
     audit: auditCommand,
     backup: backupRoutes,
     snapshot: snapshotRoutes,

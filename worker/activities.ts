@@ -2,6 +2,7 @@ import { exportUnshipped } from '../activities/steps/migration/failover/export-u
 import { fenceOldSource } from '../activities/steps/migration/failover/fence-old-source.ts';
 import { markFailover } from '../activities/steps/migration/failover/mark-failover.ts';
 import { planFailback } from '../activities/steps/migration/failover/plan-failback.ts';
+import { recordRequests } from '../activities/steps/migration/run/record-requests.ts';
 import { readProvenTimes } from '../activities/steps/migration/failover/read-proven-times.ts';
 import { stopOldPeers } from '../activities/steps/migration/failover/stop-old-peers.ts';
 import { planCutover } from '../activities/steps/migration/plan/plan-cutover.ts';
@@ -190,6 +191,7 @@ const STEPS = {
   watchWayBack,
   handOverProofs,
   openToSink,
+  recordRequests,
   readProvenTimes,
   markFailover,
   stopOldPeers,

@@ -105,6 +105,7 @@ function createTableVerbs(call: Call): TableVerbs {
     listTables: () => call('listTables'),
     readTable: (table) => readTable(call, table),
     readTableSize: (table) => call('readTableSize', { table }),
+    readRequestCounts: (tables) => call('readRequestCounts', { tables }),
     listRegions: (table) => call('listRegions', { table }),
     listRegionFolders: (table) => call('listRegionFolders', { table }),
     listStoreFiles: (table) => call('listStoreFiles', { table }),

@@ -9,6 +9,8 @@ export interface TableVerbs {
   readTable(table: TableName): Promise<TableDescription | undefined>;
   /** The bytes of its store files and MOB files. Those of a region with replicas count once. */
   readTableSize(table: TableName): Promise<number>;
+  /** The counters of the open regions of these tables. On HBase 1.x they are those of the last reports to the master. */
+  readRequestCounts(tables: TableName[]): Promise<RequestCount[]>;
   listRegions(table: TableName): Promise<RegionInfo[]>;
   /** What the file system has of a table, whatever `hbase:meta` says. */
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
@@ -84,6 +86,9 @@ export const region = z.object({
   online: z.boolean(),
 });
 export type RegionInfo = z.output<typeof region>;
+
+export const requestCount = z.object({ region: text, reads: count, writes: count });
+export type RequestCount = z.output<typeof requestCount>;
 
 export const regionFolder = z.object({
   name: text,

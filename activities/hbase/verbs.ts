@@ -19,7 +19,7 @@ import { bulkLoads, liveWals, peer, queues, walRoot, loadedFile } from './replic
 import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
-import { mobPage, region, regionFiles, regionFolder, table } from './table-verbs.ts';
+import { mobPage, region, regionFiles, regionFolder, requestCount, table } from './table-verbs.ts';
 
 /** Kind of the verb, as in `agent/verbs.rb`, the shape of its reply, and its time limit. */
 interface VerbSpec<Reply extends z.ZodType = z.ZodType> {
@@ -70,6 +70,7 @@ export const VERBS = {
   listTables: read(texts),
   readTable: read(table.optional()),
   readTableSize: read(count),
+  readRequestCounts: bulk(z.array(requestCount)),
   listRegions: read(z.array(region)),
   listRegionFolders: bulk(z.array(regionFolder)),
   listStoreFiles: bulk(z.array(regionFiles).optional()),

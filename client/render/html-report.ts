@@ -1,41 +1,44 @@
-import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
+import type { RequestCurve } from '../../workflows/contract/migration/request-curve.ts';
+import { formatDuration } from '../../workflows/contract/quantities.ts';
 import { escapeHtml, type Figure, renderFigures, renderPage, renderTable } from './html.ts';
-import { formatBytes, formatDuration } from '../../workflows/contract/quantities.ts';
+import { renderRequestCurve } from './report/request-chart.ts';
+import { describeRun, listMoves, type ReportSection, type RunStatus, toSections } from './report/run-sections.ts';
 
 export interface ReportPage {
   title: string;
   /** Shown as large figures at the top, in this order. */
   figures: Figure[];
-  reports: MigrationReport[];
+  reports: ReportedRun[];
   /** Below the reports. */
   sections?: ReportSection[];
 }
 
-export interface ReportSection {
-  title: string;
-  head: string[];
-  rows: string[][];
-}
+export type ReportedRun = RunStatus & { requestCurves?: RequestCurve[] };
 
-/** The report of a demo or of migrations. */
+/** The report of a demo or of a run. */
 export function renderHtmlReport({ title, figures, reports, sections = [] }: ReportPage): string {
   const body = [
     `<h1>${escapeHtml(title)}</h1>`,
     renderFigures(figures),
-    ...reports.map(renderMigration),
-    ...sections.map(renderSection),
+    ...reports.map(renderRun),
+    ...sections.map((section) => renderSection(section, 'h2')),
   ];
   return renderPage({ title, body });
 }
 
-function renderMigration(report: MigrationReport): string {
+const ABOUT_CURVES =
+  'The region servers count these requests to the tables. The writes include replication, and the reads include the compare.';
+
+function renderRun(run: ReportedRun): string {
+  const { requestCurves = [] } = run;
+  const attempts = listMoves(run).flatMap(({ cutovers }) => cutovers);
   return [
-    `<h2>${escapeHtml(report.workflowId)}</h2>`,
-    `<p>${escapeHtml(report.source)} → ${escapeHtml(report.target)}, ${escapeHtml(report.phase)}</p>`,
-    renderTimeline(report),
-    renderTables(report),
-    ...report.cutovers.map(renderCutover),
-    ...(report.residues.length === 0 ? [] : [renderResidues(report)]),
+    `<h2>${escapeHtml(run.workflowId)}</h2>`,
+    `<p>${escapeHtml(describeRun(run))}</p>`,
+    renderTimeline(run),
+    ...requestCurves.map((curve) => renderRequestCurve(curve, attempts)),
+    ...(requestCurves.length === 0 ? [] : [`<p>${ABOUT_CURVES}</p>`]),
+    ...toSections(run).map((section) => renderSection(section, 'h3')),
   ].join('\n');
 }
 
@@ -44,7 +47,7 @@ const ROW_HEIGHT = 26;
 const LABEL_WIDTH = 160;
 
 /** One bar per phase, in order, each starting where the one before ended. */
-function renderTimeline({ durationsMs }: MigrationStatus): string {
+function renderTimeline({ durationsMs }: RunStatus): string {
   const phases = Object.entries(durationsMs).filter(([, durationMs]) => durationMs > 0);
   const totalMs = phases.reduce((sum, [, durationMs]) => sum + durationMs, 0) || 1;
   const scale = (WIDTH - LABEL_WIDTH - 110) / totalMs;
@@ -63,38 +66,6 @@ function renderTimeline({ durationsMs }: MigrationStatus): string {
   return `<svg viewBox="0 0 ${WIDTH} ${phases.length * ROW_HEIGHT}" role="img" aria-label="Timeline">${bars.join('')}</svg>`;
 }
 
-function renderTables({ tables }: MigrationStatus): string {
-  const rows = tables.map(({ table, phase, sizeBytes, verification }) => {
-    const proof =
-      verification === undefined
-        ? ''
-        : `${verification.result}, ${verification.rowsSource} rows, ${verification.cells} cells`;
-    return [table, phase, formatBytes(sizeBytes), proof];
-  });
-  return renderTable(['table', 'phase', 'size', 'proof'], rows);
-}
-
-function renderCutover({
-  epoch,
-  approvedBy,
-  writePauseMs,
-  steps,
-  outcome,
-}: MigrationStatus['cutovers'][number]): string {
-  const rows = steps.map(({ name, durationMs, outcome: result }) => [
-    name,
-    durationMs === undefined ? '' : formatDuration(durationMs),
-    result ?? '',
-  ]);
-  const pause = writePauseMs === undefined ? '' : `, writes paused for at most ${formatDuration(writePauseMs)}`;
-  return `<h3>Cutover ${epoch}: ${escapeHtml(outcome ?? 'running')}, approved by ${escapeHtml(approvedBy)}${pause}</h3>${renderTable([], rows)}`;
-}
-
-function renderResidues({ residues }: MigrationStatus): string {
-  const rows = residues.map(({ cluster, what, command }) => [cluster, what, command]);
-  return `<h3>Left on purpose</h3>${renderTable([], rows)}`;
-}
-
-function renderSection({ title, head, rows }: ReportSection): string {
-  return `<h2>${escapeHtml(title)}</h2>${renderTable(head, rows)}`;
+function renderSection({ title, head, rows }: ReportSection, heading: 'h2' | 'h3'): string {
+  return `<${heading}>${escapeHtml(title)}</${heading}>${renderTable(head, rows)}`;
 }

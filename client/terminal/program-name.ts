@@ -30,6 +30,7 @@ export const COMMAND_WORDS = [
   'plan',
   'reject',
   'replicate',
+  'report',
   'resume',
   'retry',
   'rollback',

@@ -125,6 +125,7 @@ export function openRegion(table: TableState, region: RegionState, server: strin
   region.scopes = scopesOf(table);
   region.isReopening = false;
   region.unlogged = 0;
+  region.writes = 0;
 }
 
 export function scopesOf(table: TableState): Record<string, number> {

@@ -172,6 +172,8 @@ export interface RegionState {
   borrowsMob?: boolean;
   /** Waits to be opened again with a changed descriptor. */
   isReopening?: boolean;
+  /** Mutations of clients since it was opened. */
+  writes?: number;
   /** Mutations without WAL that are in memory only. */
   unlogged?: number;
   /** The region that its folder describes, where that is another one (HB125). */

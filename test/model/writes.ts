@@ -32,6 +32,7 @@ export function mutate(state: ClusterState, tableName: string, mutation: Mutatio
   if (!table.families.has(mutation.family)) throw hbaseFailed(state, `NoSuchColumnFamilyException: ${mutation.family}`);
   const cell = toCell(state, table, mutation);
   table.rows.add(cell);
+  region.writes = (region.writes ?? 0) + 1;
   if (mutation.skipWal) region.unlogged = (region.unlogged ?? 0) + 1;
   else append(state, { table, region, cells: [cell], consumedBy: [] });
   return cell;

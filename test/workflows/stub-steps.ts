@@ -132,6 +132,7 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     compareTable: async ({ table }) => equalVerdict(table.table),
     renewProofs: async ({ tables: given }) => toRenewed(given.map(({ table }) => table)),
     waitForCluster: changed,
+    recordRequests: async () => ({ startedAt: '2026-01-01T00:00:00.000Z', clusters: [] }),
     sealEvidence: async ({ evidence }) => ({ digest: `e${JSON.stringify(evidence).length}` }),
     watchClusters: ({ once }) => watchSeeing()({ seen: [], once: once === true }),
     predictCutover: async () => ({

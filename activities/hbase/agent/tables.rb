@@ -33,6 +33,12 @@ module TemporalHBase
       end
     end
 
+    # One server after another, since the calls of a cutover need the threads that ask several servers at once.
+    def read_request_counts(request)
+      prefixes = request.fetch('tables').map { |name| HB::TableName.valueOf(name).getNameAsString + ',' }
+      @cluster.admin { |admin| region_counts(admin) }.select { |counts| counts['region'].start_with?(*prefixes) }
+    end
+
     def read_table_size(request)
       table = request.table
       folder = HadoopFs::Path.new(@cluster.root_dir, "data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}")
@@ -229,6 +235,16 @@ module TemporalHBase
         metrics.inject(0) { |sum, m| sum + m.getStoreFileSize.get(HB::Size::Unit::BYTE).to_i }
       end
       sizes.inject(0) { |sum, n| sum + n }
+    end
+
+    def region_counts(admin)
+      if admin.respond_to?(:getRegionMetrics)
+        metrics = Status.read_servers(@cluster).flat_map { |server| admin.getRegionMetrics(server).to_a }
+        return metrics.map { |m| { 'region' => m.getNameAsString, 'reads' => m.getReadRequestCount, 'writes' => m.getWriteRequestCount } }
+      end
+      status = admin.getClusterStatus
+      loads = status.getServers.to_a.flat_map { |server| status.getLoad(server).getRegionsLoad.values.to_a }
+      loads.map { |l| { 'region' => l.getNameAsString, 'reads' => l.getReadRequestsCount, 'writes' => l.getWriteRequestsCount } }
     end
 
     def classic_size_bytes(admin, table)

@@ -24,6 +24,7 @@ module TemporalHBase
     'listTables' => [:tables, :list_tables, :read],
     'readTable' => [:tables, :read_table, :read],
     'readTableSize' => [:tables, :read_table_size, :read],
+    'readRequestCounts' => [:tables, :read_request_counts, :bulk],
     'listRegions' => [:tables, :list_regions, :read],
     'listRegionFolders' => [:region_folders, :list_region_folders, :bulk],
     'listStoreFiles' => [:store_files, :list_store_files, :bulk],

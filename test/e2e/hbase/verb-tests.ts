@@ -79,6 +79,9 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       expect(await cluster.isEveryRegionOpen(table)).toBe(true);
       expect(await cluster.readTableSize(table)).toBe(0);
       const names = (await cluster.listRegions(table)).map(({ encodedName }) => encodedName).toSorted();
+      await expect
+        .poll(async () => (await cluster.readRequestCounts([table])).map(({ writes }) => writes), { timeout: 15_000 })
+        .toEqual(names.map(() => 0));
       const folders = (await cluster.listRegionFolders(table)).toSorted((a, b) => a.name.localeCompare(b.name));
       expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: 0 })));
     });

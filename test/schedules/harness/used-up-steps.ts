@@ -29,6 +29,8 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
       const step = activityType.slice(ACTIVITY_PREFIX.length);
       const table = tableOf(input);
       const key = [workflowId, step, table].join(' ');
+      // The run does not wait for this step, and a notice reports its last failure.
+      if (step === 'recordRequests') return;
       if (!isUsedUp) steps.delete(key);
       else if (!ENDS_ITS_ATTEMPT.has(step)) steps.set(key, { step, table, sinceMs: nowMs() });
     },

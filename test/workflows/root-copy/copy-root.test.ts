@@ -56,7 +56,7 @@ describe.concurrent('copyRoot', () => {
       state.down = undefined;
       const { uri } = (await handle.result()) as unknown as RootCopyReport;
       expect(listCopied(site)).toEqual(expect.arrayContaining(COPIED_FILES));
-      expect(listCopied(site).filter((path) => /compacted|oldWALs|hbase\.id|owner/.test(path))).toEqual([]);
+      expect(listCopied(site).filter((path) => /compacted|oldWALs|peers|hbase\.id|owner/.test(path))).toEqual([]);
       expect(await cluster.files.read(`${uri}/hbase.version`)).toBe('a');
       expect(seeSource(site)).toEqual(AS_BEFORE);
     });

@@ -23,7 +23,7 @@ export function putFile({ source }: Site, path: string, content = 'a'): void {
 /** Tables, the files of a root directory, and commands that stop and start HBase. */
 export async function withRoot(site: Site): Promise<void> {
   await site.addTables(['shop:a', 'shop:b']);
-  for (const path of [...COPIED_FILES, 'oldWALs/1']) putFile(site, path);
+  for (const path of [...COPIED_FILES, 'oldWALs/1', 'peers/1/config']) putFile(site, path);
   for (const [command, down] of [
     [UNATTENDED.stop, 'stopped'],
     [UNATTENDED.start, undefined],

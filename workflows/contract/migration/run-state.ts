@@ -8,6 +8,7 @@ import type { PendingMoves } from './moves.ts';
 import type { MigrationPlan, PlannedTable } from './plan.ts';
 import type { WindowCost } from './proof-window.ts';
 import type { SeenEvent } from './run-watch.ts';
+import type { RequestCurve } from './request-curve.ts';
 import type { MigrationStatus, TableStatus } from './status.ts';
 
 /**
@@ -35,6 +36,7 @@ export interface RunData {
   proofs: ProofState;
   requests: PendingRequests;
   alerted: AlertedAlarms;
+  requestCurves?: RequestCurve[] | undefined;
 }
 
 /** The phases of the recipe that a later run must not repeat. The last phase of a recipe is never among them. */

@@ -1,6 +1,7 @@
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
 import type { MoveSteps } from './moves.ts';
+import type { RequestCurveSteps } from './request-curve.ts';
 import type {
   PeerRef,
   PlanMigrationInput,
@@ -46,7 +47,7 @@ import type {
  *
  * WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one.
  */
-export interface MigrationSteps extends MoveSteps, FailoverSteps {
+export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
   planMigration(input: PlanMigrationInput): Promise<MigrationPlan>;

@@ -20,7 +20,8 @@ export async function continueInNewRun(input: unknown, { run, alerts }: { run: R
   return makeContinueAsNewFunc(options)(input, toContinued(run, alerts.toAlerted()));
 }
 
-export function toContinued({ plan, tracker, state, proofs, requests }: Run, alerted: AlertedAlarms): ContinuedRun {
+export function toContinued(run: Run, alerted: AlertedAlarms): ContinuedRun {
+  const { plan, tracker, state, proofs, requests, recorder } = run;
   const { status } = tracker;
   return {
     formatVersion: 2,
@@ -31,6 +32,7 @@ export function toContinued({ plan, tracker, state, proofs, requests }: Run, ale
       proofs: proofs.toState(),
       requests: requests.toPending(),
       alerted: [],
+      requestCurves: recorder?.curves,
     },
     plannedTables: toColumns(plan.tables),
     tables: toColumns(status.tables),

@@ -10,6 +10,7 @@ import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
 import { wasReset } from './copy/forgotten-copies.ts';
 import { HistoryIsLong } from './history-limit.ts';
 import { Alerts, readAlertTargets } from './monitor/alerts.ts';
+import { RequestRecorder } from './monitor/request-recorder.ts';
 import { planRun } from './prepare/plan-run.ts';
 import { listenToOperators } from './requests/listen-to-operators.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
@@ -53,12 +54,13 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
     outside.cancelRequested.catch(() => requests.cancelFromOutside());
 
     const alerts = new Alerts(tracker, continued?.alerted);
+    const recorder = new RequestRecorder(tracker, continued?.requestCurves);
     let run: Run | undefined;
     let continues = false;
     try {
       if (!continued) alerts.addTargets(readAlertTargets(input));
       const plan = continued?.plan ?? (await planRun({ input, isStanding, requests, undoableWork }));
-      run = createRun({ plan, tracker, requests, undoableWork, continued });
+      run = createRun({ plan, tracker, requests, undoableWork, recorder, continued });
       alerts.addTargets(plan.request.alerts);
       const ending = await recipe(run);
       if ('report' in ending) return ending.report;
@@ -68,6 +70,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       // A failure before the mark was undone and reported by `withRollback`.
       if (!continues || run === undefined) throw requests.hasEnded ? error : toEnding(requests, error);
     } finally {
+      await recorder.stop();
       await alerts.close({ continues });
     }
     return continueInNewRun(input, { run, alerts });

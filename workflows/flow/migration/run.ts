@@ -9,6 +9,7 @@ import type { RunRef } from '../../contract/run.ts';
 import { failWith } from '../workflow-failure.ts';
 import { BackgroundTasks } from './background-tasks.ts';
 import { HistoryLimit } from './history-limit.ts';
+import type { RequestRecorder } from './monitor/request-recorder.ts';
 import type { OperatorRequests } from './requests/operator-requests.ts';
 import { waveTables } from './status/readiness.ts';
 import type { MigrationStatusTracker } from './status/status-tracker.ts';
@@ -35,6 +36,8 @@ export interface Run {
     /** After an approval the peers have no limit. */
     isLifted: boolean;
   };
+  /** A dry run has none. */
+  readonly recorder?: RequestRecorder | undefined;
   /** A dry run copies each table by this function, since it starts no child workflow. */
   readonly copyInDryRun?: ((input: BootstrapTableInput) => Promise<BootstrapTableResult>) | undefined;
 }
@@ -42,7 +45,7 @@ export interface Run {
 /** A recipe ends the workflow, or hands it to another run between the same clusters. */
 export type Ending = { report: MigrationReport } | { next: Run };
 
-export type RunStart = Pick<Run, 'plan' | 'tracker' | 'requests' | 'undoableWork' | 'copyInDryRun'> & {
+export type RunStart = Pick<Run, 'plan' | 'tracker' | 'requests' | 'undoableWork' | 'recorder' | 'copyInDryRun'> & {
   continued?: Pick<RunData, 'state' | 'proofs'> | undefined;
 };
 

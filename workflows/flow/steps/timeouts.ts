@@ -11,6 +11,7 @@ export type TimeoutKind =
   | 'wait'
   | 'watch'
   | 'idleWatch'
+  | 'record'
   | 'probe'
   | 'fence'
   | 'mark'
@@ -83,6 +84,8 @@ export const KINDS = {
     retry: FOUR_MINUTES,
     cancellationType: ActivityCancellationType.TRY_CANCEL,
   },
+  /** It answers a cancellation with what it has recorded, so its end is awaited. */
+  record: { startToCloseTimeout: '40 minutes', heartbeatTimeout: HEARTBEAT, retry: HALF_A_MINUTE, ...AWAITED },
   /** Each failed attempt names the time of the next one, and attempts are not counted. */
   probe: {
     startToCloseTimeout: '10 minutes',

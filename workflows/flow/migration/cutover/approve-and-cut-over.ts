@@ -7,7 +7,7 @@ import { needsBandwidthChange, setPeerBandwidth } from '../peers/peer-bandwidth.
 import { catchUp, listPeersToChange } from '../peers/peers.ts';
 import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../requests/requested-work.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
-import type { Run } from '../run.ts';
+import { getLiveWave, type Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { listOutdatedTables, renewProofs, waitAndRenew } from '../verify/renew-proofs.ts';
 import { dropWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
@@ -33,6 +33,7 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
       dropApproval(run, { isSilent: true });
       run.bandwidth.isLifted = false;
     }
+    await run.recorder?.stop();
     throw error;
   } finally {
     await run.background.stop('warm-guard');
@@ -84,6 +85,10 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     return true;
   await prepareWayBack(run);
   await liftBandwidthLimit(run);
+  run.recorder?.start(
+    run.ref,
+    getLiveWave(run).map(({ table }) => table),
+  );
   await proveAgain(run);
   await run.background.stop('warm-guard');
   const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run) };
@@ -93,6 +98,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
   bandwidth.isLifted = false;
   await dropWayBack(run);
+  await run.recorder?.stop();
   return false;
 }
 

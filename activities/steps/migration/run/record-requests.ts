@@ -1,0 +1,61 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { RequestCurve, RequestSpan } from '../../../../workflows/contract/migration/request-curve.ts';
+import type { ClusterName, TableName } from '../../../../workflows/contract/names.ts';
+import { toIso } from '../../../../workflows/contract/quantities.ts';
+import { appendSpan, createRequestCounter } from '../../../migration/run-watch/request-spans.ts';
+import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
+
+const LONGEST_MS = 30 * 60_000;
+const EVERY_MS = 1_000;
+/** A large cluster is asked less often, so that counting takes about this share of the time. */
+const BUSY_SHARE = 0.2;
+/** One slow answer, such as the first one of an agent, must not hide the write pause that follows. */
+const MOST_PAUSE_MS = 3_000;
+
+/** Each cluster has a loop of its own, so that one that hangs leaves a gap only in its own line. */
+export const recordRequests = defineActivity({
+  name: 'recordRequests',
+  evenEnded: true,
+  run: async ({ run, tables }, world) => {
+    const { ctx } = world;
+    const curve = (ctx.checkpoint as RequestCurve | undefined) ?? {
+      startedAt: toIso(ctx.nowMs()),
+      clusters: [run.source, run.target].map((cluster) => ({ cluster, spans: [] })),
+    };
+    try {
+      await Promise.all(curve.clusters.map((line) => recordCluster({ ...line, tables, curve }, world)));
+    } catch (error) {
+      if (ctx.cancelCause() !== 'requested') throw error;
+    }
+    return curve;
+  },
+});
+
+interface Line {
+  cluster: ClusterName;
+  tables: TableName[];
+  /** It grows in place, as a part of `curve`. */
+  spans: RequestSpan[];
+  curve: RequestCurve;
+}
+
+async function recordCluster({ cluster, tables, spans, curve }: Line, { ctx, deps }: StepWorld): Promise<void> {
+  const readOffsetMs = (): number => ctx.nowMs() - Date.parse(curve.startedAt);
+  let last: { atMs: number; count: ReturnType<typeof createRequestCounter> } | undefined;
+  while (readOffsetMs() < LONGEST_MS) {
+    const askedMs = readOffsetMs();
+    try {
+      const regions = await (await deps.cluster(cluster)).readRequestCounts(tables);
+      const atMs = readOffsetMs();
+      if (last !== undefined) appendSpan(spans, [last.atMs, atMs, ...last.count(regions)]);
+      last = { atMs, count: last?.count ?? createRequestCounter(regions) };
+    } catch (error) {
+      if (!(error instanceof Failure) || ctx.signal.aborted) throw error;
+      if (last !== undefined) ctx.log(`the curve of ${cluster} has a gap: ${error.message}`);
+      last = undefined;
+    }
+    ctx.progress({ phase: 'record requests', checkpoint: curve });
+    const tookMs = readOffsetMs() - askedMs;
+    await ctx.sleep(Math.min(MOST_PAUSE_MS, Math.max(EVERY_MS, tookMs / BUSY_SHARE) - tookMs));
+  }
+}

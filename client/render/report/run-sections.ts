@@ -1,0 +1,102 @@
+import type { CompareStatus } from '../../../workflows/contract/comparing/compare-tables.ts';
+import type { FailoverStatus } from '../../../workflows/contract/migration/failover.ts';
+import type {
+  CutoverAttempt,
+  FinishedMove,
+  MigrationStatus,
+  TableStatus,
+} from '../../../workflows/contract/migration/status.ts';
+import type { OperationStatus } from '../../../workflows/contract/operation-status.ts';
+import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
+
+/** A titled table of a report, for a page and for a terminal. */
+export interface ReportSection {
+  title: string;
+  head: string[];
+  rows: string[][];
+}
+
+export type RunStatus = MigrationStatus | OperationStatus | CompareStatus;
+
+/** One line on what the run is, and how it stands. */
+export function describeRun(status: RunStatus): string {
+  const what =
+    'operation' in status
+      ? `${status.operation} of ${status.cluster}${status.target === undefined ? '' : ` to ${status.target}`}`
+      : `${status.source} → ${status.target}`;
+  return `${what}, ${status.phase} since ${status.since}`;
+}
+
+/** The earlier moves of a workflow, and then the present one. */
+export function listMoves(status: RunStatus): FinishedMove[] {
+  return 'cutovers' in status ? [...(status.moves ?? []), status] : [];
+}
+
+/** All that a report says beside its phases and curves. A section without rows is left out. */
+export function toSections(status: RunStatus): ReportSection[] {
+  const { failure, blockers = [], notices } = status;
+  const residues = 'residues' in status ? status.residues : [];
+  const leaks = 'leaks' in status ? (status.leaks ?? []) : [];
+  const sections: ReportSection[] = [
+    { title: 'Failure', head: [], rows: failure ? [[failure.code, failure.message]] : [] },
+    { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
+    { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
+    toTablesSection(status),
+    ...listMoves(status).flatMap(toMoveSections),
+    {
+      title: 'Left on purpose',
+      head: [],
+      rows: residues.map(({ cluster, what, command }) => [cluster, what, command]),
+    },
+    { title: 'Notices', head: [], rows: notices.map(({ at, message }) => [at, message]) },
+  ];
+  return sections.filter(({ rows }) => rows.length > 0);
+}
+
+function toTablesSection(status: RunStatus): ReportSection {
+  const rows = status.tables.map((row) => {
+    const why = 'failure' in row && row.failure ? `${row.failure.code}: ${row.failure.message}` : undefined;
+    return [row.table, row.phase, formatBytes(row.sizeBytes), why ?? ('attempts' in row ? describeProof(row) : '')];
+  });
+  return { title: 'Tables', head: ['table', 'phase', 'size', 'cutovers' in status ? 'proof' : 'failure'], rows };
+}
+
+function describeProof({ verification, leftOutBy }: TableStatus): string {
+  if (leftOutBy !== undefined) return `left out by ${leftOutBy}`;
+  if (verification === undefined) return '';
+  const { result, rowsSource, cells, finishedAt, digest } = verification;
+  return `${result}, ${rowsSource} rows, ${cells} cells, at ${finishedAt}, digest ${digest.slice(0, 12)}`;
+}
+
+function toMoveSections({ source, target, cutovers, failover }: FinishedMove): ReportSection[] {
+  const direction = `${source} → ${target}`;
+  const attempts = cutovers.map((attempt) => toAttemptSection(direction, attempt));
+  return failover?.confirmed === undefined ? attempts : [...attempts, toFailoverSection(direction, failover)];
+}
+
+function toAttemptSection(direction: string, attempt: CutoverAttempt): ReportSection {
+  const { epoch, approvedBy, writePauseMs, steps, outcome = 'running' } = attempt;
+  const pause = writePauseMs === undefined ? '' : `, writes paused for at most ${formatDuration(writePauseMs)}`;
+  return {
+    title: `Cutover ${epoch}, ${direction}: ${outcome}, approved by ${approvedBy}${pause}`,
+    head: ['step', 'began', 'took', 'outcome'],
+    rows: steps.map(({ name, startedAt, durationMs, outcome: ended = '', detail }) => [
+      name,
+      startedAt,
+      durationMs === undefined ? '' : formatDuration(durationMs),
+      detail === undefined ? ended : `${ended}: ${detail}`,
+    ]),
+  };
+}
+
+function toFailoverSection(direction: string, { confirmed, tables, unshipped }: FailoverStatus): ReportSection {
+  return {
+    title: `Failover, ${direction}: confirmed by ${confirmed?.by} at ${confirmed?.at}`,
+    head: ['table', 'has every write before', 'rows with writes that never arrived'],
+    rows: tables.map(({ table, provenUntil = 'NOT PROVEN' }) => [
+      table,
+      provenUntil,
+      unshipped === undefined ? 'not known' : String(unshipped.tables.find((row) => row.table === table)?.rows ?? 0),
+    ]),
+  };
+}

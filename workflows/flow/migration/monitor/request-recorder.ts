@@ -1,0 +1,53 @@
+import { CancellationScope, defineQuery, setHandler } from '@temporalio/workflow';
+import { REQUEST_CURVES_QUERY, type RequestCurve } from '../../../contract/migration/request-curve.ts';
+import type { TableName } from '../../../contract/names.ts';
+import type { RunRef } from '../../../contract/run.ts';
+import { step } from '../../step-proxies.ts';
+import { isCancelled, toCause } from '../../workflow-failure.ts';
+import { waitForOtherCommands } from '../background-tasks.ts';
+import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+
+/** Each curve has up to 6 KB, and all of them go into the next run of the workflow. */
+const MOST_CURVES = 10;
+
+/** Records the curves that `report` draws. No decision depends on them, so a failure here is only a notice. */
+export class RequestRecorder {
+  readonly #tracker: MigrationStatusTracker;
+  #curves: RequestCurve[];
+  #recording: { scope: CancellationScope; ended: Promise<void> } | undefined;
+
+  constructor(tracker: MigrationStatusTracker, curves: RequestCurve[] = []) {
+    this.#tracker = tracker;
+    this.#curves = curves;
+    setHandler(defineQuery<RequestCurve[]>(REQUEST_CURVES_QUERY), () => this.#curves, {
+      description: 'The requests to the tables on both clusters, around each attempt to cut over',
+    });
+  }
+
+  get curves(): RequestCurve[] {
+    return this.#curves;
+  }
+
+  start(run: RunRef, tables: TableName[]): void {
+    const scope = new CancellationScope();
+    this.#recording = { scope, ended: scope.run(() => this.#record(run, tables)) };
+  }
+
+  async stop(): Promise<void> {
+    const recording = this.#recording;
+    if (recording === undefined) return;
+    this.#recording = undefined;
+    recording.scope.cancel();
+    await recording.ended;
+  }
+
+  async #record(run: RunRef, tables: TableName[]): Promise<void> {
+    try {
+      await waitForOtherCommands();
+      const curve = await step('recordRequests', { run, tables }, { summary: 'count the requests, for the report' });
+      this.#curves = [...this.#curves, curve].slice(-MOST_CURVES);
+    } catch (error) {
+      if (!isCancelled(error)) this.#tracker.notice(`the report will lack a curve: ${toCause(error).message}`);
+    }
+  }
+}
