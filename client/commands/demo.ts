@@ -10,6 +10,7 @@ interface DemoFlags {
   yes?: boolean;
   keep?: boolean;
   kerberos?: boolean;
+  rollback?: boolean;
   report?: string;
 }
 
@@ -29,11 +30,13 @@ export const demoCommand = defineCommand<DemoFlags>({
     'temporal-hbase demo ways --json',
     'temporal-hbase demo --keep',
     'temporal-hbase demo --kerberos',
+    'temporal-hbase demo --rollback',
   ],
   flags: {
     yes: flag('Agree to cutovers and restores without asking'),
     keep: flag('Leave everything running at the end'),
     kerberos: flag('Both clusters secured by Kerberos, with tickets that end meanwhile'),
+    rollback: flag('Roll the second wave back, with every write since its cutover'),
     report: text('Folder of the report (default: report)', 'folder'),
   },
   arguments: [{ placeholder: 'which', brief: '`migration` (the default), `backup` or `ways`', optional: true }],
@@ -47,14 +50,18 @@ export const demoCommand = defineCommand<DemoFlags>({
         `"${which}" is not a known demo; known demos: ${Object.keys(DEMOS).join(', ')}`,
       );
     }
-    if (flags.kerberos && which !== 'migration')
-      throw new Failure('request.invalid', '--kerberos is only for the demo of a migration');
+    const misplaced = (['kerberos', 'rollback'] as const).filter((name) => flags[name] && which !== 'migration');
+    if (misplaced.length > 0) {
+      const problems = misplaced.map((name) => `--${name} is only for the demo of a migration`);
+      throw new Failure('request.invalid', problems.join('; '));
+    }
     const run = await load();
     const isAttended = context.isTerminal && context.process.stdin?.isTTY === true;
     const demo = await run({
       yes: flags.yes === true || !isAttended,
       keep: flags.keep === true,
       kerberos: flags.kerberos,
+      rollback: flags.rollback,
       context,
       output,
     });

@@ -21,6 +21,8 @@ export interface DemoOptions {
   keep: boolean;
   /** Both clusters are secured. */
   kerberos?: boolean;
+  /** The last wave goes back to the source after its cutover. */
+  rollback?: boolean;
   context: AppContext;
   output: Output;
 }

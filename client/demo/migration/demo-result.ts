@@ -18,14 +18,28 @@ export interface DemoResult {
   /** Both are there only with `--kerberos`: tickets of the gateways that have ended during the demo. */
   kerberos?: true;
   ticketsExpired?: number;
+  /** These three are there only with `--rollback`. The writer of the second wave is on the old cluster again. */
+  rolledBack?: boolean;
+  /** The longest time from a table's last acknowledged write on the new cluster to its first one on the old cluster. */
+  rollbackPauseMs?: number;
+  /** Writes of that writer, to either cluster, that the old cluster lacks. */
+  lostWritesAfterRollback?: number;
   /** Duration of each phase, both waves together. */
   durationsMs: Partial<Record<MigrationPhase | 'sandbox' | 'total', number>>;
 }
 
+/** A writer's ledger, compared with the clusters by a plain client. */
+export interface JudgedWriter {
+  pauses: WritePause[];
+  onNew: LedgerCheck[];
+  /** Only a writer that has returned to the old cluster has it. */
+  onOld?: LedgerCheck;
+}
+
 export interface DemoEvidence {
   reports: MigrationReport[];
-  checks: LedgerCheck[];
-  pauses: WritePause[];
+  writers: JudgedWriter[];
+  wantsRollback?: boolean | undefined;
   /** IDs of runs that still have a record on the clusters at the end. */
   leftRuns: string[];
   workerKills: number;
@@ -35,11 +49,15 @@ export interface DemoEvidence {
 }
 
 export function toDemoResult(evidence: DemoEvidence): DemoResult {
-  const { reports, checks, pauses, leftRuns, workerKills, ticketsExpired } = evidence;
-  const lostWrites = sum(checks, ({ lost }) => lost.length);
-  const resurrectedCells = sum(checks, ({ resurrected }) => resurrected.length);
+  const { reports, writers, leftRuns, workerKills, ticketsExpired } = evidence;
+  const onNew = writers.flatMap((writer) => writer.onNew);
+  const onOld = writers.flatMap((writer) => writer.onOld ?? []);
+  const lostWrites = sum(onNew, ({ lost }) => lost.length);
+  const resurrectedCells = sum([...onNew, ...onOld], ({ resurrected }) => resurrected.length);
+  const rollback = evidence.wantsRollback ? judgeRollback(writers) : undefined;
   const leaks = [...reports.flatMap((report) => report.leaks ?? []), ...leftRuns.map((run) => `run record of ${run}`)];
-  const acknowledgedWrites = sum(checks, ({ acknowledged }) => acknowledged);
+  const lastChecks = writers.flatMap((writer) => writer.onOld ?? writer.onNew);
+  const acknowledgedWrites = sum(lastChecks, ({ acknowledged }) => acknowledged);
   const verifiedCells = sum(reports, (report) => report.verifiedCells);
   return {
     ok:
@@ -50,18 +68,42 @@ export function toDemoResult(evidence: DemoEvidence): DemoResult {
       lostWrites === 0 &&
       resurrectedCells === 0 &&
       leaks.length === 0 &&
+      (rollback === undefined || (rollback.rolledBack && rollback.lostWritesAfterRollback === 0)) &&
       reports.every(({ phase }) => phase === 'done'),
     acknowledgedWrites,
     lostWrites,
     resurrectedCells,
-    writePauseMs: pauses.map(({ pauseMs }) => pauseMs),
+    writePauseMs: listPausesMs(writers, 'new'),
     tables: reports.flatMap((report) => report.tables.map(({ table }) => table)),
     verifiedCells,
     workerKills,
     leaks,
     ...(ticketsExpired !== undefined && { kerberos: true, ticketsExpired }),
+    ...rollback,
     durationsMs: { sandbox: evidence.sandboxMs, ...addDurations(reports), total: evidence.totalMs },
   };
+}
+
+type RollbackResult = Required<Pick<DemoResult, 'rolledBack' | 'rollbackPauseMs' | 'lostWritesAfterRollback'>>;
+
+function judgeRollback(writers: JudgedWriter[]): RollbackResult {
+  const returned = writers.flatMap(({ onOld }) => onOld ?? []);
+  const pausesMs = listPausesMs(writers, 'old');
+  return {
+    rolledBack: returned.length > 0 && pausesMs.length === sum(returned, ({ tables }) => tables.length),
+    rollbackPauseMs: Math.max(0, ...pausesMs),
+    lostWritesAfterRollback: sum(returned, ({ lost }) => lost.length),
+  };
+}
+
+function listPausesMs(writers: JudgedWriter[], cluster: 'old' | 'new'): number[] {
+  return writers.flatMap(({ pauses }) => pauses.filter(({ to }) => to === cluster).map(({ pauseMs }) => pauseMs));
+}
+
+function formatRollback({ rolledBack, rollbackPauseMs = 0, lostWritesAfterRollback }: DemoResult): string[] {
+  if (rolledBack === undefined) return [];
+  const outcome = rolledBack ? `yes, after a pause of ${formatDuration(rollbackPauseMs)}` : 'NO';
+  return [`  rolled back          ${outcome}`, `  lost by the rollback ${lostWritesAfterRollback}`];
 }
 
 export function formatDemoResult(result: DemoResult): string[] {
@@ -74,6 +116,7 @@ export function formatDemoResult(result: DemoResult): string[] {
     `  deleted cells back   ${result.resurrectedCells}`,
     `  verified cells       ${result.verifiedCells}`,
     `  writes paused for    ${pauses} (as the writers saw it, per table)`,
+    ...formatRollback(result),
     `  worker kills         ${result.workerKills}`,
     ...(result.kerberos ? [`  tickets that ended   ${result.ticketsExpired}`] : []),
     `  left behind          ${result.leaks.length === 0 ? 'nothing' : result.leaks.join('; ')}`,
@@ -82,11 +125,15 @@ export function formatDemoResult(result: DemoResult): string[] {
 }
 
 export function toReportPage(result: DemoResult, reports: MigrationReport[]): ReportPage {
+  const { lostWritesAfterRollback: lostLater } = result;
   return {
     title: 'temporal-hbase demo',
     figures: [
       { label: 'acknowledged writes', value: String(result.acknowledgedWrites), good: true },
       { label: 'lost writes', value: String(result.lostWrites), good: result.lostWrites === 0 },
+      ...(lostLater === undefined
+        ? []
+        : [{ label: 'lost by the rollback', value: String(lostLater), good: lostLater === 0 }]),
       { label: 'longest write pause', value: formatDuration(Math.max(0, ...result.writePauseMs)), good: true },
       { label: 'cells verified', value: String(result.verifiedCells), good: result.verifiedCells > 0 },
       { label: 'worker kills survived', value: String(result.workerKills), good: true },

@@ -38,3 +38,16 @@ export const DEMO_WAVES: DemoWave[] = [
     killsWorker: true,
   },
 ];
+
+/** The same wave with a way back. On it the old cluster is a sink, and has one more bug without a fix. */
+export function withWayBack(wave: DemoWave): DemoWave {
+  const { cutover, acceptWarnings = [] } = wave.request;
+  return {
+    ...wave,
+    request: {
+      ...wave.request,
+      cutover: { ...cutover, rollbackWindow: '1h' },
+      acceptWarnings: [...acceptWarnings, 'bug.HBASE-28850'],
+    },
+  };
+}

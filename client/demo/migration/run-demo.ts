@@ -1,15 +1,18 @@
 import {
+  checkLedger,
+  type LedgerCheck,
   loadTables,
   startWorkerProcess,
   startWriter,
   type SandboxDescription,
   type StartedWriter,
+  type WritePause,
 } from '../../../sandbox/index.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
-import { DEMO_TABLES, DEMO_WAVES } from './demo-tables.ts';
-import { formatDemoResult, toDemoResult, toReportPage } from './demo-result.ts';
+import { DEMO_TABLES, DEMO_WAVES, withWayBack } from './demo-tables.ts';
+import { formatDemoResult, type JudgedWriter, toDemoResult, toReportPage } from './demo-result.ts';
 import {
   createWorkerSlot,
   type DemoOptions,
@@ -17,8 +20,7 @@ import {
   type FinishedDemo,
   withDemoSandbox,
 } from '../demo-sandbox.ts';
-import { runWave } from './run-wave.ts';
-import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
+import { type ReportedWave, runWave } from './run-wave.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { countExpiredTickets } from '../../../sandbox/kerberos/start-realm.ts';
 
@@ -32,7 +34,7 @@ async function runWaves(
   { description, startedMs, sandboxMs }: DemoSandbox,
 ): Promise<FinishedDemo> {
   const { output, context } = options;
-  const { old, new: target } = description.clusters;
+  const { old } = description.clusters;
   output.note('loading three tables and starting a writer for each wave');
   const [, connected, firstWorker] = await Promise.all([
     loadTables(old, [...DEMO_TABLES]),
@@ -42,20 +44,39 @@ async function runWaves(
   await using _connected = connected;
   const writers = await startWriters(description);
   const workers = createWorkerSlot(description, firstWorker);
-  const reports: MigrationReport[] = [];
-  for (const wave of DEMO_WAVES) {
+  const reports: ReportedWave[] = [];
+  for (const planned of DEMO_WAVES) {
+    const wave = options.rollback && planned === DEMO_WAVES.at(-1) ? withWayBack(planned) : planned;
     if (options.kerberos && reports.length > 0) await waitForExpiredTicket(options, description);
     reports.push(await runWave({ ...options, wave, connected, replaceWorker: workers.replace }));
   }
   output.note('stopping the writers and comparing their ledgers with the target');
-  const checks = await Promise.all(writers.map((writer) => writer.stop().then(() => writer.check(target))));
-  const pauses = (await Promise.all(writers.map((writer) => writer.readPauses()))).flat();
+  const judged = await Promise.all(writers.map((writer) => judgeWriter(writer, description.clusters)));
   const leftRuns = await listLeftRuns(connected);
   if (!options.keep) await workers.stop();
-  const evidence = { reports, checks, pauses, leftRuns, workerKills: workers.kills(), sandboxMs };
+  const evidence = {
+    reports,
+    writers: judged,
+    leftRuns,
+    workerKills: workers.kills(),
+    sandboxMs,
+    wantsRollback: options.rollback,
+  };
   const ticketsExpired = options.kerberos ? await countExpiredTickets(description.stateDir) : undefined;
   const result = toDemoResult({ ...evidence, ticketsExpired, totalMs: Date.now() - startedMs });
   return { name: 'demo', result, reports, lines: formatDemoResult(result), page: toReportPage(result, reports) };
+}
+
+/** After a rollback the new cluster has to be as it was when each table left it, and the old one has to have everything. */
+async function judgeWriter(writer: StartedWriter, clusters: SandboxDescription['clusters']): Promise<JudgedWriter> {
+  await writer.stop();
+  const pauses = await writer.readPauses();
+  const returns = pauses.filter(({ to }) => to === clusters.old.name);
+  if (returns.length === 0) return { pauses, onNew: [await writer.check(clusters.new)] };
+  const checkAtReturn = ({ table, firstMs }: WritePause): Promise<LedgerCheck> =>
+    checkLedger({ ledger: writer.ledgerFile, cluster: clusters.new, tables: [table], asOfMs: firstMs - 1 });
+  const [onOld, onNew] = await Promise.all([writer.check(clusters.old), Promise.all(returns.map(checkAtReturn))]);
+  return { pauses, onNew, onOld };
 }
 
 /** A real migration takes days, and outlives many tickets. */

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { RequestCurve } from '../../../workflows/contract/migration/request-curve.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { toUiLink, type ConnectedClient } from '../../temporal/connect.ts';
@@ -7,6 +8,7 @@ import type { AppContext } from '../../terminal/context.ts';
 import { MigrationClient } from '../../migration/migration-client.ts';
 import type { Output } from '../../terminal/output.ts';
 import type { StatusView } from '../../render/migration/migration-status.ts';
+import { readRequestCurves } from '../../runs/read-report.ts';
 import { ENDED } from '../../runs/watch-run.ts';
 import { readViewPatiently } from '../../migration/watch-migration.ts';
 import type { DemoWave } from './demo-tables.ts';
@@ -23,32 +25,58 @@ export interface WaveRun {
   replaceWorker(): Promise<void>;
 }
 
+export type ReportedWave = MigrationReport & { requestCurves: RequestCurve[] };
+
 const POLL_MS = 250;
 const MOST_ATTEMPTS = 3;
 
-/** Starts a wave, shows it, kills the worker when asked to, gets the approval, and returns the report. */
-export async function runWave(run: WaveRun): Promise<MigrationReport> {
-  const { wave, connected, context, output } = run;
+/** Starts a wave and follows it to its end. A wave with a way back is rolled back. */
+export async function runWave(run: WaveRun): Promise<ReportedWave> {
+  const { wave, connected, output } = run;
   const client = new MigrationClient({ client: connected.client, taskQueue: connected.target.taskQueue });
   const { workflowId } = await client.startMigration(wave.request);
   output.note(`${wave.title}: ${toUiLink(connected.target, workflowId)}`);
+  const move = { client, workflowId, source: wave.request.source };
+  const { phase, source } = await followMove(run, { ...move, verb: 'Cut over', killsWorker: wave.killsWorker });
+  if (phase === 'way-back') {
+    output.note(`rolling back: ${source} has kept every write since the cutover`);
+    await client.rollBack(workflowId, 'demo');
+    const back = await followMove(run, { ...move, source, verb: 'Roll back', killsWorker: false });
+    if (back.phase === 'way-back') await client.completeMigration(workflowId, 'demo');
+  }
+  const report = await client.waitForMigration(workflowId);
+  return { ...report, requestCurves: await readRequestCurves(connected.client, workflowId) };
+}
+
+interface Move {
+  client: MigrationClient;
+  workflowId: string;
+  /** The cluster that the writer leaves. */
+  source: string;
+  verb: string;
+  killsWorker: boolean;
+}
+
+/** Shows the run, kills the worker when asked to, and gets the approval. It returns at the end, or with the next way back. */
+async function followMove(run: WaveRun, move: Move): Promise<MigrationStatus> {
+  const { connected, context, output } = run;
   const readNews = createWaveNews();
-  const pending = { kill: wave.killsWorker, attempt: 0 };
+  const pending = { kill: move.killsWorker, attempt: 0 };
   for (;;) {
     context.interrupted.throwIfAborted();
-    const view = await readViewPatiently({ connected, workflowId, context, output });
-    for (const line of readNews(view.status)) output.note(`  ${line}`);
-    if (ENDED.has(view.status.phase)) break;
+    const view = await readViewPatiently({ connected, workflowId: move.workflowId, context, output });
+    const { status } = view;
+    for (const line of readNews(status)) output.note(`  ${line}`);
+    if (ENDED.has(status.phase) || (status.phase === 'way-back' && status.source !== move.source)) return status;
     if (pending.kill && isCopying(view)) {
       pending.kill = false;
       output.note('  killing the worker in the middle of the copy (kill -9), and starting another one');
       await run.replaceWorker();
-    } else if (isApprovalDue(view.status, pending.attempt)) {
-      if (await approve(run, client, view)) pending.attempt = view.status.cutovers.length + 1;
+    } else if (isApprovalDue(status, pending.attempt)) {
+      if (await approve(run, move, view)) pending.attempt = status.cutovers.length + 1;
     }
     await sleep(POLL_MS);
   }
-  return client.waitForMigration(workflowId);
 }
 
 /**
@@ -76,10 +104,10 @@ function isCopying({ status, progress }: StatusView): boolean {
 }
 
 /** True when the approval was sent. */
-async function approve(run: WaveRun, client: MigrationClient, { status }: StatusView): Promise<boolean> {
+async function approve(run: WaveRun, { client, verb }: Move, { status }: StatusView): Promise<boolean> {
   const { output } = run;
   if (status.evidenceDigest === undefined) return false;
-  const question = `Cut over ${run.wave.tables.join(' and ')} now?`;
+  const question = `${verb} ${run.wave.tables.join(' and ')} now?`;
   if (!(await confirm(run.context, { question, isAgreed: run.yes })))
     throw new Failure('gate.rejected', 'you did not approve the cutover');
   const answer = await client.approveCutover(status.workflowId, { by: 'demo', digest: status.evidenceDigest });
