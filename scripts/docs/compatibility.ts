@@ -36,12 +36,13 @@ const BEYOND_THE_RECORD = `## How far the tests go
 
 These should work, but no test shows it. Begin with one small table.
 
-- **Clusters:** HBase 3.0, which gets the warning \`version.untested\`; the builds of vendors; thousands of regions; federated HDFS; a root directory on Azure; networks that lose single packets; region servers that are
+- **Clusters:** HBase 3.0, which gets the warning \`version.untested\`; the builds of vendors; thousands of regions; federated HDFS; networks that lose single packets; region servers that are
   added or removed during a backup; a real systemd-logind, for which an ssh server that kills what a session has started is used.
 - **Security:** Kerberos on only one cluster, with a KMS, or with permissions of HDFS; Ranger; a replay of cells with ACLs or labels; fewer rights for \`clean\`,
   \`unfence\`, \`stopArchive\`, \`backup verify\` and the \`root\` commands.
 - **Storages:** real accounts of S3 and Azure; \`viewfs\`, \`oss\` with and without OSS-HDFS, \`gs\`, \`obs\` and \`cosn\`; the copiers \`jindo-distcp\` (JindoDistCp) and \`s3-dist-cp\`, whose arguments follow their makers' documentation.
 - **On HBase 1.x:** restores, drills, exports, imports, CopyTable, snapshots as rollback points and standing replications.
+- **Rollback, failover and failback:** on HBase 1.x, with Kerberos, in a bucket, with Phoenix or MOB. The curves of \`report\` on HBase 1.x.
 - **Phoenix:** drills, and backups restored to a cluster that has tables.
 - **Others:** alerts to real services; runs of more than 210 tables, a number that is only tested on a model of HBase.
 

@@ -36,6 +36,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
       files: own('profiles/bucket'),
     },
     {
+      title: 'Like HDInsight: the same with the root directories on Azure (Azurite)',
+      files: own('profiles/bucket-azure'),
+    },
+    {
       title: 'Kerberos, YARN, and NameNodes that fail over during the copy, on 2.6.1',
       files: own('profiles/secure-ha'),
     },
@@ -68,6 +72,18 @@ export const SET_UPS: Record<string, SetUp[]> = {
         ...shared('migrate/unusual-settings', 'migrate/unusual-contents'),
         ...own('migrate/unusual-settings-2.6', 'migrate/unusual-contents-2.6'),
       ],
+    },
+  ],
+  'The way back, under a writer': [
+    {
+      title: 'A cutover, a rollback and a second cutover',
+      files: [...shared('way-back/rollback'), ...own('package/demo-rollback')],
+    },
+    { title: 'A killed source, a failover, its return and a failback', files: own('way-back/failover') },
+    {
+      title:
+        '50 kills in the steps of cutovers, rollbacks and failovers: worker, agents, job, guard, sshd, Temporal, region servers, masters',
+      files: own('kills/rollback-1', 'kills/rollback-2', 'kills/rollback-3', 'kills/rollback-4', 'kills/failover'),
     },
   ],
   Security: [

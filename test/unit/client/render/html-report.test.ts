@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { renderHtmlReport } from '../../../../client/render/html-report.ts';
+import { renderHtmlReport, type ReportedRun } from '../../../../client/render/html-report.ts';
 import type { MigrationReport } from '../../../../workflows/contract/migration/status.ts';
 import { status, tableStatus, verdict } from '../../workflows/flow/status-fixture.ts';
 
 /** Every place of the page that holds text from outside. */
-function reportWith(text: string): MigrationReport {
+function reportWith(text: string): MigrationReport & ReportedRun {
   return {
     ...status({
       workflowId: text,
@@ -18,6 +18,7 @@ function reportWith(text: string): MigrationReport {
       residues: [{ cluster: text, what: text, command: text }],
       durationsMs: { copying: 4_000, 'cutting-over': 2_000 },
     }),
+    requestCurves: [{ startedAt: text, clusters: [{ cluster: text, spans: [[0, 1_000, 1, 1]] }] }],
     verifiedCells: 1,
     writePauseMs: [2_000],
   };
