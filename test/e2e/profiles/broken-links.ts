@@ -16,14 +16,6 @@ const NAMED = {
 };
 type LinkName = keyof typeof NAMED;
 const LINKS = Object.keys(NAMED) as LinkName[];
-/** The last thing that a catch-up needs is a read on the target, so the links to the target break last. */
-const IN_CATCH_UP: LinkName[] = [
-  'old to new',
-  'worker to old-gateway',
-  'old-gateway to old',
-  'worker to new-gateway',
-  'new-gateway to new',
-];
 const LIMIT = { timeout: 1_500_000 };
 
 interface Outage {
@@ -60,8 +52,9 @@ export function defineCopyLinksTest(fault: LinkFault): void {
     }
 
     await migration.untilStep('waitForCatchUp');
-    // Each break follows the one before at once, so that the catch-up cannot end in between.
-    for (const link of IN_CATCH_UP) {
+    for (const link of LINKS) {
+      // Otherwise replication would continue behind a gateway's link, and the catch-up would end between two breaks.
+      if (link !== 'old to new') await profile.sandbox.links!.breakLink('old servers to new', 'cut');
       expect(await breakUntilNamed({ profile, migration, link, fault })).toMatchObject({ phase: 'catching-up' });
     }
     await migration.approve();
