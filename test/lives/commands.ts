@@ -2,6 +2,7 @@ import type { Round } from './round.ts';
 import { drill, expire, restoreElsewhere, restoreInPlace, restoreInstant, restoreSnapshot } from './rounds/backups.ts';
 import { compare, copy, exportAndImport } from './rounds/copies.ts';
 import { migrate, replicate } from './rounds/migrations.ts';
+import { failOver, rollBack } from './rounds/way-back.ts';
 
 /** What a round can try. Each ends the lives that are not right, and leaves the others open. */
 export const COMMANDS = {
@@ -16,6 +17,8 @@ export const COMMANDS = {
   copy,
   drill,
   expiry: expire,
+  rollback: rollBack,
+  failover: failOver,
 } as const satisfies Record<string, (round: Round) => Promise<void>>;
 
 export type CommandName = keyof typeof COMMANDS;

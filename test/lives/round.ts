@@ -45,8 +45,8 @@ function withoutTracker(state: TableState): TableState {
 export class Round {
   readonly stage: Stage;
   readonly namespace: string;
-  readonly home: ClusterName;
-  readonly away: ClusterName;
+  home: ClusterName;
+  away: ClusterName;
   readonly isVariant: boolean;
   readonly subjects: Subject[];
   /** Where the backups of this round are, as requests name it. */
@@ -94,6 +94,12 @@ export class Round {
   async create(): Promise<void> {
     await this.stage.shells[this.home].run(`create_namespace '${this.namespace}'`);
     await this.forEach(this.subjects, (subject) => subject.create());
+  }
+
+  /** The clients have moved, so the open lives go on in their copies. */
+  async turnAround(): Promise<void> {
+    [this.home, this.away] = [this.away, this.home];
+    await this.forEach(this.open, (subject) => subject.moveTo(this.stage.shells[this.home]));
   }
 
   live(phase: Phase): Promise<void> {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type PlainClient, ShellError } from '../e2e/plain-client.ts';
 import type { Advice } from './causes.ts';
 import type { Effect } from './events.ts';
-import type { TableState } from './judge.ts';
+import { judgeCells, type TableState } from './judge.ts';
 import { type DrawnEvent, type Life, type Phase, toCreation } from './life.ts';
 
 /** Only `right` and `refused` are allowed. `untried`: HBase has not created the table, or the round has ended early. */
@@ -36,7 +36,7 @@ export class Subject {
   /** The causes whose advice was followed. */
   readonly followed: string[] = [];
   outcome: Outcome | undefined;
-  readonly #shell: PlainClient;
+  #shell: PlainClient;
   readonly #effects: { effect: Effect; phase: Phase }[] = [];
   #isResting = false;
 
@@ -86,6 +86,16 @@ export class Subject {
       await this.endRest();
       await this.#undergo(event, phase);
     }
+  }
+
+  /** The life goes on in the table of the same name on another cluster, which must have all its cells. */
+  async moveTo(shell: PlainClient): Promise<void> {
+    const left = this.last;
+    this.#shell = shell;
+    this.story.push('# on the other cluster');
+    await this.carryOut('remember_schema $T');
+    const problems = judgeCells(this.last, { states: [left] });
+    if (problems.length > 0) this.end('wrong', `${this.table} after the cutover: ${problems.join('; ')}`);
   }
 
   async endRest(): Promise<void> {

@@ -3,6 +3,7 @@ import type { MigrationPlan, PlanMigrationInput, PlanReport } from '../contract/
 import { describeRecipe } from '../flow/describe-recipe.ts';
 import { TableCopy } from '../flow/migration/copy/table-copy.ts';
 import { Alerts } from '../flow/migration/monitor/alerts.ts';
+import { RequestRecorder } from '../flow/migration/monitor/request-recorder.ts';
 import { OperatorRequests } from '../flow/migration/requests/operator-requests.ts';
 import { createRun, type Run } from '../flow/migration/run.ts';
 import { MigrationStatusTracker } from '../flow/migration/status/status-tracker.ts';
@@ -62,6 +63,7 @@ function createDryRun(plan: MigrationPlan, fail: (why: string) => void): Run {
     tracker,
     requests: new OperatorRequests(tracker),
     undoableWork: new CancellationScope(),
+    recorder: new RequestRecorder(tracker),
     copyInDryRun: (input) => copyTable(new TableCopy(input)),
   });
 }

@@ -67,16 +67,22 @@ test('a killed source loses only the writes that the failover has named', { time
   await writer.waitForAcknowledged(30, 120_000);
   expect((await operator.refuse('failback')).stderr).toContain('old has not answered yet');
 
+  // The writer's host is on the source's side of the network, which is closed now as the run asks.
+  await writer.setRate(0);
+  await writer.fence();
   await links!.healLinks();
-  await links!.breakLink('old servers to new', 'cut');
+  await links!.breakLink('old to new', 'cut');
   await Promise.all(servers.map((index) => clusters.old.startRegionServer(index)));
+  await operator.until("the source's return", (status) => status.failover?.returned !== undefined);
+  await links!.healLinks();
+  await writer.unfence();
+  await writer.setRate(10);
   const secured = await operator.until(
     'the export',
     (status) =>
       status.phase === 'failed-over' && status.failover?.unshipped !== undefined && status.leaks !== undefined,
   );
   expect(secured.failover).toMatchObject({ returned: { wasCutOff: true }, unshipped: { tables: [{ table }] } });
-  await links!.healLinks();
   await using onOld = openPlainClient(clusters.old);
   expect(await onOld.run(`plain_admin.getDescriptor(table_name('${table}')).isReadOnly`)).toBe('true');
   expect(await onOld.run('plain_admin.listReplicationPeers.size')).toBe('0');

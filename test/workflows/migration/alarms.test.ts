@@ -17,13 +17,13 @@ beforeAll(async () => {
 });
 afterAll(() => env.stop());
 
-/** A run that tells `on-call`, and a blocker at once. */
-function telling(tables: string[], overrides: StepStubs = {}) {
+/** A run that tells `on-call`, and by default a blocker at once. */
+function telling(tables: string[], overrides: StepStubs = {}, blockerAfterMs = 300) {
   const sent: OutgoingAlert[] = [];
   const stubs = createStubSteps(tables, {
     planMigration: async ({ workflowId }) => {
       const plan = stubPlan(workflowId, tables, {});
-      return { ...plan, request: { ...plan.request, alerts: { to: ['on-call'], blockerAfterMs: 300 } } };
+      return { ...plan, request: { ...plan.request, alerts: { to: ['on-call'], blockerAfterMs } } };
     },
     sendAlert: async (outgoing) => {
       sent.push(outgoing);
@@ -36,7 +36,8 @@ function telling(tables: string[], overrides: StepStubs = {}) {
 }
 
 test('alerts: a run tells that it waits for an approval, that this is over, and its end', async () => {
-  const { stubs, sent, told } = telling(['shop:a']);
+  // The switch of the clients is a blocker too, for as long as the machine needs.
+  const { stubs, sent, told } = telling(['shop:a'], {}, 600_000);
   await env.withMigration(stubs, async (handle) => {
     await approve(handle);
     await handle.result();

@@ -32,7 +32,7 @@ export function toContinued(run: Run, alerted: AlertedAlarms): ContinuedRun {
       proofs: proofs.toState(),
       requests: requests.toPending(),
       alerted: [],
-      requestCurves: recorder?.curves,
+      requestCurves: recorder.curves,
     },
     plannedTables: toColumns(plan.tables),
     tables: toColumns(status.tables),

@@ -55,6 +55,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
 
     const alerts = new Alerts(tracker, continued?.alerted);
     const recorder = new RequestRecorder(tracker, continued?.requestCurves);
+    recorder.answerQuery();
     let run: Run | undefined;
     let continues = false;
     try {

@@ -36,8 +36,7 @@ export interface Run {
     /** After an approval the peers have no limit. */
     isLifted: boolean;
   };
-  /** A dry run has none. */
-  readonly recorder?: RequestRecorder | undefined;
+  readonly recorder: RequestRecorder;
   /** A dry run copies each table by this function, since it starts no child workflow. */
   readonly copyInDryRun?: ((input: BootstrapTableInput) => Promise<BootstrapTableResult>) | undefined;
 }

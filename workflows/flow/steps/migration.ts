@@ -44,7 +44,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     dryRun: ({ once }) => (once === true ? LOOKED : CancellationScope.current().cancelRequested),
   },
   watchRun: { timeout: 'watch' },
-  recordRequests: { timeout: 'record' },
+  recordRequests: { timeout: 'record', dryRun: () => CancellationScope.current().cancelRequested },
   waitForCluster: { timeout: 'probe' },
   predictCutover: {
     timeout: 'attempt',

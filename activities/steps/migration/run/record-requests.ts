@@ -16,6 +16,11 @@ const MOST_PAUSE_MS = 3_000;
 export const recordRequests = defineActivity({
   name: 'recordRequests',
   evenEnded: true,
+  plan: () => ({
+    command: 'read the request counters of the tables on both clusters',
+    undo: 'none needed: it only looks',
+    doneWhen: 'the clients are switched',
+  }),
   run: async ({ run, tables }, world) => {
     const { ctx } = world;
     const curve = (ctx.checkpoint as RequestCurve | undefined) ?? {

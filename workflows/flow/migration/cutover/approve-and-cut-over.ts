@@ -33,7 +33,7 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
       dropApproval(run, { isSilent: true });
       run.bandwidth.isLifted = false;
     }
-    await run.recorder?.stop();
+    await run.recorder.stop();
     throw error;
   } finally {
     await run.background.stop('warm-guard');
@@ -85,7 +85,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     return true;
   await prepareWayBack(run);
   await liftBandwidthLimit(run);
-  run.recorder?.start(
+  run.recorder.start(
     run.ref,
     getLiveWave(run).map(({ table }) => table),
   );
@@ -98,7 +98,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
   bandwidth.isLifted = false;
   await dropWayBack(run);
-  await run.recorder?.stop();
+  await run.recorder.stop();
   return false;
 }
 

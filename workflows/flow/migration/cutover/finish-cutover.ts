@@ -9,7 +9,7 @@ export async function finishCutover(run: Run): Promise<Ending> {
   await openTargetAndSwitchClients(run);
   const handedOver = await takeOverProofs(run);
   await removePeerAndCleanUp(run, handedOver?.plan.runId);
-  await run.recorder?.stop();
+  await run.recorder.stop();
   if ((await offer.isStillOpen()) && handedOver !== undefined) return { next: turnAround(run, handedOver) };
   run.tracker.enter('done');
   return { report: run.tracker.toReport() };

@@ -2,6 +2,7 @@ import { CancellationScope, defineQuery, setHandler } from '@temporalio/workflow
 import { REQUEST_CURVES_QUERY, type RequestCurve } from '../../../contract/migration/request-curve.ts';
 import type { TableName } from '../../../contract/names.ts';
 import type { RunRef } from '../../../contract/run.ts';
+import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
 import { waitForOtherCommands } from '../background-tasks.ts';
@@ -19,6 +20,9 @@ export class RequestRecorder {
   constructor(tracker: MigrationStatusTracker, curves: RequestCurve[] = []) {
     this.#tracker = tracker;
     this.#curves = curves;
+  }
+
+  answerQuery(): void {
     setHandler(defineQuery<RequestCurve[]>(REQUEST_CURVES_QUERY), () => this.#curves, {
       description: 'The requests to the tables on both clusters, around each attempt to cut over',
     });
@@ -43,7 +47,8 @@ export class RequestRecorder {
 
   async #record(run: RunRef, tables: TableName[]): Promise<void> {
     try {
-      await waitForOtherCommands();
+      // A plan shows the step at the line of the recipe that starts it.
+      if (!isDryRun()) await waitForOtherCommands();
       const curve = await step('recordRequests', { run, tables }, { summary: 'count the requests, for the report' });
       this.#curves = [...this.#curves, curve].slice(-MOST_CURVES);
     } catch (error) {
