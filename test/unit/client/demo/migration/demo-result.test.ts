@@ -4,6 +4,7 @@ import {
   toDemoResult,
   toReportPage,
   type DemoEvidence,
+  type JudgedWriter,
 } from '../../../../../client/demo/migration/demo-result.ts';
 import type { MigrationReport } from '../../../../../workflows/contract/migration/status.ts';
 import { status, tableStatus } from '../../../workflows/flow/status-fixture.ts';
@@ -11,12 +12,14 @@ import { status, tableStatus } from '../../../workflows/flow/status-fixture.ts';
 function report(change: Partial<MigrationReport> = {}): MigrationReport {
   return { ...status({ phase: 'done', tables: [tableStatus('a')] }), verifiedCells: 10, writePauseMs: [5], ...change };
 }
+const check = (change: object = {}) => ({ tables: ['a'], acknowledged: 7, lost: [], resurrected: [], ...change });
+function writer(change: object = {}) {
+  return { pauses: [{ to: 'new', pauseMs: 900 }], onNew: [check()], ...change } as unknown as JudgedWriter;
+}
 function evidence(change: Partial<DemoEvidence> = {}): DemoEvidence {
-  const check = { acknowledged: 7, lost: [], resurrected: [] };
   return {
     reports: [report({ durationsMs: { copying: 1_000 } }), report({ durationsMs: { copying: 500, verifying: 20 } })],
-    checks: [check, check] as unknown as DemoEvidence['checks'],
-    pauses: [{ pauseMs: 900 }, { pauseMs: 1_200 }] as unknown as DemoEvidence['pauses'],
+    writers: [writer(), writer({ pauses: [{ to: 'new', pauseMs: 1_200 }] })],
     leftRuns: [],
     workerKills: 1,
     sandboxMs: 3_000,
@@ -39,10 +42,28 @@ describe('toDemoResult', () => {
     });
   });
 
-  const check = { acknowledged: 1, lost: [], resurrected: [] };
+  const bothWays = [
+    { to: 'new', pauseMs: 900 },
+    { to: 'old', pauseMs: 700 },
+  ];
+  const rolledBack = (onOld: object) => ({ wantsRollback: true, writers: [writer({ pauses: bothWays, onOld })] });
+
+  test('a rollback: has its own pause, and the writes count that the old cluster has at the end', () => {
+    expect(toDemoResult(evidence(rolledBack(check({ acknowledged: 9 }))))).toMatchObject({
+      ok: true,
+      acknowledgedWrites: 9,
+      writePauseMs: [900],
+      rolledBack: true,
+      rollbackPauseMs: 700,
+      lostWritesAfterRollback: 0,
+    });
+  });
+
   test.each<[string, Partial<DemoEvidence>]>([
-    ['a lost write', { checks: [{ ...check, lost: [{}] }] as unknown as DemoEvidence['checks'] }],
-    ['a resurrected cell', { checks: [{ ...check, resurrected: [{}] }] as unknown as DemoEvidence['checks'] }],
+    ['a lost write', { writers: [writer({ onNew: [check({ lost: [{}] })] })] }],
+    ['a write that the rollback has lost', rolledBack(check({ lost: [{}] }))],
+    ['a rollback that has not happened', { wantsRollback: true }],
+    ['a resurrected cell', { writers: [writer({ onNew: [check({ resurrected: [{}] })] })] }],
     ['a leak', { reports: [report({ leaks: ['old: peer p'] })] }],
     ['a run record that was left', { leftRuns: ['r1'] }],
     ['a wave that did not end well', { reports: [report({ phase: 'failed' })] }],
@@ -54,7 +75,7 @@ describe('toDemoResult', () => {
 
   test.each<[string, Partial<DemoEvidence>]>([
     ['no wave', { reports: [] }],
-    ['no acknowledged write', { checks: [] }],
+    ['no acknowledged write', { writers: [] }],
   ])('%s: proves nothing, so it is not ok', (_what, change) => {
     expect(toDemoResult(evidence(change)).ok).toBe(false);
   });
