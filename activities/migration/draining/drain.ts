@@ -74,6 +74,8 @@ async function rollWals(state: Drain, round: number): Promise<RolledWal[] | unde
       return undefined;
     }
     if (judged && 'rolled' in judged) {
+      // Only a sentinel from after the roll says something about the WALs before it.
+      state.sentinels.clear();
       return (await writeSentinels(state, `${round}.after`)) ? judged.rolled : undefined;
     }
     if (judged) state.missing = [judged.waiting];

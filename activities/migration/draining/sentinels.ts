@@ -1,8 +1,11 @@
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 
-/** Rows written into the marker table on the source, and the newest value each must show on the target. */
-export type Sentinels = Map<string, string>;
+/**
+ * Rows written into the marker table on the source, and the values of which each must show one on the target. A target that
+ * lags more than the rows are apart never shows the newest one.
+ */
+export type Sentinels = Map<string, string[]>;
 
 export interface MarkerTables {
   source: HBaseCluster;
@@ -20,7 +23,8 @@ export async function putSentinels(
   { sentinels, value }: { sentinels: Sentinels; value: string },
 ): Promise<void> {
   const hex = toHex(value);
-  for (const row of await source.putSentinels(markerTable, hex)) sentinels.set(row, hex);
+  for (const row of await source.putSentinels(markerTable, hex))
+    sentinels.set(row, [...(sentinels.get(row) ?? []), hex]);
 }
 
 /** Rows whose value has not arrived. They corroborate; the queue proves (H7). */
@@ -30,5 +34,5 @@ export async function listMissingSentinels(
 ): Promise<string[]> {
   const rows = [...sentinels.keys()];
   const cells = await Promise.all(rows.map((row) => target.readRow(markerTable, row)));
-  return rows.filter((row, at) => !cells[at]?.some(({ value }) => value === sentinels.get(row)));
+  return rows.filter((row, at) => !cells[at]?.some(({ value }) => sentinels.get(row)?.includes(value)));
 }

@@ -107,7 +107,7 @@ async function isOpen({ target, table, isProbed }: Omit<OneTable, 'ctx'> & { isP
 async function probeWrites({ target, table: markerTable, ctx }: OneTable): Promise<void> {
   const value = toHex(`open.${ctx.nowMs()}`);
   const rows = await target.putSentinels(markerTable, value);
-  const sentinels = new Map(rows.map((row) => [row, value]));
+  const sentinels = new Map(rows.map((row) => [row, [value]]));
   const missing = await listMissingSentinels({ target, markerTable }, sentinels);
   if (rows.length > 0 && missing.length === 0) return;
   const message = `${target.name}: ${missing.length} of ${rows.length} probes written to ${markerTable} are not read back.`;

@@ -201,8 +201,8 @@ export function toRow(i: number): string {
   return ((i * 37) % 256).toString(16).padStart(2, '0');
 }
 
-/** Lets steps get other answers from the cluster `old` than the model gives. */
-export function replaceVerbs({ deps }: StepsFixture, verbs: Partial<HBaseCluster>): void {
+/** Lets steps get other answers from a cluster than the model gives. */
+export function replaceVerbs({ deps }: StepsFixture, verbs: Partial<HBaseCluster>, of = 'old'): void {
   const { cluster } = deps;
-  deps.cluster = async (name) => ({ ...(await cluster(name)), ...(name === 'old' && verbs) });
+  deps.cluster = async (name) => ({ ...(await cluster(name)), ...(name === of && verbs) });
 }

@@ -2,7 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { setMark } from '../../../../../../activities/steps/migration/cutover/set-mark.ts';
 import { proveDrained } from '../../../../../../activities/steps/migration/cutover/prove-drained.ts';
 import { readValues } from '../../../../../model/model-fixture.ts';
-import { createStepsFixture, MARKER, PEER_ID, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
+import {
+  createStepsFixture,
+  MARKER,
+  PEER_ID,
+  replaceVerbs,
+  type StepsFixture,
+  TABLE,
+  toRow,
+} from '../../steps-fixture.ts';
 
 const input = ({ run }: StepsFixture, timeLimitMs = 120_000) => ({
   run,
@@ -27,6 +35,20 @@ describe('proveDrained', () => {
     for (let i = 0; i < 200; i += 1) {
       expect(await readValues(fixture.new.cluster, TABLE, toRow(i))).toContain(`cd${toRow(i)}`);
     }
+  });
+
+  test('proof: a target that is always three seconds behind never has the newest sentinel, and needs none', async () => {
+    const fixture = await createStepsFixture();
+    await fixture.replicate();
+    const { cluster } = fixture.new;
+    const answers: { row: string; atMs: number; cells: Awaited<ReturnType<typeof cluster.readRow>> }[] = [];
+    const readRow = async (table: string, row: string) => {
+      answers.push({ row, cells: await cluster.readRow(table, row), atMs: fixture.clock.nowMs() });
+      return answers.findLast((one) => one.row === row && one.atMs < fixture.clock.nowMs() - 3_000)?.cells ?? [];
+    };
+    replaceVerbs(fixture, { readRow }, 'new');
+    const { durationMs } = await fixture.call(proveDrained, input(fixture, 20_000));
+    expect(durationMs).toBeGreaterThan(3_000);
   });
 
   test('proof: holds with several WAL groups a server', async () => {
