@@ -8,6 +8,7 @@ import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './repla
 import { setLimits } from './table-limits.ts';
 import { isPlaceholder } from './placeholder.ts';
 import { STALE_ATTRIBUTE } from '../names/own-names.ts';
+import type { LiftedFence } from '../run-record/note-values.ts';
 
 type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
 
@@ -34,12 +35,12 @@ export async function bringBack(input: BringBack): Promise<void> {
 }
 
 /** Only a table that the run has created is ever dropped. */
-export async function noteTargetTable({
-  record,
-  table: { table, targetBefore, quotas },
-}: RestoreTarget): Promise<void> {
+export async function noteTargetTable(
+  { record, table: { table, targetBefore, quotas } }: RestoreTarget,
+  fence?: LiftedFence,
+): Promise<void> {
   const before = targetBefore === 'absent' ? 'absent' : 'empty';
-  await record.note('target-table', table, { table, before, ...(quotas ? { quotas } : {}) });
+  await record.note('target-table', table, { table, before, ...(quotas ? { quotas } : {}), ...(fence && { fence }) });
 }
 
 async function requireOurs(input: BringBack, found: TableDescription): Promise<void> {

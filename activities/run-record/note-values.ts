@@ -85,10 +85,12 @@ export interface WarmGuardNote {
   apartFrom?: JobKey;
 }
 
-/** How a cutover had left a table that its way back has opened. */
+/** How a cutover or a failover had left a table that a rollback or a failback has opened. */
 export interface LiftedFence {
   readOnly: boolean;
   enabled: boolean;
+  /** It was labelled as stale too, so that a replication may continue from it. */
+  isCopy?: true;
 }
 
 export interface FenceNote {

@@ -27,13 +27,14 @@ export const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ valu
   return keepStale(value, settling);
 };
 
-/** A rollback that is undone leaves the clients where they are, so the table that they have left refuses writes again (H9). */
-function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster }: Settling): Leftover {
+/** A rollback or a failback that is undone leaves the clients where they are, so the table that they have left refuses writes again (H9). */
+function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster, run }: Settling): Leftover {
   const { table } = now;
   const [lacksReadOnly, lacksDisable] = [fence.readOnly && !now.readOnly, !fence.enabled && now.enabled];
   if (!lacksReadOnly && !lacksDisable) return { state: 'settled' };
   const act = async (): Promise<void> => {
-    if (lacksReadOnly) await cluster.alterTable(table, { readOnly: true });
+    const label = fence.isCopy && { attributes: { [STALE_ATTRIBUTE]: run.runId } };
+    if (lacksReadOnly) await cluster.alterTable(table, { readOnly: true, ...label });
     if (lacksDisable) await cluster.disableTable(table);
   };
   return { state: 'there', action: 'fence it again', act };

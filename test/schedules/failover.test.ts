@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { STALE_ATTRIBUTE } from '../../activities/names/own-names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { SWITCH_COMMAND } from '../model/model-deps.ts';
 import { readCells } from '../model/row-verbs.ts';
@@ -86,6 +87,22 @@ test('the write that never arrived is exported, and the failback makes the old t
   expect(await run.end()).toMatchObject({ phase: 'done', source: 'new', target: 'old', moves: [{ failover: {} }] });
   expect([run.clients.homeOf('shop:orders'), run.countSteps('takeSnapshot')]).toEqual(['old', 2]);
   expect([run.marks.flatMap(({ broken }) => broken), hasRow(run.old, '77')]).toEqual([[], false]);
+});
+
+test('a failback that is given up leaves the clients where they are, and fences the old tables again', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  await bringSourceBack(run);
+  await run.send('failBack', { cutover: CUTOVER });
+  await run.until(({ canCutOver }) => canCutOver);
+  expect(isFenced(run.old, 'shop:orders')).toBe(false);
+  await run.send('cancelMigration');
+  await run.until(({ phase }) => phase === 'replicating');
+  await run.send('cancelMigration');
+  await run.clock.runFor(120_000);
+  expect([run.clients.homeOf('shop:orders'), isFenced(run.old, 'shop:orders')]).toEqual(['new', true]);
+  expect(run.old.state.tables.get('shop:orders')!.attributes).toHaveProperty(STALE_ATTRIBUTE);
 });
 
 test('a source that comes back with an open network is reported', async () => {

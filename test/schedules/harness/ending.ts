@@ -82,9 +82,8 @@ interface Cleaned {
 
 /** What an operator does after a termination. */
 export async function clean(schedule: Schedule): Promise<Cleaned> {
-  const { simulator, clock } = schedule;
   const cleaned: Cleaned = { broken: [], residues: [] };
-  const runs = await end(clock, simulator.start('findLeaks', { workflowId: 'leaks' }).result());
+  const runs = await findLeaksEverywhere(schedule);
   if (runs instanceof Error) return { broken: [`I5: findLeaks: ${runs.message}`], residues: [] };
   for (const { run } of runs as RunOverview[]) {
     const report = await cleanUntilClean(schedule, run.runId);
@@ -92,6 +91,15 @@ export async function clean(schedule: Schedule): Promise<Cleaned> {
     else cleaned.residues.push(...(report as CleanReport).residues.map(describeResidue));
   }
   return cleaned;
+}
+
+/** A cluster that cannot be read is listed as a run without an ID. Whoever sees that asks again later. */
+async function findLeaksEverywhere({ simulator, clock }: Schedule): Promise<unknown> {
+  for (let tries = 1; ; tries += 1) {
+    const runs = await end(clock, simulator.start('findLeaks', { workflowId: `leaks-${tries}` }).result());
+    if (tries === 3 || runs instanceof Error || (runs as RunOverview[]).every(({ run }) => run.runId)) return runs;
+    await clock.runFor(300_000);
+  }
 }
 
 /** Whoever is told what could not be cleaned, e.g. since a command failed, tries again. */

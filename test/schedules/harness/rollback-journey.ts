@@ -24,11 +24,14 @@ export const ROLLBACKS: JourneyKind = {
       arrangeMoreAccidents(schedule);
       disturb(schedule, { mayCancel: marks.length > 0 });
     };
-    const act = ({ phase, wayBack, requested, notices }: MigrationStatus) => {
+    const act = ({ phase, wayBack, requested, notices, blockers }: MigrationStatus) => {
       const moves = marks.filter(({ decision }) => decision === 'cut-over').length;
       if (moves > 1) told.add(moves === 2 ? 'rolled back' : 'cut over again');
       if (notices.some(({ message }) => message.includes('cancelled the'))) told.add('move cancelled');
       if (wayBack?.ended) told.add(`way back ended by ${wayBack.ended.by}`);
+      // The command that lifts the application's fence has failed, and `startPerson` does nothing after a mark.
+      if (blockers.some(({ code, message }) => code === 'held' && message.includes('unfence')))
+        simulator.handle('migrate').signal('resume', { code: 'held' });
       if (requested) return;
       if (phase === 'replicating') ask('startCutover', { cutover: scenario.input.cutover });
       if (phase !== 'way-back' || random.chance(0.7)) return;

@@ -28,7 +28,8 @@ export const adoptCopy = defineStep({
       throw new Failure('target.has-data', message, { cluster: cluster.name, table });
     }
     const target = { ...input, cluster, record };
-    await noteTargetTable(target);
+    // The copies of a failback are fenced, and must be so again if their clients do not come back (H9).
+    await noteTargetTable(target, found.readOnly ? { readOnly: true, enabled: true, isCopy: true } : undefined);
     if (findUnrestored(found, input) !== undefined) await keepTombstonesAndMark(target);
   },
 });

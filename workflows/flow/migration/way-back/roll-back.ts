@@ -70,7 +70,8 @@ const OF_ROLLBACK: readonly PhaseName[] = ['open-to-sink', 'catch-up', 'verify']
 
 /** The clients of a table that is left out stay where they are, so its old place must refuse writes (H9). */
 export async function fenceLeftOut(run: Run): Promise<void> {
-  if (run.plan.wayBack === undefined) return;
+  const isFailback = run.tracker.status.moves?.at(-1)?.failover !== undefined;
+  if (run.plan.wayBack === undefined && !isFailback) return;
   for (const { table, leftOutBy } of run.tracker.status.tables)
     if (leftOutBy !== undefined)
       await retryOnResume(run.tracker, { what: `fence ${table}` }, () => fenceAgain(run, table));
