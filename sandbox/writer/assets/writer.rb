@@ -107,12 +107,19 @@ rescue StandardError, java.lang.Throwable => error
   -> { answer }
 end
 
+# The client makes one attempt. After a restart of the servers it has the former places of the region and of hbase:meta, and
+# each refusal corrects one of them.
+def read_probe_row(connection, table, tries_left = 4)
+  handle = connection.getTable(HB.TableName.valueOf(table))
+  begin handle.get(CL.Get.new(bytes('probe'))) ensure handle.close end
+rescue java.io.IOException => error
+  raise unless tries_left > 1 && refused?(error)
+  read_probe_row(connection, table, tries_left - 1)
+end
+
 def probe(clusters, tables)
   clusters.names.each do |name|
-    tables.each do |table|
-      handle = clusters.connection(name).getTable(HB.TableName.valueOf(table))
-      begin handle.get(CL.Get.new(bytes('probe'))) ensure handle.close end
-    end
+    tables.each { |table| read_probe_row(clusters.connection(name), table) }
   end
   "ok #{tables.size} tables read on #{clusters.names.join(' and ')}"
 end
