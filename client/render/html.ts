@@ -36,7 +36,7 @@ body { max-width: 60rem; margin: 2rem auto; padding: 0 1rem; }
 .figures li { border: 1px solid #8884; border-left: .4rem solid #c33; border-radius: .3rem; padding: .5rem 1rem; }
 .figures li.good { border-left-color: #2a8; }
 .figures b { display: block; font-size: 1.6rem; }
-table { border-collapse: collapse; width: 100%; } td, th { text-align: left; padding: .25rem .75rem .25rem 0; border-bottom: 1px solid #8883; }
+time { white-space: nowrap; } table { border-collapse: collapse; width: 100%; } td, th { text-align: left; padding: .25rem .75rem .25rem 0; border-bottom: 1px solid #8883; }
 svg { width: 100%; height: auto; } svg text { font: 12px system-ui, sans-serif; fill: currentColor; }
 `;
 
@@ -60,8 +60,13 @@ export function renderTable(head: readonly string[], rows: readonly (readonly st
   return `<table>${head.length === 0 ? '' : renderRow(head, 'th')}${lines.join('')}</table>`;
 }
 
+/** A browser would break a time at its hyphens. */
+function renderCell(text: string): string {
+  return /^\d{4}-\d\d-\d\dT[\d:]+\.\d+Z$/.test(text) ? `<time>${text}</time>` : escapeHtml(text);
+}
+
 function renderRow(cells: readonly string[], tag: 'td' | 'th'): string {
-  return `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
+  return `<tr>${cells.map((cell) => `<${tag}>${renderCell(cell)}</${tag}>`).join('')}</tr>`;
 }
 
 export function escapeHtml(text: string): string {

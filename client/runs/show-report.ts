@@ -7,13 +7,13 @@ import { describeRun, listMoves, type RunStatus, toSections } from '../render/re
 import { isCutOff } from '../temporal/workflow-states.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { readReport } from './read-report.ts';
-import { withWorker } from './with-worker.ts';
 
 /** The work of `report`. */
 export async function showReport(call: CommandCall<{ html?: string }>): Promise<number> {
   const { flags, output } = call;
   const [workflowId = ''] = call.arguments;
-  const run = await withWorker(call, ({ client }) => readReport(client, workflowId));
+  await using connected = await call.context.connect(flags);
+  const run = await readReport(connected.client, workflowId);
   const figures = toFigures(run);
   output.document(run);
   if (flags.html === undefined) {

@@ -239,3 +239,19 @@ test('a standing replication cuts over without another copy, and a cancel takes 
   await rollBack(run);
   await complete(run);
 });
+
+test('a replication that was reset to before its cutover is not refused for the way back that it has forgotten', async () => {
+  const run = await startSteeredRun({ isStanding: true });
+  await run.until(({ phase }) => phase === 'replicating');
+  const tasks = run.handle().tasks();
+  const { cutover } = run.scenario.input;
+  await run.send('startCutover', { cutover });
+  await run.approve();
+  await run.clock.runUntil(() => run.countSteps('watchWayBack') > 0, { maxEvents: 100_000, maxMs: 60_000 });
+  // The reset applies `startCutover` again.
+  run.handle().reset(tasks - 1);
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  await rollBack(run);
+  await complete(run);
+});
