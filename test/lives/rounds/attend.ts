@@ -118,7 +118,9 @@ async function answerBlockers({ handle, status, answered }: Look, subject: Subje
   if (subject.outcome !== undefined) return send(handle, 'cutOverWithout', { by: BY, tables: [table] });
   const answer = answered.get(subject);
   if (!answer?.wantsRetry) return undefined;
-  const refusal = await send(handle, 'retryTable', { table });
+  // No one writes to the cluster that the clients have left, so what differs there is to be discarded.
+  const repair = own.some(({ message }) => message.startsWith('conflict'));
+  const refusal = await send(handle, 'retryTable', { table, ...(repair && { repair }) });
   answer.wantsRetry = refusal !== undefined;
   if (refusal === undefined) subject.story.push('# retryTable');
   return refusal;

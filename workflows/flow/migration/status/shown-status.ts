@@ -49,7 +49,7 @@ function withWayBackFix(blocker: Blocker, { wayBack, source, target, tables }: M
     return { ...blocker, fix: WAY_BACK_FIXES[blocker.code] ?? blocker.fix };
   return {
     ...blocker,
-    message: `conflict: ${blocker.message}; someone has written them on ${target} too, or without WAL on ${source}`,
+    message: `conflict: ${blocker.message}; someone has written them on ${target} too, or changed them on ${source} without WAL, as by restore_snapshot`,
     fix: `to keep what ${target} has, write it to ${source}, then retryTable; to discard it, retryTable with "repair"; or cutOverWithout`,
   };
 }
