@@ -255,3 +255,16 @@ test('a replication that was reset to before its cutover is not refused for the 
   await rollBack(run);
   await complete(run);
 });
+
+test('a table that a rollback has enabled, and whose regions all split, is not taken for a truncated one', async () => {
+  const run = await cutOver({ input: { cutover: { fence: 'disable' } } });
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  const { regions } = run.old.state.tables.get('shop:orders')!;
+  const parents = [...regions];
+  for (const _ of parents) run.old.splitRegion('shop:orders');
+  expect(regions.filter((region) => parents.includes(region))).toEqual([]);
+  await run.approve();
+  await run.until(isOfferedFrom('old'));
+  await complete(run);
+});

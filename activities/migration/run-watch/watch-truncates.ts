@@ -4,7 +4,7 @@ import type { Side } from '../../../workflows/contract/run.ts';
 import { findChange, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
-import { readKeptLineage } from '../compare/replaced-tables.ts';
+import { readKeptLineage, withOwnChanges } from '../compare/replaced-tables.ts';
 import { toCutoverProof } from '../way-back/cutover-proof.ts';
 
 interface TruncatesWatch {
@@ -21,9 +21,12 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
   const read = async (table: TableName) => (await readKeptLineage(record, toCutoverProof(table))) ?? [];
   const before = (lineages[side] ??= (await inParallel({ items: tables, limit: 8 }, read)).flat());
   const now = await readLineage(cluster, { tables, rootDir: (await cluster.readFacts()).rootDir });
-  const truncated = now.filter((is) =>
-    before.some((was) => was.table === is.table && findChange(was, is)?.kind === 're-created'),
-  );
+  const truncated: TableLineage[] = [];
+  for (const is of now) {
+    const was = before.find(({ table }) => table === is.table);
+    // A rollback alters a table and may enable it, after which splits alone would look like a truncate.
+    if (was && isRecreated(was, is) && isRecreated(await withOwnChanges(record, was, is), is)) truncated.push(is);
+  }
   // Over days every region may split, so the next look starts from this one. A truncate is reported until the run knows it.
   lineages[side] = before.map((was) => now.find((is) => is.table === was.table && !truncated.includes(is)) ?? was);
   return truncated.map(({ table }) => ({
@@ -32,4 +35,8 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
     table,
     message: `${cluster.name}: table ${table} was truncated, or dropped and created again.`,
   }));
+}
+
+function isRecreated(was: TableLineage, is: TableLineage): boolean {
+  return findChange(was, is)?.kind === 're-created';
 }

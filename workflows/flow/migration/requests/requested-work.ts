@@ -28,6 +28,8 @@ export async function doRequestedWork(run: Run): Promise<boolean> {
     const retried = await retryNextTable(run);
     // A retry that has failed may have left the table's former peer disabled, which would hold back every proof.
     await changePeers(run);
+    // A table can be left out while it is retried.
+    if (retried !== undefined) await fenceLeftOut(run);
     await restartWatch(run, { copiedAgain: retried });
     await removeIdlePeers(run);
   });
