@@ -25,7 +25,7 @@ export const planCommand = defineCommand<RequestFlags>({
     const client = await openMigrations(connected, output);
     const report = await client.planMigration(request);
     const exitCode = showPlan(report, output);
-    if (lacksWayBack(report.plan)) output.note(NO_WAY_BACK);
+    if (lacksWayBack(report.plan)) output.line(NO_WAY_BACK);
     return exitCode;
   },
 });
