@@ -252,6 +252,7 @@ test('a replication that was reset to before its cutover is not refused for the 
   run.handle().reset(tasks - 1);
   await run.approve();
   await run.until(isOfferedFrom('new'));
+  expect(run.clients.homeOf('shop:orders')).toBe('new');
   await rollBack(run);
   await complete(run);
 });
