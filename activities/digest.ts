@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 /** sha256, hex, of `value` as JSON with sorted keys: equal for values that a JSON round trip makes equal. */
 export function digestOf(value: unknown): string {
-  return createHash('sha256').update(toSortedJson(value)).digest('hex');
+  return hash('sha256', toSortedJson(value));
 }
 
 /** A whole number below 2^32 that only `value` decides: for choices that look random, and are always the same. */

@@ -131,7 +131,8 @@ function requireWritable(place: Place): Place {
 export function nodesBelow({ fileSystem, path }: Place): [path: string, node: FileNode][] {
   const prefix = path === '/' ? '/' : `${path}/`;
   const below: [path: string, node: FileNode][] = [];
-  for (const entry of fileSystem.nodes) if (entry[0].startsWith(prefix) || entry[0] === path) below.push(entry);
+  for (const name of fileSystem.nodes.keys())
+    if (name.startsWith(prefix) || name === path) below.push([name, fileSystem.nodes.get(name)!]);
   return below;
 }
 

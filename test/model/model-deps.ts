@@ -34,11 +34,15 @@ export function createModelDeps(options: ModelDepsOptions): StepDeps {
   const clusters = new Map(world.members.map(({ state, cluster }) => [state.name, createLinkedCluster(cluster, link)]));
   const jobs = new Map(world.members.map((member) => [member.state.name, createLinkedJobs(member.jobs, link)]));
   const clusterOf = (name: string) => clusters.get(name)!;
+  const digests = new Map<string, string>();
   return {
     inventory,
     identify: async (name) => {
       const { clusterId } = world.member(name).state;
-      return digestCluster(inventory.clusters.get(name)!, { clusterId, stateDir: STATE_DIR });
+      const key = `${name} ${clusterId}`;
+      if (!digests.has(key))
+        digests.set(key, digestCluster(inventory.clusters.get(name)!, { clusterId, stateDir: STATE_DIR }));
+      return digests.get(key)!;
     },
     cluster: async (name) => clusterOf(name),
     jobs: async (name) => jobs.get(name)!,

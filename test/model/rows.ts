@@ -100,7 +100,8 @@ function isHeld(cell: Cell, { nowMs, holdMs }: { nowMs: number; holdMs: number }
  * Hidden cells do not count as versions.
  */
 function toVisible(cells: readonly Cell[], { rules, nowMs }: View): Cell[] {
-  const newestFirst = cells.filter((cell) => cell.type === 'put' && !isHidden(cell, cells));
+  const markers = cells.filter((cell) => cell.type !== 'put');
+  const newestFirst = cells.filter((cell) => cell.type === 'put' && !isHidden(cell, markers));
   newestFirst.sort(byPlace);
   const counts = new Map<string, number>();
   return newestFirst.filter((cell) => {
@@ -118,9 +119,9 @@ function isExpired(cell: Cell, rules: RulesByFamily, nowMs: number): boolean {
   return ttlSeconds !== FOREVER_SECONDS && cell.timestampMs + ttlSeconds * 1_000 < nowMs;
 }
 
-function isHidden(put: Cell, cells: readonly Cell[]): boolean {
-  return cells.some((marker) => {
-    if (marker.type === 'put' || marker.family !== put.family) return false;
+function isHidden(put: Cell, markers: readonly Cell[]): boolean {
+  return markers.some((marker) => {
+    if (marker.family !== put.family) return false;
     if (marker.type === 'delete-family') return marker.timestampMs >= put.timestampMs;
     if (marker.qualifier !== put.qualifier) return false;
     return marker.type === 'delete' ? marker.timestampMs === put.timestampMs : marker.timestampMs >= put.timestampMs;

@@ -1,5 +1,5 @@
 import type { BundleOptions } from '@temporalio/worker';
-import { globalHandlers } from '../model/temporal/sdk-internals.ts';
+import { globalHandlers, SdkTextDecoder, SdkTextEncoder } from '../model/temporal/sdk-internals.ts';
 
 /** A limit makes Node start a thread for every call into the SDK's sandbox: a third of all time. */
 export const NO_LIMIT_MS = undefined as never;
@@ -7,6 +7,13 @@ export const NO_LIMIT_MS = undefined as never;
 /** Stack traces of pending promises cost more than everything else, and no run of a test asks for them. */
 export function dropPromiseTraces(): void {
   Reflect.set(globalHandlers, 'setPromiseHook', () => {});
+}
+
+/** The SDK converts each payload with a UTF-8 codec in JavaScript, also outside its sandbox, where Node has a faster one. */
+export function useNativeText(): void {
+  const [decoder, encoder] = [new TextDecoder(), new TextEncoder()];
+  SdkTextDecoder.prototype.decode = (bytes) => decoder.decode(bytes);
+  SdkTextEncoder.prototype.encode = (text) => encoder.encode(text);
 }
 
 type WebpackConfig = Parameters<NonNullable<BundleOptions['webpackConfigHook']>>[0];

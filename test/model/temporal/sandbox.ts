@@ -1,6 +1,6 @@
 import { bundleWorkflowCode } from '@temporalio/worker';
 import { TypedSearchAttributes } from '@temporalio/common';
-import { dropPromiseTraces, keepSyntax, NO_LIMIT_MS } from '../../support/quick-sandbox.ts';
+import { dropPromiseTraces, keepSyntax, NO_LIMIT_MS, useNativeText } from '../../support/quick-sandbox.ts';
 import {
   type WorkflowBundleWithSourceMapAndFilename,
   ReusableVMWorkflowCreator,
@@ -41,6 +41,7 @@ async function createSandbox(workflowsPath: string): Promise<WorkflowSandbox> {
   const { code } = await bundleWorkflowCode({ workflowsPath, logger: silent, webpackConfigHook: keepSyntax });
   const bundle: WorkflowBundleWithSourceMapAndFilename = parseWorkflowCode(code);
   dropPromiseTraces();
+  useNativeText();
   const creator = await ReusableVMWorkflowCreator.create(bundle, NO_LIMIT_MS, new Set());
   return { load: (run) => creator.createWorkflow(toOptions(run)) };
 }

@@ -1,5 +1,6 @@
 // What the tests take from inside of the Temporal SDK. It promises nothing about these: an upgrade that moves one breaks
 // here and nowhere else.
+export { TextDecoder as SdkTextDecoder, TextEncoder as SdkTextEncoder } from '@temporalio/common/lib/encoding.js';
 export { historyToJSON } from '@temporalio/common/lib/proto-utils.js';
 export { msToNumber, msToTs, optionalTsToMs } from '@temporalio/common/lib/time.js';
 export { parseWorkflowCode } from '@temporalio/worker/lib/worker.js';
