@@ -2,8 +2,8 @@ import type { TableName } from '../../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 
 /**
- * Rows written into the marker table on the source, and the values of which each must show one on the target. A target that
- * lags more than the rows are apart never shows the newest one.
+ * The rows that were written into the source's marker table, each with all values that it was given. A row has arrived when
+ * the target has any of these values: a target that lags never has the newest one while new ones are written.
  */
 export type Sentinels = Map<string, string[]>;
 

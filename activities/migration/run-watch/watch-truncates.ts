@@ -25,7 +25,7 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
   for (const is of now) {
     const was = before.find(({ table }) => table === is.table);
     // A rollback alters a table and may enable it, after which splits alone would look like a truncate.
-    if (was && isRecreated(was, is) && isRecreated(await withOwnChanges(record, was, is), is)) truncated.push(is);
+    if (was && findChange(await withOwnChanges(record, was, is), is)?.kind === 're-created') truncated.push(is);
   }
   // Over days every region may split, so the next look starts from this one. A truncate is reported until the run knows it.
   lineages[side] = before.map((was) => now.find((is) => is.table === was.table && !truncated.includes(is)) ?? was);
@@ -35,8 +35,4 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
     table,
     message: `${cluster.name}: table ${table} was truncated, or dropped and created again.`,
   }));
-}
-
-function isRecreated(was: TableLineage, is: TableLineage): boolean {
-  return findChange(was, is)?.kind === 're-created';
 }

@@ -6,11 +6,12 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { RUN_LIMIT_MS, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
 import type { Subject } from '../subject.ts';
-import { attend, BY, cancel, FENCED, isCalm, liveOn, send, start, toCopyTruth } from './attend.ts';
+import { attend, BY, cancel, FENCED, isCalm, liveOn, send, start } from './attend.ts';
 
 const SWITCH = { switchClients: 'switch-writers' };
-/** A table keeps the file tracker of its own cluster, and gets no hold of delete markers back. */
-const OF_TWO_MOVES = /:REPLICATION_SCOPE$|^hbase\.(?:hstore\.time\.to\.purge\.deletes|store\.file-tracker\.impl)$/;
+/** A table keeps the scopes and the file tracker of its own cluster. */
+const OF_ITS_CLUSTER = /:REPLICATION_SCOPE$|^hbase\.store\.file-tracker\.impl$/;
+const toEndTruth = ({ last }: Subject) => ({ states: [last], mayDiffer: OF_ITS_CLUSTER });
 
 /** `during` happens at home from the start on, and `after` on the other cluster, when the clients are there. */
 export async function rollBack(round: Round): Promise<void> {
@@ -39,7 +40,7 @@ export async function rollBack(round: Round): Promise<void> {
   await attend(round, handle, { until: isOffered, approves: true });
   if (round.open.length === 0) await takeRollbackBack(handle);
   await complete(handle);
-  await round.judge({ cluster: round.away, truthOf: ({ last }) => ({ states: [last], mayDiffer: OF_TWO_MOVES }) });
+  await round.judge({ cluster: round.away, truthOf: toEndTruth });
   await round.judgeHarm(round.open, FENCED);
 }
 
@@ -67,7 +68,7 @@ export async function failOver(round: Round): Promise<void> {
   });
   await attend(round, handle, { until: ({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined });
   await complete(handle);
-  await round.judge({ cluster: round.away, truthOf: toCopyTruth });
+  await round.judge({ cluster: round.away, truthOf: toEndTruth });
   await round.judgeHarm(round.open, FENCED);
 }
 

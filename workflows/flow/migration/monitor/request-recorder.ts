@@ -1,11 +1,10 @@
-import { CancellationScope, defineQuery, setHandler } from '@temporalio/workflow';
+import { defineQuery, setHandler } from '@temporalio/workflow';
 import { REQUEST_CURVES_QUERY, type RequestCurve } from '../../../contract/migration/request-curve.ts';
 import type { TableName } from '../../../contract/names.ts';
 import type { RunRef } from '../../../contract/run.ts';
-import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
-import { waitForOtherCommands } from '../background-tasks.ts';
+import { BackgroundTasks } from '../background-tasks.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** Each curve has up to 6 KB, and all of them go into the next run of the workflow. */
@@ -15,7 +14,8 @@ const MOST_CURVES = 10;
 export class RequestRecorder {
   readonly #tracker: MigrationStatusTracker;
   #curves: RequestCurve[];
-  #recording: { scope: CancellationScope; ended: Promise<void> } | undefined;
+  /** Not among the tasks of the run: the curve continues after the mark, where those are cancelled. */
+  readonly #tasks = new BackgroundTasks();
 
   constructor(tracker: MigrationStatusTracker, curves: RequestCurve[] = []) {
     this.#tracker = tracker;
@@ -33,22 +33,15 @@ export class RequestRecorder {
   }
 
   start(run: RunRef, tables: TableName[]): void {
-    const scope = new CancellationScope();
-    this.#recording = { scope, ended: scope.run(() => this.#record(run, tables)) };
+    this.#tasks.start('record-requests', () => this.#record(run, tables));
   }
 
-  async stop(): Promise<void> {
-    const recording = this.#recording;
-    if (recording === undefined) return;
-    this.#recording = undefined;
-    recording.scope.cancel();
-    await recording.ended;
+  stop(): Promise<void> {
+    return this.#tasks.stop('record-requests');
   }
 
   async #record(run: RunRef, tables: TableName[]): Promise<void> {
     try {
-      // A plan shows the step at the line of the recipe that starts it.
-      if (!isDryRun()) await waitForOtherCommands();
       const curve = await step('recordRequests', { run, tables }, { summary: 'count the requests, for the report' });
       this.#curves = [...this.#curves, curve].slice(-MOST_CURVES);
     } catch (error) {
