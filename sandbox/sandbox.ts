@@ -51,6 +51,8 @@ export interface SandboxOptions {
   regionServers?: number;
   /** Each master in a process of its own, so that it can be killed. @default false */
   ownMaster?: boolean;
+  /** HBase waits, retries and cleans as slowly as it does by default. @default false */
+  defaultTimings?: boolean;
   /** Several WALs per region server. @default false */
   multiwal?: boolean;
   /** MapReduce on YARN instead of inside the driver. @default false */
@@ -257,7 +259,11 @@ async function startClusters(
       hbaseSite: { ...(options.acl && getAclSite([HDFS_USER, userInfo().username])), ...options.hbaseSite?.[name] },
       nameservice: options.nameservice,
       isLarge: options.isLarge ?? false,
-      traits: { ...(options.ownMaster && { hasOwnMaster: true }), ...getTraits(options.like, name) },
+      traits: {
+        ...(options.ownMaster && { hasOwnMaster: true }),
+        ...(options.defaultTimings && { hasDefaultTimings: true }),
+        ...getTraits(options.like, name),
+      },
       realm: realms?.[name],
       place: findPlace(options.stateDir, name),
       storages,

@@ -24,10 +24,12 @@ export interface BenchOptions {
   /** Of the part `pause`. */
   cutovers: number;
   note(text: string): void;
+  /** Gets the figures again after each part. */
+  keep(result: BenchResult): void;
 }
 
 /** All parts on one fresh sandbox, one after another. */
-export async function runBench({ parts, cutovers, note }: BenchOptions): Promise<BenchResult> {
+export async function runBench({ parts, cutovers, note, keep }: BenchOptions): Promise<void> {
   await using started = await startSandbox({ onProgress: note });
   const sandbox = started.description;
   await using migrator = await startMigrator(sandbox);
@@ -42,6 +44,8 @@ export async function runBench({ parts, cutovers, note }: BenchOptions): Promise
     takeover: async () => ({ takeoverMs: await measureTakeover(bench) }),
     pause: async () => ({ writePauseMs: await measureWritePause(bench, { cutovers, regions: 20 }) }),
   };
-  for (const part of PARTS.filter((each) => parts.includes(each))) figures = { ...figures, ...(await measure[part]()) };
-  return toResult(figures, sandbox.pair);
+  for (const part of PARTS.filter((each) => parts.includes(each))) {
+    figures = { ...figures, ...(await measure[part]()) };
+    keep(toResult(figures, sandbox.pair));
+  }
 }

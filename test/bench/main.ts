@@ -4,6 +4,8 @@ import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { formatResult } from './figures.ts';
 import { formatHistoryBench, HISTORY_PARTS, runHistoryBench } from './history/history-bench.ts';
+import { PAUSE_PARTS, runPauseBench } from './pause/pause-bench.ts';
+import { formatPauseBench } from './pause/pause-figures.ts';
 import { PROOF_PARTS, runProofBench } from './proof/proof-bench.ts';
 import { formatProofBench } from './proof/proof-figures.ts';
 import { runScaleBench, SCALE_PARTS } from './scale/scale-bench.ts';
@@ -14,8 +16,10 @@ const DEFAULT_CUTOVERS = 10;
 
 interface Asked {
   isAsked(part: string): boolean;
-  cutovers: number;
+  cutovers: number | undefined;
   note(text: string): void;
+  /** The last answer that it gets is printed, also if a later part fails. */
+  keep(answer: Answer): void;
 }
 
 interface Answer {
@@ -27,44 +31,57 @@ interface Answer {
 const BENCHES = {
   migration: {
     parts: PARTS,
-    run: async ({ isAsked, cutovers, note }: Asked): Promise<Answer> => {
-      const result = await runBench({ parts: PARTS.filter(isAsked), cutovers, note });
-      return { result, table: formatResult(result) };
-    },
+    run: ({ isAsked, cutovers = DEFAULT_CUTOVERS, note, keep }: Asked): Promise<void> =>
+      runBench({
+        parts: PARTS.filter(isAsked),
+        cutovers,
+        note,
+        keep: (result) => keep({ result, table: formatResult(result) }),
+      }),
+  },
+  pause: {
+    parts: PAUSE_PARTS,
+    run: ({ isAsked, cutovers, note, keep }: Asked): Promise<void> =>
+      runPauseBench({
+        parts: PAUSE_PARTS.filter(isAsked),
+        cutovers,
+        note,
+        keep: (result) => keep({ result, table: formatPauseBench(result) }),
+      }),
   },
   backup: {
     parts: BACKUP_PARTS,
-    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
       const result = await runBackupBench({ parts: BACKUP_PARTS.filter(isAsked), note });
-      return { result, table: formatBackupBench(result) };
+      keep({ result, table: formatBackupBench(result) });
     },
   },
   storages: {
     parts: STORAGE_PARTS,
-    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
       const result = await runStoragesBench({ parts: STORAGE_PARTS.filter(isAsked), note });
-      return { result, table: formatStoragesBench(result) };
+      keep({ result, table: formatStoragesBench(result) });
     },
   },
   proof: {
     parts: PROOF_PARTS,
-    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
       const result = await runProofBench({ parts: PROOF_PARTS.filter(isAsked), note });
-      return { result, table: formatProofBench(result) };
+      keep({ result, table: formatProofBench(result) });
     },
   },
   history: {
     parts: HISTORY_PARTS,
-    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
       const result = await runHistoryBench({ parts: HISTORY_PARTS.filter(isAsked), note });
-      return { result, table: formatHistoryBench(result) };
+      keep({ result, table: formatHistoryBench(result) });
     },
   },
   scale: {
     parts: SCALE_PARTS,
-    run: async ({ isAsked, note }: Asked): Promise<Answer> => {
+    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
       const result = await runScaleBench({ parts: SCALE_PARTS.filter(isAsked), note });
-      return { result, table: formatScaleBench(result) };
+      keep({ result, table: formatScaleBench(result) });
     },
   },
 };
@@ -83,16 +100,17 @@ function parse(args: string[]) {
       cutovers: { type: 'string' },
     },
   });
-  // `--only proof` does the same as `proof`.
-  const [name = values.only?.find((each) => each in BENCHES) ?? 'migration', ...more] = positionals;
+  // `--only proof` does the same as `proof`, but `--only pause` is a part of `migration`.
+  const [name = values.only?.find((each) => each in BENCHES && each !== 'pause') ?? 'migration', ...more] = positionals;
   const bench = Object.entries(BENCHES).find(([each]) => each === name)?.[1];
   if (bench === undefined || more.length > 0) throw new TypeError(`no such bench: ${positionals.join(' ')}`);
   const names: readonly string[] = bench.parts;
   const parts = (values.only ?? []).filter((each) => each !== name);
   const only = parts.length === 0 ? names : parts;
-  const cutovers = Number(values.cutovers ?? DEFAULT_CUTOVERS);
+  const cutovers = values.cutovers === undefined ? undefined : Number(values.cutovers);
   const isKnown = only.every((part) => names.includes(part));
-  if (!isKnown || !Number.isSafeInteger(cutovers) || cutovers < 1) throw new TypeError('no such part or count');
+  if (!isKnown || !Number.isSafeInteger(cutovers ?? 1) || (cutovers ?? 1) < 1)
+    throw new TypeError('no such part or count');
   return { bench, json: values.json ?? false, isAsked: (part: string) => only.includes(part), cutovers };
 }
 
@@ -112,8 +130,13 @@ async function main(): Promise<void> {
   const note = (text: string) => {
     console.error(`${((performance.now() - startedMs) / 1000).toFixed(1).padStart(6)} s  ${text}`);
   };
-  const { result, table } = await asked.bench.run({ ...asked, note });
-  console.log(asked.json ? JSON.stringify(result) : table);
+  let printed: string | undefined;
+  const keep = ({ result, table }: Answer) => (printed = asked.json ? JSON.stringify(result) : table);
+  try {
+    await asked.bench.run({ ...asked, note, keep });
+  } finally {
+    if (printed !== undefined) console.log(printed);
+  }
 }
 
 await main();

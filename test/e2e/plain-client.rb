@@ -56,6 +56,12 @@ def put_jar(path)
   files.makeQualified(jar).to_s
 end
 
+# As `alter` does it, but without the second for which that command sleeps afterwards.
+def set_read_only(name, value)
+  builder = org.apache.hadoop.hbase.client.TableDescriptorBuilder.newBuilder(plain_admin.getDescriptor(table_name(name)))
+  plain_admin.modifyTable(builder.setReadOnly(value).build)
+end
+
 def setting(name, key)
   plain_admin.getDescriptor(table_name(name)).getValue(key)
 end

@@ -93,6 +93,8 @@ class FaultyProxy implements TcpProxy {
 
   #join(from: Socket, to: Socket): void {
     this.#sockets.add(from);
+    // A link adds no wait of its own to small messages.
+    from.setNoDelay();
     from.on('data', (chunk) => this.#pass(() => to.destroyed || to.write(chunk)));
     from.on('end', () => this.#pass(() => to.end()));
     from.on('error', () => to.destroy());
