@@ -1,3 +1,4 @@
+import vm from 'node:vm';
 import type { BundleOptions } from '@temporalio/worker';
 import { globalHandlers, SdkTextDecoder, SdkTextEncoder } from '../model/temporal/sdk-internals.ts';
 
@@ -14,6 +15,17 @@ export function useNativeText(): void {
   const [decoder, encoder] = [new TextDecoder(), new TextEncoder()];
   SdkTextDecoder.prototype.decode = (bytes) => decoder.decode(bytes);
   SdkTextEncoder.prototype.encode = (text) => encoder.encode(text);
+}
+
+/** Node reaches each global of the SDK's sandbox, `Object` too, through an interceptor. The context of `create` has none. */
+export async function withPlainGlobals<T>(create: () => Promise<T>): Promise<T> {
+  const { createContext } = vm;
+  vm.createContext = (_globals, options) => createContext(vm.constants.DONT_CONTEXTIFY, options);
+  try {
+    return await create();
+  } finally {
+    vm.createContext = createContext;
+  }
 }
 
 type WebpackConfig = Parameters<NonNullable<BundleOptions['webpackConfigHook']>>[0];

@@ -1,6 +1,12 @@
 import { bundleWorkflowCode } from '@temporalio/worker';
 import { TypedSearchAttributes } from '@temporalio/common';
-import { dropPromiseTraces, keepSyntax, NO_LIMIT_MS, useNativeText } from '../../support/quick-sandbox.ts';
+import {
+  dropPromiseTraces,
+  keepSyntax,
+  NO_LIMIT_MS,
+  useNativeText,
+  withPlainGlobals,
+} from '../../support/quick-sandbox.ts';
 import {
   type WorkflowBundleWithSourceMapAndFilename,
   ReusableVMWorkflowCreator,
@@ -42,7 +48,7 @@ async function createSandbox(workflowsPath: string): Promise<WorkflowSandbox> {
   const bundle: WorkflowBundleWithSourceMapAndFilename = parseWorkflowCode(code);
   dropPromiseTraces();
   useNativeText();
-  const creator = await ReusableVMWorkflowCreator.create(bundle, NO_LIMIT_MS, new Set());
+  const creator = await withPlainGlobals(() => ReusableVMWorkflowCreator.create(bundle, NO_LIMIT_MS, new Set()));
   return { load: (run) => creator.createWorkflow(toOptions(run)) };
 }
 

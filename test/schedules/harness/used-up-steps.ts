@@ -22,6 +22,9 @@ const TOLD_WITHIN_MS = 1_000;
 /** Before the fence of a cutover: their last failure is the attempt's own, and a person begins the next one. */
 const ENDS_ITS_ATTEMPT = new Set(['predictCutover', 'checkClientSwitch', 'warmFenceGuard', 'startFenceGuard']);
 
+/** A notice, or the blocker of the bulk load, reports their last failure. */
+const NOT_TRIED_AGAIN = new Set(['recordRequests', 'carryBulkLoads']);
+
 export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
   const steps = new Map<string, UsedUp>();
   return {
@@ -29,8 +32,7 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
       const step = activityType.slice(ACTIVITY_PREFIX.length);
       const table = tableOf(input);
       const key = [workflowId, step, table].join(' ');
-      // The run does not wait for this step, and a notice reports its last failure.
-      if (step === 'recordRequests') return;
+      if (NOT_TRIED_AGAIN.has(step)) return;
       if (!isUsedUp) steps.delete(key);
       else if (!ENDS_ITS_ATTEMPT.has(step)) steps.set(key, { step, table, sinceMs: nowMs() });
     },
