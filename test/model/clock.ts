@@ -97,11 +97,22 @@ export function createRealClock(speed = 1): ModelClock & { stop(): void } {
   return { nowMs: Date.now, after, sleep: (ms) => new Promise((resolve) => void after(ms, resolve)), stop };
 }
 
-/** Every promise that can go on without time passing has gone on when an immediate comes. */
+const IMMEDIATES_AT_ONCE = 64;
+const settling: (() => void)[] = [];
+let immediatesLeft = 0;
+
+/**
+ * Every promise that can go on without time passing has gone on when an immediate comes. That also holds between the
+ * immediates of one turn of the event loop, so they are queued in advance: a turn costs a tenth of an event.
+ */
 function settle(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
+  if (immediatesLeft === 0) for (; immediatesLeft < IMMEDIATES_AT_ONCE; immediatesLeft += 1) setImmediate(endSettling);
+  return new Promise((resolve) => void settling.push(resolve));
+}
+
+function endSettling(): void {
+  immediatesLeft -= 1;
+  for (const resolve of settling.splice(0)) resolve();
 }
 
 /** A binary heap by time, then by arrival. */

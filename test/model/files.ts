@@ -131,8 +131,11 @@ function requireWritable(place: Place): Place {
 export function nodesBelow({ fileSystem, path }: Place): [path: string, node: FileNode][] {
   const prefix = path === '/' ? '/' : `${path}/`;
   const below: [path: string, node: FileNode][] = [];
+  // Most names begin alike, so one look at the end of the prefix is the cheapest way to refuse one.
+  const last = path.length - 1;
   for (const name of fileSystem.nodes.keys())
-    if (name.startsWith(prefix) || name === path) below.push([name, fileSystem.nodes.get(name)!]);
+    if (name[last] === path[last] && (name.startsWith(prefix) || name === path))
+      below.push([name, fileSystem.nodes.get(name)!]);
   return below;
 }
 
