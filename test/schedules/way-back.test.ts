@@ -269,3 +269,31 @@ test('a table that a rollback has enabled, and whose regions all split, is not t
   await run.until(isOfferedFrom('old'));
   await complete(run);
 });
+
+test('a reset to any moment between the approval and the guard keeps the way back that the clients need', async () => {
+  for (let after = 1, hasArmed = false; !hasArmed; after += 2) {
+    const run = await startSteeredRun();
+    await run.until(({ canCutOver }) => canCutOver);
+    const approvedAt = run.handle().tasks();
+    await run.approve();
+    await run.until(({ phase }) => phase === 'completing');
+    run.handle().reset(approvedAt + after);
+    hasArmed = (await run.handle().query<MigrationStatus>('status')).cutovers[0]?.pausedAt !== undefined;
+    await run.until(isOfferedFrom('new'));
+    await rollBack(run);
+    await complete(run);
+  }
+});
+
+test('without a window such a run goes forward too, and asks no one to repair the writes of the clients', async () => {
+  const run = await startSteeredRun({ input: { cutover: { rollbackWindow: undefined } } });
+  await run.until(({ canCutOver }) => canCutOver);
+  const approvedAt = run.handle().tasks();
+  await run.approve();
+  await run.until(({ phase }) => phase === 'completing');
+  run.handle().reset(approvedAt + 3);
+  expect(await run.until(({ phase }) => phase === 'done')).toMatchObject({
+    leaks: [],
+    cutovers: [{ outcome: 'cut-over' }],
+  });
+});

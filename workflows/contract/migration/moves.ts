@@ -78,8 +78,8 @@ export interface MoveSteps {
     request: MigrationRequest;
     tables: TableName[];
   }): Promise<{ plan?: MigrationPlan }>;
-  /** The way back of this run, if it has a record. */
-  findWayBack(input: { run: RunRef }): Promise<{ wayBack?: RunRef }>;
+  /** The way back of this run, if it has a record. With `isUnused` it fails if an attempt of the run has cut over. */
+  findWayBack(input: { run: RunRef; isUnused?: true }): Promise<{ wayBack?: RunRef }>;
   /** From here on the way back can find every row that is written on its source. */
   watchWayBack(input: { run: RunRef }): Promise<StepResult>;
   /** Past the mark: makes what the cutover has proven the first proof of the way back. */

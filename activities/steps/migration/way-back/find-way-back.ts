@@ -1,7 +1,8 @@
 import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts';
+import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { toWayBackId } from '../../../names/mint-names.ts';
-import { defineActivity } from '../../../step/define-step.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /** The records decide, since a reset makes a workflow forget the way back that it has prepared. */
 export const findWayBack = defineActivity({
@@ -13,8 +14,10 @@ export const findWayBack = defineActivity({
     undo: 'none needed: it only looks',
     doneWhen: 'it is known whether an earlier attempt has left a way back',
   }),
-  run: async ({ run }, world) => {
+  run: async ({ run, isUnused }, world) => {
     const plan = await readWayBackPlan(run, world);
-    return plan === undefined ? {} : { wayBack: toMigrationRef(plan) };
+    if (plan === undefined) return {};
+    if (isUnused) await requireNotCutOver((await openSide(run, world)).record, run);
+    return { wayBack: toMigrationRef(plan) };
   },
 });

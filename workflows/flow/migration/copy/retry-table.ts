@@ -26,6 +26,7 @@ export async function retryTable(run: Run, table: TableName, { repair }: { repai
   await quarantineOnFailure(run, table, async () => {
     // A way back never copies, since that would replace the only second place of the rows.
     if (!hasOnlyCompareFailed && !repair && run.plan.wayBack === undefined) await copyAgain(run, table);
+    if (tracker.status.phase === 'awaiting-approval') tracker.enter('verifying');
     await verifyTable(run, getPlannedTable(run, table), { repair });
   });
 }

@@ -10,10 +10,10 @@ import { retryOnResume } from '../retry-on-resume.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { listOutdatedTables, renewProofs, waitAndRenew } from '../verify/renew-proofs.ts';
-import { dropWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
+import { dropUnusedWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
 import { cutOver } from './cut-over.ts';
 import { closeGate, EXPIRED, type Evidence, sealEvidence, toEvidenceText, waitForApproval } from './gate.ts';
-import { hasCutOverBefore } from './marks.ts';
+import { hasCutOverBefore, requireNotCutOver } from './marks.ts';
 
 /**
  * Waits until every table is proven and an operator approves, and then tries to cut over. An attempt that fails gives writes
@@ -47,6 +47,9 @@ async function waitUntilProven(run: Run): Promise<Evidence> {
   for (;;) {
     run.history.stopIfLong();
     if (!isReady()) dropApproval(run);
+    // To a run that was reset past its mark, the writes of the clients look like differences that an operator has to repair.
+    if (tracker.isBlockedBy('verification'))
+      await retryOnResume(tracker, { what: 'read the marks' }, () => requireNotCutOver(run));
     if (!tracker.status.canCutOver) await waitAndRenew(run, () => mayDoRequestedWork(run));
     if (await doRequestedWork(run)) continue;
     if (!isReady()) {
@@ -97,7 +100,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     tracker.notice(`the approval by ${approved.approval.by} is no longer valid: ${lapse}; approve again`);
   else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
   bandwidth.isLifted = false;
-  await dropWayBack(run);
+  await dropUnusedWayBack(run);
   await run.recorder.stop();
   return false;
 }

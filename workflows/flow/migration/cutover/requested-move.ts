@@ -8,7 +8,7 @@ import { retryOnResume } from '../retry-on-resume.ts';
 import { waitForOpenSteps } from '../rollback/open-steps.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
-import { dropWayBack } from '../way-back/prepare-way-back.ts';
+import { dropUnusedWayBack } from '../way-back/prepare-way-back.ts';
 import { predictPause } from './cut-over.ts';
 import { closeGate, EXPIRED } from './gate.ts';
 import { hasCutOverBefore } from './marks.ts';
@@ -56,7 +56,7 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   // The disks must be watched while the other cluster is away.
   startWatch(run);
   await takeBack?.(run);
-  await dropWayBack(run);
+  await dropUnusedWayBack(run);
   run.bandwidth.isLifted = false;
   return false;
 }

@@ -98,7 +98,7 @@ async function compareSinceProofs(run: Run, { areAllWhole }: { areAllWhole: bool
   }
 }
 
-async function compareWholeAgain(run: Run, tables: readonly TableName[]): Promise<void> {
+export async function compareWholeAgain(run: Run, tables: readonly TableName[]): Promise<void> {
   await forEachBounded(tables, PARALLEL_COMPARES, async (table) => {
     // The table has to stay outdated if this compare is interrupted, since its older WALs may be released from now on.
     run.proofs.outdate([table]);

@@ -19,7 +19,7 @@ export function wantsWayBack({ plan }: Run): boolean {
  */
 export async function prepareWayBack(run: Run): Promise<void> {
   if (!wantsWayBack(run)) return;
-  await dropWayBack(run);
+  await dropUnusedWayBack(run);
   const what = `prepare the way back to ${run.ref.source}`;
   run.tracker.enter('preparing');
   await run.history.protect(() => retryOnResume(run.tracker, { what }, () => prepare(run, what)));
@@ -56,14 +56,20 @@ function toPreviewedPlan(run: Run): MigrationPlan {
 }
 
 /**
- * Removes the way back that an attempt has prepared, so that the target does not retain WALs until the next approval. Call it
- * only when no attempt can cut over any more, or when the offer has ended.
+ * Removes the way back that an attempt has prepared, so that the target does not retain WALs until the next approval.
+ *
+ * @throws `cutover.past-no-return` if the run has cut over before a reset: the way back then has the writes of the clients.
  */
-export async function dropWayBack(run: Run, policy: ResumePolicy = BEFORE_MARK): Promise<void> {
+export function dropUnusedWayBack(run: Run): Promise<void> {
+  return dropWayBack(run, BEFORE_MARK, { isUnused: true });
+}
+
+/** Call it only when no attempt can cut over any more, or when the offer has ended. */
+export async function dropWayBack(run: Run, policy: ResumePolicy, condition: { isUnused?: true } = {}): Promise<void> {
   if (!wantsWayBack(run)) return;
   const summary = 'is a way back prepared?';
   await retryOnResume(run.tracker, { what: 'remove the way back', policy }, async () => {
-    const { wayBack } = await step('findWayBack', { run: run.ref }, { summary });
+    const { wayBack } = await step('findWayBack', { run: run.ref, ...condition }, { summary });
     if (wayBack === undefined) return;
     const { failures } = await settleAll(wayBack, { outcome: 'undone', provenBy: run.ref.runId });
     const { leaks, residues } = await auditAndClose(wayBack, 'undone');

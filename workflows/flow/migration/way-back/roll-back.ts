@@ -8,7 +8,7 @@ import { retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
 import { waveTables } from '../status/readiness.ts';
 import { openFirstWindow } from '../verify/proof-windows.ts';
-import { renewProofs } from '../verify/renew-proofs.ts';
+import { compareWholeAgain, renewProofs } from '../verify/renew-proofs.ts';
 
 /** The first phase of a rollback: the tables that the clients have left take replicated writes again. */
 export const openTargetToSink: Phase = definePhase(
@@ -42,8 +42,13 @@ export const verifySinceCutover: Phase = definePhase({ name: 'verify', what: 'co
   tracker.enter('verifying');
   await fenceLeftOut(run);
   await carryBulkLoads(run);
-  for (const { table, phase } of waveTables(tracker.status))
-    if (phase === 'restored') tracker.setTable(table, { phase: 'verified' });
+  // A run that was reset past its mark may have no proof of a table.
+  const unproven: TableName[] = [];
+  for (const { table, verification } of waveTables(tracker.status).filter(({ phase }) => phase === 'restored')) {
+    if (verification?.result === 'equal') tracker.setTable(table, { phase: 'verified' });
+    else unproven.push(table);
+  }
+  await compareWholeAgain(run, unproven);
   await checkClustersNow(run);
   await renewProofs(run, { areAllWhole: proofs.areAllOutdated });
 });

@@ -102,8 +102,7 @@ export function turnAround(run: Run, { plan, sinceMs, proofs: names, outdated }:
     hasNotes: true,
   };
   const proofs = new Proofs();
-  // A run that was reset past its mark has no verdict of a table.
-  proofs.outdate([...outdated, ...tables.filter((row) => !row.verification).map(({ table }) => table)]);
+  proofs.outdate(outdated);
   const next = createRun({ ...run, plan, continued: { state, proofs: proofs.toState() } });
   tracker.enter('way-back');
   return next;
