@@ -19,7 +19,7 @@ export interface Execution {
   /** Says to the run that waits for it how this one has ended. */
   tellParent: ((outcome: Outcome) => void) | undefined;
   /** In a worker's cache; undefined after the worker is gone, and then replayed. */
-  cached: { workflow: Workflow; sandbox: WorkflowSandbox } | undefined;
+  cached: { workflow: Workflow; sandbox: WorkflowSandbox; answers: Map<unknown, Command[]> } | undefined;
   /** Every task so far: what a replay goes through. */
   readonly history: PastTask[];
   pending: Job[];
@@ -79,6 +79,7 @@ export async function runTask(
   const jobs = execution.pending;
   execution.pending = [];
   const workflow = await load(sandbox, execution);
+  execution.cached?.answers.clear();
   const size = addTaskStart(getSize(execution), jobs);
   const start = { jobs, atMs: nowMs, size, continueAsNewSuggested: isLong(size, limits) };
   const task = await activate(workflow, execution, { ...start, isReplaying: false, flags: [] });
@@ -103,7 +104,7 @@ async function load(sandbox: WorkflowSandbox, execution: Execution): Promise<Wor
   if (execution.cached?.sandbox === sandbox) return execution.cached.workflow;
   evict(execution);
   const workflow = await replay(sandbox, execution);
-  execution.cached = { workflow, sandbox };
+  execution.cached = { workflow, sandbox, answers: new Map() };
   return workflow;
 }
 
@@ -123,14 +124,19 @@ function remember(
     execution.history.push({ ...task, jobs, patches, scheduled: task.commands, commands: digest(task.commands) });
 }
 
-/** Loads the workflow when no worker has it. */
+/** Loads the workflow when no worker has it. Only a task can change an answer, so each is kept until the next one. */
 export async function runQuery(sandbox: WorkflowSandbox, execution: Execution, query: Job): Promise<Command[]> {
   const workflow = await load(sandbox, execution);
+  const { answers } = execution.cached!;
+  const known = answers.get(query.queryWorkflow?.queryType);
+  if (known) return known;
   // `variant` is what the generated message class computes.
   const activation = { runId: execution.runId, jobs: [Object.assign({ variant: 'queryWorkflow' }, query)] };
   const completion = await workflow.activate(activation);
   if (completion.failed) throw new Error(`query of ${execution.workflowId}: ${completion.failed.failure?.message}`);
-  return completion.successful?.commands ?? [];
+  const commands = completion.successful?.commands ?? [];
+  answers.set(query.queryWorkflow?.queryType, commands);
+  return commands;
 }
 
 /** A fresh instance led through every task again must give the same commands (non-determinism otherwise). */

@@ -9,6 +9,8 @@ import { KINDS, type TimeoutKind } from '../../../workflows/flow/steps/timeouts.
 /** Writers wait for them: an attempt that takes its time is given up for the next one. */
 const HURRIED: readonly TimeoutKind[] = ['fence', 'mark', 'urgent', 'guard'];
 
+const LIMITS_MS = new Map(Object.entries(KINDS).map(([kind, one]) => [kind, msToNumber(one.startToCloseTimeout)]));
+
 const current = new AsyncLocalStorage<StepName>();
 
 export function runAsStep<T>(activityType: string, run: () => T): T {
@@ -20,6 +22,6 @@ export function judgeTimeLimit(verb: string): string[] {
   const step = current.getStore();
   const limitMs = verb in VERBS ? VERBS[verb as keyof typeof VERBS].limitMs : 0;
   if (step === undefined || HURRIED.includes(STEP_TABLE[step].timeout)) return [];
-  const stepMs = msToNumber(KINDS[STEP_TABLE[step].timeout].startToCloseTimeout);
+  const stepMs = LIMITS_MS.get(STEP_TABLE[step].timeout)!;
   return limitMs < stepMs ? [] : [`T: ${step} ends after ${stepMs} ms, and its call ${verb} may take ${limitMs} ms`];
 }
