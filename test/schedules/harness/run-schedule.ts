@@ -192,7 +192,10 @@ export async function setUp({
     sandbox: build.sandbox,
     limits: limits ?? (options.build ? undefined : drawLimits(random.fork('limits'))),
     onRunStart: ({ workflowId }) => void (workflowId === 'migrate' && holder.onRunStart?.()),
-    onAttempt: (type, attempt) => note?.(`attempt ${attempt} of ${type}`),
+    onAttempt: (type, attempt) => {
+      usedUp.begin(type);
+      note?.(`attempt ${attempt} of ${type}`);
+    },
     onActivityFailure: (type, failure) =>
       note?.(`${type} failed: ${failure.applicationFailureInfo?.type}: ${failure.message}`),
     onActivityEnd: (end) => usedUp.take(end),
@@ -236,7 +239,10 @@ export async function setUp({
     onCutOver: [],
     onEnd: [],
   };
-  holder.onRunStart = () => note?.('a run of the workflow begins');
+  holder.onRunStart = () => {
+    usedUp.suspend();
+    note?.('a run of the workflow begins');
+  };
   holder.onUnfence = () => clients.unfence();
   holder.onMark = (cluster, content) => takeMark(schedule, cluster, content);
   note?.(JSON.stringify(scenario));

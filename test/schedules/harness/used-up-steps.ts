@@ -7,6 +7,9 @@ export interface UsedUpSteps {
   take(end: ActivityEnd): void;
   /** Somebody asked for another try, or for the end: they may begin again. */
   forget(): void;
+  /** A new run of the workflow may not need them any more. Each counts again when it `begins`. */
+  suspend(): void;
+  begin(activityType: string): void;
   /** Every one of them that a status keeps to itself. */
   judge(status: MigrationStatus): string[];
 }
@@ -15,6 +18,7 @@ interface UsedUp {
   step: string;
   table: string | undefined;
   sinceMs: number;
+  isSuspended?: boolean;
 }
 
 /** A word from a child to its parent, while workers are there. */
@@ -23,7 +27,7 @@ const TOLD_WITHIN_MS = 1_000;
 const ENDS_ITS_ATTEMPT = new Set(['predictCutover', 'checkClientSwitch', 'warmFenceGuard', 'startFenceGuard']);
 
 /** A notice, or the blocker of the bulk load, reports their last failure. */
-const NOT_TRIED_AGAIN = new Set(['recordRequests', 'carryBulkLoads']);
+const NOT_TRIED_AGAIN = new Set(['recordRequests', 'planCutover', 'carryBulkLoads']);
 
 export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
   const steps = new Map<string, UsedUp>();
@@ -37,9 +41,15 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
       else if (!ENDS_ITS_ATTEMPT.has(step)) steps.set(key, { step, table, sinceMs: nowMs() });
     },
     forget: () => steps.clear(),
+    suspend: () => {
+      for (const used of steps.values()) used.isSuspended = true;
+    },
+    begin: (activityType) => {
+      for (const used of steps.values()) if (ACTIVITY_PREFIX + used.step === activityType) used.isSuspended = false;
+    },
     judge: (status) => {
       const hidden = [...steps.values()].filter(
-        (used) => nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
+        (used) => !used.isSuspended && nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
       );
       return hidden.map(({ step, table }) => `I8: ${step} of ${table ?? 'the run'} is tried again, and nobody is told`);
     },

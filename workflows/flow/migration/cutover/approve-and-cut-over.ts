@@ -46,10 +46,11 @@ async function waitUntilProven(run: Run): Promise<Evidence> {
   const isReady = (): boolean => isProven(tracker.status);
   for (;;) {
     run.history.stopIfLong();
-    if (!isReady()) dropApproval(run);
-    // To a run that was reset past its mark, the writes of the clients look like differences that an operator has to repair.
-    if (tracker.isBlockedBy('verification'))
+    if (!isReady()) {
+      dropApproval(run);
+      // A run that was reset past its mark takes the writes of the clients, and its own clean-up, for damage.
       await retryOnResume(tracker, { what: 'read the marks' }, () => requireNotCutOver(run));
+    }
     if (!tracker.status.canCutOver) await waitAndRenew(run, () => mayDoRequestedWork(run));
     if (await doRequestedWork(run)) continue;
     if (!isReady()) {

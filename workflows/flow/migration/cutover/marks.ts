@@ -38,7 +38,7 @@ export async function hasCutOverBefore(run: Run): Promise<boolean> {
 }
 
 /**
- * Call it before a table is copied again or reported as different, since clients write to the target after a cutover.
+ * Call it before a table is copied again, or an operator is asked to repair it, since clients write to the target after a cutover.
  *
  * @throws ApplicationFailure `cutover.past-no-return`, which ends the work before the mark.
  */
