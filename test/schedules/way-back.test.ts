@@ -297,3 +297,20 @@ test('without a window such a run goes forward too, and asks no one to repair th
     cutovers: [{ outcome: 'cut-over' }],
   });
 });
+
+test('a watch that begins while a retry adds its peer does not report that peer as removed', async () => {
+  const run = await startSteeredRun({
+    traits: { rollDelayMs: 90_000 },
+    input: { cutover: { rollbackWindow: undefined } },
+  });
+  await run.until(({ tables }) => tables.length > 0 && tables.every(({ phase }) => phase === 'restored'), 1_200_000);
+  run.new.mutate('shop:items', put('ff01'));
+  await run.until(({ tables }) => tables.some(({ phase }) => phase === 'mismatch'), 1_200_000);
+  await run.send('retryTable', { table: 'shop:items' });
+  await run.until(() => run.countSteps('addPeer') === 2);
+  // The watch begins again after each thing that it reports.
+  run.setReachable('new', false);
+  await run.until(isBlockedBy('link'));
+  run.setReachable('new', true);
+  await run.until(({ canCutOver }) => canCutOver, 1_200_000);
+});

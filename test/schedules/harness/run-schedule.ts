@@ -192,10 +192,7 @@ export async function setUp({
     sandbox: build.sandbox,
     limits: limits ?? (options.build ? undefined : drawLimits(random.fork('limits'))),
     onRunStart: ({ workflowId }) => void (workflowId === 'migrate' && holder.onRunStart?.()),
-    onAttempt: (type, attempt) => {
-      usedUp.begin(type);
-      note?.(`attempt ${attempt} of ${type}`);
-    },
+    onAttempt: (type, attempt) => note?.(`attempt ${attempt} of ${type}`),
     onActivityFailure: (type, failure) =>
       note?.(`${type} failed: ${failure.applicationFailureInfo?.type}: ${failure.message}`),
     onActivityEnd: (end) => usedUp.take(end),
@@ -240,7 +237,7 @@ export async function setUp({
     onEnd: [],
   };
   holder.onRunStart = () => {
-    usedUp.suspend();
+    usedUp.forget();
     note?.('a run of the workflow begins');
   };
   holder.onUnfence = () => clients.unfence();

@@ -5,11 +5,8 @@ import type { ActivityEnd } from '../../model/temporal-simulator.ts';
 /** Steps that have used up the attempts which they may make without a word, and have not succeeded since (I8). */
 export interface UsedUpSteps {
   take(end: ActivityEnd): void;
-  /** Somebody asked for another try, or for the end: they may begin again. */
+  /** Someone asked for another try or for the end, or a new run has begun: they may begin again. */
   forget(): void;
-  /** A new run of the workflow may not need them any more. Each counts again when it `begins`. */
-  suspend(): void;
-  begin(activityType: string): void;
   /** Every one of them that a status keeps to itself. */
   judge(status: MigrationStatus): string[];
 }
@@ -18,7 +15,6 @@ interface UsedUp {
   step: string;
   table: string | undefined;
   sinceMs: number;
-  isSuspended?: boolean;
 }
 
 /** A word from a child to its parent, while workers are there. */
@@ -41,15 +37,9 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
       else if (!ENDS_ITS_ATTEMPT.has(step)) steps.set(key, { step, table, sinceMs: nowMs() });
     },
     forget: () => steps.clear(),
-    suspend: () => {
-      for (const used of steps.values()) used.isSuspended = true;
-    },
-    begin: (activityType) => {
-      for (const used of steps.values()) if (ACTIVITY_PREFIX + used.step === activityType) used.isSuspended = false;
-    },
     judge: (status) => {
       const hidden = [...steps.values()].filter(
-        (used) => !used.isSuspended && nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
+        (used) => nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
       );
       return hidden.map(({ step, table }) => `I8: ${step} of ${table ?? 'the run'} is tried again, and nobody is told`);
     },

@@ -69,6 +69,8 @@ export interface Peer {
   id: PeerId;
   tables: TableName[];
   state: PeerState;
+  /** HBase may not have it yet, so the watch must not report it as removed. */
+  isBeingAdded?: true;
   /** The last limit that was set, in MB/s for each region server. */
   bandwidthMb?: number;
 }

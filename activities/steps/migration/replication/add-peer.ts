@@ -1,4 +1,6 @@
-import { defineStep } from '../../../step/define-step.ts';
+import type { PeerRef } from '../../../../workflows/contract/migration/plan.ts';
+import { withoutCancellation } from '../../../hbase/request-scope.ts';
+import { defineStep, type RunSide } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
 import { closeWals, readWalFolders } from '../../../replication/close-wals.ts';
@@ -32,9 +34,23 @@ export const addPeer = defineStep({
     if (found === undefined) {
       // A new peer ships the open WALs from their beginning, with edits that a truncate may have removed since (H59).
       await closeWals({ cluster, ctx }, { holder: peer.id, before: await readWalFolders(cluster, peer.id) });
-      return cluster.addPeer(peer);
+      await cluster.addPeer(peer);
+      return withoutCancellation(() => noteAgain({ cluster, record }, peer));
     }
     await cluster.disablePeer(peer.id);
     if (findPeerDifference(found, peer) !== undefined) await cluster.setPeerTables(peer.id, peer.tables);
   },
 });
+
+/**
+ * A step of the run before a reset is awaited by no undo, which may have removed the note while the WALs were rolled. A peer
+ * without its note would keep every WAL for ever.
+ */
+async function noteAgain({ cluster, record }: Pick<RunSide, 'cluster' | 'record'>, peer: PeerRef): Promise<void> {
+  try {
+    await record.note('peer', peer.id, peer);
+  } catch (error) {
+    if (!(await record.exists())) await cluster.removePeer(peer.id);
+    throw error;
+  }
+}

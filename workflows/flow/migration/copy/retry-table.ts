@@ -1,3 +1,4 @@
+import type { Peer } from '../../../contract/migration/run-state.ts';
 import type { TableName, PeerId, SnapshotName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { requireNotCutOver } from '../cutover/marks.ts';
@@ -97,8 +98,10 @@ async function moveToOwnPeer(run: Run, table: TableName): Promise<{ peerId?: Pee
   if (getPlannedTable(run, table).disabled) return { snapshot };
   // An attempt that failed before its copy gets the same peer again.
   state.idlePeers = state.idlePeers.filter((id) => id !== peerId);
-  state.peers = [...state.peers.filter(({ id }) => id !== peerId), { id: peerId, tables: [table], state: 'held' }];
+  const peer: Peer = { id: peerId, tables: [table], state: 'held', isBeingAdded: true };
+  state.peers = [...state.peers.filter(({ id }) => id !== peerId), peer];
   await addPeer(run, peerId, `add peer ${peerId} for ${table}, disabled`);
+  delete peer.isBeingAdded;
   return { peerId, snapshot };
 }
 

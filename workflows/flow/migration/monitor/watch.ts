@@ -6,7 +6,6 @@ import type { TableName } from '../../../contract/names.ts';
 import { isUsedUp, isWornOut, type RetryPause, toPauseMs } from '../../held-steps.ts';
 import { step } from '../../step-proxies.ts';
 import { describePlace, hasEnded, isCancelled, isStopped, toCause } from '../../workflow-failure.ts';
-import { getPeerIds } from '../peers/peers.ts';
 import type { Run } from '../run.ts';
 import { waitForNextRound } from '../wait-for-next-round.ts';
 import { applyWatchAnswer } from './watch-events.ts';
@@ -141,7 +140,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     run.tracker.status.tables.filter(isListed).map(({ table }) => table);
   const input = {
     run: run.ref,
-    peerIds: getPeerIds(run),
+    peerIds: run.state.peers.filter(({ isBeingAdded }) => !isBeingAdded).map(({ id }) => id),
     leftOut: listTables(({ leftOutBy }) => leftOutBy !== undefined),
     notBegun: listTables(({ attempts }) => attempts === 0),
     notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),

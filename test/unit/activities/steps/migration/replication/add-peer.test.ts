@@ -13,3 +13,21 @@ test('a new peer: ships nothing that was written before it, which a truncate may
   const shipped = await Promise.all(['10', '11'].map((row) => readValues(fixture.new.cluster, TABLE, row)));
   expect(shipped).toEqual([[], ['02']]);
 });
+
+test.each([
+  ['its note', true],
+  ['the whole record', false],
+])('an undo removes %s while the WALs are rolled: no peer stays without a note', async (_what, staysNoted) => {
+  const fixture = await createStepsFixture();
+  const record = (await fixture.deps.runs('old')).of(fixture.run.runId);
+  const cluster = await fixture.deps.cluster('old');
+  const { rollWals } = cluster;
+  cluster.rollWals = async () => {
+    await (staysNoted ? record.removeNote('peer', PEER_ID) : record.close('undone'));
+    return rollWals();
+  };
+  const [added] = await Promise.allSettled([fixture.call(addPeer, { run: fixture.run, peer: PEER })]);
+  expect(added.status).toBe(staysNoted ? 'fulfilled' : 'rejected');
+  const [peers, notes] = await fixture.settle(Promise.all([cluster.listPeers(), record.readNotes('peer')]));
+  expect([peers.length, notes.length]).toEqual(staysNoted ? [1, 1] : [0, 0]);
+});
