@@ -97,6 +97,11 @@ export function createRealClock(speed = 1): ModelClock & { stop(): void } {
   return { nowMs: Date.now, after, sleep: (ms) => new Promise((resolve) => void after(ms, resolve)), stop };
 }
 
+/** Each caller gets its own promise, since a shared one would keep the world of every seed in memory. */
+export function waitForEver(): Promise<never> {
+  return new Promise(() => {});
+}
+
 const IMMEDIATES_AT_ONCE = 64;
 const settling: (() => void)[] = [];
 let immediatesLeft = 0;

@@ -2,7 +2,7 @@ import type { FileStore, HBaseCluster } from '../../activities/hbase/cluster.ts'
 import { getRequestScope, whileWaiting } from '../../activities/hbase/request-scope.ts';
 import type { Jobs } from '../../activities/jobs/jobs.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import type { ModelClock } from './clock.ts';
+import { type ModelClock, waitForEver } from './clock.ts';
 import type { Random } from './random.ts';
 
 /** What may happen to one call between a worker and a cluster. */
@@ -69,16 +69,14 @@ function linkMethods<T extends HBaseCluster | FileStore | Jobs>(target: T, { clu
   return Object.fromEntries(linked) as T;
 }
 
-const NEVER = new Promise<never>(() => {});
-
 async function carry(link: Link, call: Call, work: () => Promise<unknown>): Promise<unknown> {
-  if (!link.isAlive()) return NEVER;
+  if (!link.isAlive()) return waitForEver();
   link.onCall?.(call);
   requireLiving();
   const fault = link.decide(call);
   await link.clock.sleep(link.random.between(1, 8));
   // A request that was on its way when the worker died reaches the agent, or does not.
-  if (!link.isAlive() && (call.isRead || link.random.chance(0.5))) return NEVER;
+  if (!link.isAlive() && (call.isRead || link.random.chance(0.5))) return waitForEver();
   // Withdrawn before the agent began.
   if (link.isAlive()) requireLiving();
   const about = { cluster: call.cluster, verb: call.verb, isChange: !call.isRead };
@@ -89,16 +87,16 @@ async function carry(link: Link, call: Call, work: () => Promise<unknown>): Prom
 async function answer(link: Link, outcome: Promise<unknown>): Promise<unknown> {
   try {
     const value = await outcome;
-    return link.isAlive() ? value : NEVER;
+    return link.isAlive() ? value : waitForEver();
   } catch (error) {
-    if (!link.isAlive()) return NEVER;
+    if (!link.isAlive()) return waitForEver();
     throw error;
   }
 }
 
 function ignore(outcome: Promise<unknown>): Promise<never> {
   outcome.catch(() => {});
-  return NEVER;
+  return waitForEver();
 }
 
 interface Performance {

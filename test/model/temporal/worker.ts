@@ -1,6 +1,6 @@
 import { CancelledFailure } from '@temporalio/common';
 import type { CancelCause, ProgressReport, StepContext } from '../../../activities/step/context.ts';
-import type { ModelClock } from '../clock.ts';
+import { type ModelClock, waitForEver } from '../clock.ts';
 import type { WorkflowSandbox } from './sandbox.ts';
 
 /** One worker process of the simulation. */
@@ -42,8 +42,6 @@ export interface Attempt {
   end(isFailed: boolean): void;
 }
 
-const NEVER = new Promise<never>(() => {});
-
 export function createAttempt(options: AttemptOptions): Attempt {
   const { clock, worker, number, heartbeatTimeoutMs, onHeartbeat } = options;
   const controller = new AbortController();
@@ -77,7 +75,7 @@ export function createAttempt(options: AttemptOptions): Attempt {
       heartbeat.send(report);
     },
     sleep: (ms) => sleepUnlessAborted({ clock, worker, signal: controller.signal }, ms),
-    sleepRegardless: (ms) => (worker.alive ? clock.sleep(ms) : NEVER),
+    sleepRegardless: (ms) => (worker.alive ? clock.sleep(ms) : waitForEver()),
     nowMs: () => clock.nowMs(),
     heartbeatTimeoutMs,
     ...(options.checkpoint === undefined ? {} : { checkpoint: options.checkpoint }),
@@ -165,7 +163,7 @@ interface Sleeper {
 }
 
 async function sleepUnlessAborted({ clock, worker, signal }: Sleeper, ms: number): Promise<void> {
-  if (!worker.alive) return NEVER;
+  if (!worker.alive) return waitForEver();
   signal.throwIfAborted();
   let onAbort = (): void => {};
   let cancel = (): void => {};
@@ -179,6 +177,6 @@ async function sleepUnlessAborted({ clock, worker, signal }: Sleeper, ms: number
   await Promise.race([slept, aborted]);
   cancel();
   signal.removeEventListener('abort', onAbort);
-  if (!worker.alive) return NEVER;
+  if (!worker.alive) return waitForEver();
   signal.throwIfAborted();
 }
