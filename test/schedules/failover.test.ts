@@ -6,6 +6,7 @@ import { readCells } from '../model/row-verbs.ts';
 import { clean } from './harness/ending.ts';
 import { compareVisible } from './harness/properties.ts';
 import { isBlockedBy, isFenced, put, startSteeredRun, type SteeredRun, TABLES } from './harness/steered-run.ts';
+import type { Sabotage } from './harness/steps.ts';
 
 const CUTOVER = { switchClients: SWITCH_COMMAND, maxWritePause: '2m' };
 
@@ -182,4 +183,33 @@ test('a source that dies inside the fence of a cutover does not hold up the fail
   await bringSourceBack(run);
   expect(TABLES.map((table) => isFenced(run.old, table))).toEqual([true, true]);
   expect(compareVisible(run.old, run.new, 'shop:orders')).not.toEqual([]);
+});
+
+test('a removal of an attempt that was given up cannot take the export with it', async () => {
+  const removals: (() => Promise<unknown>)[] = [];
+  const exportUnshipped: Sabotage['exportUnshipped'] = async (input, real, deps) => {
+    const { files } = await deps.cluster('old');
+    const { create, remove } = files;
+    files.remove = (...args) => {
+      removals.push(() => remove(...args));
+      return remove(...args);
+    };
+    files.create = async (...args) => {
+      files.create = create;
+      await create(...args);
+      throw new Failure('ssh.failed', 'the answer was lost');
+    };
+    await expect(real(input)).rejects.toThrow('the answer was lost');
+    const unshipped = await real(input);
+    files.remove = remove;
+    for (const late of removals) await late();
+    return unshipped;
+  };
+  const run = await replicate({ sabotage: { exportUnshipped } });
+  loseSource(run);
+  await failOver(run);
+  const { failover } = await bringSourceBack(run);
+  const exported = [...run.old.state.fileSystem.nodes].filter(([path]) => path.startsWith(failover!.unshipped!.folder));
+  expect(exported.filter(([, { content }]) => content.includes('"row":"77"'))).toHaveLength(1);
+  expect(exported).toHaveLength(failover!.unshipped!.tables.filter(({ rows }) => rows > 0).length);
 });

@@ -52,6 +52,7 @@ export async function runJourney(
       journey.act(status);
       if (status.blockers.some(({ message }) => message.includes('merge references')))
         dropReferences(world.member(status.source));
+      enableStuckTargets(schedule, status);
       // A reset can make a run ask for WALs that it has released since.
       for (const { table, phase, failure } of status.tables)
         if (phase === 'restored' && failure !== undefined) handle().signal('retryTable', { table });
@@ -79,6 +80,14 @@ export async function runJourney(
     told: [...schedule.told, ...schedule.workers.told],
     log: schedule.log,
   };
+}
+
+/** A disable whose answer was lost can act after its step has ended (H27). The step that catches up then names the table. */
+function enableStuckTargets({ world, clock }: Schedule, { blockers, tables, target }: MigrationStatus): void {
+  if (!blockers.some(({ code, since }) => code === 'lag' && clock.nowMs() - Date.parse(since) > 120_000)) return;
+  const { state, cluster } = world.member(target);
+  for (const { table, phase } of tables)
+    if (phase === 'restored' && state.tables.get(table)?.enabled === false) cluster.enableTable(table).catch(() => {});
 }
 
 /** The model compacts nothing by itself. A major compaction would also change what back-dated writes show. */

@@ -25,19 +25,29 @@ export const exportUnshipped = defineActivity({
   run: async ({ run }, world) => {
     const source = await openSide(run, world);
     // A run that was reset comes here again when its peers are gone.
-    return source.record.keepFirst('unshipped', () => exportAll(run, source, world));
+    const { suffix, ...unshipped } = await source.record.keepFirst('unshipped', () => exportAll(run, source, world));
+    // A removal can act after its attempt has ended (H27), so it never names a file of the export that counts.
+    const { files } = source.cluster;
+    for (const { name } of await files.list(unshipped.folder))
+      if (!name.endsWith(suffix)) await files.remove(`${unshipped.folder}/${name}`);
+    return unshipped;
   },
 });
 
-async function exportAll(run: RunRef, source: RunSide, world: StepWorld): Promise<UnshippedWrites> {
+interface Export extends UnshippedWrites {
+  /** The end of the names of this attempt's files. */
+  suffix: string;
+}
+
+async function exportAll(run: RunRef, source: RunSide, world: StepWorld): Promise<Export> {
   const folder = `${source.record.folder.replace(/\/runs\/[^/]+$/, '')}/unshipped/${run.runId}`;
   const { touched, gaps } = await listTouched(run, source, world);
-  const pair = { source: source.cluster, target: await world.deps.cluster(run.target), ctx: world.ctx, folder };
-  await source.cluster.files.remove(folder, { recursive: true });
+  const suffix = `.${world.deps.mintId()}.jsonl`;
+  const pair = { source: source.cluster, target: await world.deps.cluster(run.target), ctx: world.ctx, folder, suffix };
   const tables: UnshippedWrites['tables'] = [];
   for (const [table, rows] of touched)
     tables.push({ table, rows: await exportTable(pair, table, [...rows].toSorted()) });
-  return { folder, tables, ...(gaps.length > 0 && { gaps }) };
+  return { folder, suffix, tables, ...(gaps.length > 0 && { gaps }) };
 }
 
 async function listTouched(run: RunRef, { cluster, record }: RunSide, world: StepWorld) {
@@ -71,10 +81,15 @@ interface Pair {
   target: HBaseCluster;
   ctx: StepContext;
   folder: string;
+  suffix: string;
 }
 
 /** @returns the number of rows that differ. */
-async function exportTable({ source, target, ctx, folder }: Pair, table: TableName, rows: string[]): Promise<number> {
+async function exportTable(
+  { source, target, ctx, folder, suffix }: Pair,
+  table: TableName,
+  rows: string[],
+): Promise<number> {
   let exported = 0;
   for (let done = 0; done < rows.length; done += ROWS_IN_A_FILE) {
     const items = rows.slice(done, done + ROWS_IN_A_FILE);
@@ -84,7 +99,7 @@ async function exportTable({ source, target, ctx, folder }: Pair, table: TableNa
       return isEqual ? [] : [`${JSON.stringify({ table, row, source: here, target: there })}\n`];
     });
     const lines = read.flat();
-    const path = `${folder}/${encodePathName(table)}-${done / ROWS_IN_A_FILE}.jsonl`;
+    const path = `${folder}/${encodePathName(table)}-${done / ROWS_IN_A_FILE}${suffix}`;
     if (lines.length > 0) await source.files.create(path, lines.join(''), { isPrivate: true });
     exported += lines.length;
     ctx.progress({ phase: 'exporting rows', table, done: done + items.length, total: rows.length, unit: 'rows' });

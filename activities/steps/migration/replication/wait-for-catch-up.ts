@@ -5,6 +5,7 @@ import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { HBaseCluster, PeerQueues } from '../../../hbase/cluster.ts';
 import { measureDrain } from '../../../migration/draining/measure-drain.ts';
+import { watchClosedTargets } from '../../../migration/draining/closed-targets.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../../../migration/draining/sentinels.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { requirePeer } from '../../../replication/peers.ts';
@@ -43,6 +44,7 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
   const { deps, ctx } = world;
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
   const areClosedWalsShipped = createShippedCheck(ctx);
+  const describeClosedTarget = watchClosedTargets(target, ctx);
   let mostWals = 0;
   return waitUntil<ReplicationBacklog>({ ctx, everyMs: POLL_MS }, async () => {
     const peers = await Promise.all(peerIds.map((id) => requirePeer(source, id)));
@@ -53,7 +55,8 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
     const backlog = measureBacklog(queues, ctx.nowMs());
     mostWals = Math.max(mostWals, backlog.wals);
     const shipped = { done: mostWals - backlog.wals, total: mostWals, unit: 'wals' } as const;
-    const left: MissingPart = { missing: describePhase(queues), ...shipped, backlog };
+    const missing = (await describeClosedTarget(peers)) ?? describePhase(queues);
+    const left: MissingPart = { missing, ...shipped, backlog };
     recordBacklog(run, backlog, deps);
     if (!areClosedWalsShipped(queues)) return left;
     const markerTable = await toFreeMarker(source, planned);

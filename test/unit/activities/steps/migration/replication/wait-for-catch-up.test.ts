@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { waitForCatchUp } from '../../../../../../activities/steps/migration/replication/wait-for-catch-up.ts';
-import { createStepsFixture, MARKER, PEER_ID } from '../../steps-fixture.ts';
+import { createStepsFixture, MARKER, PEER_ID, TABLE } from '../../steps-fixture.ts';
 
 test('a backlog that shrinks: is told as WALs done of a total, from which the time left follows', async () => {
   const fixture = await createStepsFixture({ traits: { shipDelayMs: 20_000 } });
@@ -14,4 +14,15 @@ test('a backlog that shrinks: is told as WALs done of a total, from which the ti
   expect(seen[0]).toMatchObject({ done: 0 });
   expect(Math.max(...seen.map(({ done = 0 }) => done))).toBeGreaterThan(0);
   expect(seen.every(({ done = 0, total = 0 }) => done < total)).toBe(true);
+});
+
+test('a table that is disabled on the target: is named as the reason, until it is enabled', async () => {
+  const fixture = await createStepsFixture();
+  const { run, settle, clock } = fixture;
+  await fixture.replicate(20);
+  await settle(fixture.new.cluster.disableTable(TABLE));
+  fixture.write('10', '01');
+  clock.after(90_000, () => void fixture.new.cluster.enableTable(TABLE));
+  await fixture.call(waitForCatchUp, { run, peerIds: [PEER_ID], markerTable: MARKER });
+  expect(fixture.progress.map(({ phase }) => phase)).toContainEqual(expect.stringContaining(`${TABLE} is disabled`));
 });
