@@ -314,3 +314,17 @@ test('a watch that begins while a retry adds its peer does not report that peer 
   run.setReachable('new', true);
   await run.until(({ canCutOver }) => canCutOver, 1_200_000);
 });
+
+test('on 1.x the splits of a second rollback are not taken for a truncate either', async () => {
+  const input = { acceptWarnings: ['bug.HBASE-29987', 'bug.HBASE-28850', 'cluster.no-backup-master'] };
+  const run = await cutOver({ input, traits: { lineOne: true, version: '1.7.2' } });
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  await run.send('cancelMigration');
+  await run.until(isOfferedFrom('new'));
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  for (const _ of [1, 2]) run.old.splitRegion('shop:orders');
+  await run.approve();
+  await run.until(isOfferedFrom('old'));
+});
