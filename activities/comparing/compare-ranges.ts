@@ -2,14 +2,16 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { RangeDigest, RowDigest } from '../hbase/cluster.ts';
 import { type Comparison, emptyTally, findDifferentRows, listRanges, sumTallies, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
-import { type KeyRange, nextKey } from './key-ranges.ts';
+import { joinRanges, type KeyRange, nextKey } from './key-ranges.ts';
 
 /** Rows of one question to an agent: some 100 ms of scanning. */
 const CHUNK_ROWS = 5_000;
 const RANGES_AT_ONCE = 6;
 
 export async function compareWhole(comparison: Comparison): Promise<Tally> {
-  return compareRanges(comparison, await listRanges(comparison));
+  const ranges = await listRanges(comparison);
+  // Only small tables are compared whole inside a fence. A round trip for each of their regions would cost more than the rows.
+  return compareRanges(comparison, comparison.isFenced ? joinRanges(ranges, RANGES_AT_ONCE) : ranges);
 }
 
 /** Streams both sides of every range past each other; only digests travel. */
@@ -59,12 +61,15 @@ async function compareChunk(comparison: Comparison, range: KeyRange): Promise<{ 
   const bounds = comparison.bounds();
   const { startRow } = range;
   const question = { table: table.table, startRow, stopRow: range.stopRow, limit: CHUNK_ROWS };
-  const onSource = await source.digestRange({ ...question, ...bounds.source });
+  const [onSource, atOnce] = await Promise.all([
+    source.digestRange({ ...question, ...bounds.source }),
+    comparison.isFenced && target.digestRange({ ...question, table: targetTable, ...bounds.target }),
+  ]);
   const endRow = toEndRow(onSource);
   const stopRow = endRow ?? range.stopRow;
   // One row more than the source has is enough to see that the target has more.
   const there = { table: targetTable, startRow, stopRow, limit: onSource.rows + 1 };
-  const onTarget = await target.digestRange({ ...there, ...bounds.target });
+  const onTarget = atOnce?.done && onSource.done ? atOnce : await target.digestRange({ ...there, ...bounds.target });
   const next = endRow === undefined ? {} : { endRow };
   if (isSameRange({ onSource, onTarget }, level)) {
     const tally = { ...emptyTally(), rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };

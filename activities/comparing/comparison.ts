@@ -19,6 +19,8 @@ export interface Comparison {
   targetTable: TableName;
   level: 'cells' | 'rows';
   startedMs: number;
+  /** No one writes, and nothing is on its way. So the target need not be read after the source. */
+  isFenced?: true;
   /** Ranges that were equal in an attempt before. */
   memory?: RangeMemory;
   /**

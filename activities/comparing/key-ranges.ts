@@ -16,6 +16,14 @@ export function toKeyRanges(regions: readonly Pick<RegionInfo, 'startKey' | 'end
   return starts.map((startRow, at) => ({ startRow, stopRow: starts[at + 1] ?? '' }));
 }
 
+/** Joins neighbours, until at most `count` ranges are left. */
+export function joinRanges(ranges: readonly KeyRange[], count: number): KeyRange[] {
+  const size = Math.ceil(ranges.length / count);
+  return ranges.flatMap(({ startRow, stopRow }, at) =>
+    at % size === 0 ? [{ startRow, stopRow: ranges.slice(at, at + size).at(-1)?.stopRow ?? stopRow }] : [],
+  );
+}
+
 /** Keeps only what is inside of the bounds; '' is open there too. */
 export function clipRanges(
   ranges: readonly KeyRange[],

@@ -30,6 +30,7 @@ const SHARED = [
   'region_folders',
   'store_files',
   'mob_files',
+  'memstores',
   'peers',
   'wal_reading',
   'wals',

@@ -154,6 +154,7 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     readWalRoot: () => call('readWalRoot'),
     rollWals: () => call('rollWals'),
     listLiveWals: () => call('listLiveWals'),
+    flushFullRegions: (tables, limitMs) => call('flushFullRegions', { tables, limitMs }),
     flushServer: (server) => call('flushServer', { server }),
     findBulkLoads: (tables, sinceMs) => call('findBulkLoads', { tables, sinceMs }),
     listLoadedFiles: (table, sinceMs) => call('listLoadedFiles', { table, sinceMs }),

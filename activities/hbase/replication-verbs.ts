@@ -20,6 +20,8 @@ export interface ReplicationVerbs {
   rollWals(): Promise<void>;
   /** For each live server, the WALs that its crash would replay. */
   listLiveWals(): Promise<LiveWals[]>;
+  /** Flushes the regions of these tables that have a megabyte or more in memory, as far as it gets in this time. */
+  flushFullRegions(tables: TableName[], limitMs: number): Promise<void>;
   /** Flushes every region of a server, so that its next roll lets go of its older WALs. */
   flushServer(server: string): Promise<void>;
   /** Tables with bulk-load markers in WALs written since `sinceMs` (H12); empty when there is none. */

@@ -122,6 +122,7 @@ export const VERBS = {
   readWalRoot: read(walRoot),
   rollWals: change,
   listLiveWals: read(z.array(liveWals)),
+  flushFullRegions: { ...change, kind: 'bulk_change' },
   flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),
   listLoadedFiles: bulk(z.array(loadedFile)),

@@ -6,6 +6,7 @@ import { isDataWal } from './judge-rolled.ts';
 import { type Waiting, waitUntil } from '../step/wait-until.ts';
 
 const POLL_MS = 300;
+const HURRIED_POLL_MS = 20;
 const ROLL_AGAIN_MS = 15_000;
 const LIMIT_MS = 180_000;
 
@@ -17,18 +18,27 @@ export async function readWalFolders(cluster: HBaseCluster, holder: PeerId): Pro
   return { liveServers, newestWals: newestWals.filter(isDataWal) };
 }
 
+interface Closing {
+  holder: PeerId;
+  before: WalFolders;
+  late?: Waiting<WalFolders>['late'];
+  /** Writers wait, and `before` was read just now. */
+  isHurried?: true;
+}
+
 /**
  * Rolls until every WAL that was written at `before` is closed. The roll comes after its call, so each server is looked
  * at until it writes a newer one (HB12, H2). @returns what is written then.
  */
 export async function closeWals(
   { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
-  { holder, before, late }: { holder: PeerId; before: WalFolders; late?: Waiting<WalFolders>['late'] },
+  { holder, before, late, isHurried }: Closing,
 ): Promise<WalFolders> {
   let rolledMs = Number.NEGATIVE_INFINITY;
-  return waitUntil<WalFolders>({ ctx, everyMs: POLL_MS, limitMs: LIMIT_MS, late }, async () => {
+  const everyMs = isHurried ? HURRIED_POLL_MS : POLL_MS;
+  return waitUntil<WalFolders>({ ctx, everyMs, limitMs: LIMIT_MS, late }, async (look) => {
     ctx.signal.throwIfAborted();
-    const now = await readWalFolders(cluster, holder);
+    const now = isHurried && look === 1 ? before : await readWalFolders(cluster, holder);
     const missing = findUnrolled(before, now);
     if (missing === undefined) return { found: now };
     if (ctx.nowMs() - rolledMs > ROLL_AGAIN_MS) {

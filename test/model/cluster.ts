@@ -156,6 +156,7 @@ function createReplicationVerbs(state: ClusterState) {
       state.servers
         .filter(({ live }) => live)
         .map(({ name, current }) => ({ server: name, wals: [...current.values()].map((wal) => wal.name) })),
+    flushFullRegions: async () => {},
     flushServer: async () => {},
     ...createLoadedFileVerbs(state),
     findBulkLoads: async (names, sinceMs) => findBulkLoads(state, names, sinceMs),

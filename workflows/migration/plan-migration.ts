@@ -30,7 +30,7 @@ async function previewRun(
   const { workflowId } = workflowInfo();
   try {
     const preview = { ...asked, workflowId, isPreview: true };
-    const plan = await step('planMigration', preview, { summary: 'look at both clusters' });
+    const { busiestServer, ...plan } = await step('planMigration', preview, { summary: 'look at both clusters' });
     const steps = await describeRecipe(async (fail) => {
       const run = createDryRun(plan, fail);
       const alerts = new Alerts(run.tracker);
@@ -41,7 +41,7 @@ async function previewRun(
         await alerts.close({ continues: false });
       }
     });
-    return { plan, steps };
+    return { plan, steps, ...(busiestServer && { busiestServer }) };
   } catch (error) {
     throw toEndOfWorkflow(error);
   }

@@ -21,7 +21,7 @@ module TemporalHBase
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster), :applications => Applications.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
       :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster),
-      :loaded_files => LoadedFiles.new(cluster, wals)
+      :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster)
     }
   end
 

@@ -1,6 +1,13 @@
 module TemporalHBase
   # Table descriptors: immutable with builders from 2.0 on, mutable on 1.x (HB34).
   module Descriptors
+    LIMIT_MS = 600_000
+    LOOK_MS = 100
+
+    def self.not_reopened(table)
+      Refusal.new('timeout', "regions of #{table} have not reopened after #{LIMIT_MS / 60_000} minutes")
+    end
+
     def self.of(admin)
       admin.respond_to?(:getDescriptor) ? Modern : Classic
     end
@@ -119,11 +126,25 @@ module TemporalHBase
       def self.modify(admin, _table, descriptor)
         admin.modifyTable(descriptor)
       end
+
+      # The client looks ever more rarely whether a procedure has ended, at last every four seconds (HB31). Each new wait
+      # begins with the shortest pause again.
+      def self.modify_promptly(admin, _table, descriptor)
+        future = admin.modifyTableAsync(descriptor)
+        started = TemporalHBase.monotonic_ms
+        begin
+          future.get(LOOK_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
+        rescue Java::JavaUtilConcurrent::TimeoutException
+          retry if TemporalHBase.monotonic_ms - started < LIMIT_MS
+          raise Descriptors.not_reopened(descriptor.getTableName)
+        rescue Java::JavaUtilConcurrent::ExecutionException => e
+          raise e.getCause
+        end
+      end
     end
 
     module Classic
       POLL_SECONDS = 0.05
-      LIMIT_MS = 600_000
       FORGOTTEN_MS = 5_000
 
       def self.read(admin, table)
@@ -181,12 +202,14 @@ module TemporalHBase
         waiting = []
         until admin.getAlterStatus(table).getFirst == 0
           now = TemporalHBase.monotonic_ms
-          if now - started > LIMIT_MS
-            raise Refusal.new('timeout', "regions of #{table} have not reopened after #{LIMIT_MS / 60_000} minutes")
-          end
+          raise Descriptors.not_reopened(table) if now - started > LIMIT_MS
           waiting, looked = assign_forgotten(admin, table, waiting), now if now - looked > FORGOTTEN_MS
           sleep POLL_SECONDS
         end
+      end
+
+      def self.modify_promptly(admin, table, descriptor)
+        modify(admin, table, descriptor)
       end
 
       # A server that reads a descriptor while it is replaced does not open the region, and the master waits for it for ever

@@ -117,7 +117,8 @@ module TemporalHBase
       table = request.table
       return @work.wait_for_fence(request) if request['markPath'] && @work.fence_queued?(table)
       @work.wait_for_others(request)
-      alter(table, request.fetch('change')) do |apply|
+      # Writers wait for a fence, which is the change that names a mark.
+      alter(table, request.fetch('change'), request['markPath'] ? :modify_promptly : :modify) do |apply|
         request.change do
           @files.refuse_when_marked(request['markPath'])
           apply.call
@@ -147,11 +148,11 @@ module TemporalHBase
     end
 
     # Yields the change itself, so that the caller's checks stand right before it.
-    def alter(table, change)
+    def alter(table, change, how = :modify)
       @cluster.admin do |admin|
         line = Descriptors.of(admin)
         descriptor = line.changed(line.read(admin, table), change)
-        yield lambda { line.modify(admin, table, descriptor) }
+        yield lambda { line.send(how, admin, table, descriptor) }
       end
     end
 

@@ -30,6 +30,7 @@ module TemporalHBase
     'listStoreFiles' => [:store_files, :list_store_files, :bulk],
     'findBorrowedMobCell' => [:mob_files, :find_borrowed_mob_cell, :bulk],
     'compactFamily' => [:mob_files, :compact_family, :change],
+    'flushFullRegions' => [:memstores, :flush_full_regions, :bulk_change],
     'isEveryRegionOpen' => [:tables, :every_region_open?, :read],
     'listNamespaces' => [:tables, :list_namespaces, :read],
     'createNamespace' => [:tables, :create_namespace, :change],

@@ -3,14 +3,14 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { closeWals, readWalFolders } from '../../replication/close-wals.ts';
-import { compareTouched, type TouchedLook, type WalMemory } from './compare-touched.ts';
+import { compareTouched, type TouchedCompare, type TouchedLook, type WalMemory } from './compare-touched.ts';
 import { HELD_UP_MS } from '../../facts/read-clocks.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { judgeTable } from './judge-table.ts';
 import { findReplaced } from './replaced-tables.ts';
 import { openSides, type WindowSide } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
-import { startProof } from './start-proof.ts';
+import { startFencedProof } from './start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -23,24 +23,28 @@ type FencedWindow = CompareInsideFenceInput & { memory: WalMemory };
  */
 export async function compareFencedRows(input: FencedWindow, world: StepWorld): Promise<VerificationVerdict[]> {
   if (input.tables.length === 0) return [];
-  const { run, window, level, memory } = input;
-  const opened = await openSides(run, world);
-  const sides = await Promise.all(
-    opened.map(async (side) => {
-      if (side.side === 'target') await closeHeld(side, { window, world });
-      return { side, wals: await listWindowWals(side, { window, world }) };
-    }),
-  );
-  const tables = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs }) => ({
-    comparison: await startProof({ run, table, level }, world),
-    sinceMs: sinceMs - HELD_UP_MS,
-    isDisabled: table.disabled,
-  }));
+  const { run, level, memory } = input;
+  const [sides, tables] = await Promise.all([
+    listWals(input, world),
+    inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs }) => ({
+      comparison: await startFencedProof({ run, table, level }, world),
+      sinceMs: sinceMs - HELD_UP_MS,
+      isDisabled: table.disabled,
+    })),
+  ]);
   const [{ looks }] = await Promise.all([
     compareTouched({ ctx: world.ctx, sides, tables, memory }),
     requireSameTables(input, world),
   ]);
   return inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) => judge(input, { look, world }));
+}
+
+async function listWals({ run, window }: FencedWindow, world: StepWorld): Promise<TouchedCompare['sides']> {
+  const list = async (side: WindowSide) => {
+    if (side.side === 'target') await closeHeld(side, { window, world });
+    return { side, wals: await listWindowWals(side, { window, world }) };
+  };
+  return Promise.all((await openSides(run, world)).map(list));
 }
 
 async function requireSameTables({ run, tables, epoch }: FencedWindow, world: StepWorld): Promise<void> {
@@ -55,7 +59,7 @@ async function closeHeld(
 ): Promise<void> {
   const holder = holders.find(({ number }) => number === window.held)?.id;
   if (holder === undefined) return;
-  await closeWals({ cluster, ctx }, { holder, before: await readWalFolders(cluster, holder) });
+  await closeWals({ cluster, ctx }, { holder, before: await readWalFolders(cluster, holder), isHurried: true });
 }
 
 async function judge(

@@ -42,12 +42,16 @@ async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): 
   const { source, target, table, level, ctx } = comparison;
   const bounds = comparison.bounds();
   const span = { table: table.table, startRow, stopRow: nextKey(lastRow) };
-  const onSource = await source.digestRange({ ...span, ...bounds.source, limit: rows.length * SPAN_ROWS_PER_ROW + 1 });
+  const limit = rows.length * SPAN_ROWS_PER_ROW + 1;
+  const [onSource, atOnce] = await Promise.all([
+    source.digestRange({ ...span, ...bounds.source, limit }),
+    comparison.isFenced && target.digestRange({ ...span, ...bounds.target, limit }),
+  ]);
   if (!onSource.done) {
     spans.tooWide += 1;
     return undefined;
   }
-  const onTarget = await target.digestRange({ ...span, ...bounds.target, limit: onSource.rows + 1 });
+  const onTarget = atOnce ?? (await target.digestRange({ ...span, ...bounds.target, limit: onSource.rows + 1 }));
   ctx.progress({ table: table.table, phase: 'comparing the rows touched', unit: 'rows' });
   if (!onTarget.done || !isSameRange({ onSource, onTarget }, level)) return undefined;
   return { ...emptyTally(), rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };

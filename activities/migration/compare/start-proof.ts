@@ -9,3 +9,7 @@ export async function startProof(...asked: Parameters<typeof startComparison>): 
   };
   return { ...comparison, bounds };
 }
+
+export async function startFencedProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {
+  return { ...(await startProof(...asked)), isFenced: true };
+}

@@ -47,13 +47,14 @@ const OPEN_MS = 500;
 const RENAME_COSTS = [4_000, 200] as const;
 
 const REOPEN = 'hbase.reopen.table.regions.progressive.batch';
+export const REOPEN_BATCH_SIZE: string = `${REOPEN}.size.max`;
 
 /**
  * How long the master only waits while it reopens all regions of a table: it takes 1, 2, 4… regions, up to the largest
  * batch, and pauses between the batches. Off by default (HBASE-28215, HB92).
  */
 export function predictReopenPausesMs(settings: Record<string, string>, regions: number): number {
-  const most = Number(settings[`${REOPEN}.size.max`] ?? -1);
+  const most = Number(settings[REOPEN_BATCH_SIZE] ?? -1);
   const pauseMs = Number(settings[`${REOPEN}.backoff.ms`] ?? 0);
   if (most === -1 || pauseMs <= 0) return 0;
   let pauses = 0;
@@ -165,7 +166,7 @@ export function toForecast(costs: CutoverCosts, boundMs: number): CutoverForecas
     pausesMs === 0
       ? ''
       : ` Fence and unfence take ${seconds(pausesMs)} longer each, since the source pauses between batches of regions: ` +
-        `set ${REOPEN}.size.max to -1 for the cutover, on its masters and on tables that set it.`;
+        `set ${REOPEN_BATCH_SIZE} to -1 for the cutover, on its masters and on tables that set it.`;
   const reason = `${parts}; ${bound}${fits ? '' : ': it does not fit'}.${pauses}`;
   return { fits, predictedPauseMs, predictedUnfenceMs: Math.round(unfenceMs), guardDeadlineMs, reason };
 }

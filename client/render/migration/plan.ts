@@ -1,10 +1,10 @@
-import type { MigrationPlan, PlanReport } from '../../../workflows/contract/migration/plan.ts';
+import type { BusiestServer, MigrationPlan, PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import { formatSteps } from '../steps.ts';
 import { findBlocking, formatFinding } from '../../../workflows/contract/findings.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 
 /** The signed-off document: what runs where, how it is undone, and how the step sees that it was done already. */
-export function formatPlan({ plan, steps }: PlanReport): string[] {
+export function formatPlan({ plan, steps, busiestServer }: PlanReport): string[] {
   const unaccepted = findUnaccepted(plan);
   const tables = plan.tables.map(
     ({ table, regions, sizeBytes, targetBefore }) =>
@@ -15,6 +15,7 @@ export function formatPlan({ plan, steps }: PlanReport): string[] {
     `  ${plan.source.name} (${plan.source.version}) → ${plan.target.name} (${plan.target.version})`,
     ...tables,
     ...(plan.findings.length === 0 ? [] : ['findings', ...plan.findings.map((one) => `  ${formatFinding(one)}`)]),
+    ...(busiestServer === undefined ? [] : formatFence(busiestServer)),
     'steps',
     ...formatSteps(steps),
     'nothing was written',
@@ -24,6 +25,18 @@ export function formatPlan({ plan, steps }: PlanReport): string[] {
           `not accepted yet: ${unaccepted.join(', ')}`,
           `  \`${plan.request.standing ? 'replicate' : 'migrate'}\` refuses until each is fixed or accepted: --accept-warnings ${[...plan.request.acceptWarnings, ...unaccepted].join(',')}`,
         ]),
+  ];
+}
+
+function formatFence({ server, regions, balancedRegions, limitingSettings }: BusiestServer): string[] {
+  const settings = Object.entries(limitingSettings).map(([name, value]) => `${name} (${value})`);
+  return [
+    'fence',
+    `  ${server} has the most regions to reopen: ${regions}`,
+    ...(balancedRegions < regions
+      ? [`  shorter if the tables are balanced first: ${balancedRegions} on each server`]
+      : []),
+    ...(settings.length > 0 ? [`  shorter with more regions at a time, after a restart: ${settings.join(', ')}`] : []),
   ];
 }
 

@@ -5,6 +5,7 @@ import type { RequestCurveSteps } from './request-curve.ts';
 import type {
   PeerRef,
   PlanMigrationInput,
+  PlanReport,
   MigrationPlan,
   MigrationRequest,
   PlannedTable,
@@ -50,7 +51,7 @@ import type {
 export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
-  planMigration(input: PlanMigrationInput): Promise<MigrationPlan>;
+  planMigration(input: PlanMigrationInput): Promise<MigrationPlan & Pick<PlanReport, 'busiestServer'>>;
 
   // --- the run record
   /** Opens the record on both clusters and claims every table, before the first other write. */

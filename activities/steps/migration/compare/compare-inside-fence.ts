@@ -11,7 +11,7 @@ import { type FenceMemory, openFenceMemory } from '../../../migration/compare/fe
 import { inParallel } from '../../../in-parallel.ts';
 import { type CompareInsideFenceInput, isComparedWhole } from '../../../../workflows/contract/migration/compare.ts';
 import { isLive } from '../../../../workflows/contract/migration/plan.ts';
-import { startProof } from '../../../migration/compare/start-proof.ts';
+import { startFencedProof } from '../../../migration/compare/start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -70,7 +70,7 @@ async function compareSmall(
   { run, level, showKeys }: CompareInsideFenceInput,
   { fenced: { table }, world }: { fenced: FencedTable; world: FenceWorld },
 ): Promise<VerificationVerdict> {
-  const comparison = { ...(await startProof({ run, table, level }, world)), memory: world.memory.ranges };
+  const comparison = { ...(await startFencedProof({ run, table, level }, world)), memory: world.memory.ranges };
   const tally = await compareWhole(comparison);
   const method = level === 'rows' ? 'counts' : 'agents';
   return judgeTable({ run, scope: 'table', showKeys, comparison, tally, method }, world.deps);

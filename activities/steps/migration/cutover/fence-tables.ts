@@ -46,9 +46,8 @@ async function fenceAll(input: FenceInput, world: StepWorld): Promise<FencedTabl
   const done = await (input.fence === 'command'
     ? fenceApplication(input, cluster, world)
     : fenceInHBase({ input, cluster, record, world }));
-  const provenAtMs = await readClockMs(cluster);
   // The guard may have won while the proof was under way, and have opened what was just proven.
-  await requireUnmarked(record, input);
+  const [provenAtMs] = await Promise.all([readClockMs(cluster), requireUnmarked(record, input)]);
   return { ...done, provenAtMs, fencedForMs: Math.max(0, world.ctx.nowMs() - firstMs) };
 }
 

@@ -31,13 +31,15 @@ export const predictCutover = defineActivity({
   name: 'predictCutover',
   on: ({ run }) => run.source,
   plan: () => ({
-    command: 'Admin.rollWALWriter on every live server, then list its queues until all is shipped',
+    command:
+      'Admin.flushRegion of full regions; Admin.rollWALWriter on every live server, then list its queues until all is shipped',
     undo: 'none needed: no write is refused',
     doneWhen: 'fence, drain, compare and unfence fit the bound',
   }),
   run: async (input, world) => {
     const { maxWritePauseMs } = input.request.cutover;
     const clonedMs = await readClones(input, world);
+    await flushBeforeFence(input, world);
     const measured = await rehearse(input, world);
     if ('tooSlow' in measured) return toHopeless(maxWritePauseMs, measured.tooSlow);
     const windowCompareMs = Math.max(input.windowCompareMs, await predictWindowMs(input, world));
@@ -53,6 +55,22 @@ export const predictCutover = defineActivity({
     return toForecast(predictCosts(known, measured), maxWritePauseMs);
   },
 });
+
+/** Writers fill the regions again meanwhile, so a longer flush gains nothing. */
+const FLUSH_LIMIT_MS = 20_000;
+
+/** The fence closes each region, whose clients wait until its memory is written (HB156). A flush blocks no one. */
+async function flushBeforeFence({ run, tables, request }: PredictInput, { ctx, deps }: StepWorld): Promise<void> {
+  if (request.cutover.fence === 'command') return;
+  const writable = tables.filter(({ readOnlyBefore }) => !readOnlyBefore).map(({ table }) => table);
+  try {
+    await (await deps.cluster(run.source)).flushFullRegions(writable, FLUSH_LIMIT_MS);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure)) throw error;
+    ctx.log(`${run.source}: the flush before the fence has failed, so the fence may take longer: ${error.message}`);
+  }
+}
 
 /** After the mark it would be too late to find that someone has taken a new name. */
 async function readClones({ run, tables }: PredictInput, world: StepWorld): Promise<Map<TableName, number>> {

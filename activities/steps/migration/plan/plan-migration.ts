@@ -4,8 +4,9 @@ import type {
   PlanMigrationInput,
 } from '../../../../workflows/contract/migration/plan.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { findBusiestServer } from '../../../migration/planning/find-busiest-server.ts';
 import { planByFacts, readRequestFacts } from '../../../migration/planning/plan-request.ts';
-import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
+import { defineActivity, type StepOutput, type StepWorld } from '../../../step/define-step.ts';
 import { checkRequest } from '../../../migration/planning/check-request.ts';
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but probe files that it removes. */
@@ -17,7 +18,7 @@ export const planMigration = defineActivity({
 async function plan(
   { request: input, workflowId, isStanding, firstRunId, onlyBegun, isPreview }: PlanMigrationInput,
   world: StepWorld,
-): Promise<MigrationPlan> {
+): Promise<StepOutput<'planMigration'>> {
   const { inventory } = world.deps;
   const request = checkRequest(input, inventory, isStanding);
   const begun = await findBegun(request, firstRunId, world);
@@ -29,7 +30,9 @@ async function plan(
   const facts = await readRequestFacts(request, world);
   // A step of the run before the reset may have claimed them meanwhile.
   const late = await findBegun(request, firstRunId, world);
-  return late ?? planByFacts({ facts, workflowId, firstRunId, isPreview }, world);
+  const planned = late ?? (await planByFacts({ facts, workflowId, firstRunId, isPreview }, world));
+  if (isPreview !== true || isStanding === true) return planned;
+  return { ...planned, busiestServer: await findBusiestServer(await world.deps.cluster(request.source), facts) };
 }
 
 /**

@@ -49,3 +49,18 @@ test('formatPlan: warnings that are not accepted yet stand beside the plan, with
   expect(text(['table.mob'])).toMatch(/--accept-warnings table\.mob,clock\.skew$/);
   expect(text(['clock.skew'])).toMatch(/nothing was written$/);
 });
+
+test('formatPlan: names the server that decides how long the fence takes, and only the advice that helps', () => {
+  const format = (busiest: object) =>
+    formatPlan({
+      plan,
+      steps: [],
+      busiestServer: { server: 'rs1', regions: 40, balancedRegions: 40, limitingSettings: {}, ...busiest },
+    })
+      .join('\n')
+      .match(/\nfence\n(.*)\nsteps/s)?.[1];
+  expect(format({})).toBe('  rs1 has the most regions to reopen: 40');
+  expect(format({ balancedRegions: 14, limitingSettings: { threads: '3' } })).toMatch(
+    /balanced first: 14.*threads \(3\)/s,
+  );
+});

@@ -1,0 +1,37 @@
+module TemporalHBase
+  # What regions have in memory. A region that closes writes it to files first, and takes no request meanwhile (HB156).
+  class Memstores
+    def initialize(cluster)
+      @cluster = cluster
+    end
+
+    # Each server flushes one region after another, the fullest first, and begins none after the time limit.
+    def flush_full_regions(request)
+      until_ms = TemporalHBase.monotonic_ms + request.fetch('limitMs')
+      prefixes = request.fetch('tables').map { |name| HB::TableName.valueOf(name).getNameAsString + ',' }
+      @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
+        @cluster.admin do |admin|
+          full = read(admin, server).select { |region| region[:megabytes] > 0 && region[:name].start_with?(*prefixes) }
+          full.sort_by { |region| -region[:megabytes] }.each do |region|
+            request.change { admin.flushRegion(region[:key]) } if TemporalHBase.monotonic_ms < until_ms
+          end
+        end
+      end
+      nil
+    end
+
+    private
+
+    # Servers count in whole megabytes.
+    def read(admin, server)
+      unless admin.respond_to?(:getRegionMetrics)
+        loads = admin.getClusterStatus.getLoad(server).getRegionsLoad.values
+        return loads.map { |load| { :name => load.getNameAsString, :key => load.getName, :megabytes => load.getMemStoreSizeMB } }
+      end
+      admin.getRegionMetrics(server).map do |region|
+        { :name => region.getNameAsString, :key => region.getRegionName,
+          :megabytes => region.getMemStoreSize.get(HB::Size::Unit::MEGABYTE) }
+      end
+    end
+  end
+end

@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { BY_APPLICATION, installApplication } from '../example-application/start-application.ts';
+import { newNamespace } from '../hbase/open-clusters.ts';
+import { openPlainClient } from '../plain-client.ts';
+import { ACCEPTED, approveWhenReady, openBench, sharedSandbox } from '../support.ts';
+
+test('the example application queues its writes during the cutover: none fails, and the target has them all', async () => {
+  const sandbox = sharedSandbox();
+  await using source = openPlainClient(sandbox.clusters.old);
+  await using target = openPlainClient(sandbox.clusters.new);
+  const installed = await installApplication(sandbox);
+  const environment = { ...sandbox.environment, TEMPORAL_HBASE_CLUSTERS: installed.clustersFile };
+  await using bench = await openBench({ ...sandbox, environment }, 'application');
+  const namespace = newNamespace();
+  const table = `${namespace}:orders`;
+  await source.run(`create_namespace '${namespace}'; create '${table}', 'd', { SPLITS => ['40', '80', 'c0'] }`);
+  await using application = await installed.start(table, 'd');
+
+  const { workflowId } = await bench.hbase.startMigration({
+    source: 'old',
+    target: 'new',
+    tables: [table],
+    acceptWarnings: ACCEPTED,
+    cutover: { maxWritePause: '2m', ...BY_APPLICATION },
+  });
+  await approveWhenReady(bench, workflowId);
+  await bench.hbase.waitForMigration(workflowId);
+  await application.waitForWriteOn('new');
+  await application.stop();
+
+  expect(application.errors).toEqual([]);
+  const rowsOf = async (shell: typeof source) => (await shell.readCells(table)).map((cell) => cell.split('/')[0]);
+  const acknowledgedBy = (...clusters: string[]) =>
+    application.acknowledged
+      .filter(({ cluster }) => clusters.includes(cluster))
+      .map(({ row }) => row)
+      .toSorted();
+  expect(await rowsOf(target)).toEqual(acknowledgedBy('old', 'new'));
+  expect(await rowsOf(source)).toEqual(acknowledgedBy('old'));
+});
