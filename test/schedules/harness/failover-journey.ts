@@ -51,7 +51,8 @@ export const FAILOVERS: JourneyKind = {
       }
       const returned = status.failover?.returned;
       if (returned) told.add(returned.wasCutOff ? 'source returned' : 'source returned with an open network');
-      if (returned || (!source.isLost && !status.standing)) world.member('old').state.isCutOff = false;
+      if (returned || (!source.isLost && (!status.standing || marks.some(isCutOver))))
+        world.member('old').state.isCutOff = false;
       if (status.phase === 'way-back') send('completeMigration');
       if (source.stage !== 'lost' || clock.nowMs() - source.askedAtMs < 5_000) return;
       source.askedAtMs = clock.nowMs();

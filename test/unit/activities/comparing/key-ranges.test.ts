@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { clipRanges, nextKey, toKeyRanges } from '../../../../activities/comparing/key-ranges.ts';
+import { clipRanges, nextKey, joinRanges, toKeyRanges } from '../../../../activities/comparing/key-ranges.ts';
 
 const region = (startKey: string, endKey: string) => ({ startKey, endKey });
 
@@ -49,4 +49,11 @@ describe('toKeyRanges', () => {
   test('nextKey: nothing fits between a row and it', () => {
     expect(nextKey('ff')).toBe('ff00');
   });
+});
+
+test.each([1, 5, 6, 7, 400])('%i ranges are joined to at most six, without a gap', (count) => {
+  const keys = Array.from({ length: count - 1 }, (_, at) => (at + 1).toString(16).padStart(4, '0'));
+  const joined = joinRanges(toKeyRanges(keys.map((startKey) => ({ startKey, endKey: '' }))), 6);
+  expect(joined.length).toBeLessThanOrEqual(6);
+  expect([...joined.map(({ startRow }) => startRow), '']).toEqual(['', ...joined.map(({ stopRow }) => stopRow)]);
 });
