@@ -20,7 +20,7 @@ export interface ReplicationVerbs {
   rollWals(): Promise<void>;
   /** For each live server, the WALs that its crash would replay. */
   listLiveWals(): Promise<LiveWals[]>;
-  /** Flushes the regions of these tables that have a megabyte or more in memory, as far as it gets in this time. */
+  /** Flushes the regions of these tables that have two megabytes or more in memory, as far as it gets in this time. */
   flushFullRegions(tables: TableName[], limitMs: number): Promise<void>;
   /** Flushes every region of a server, so that its next roll lets go of its older WALs. */
   flushServer(server: string): Promise<void>;

@@ -24,7 +24,7 @@ export async function waitUntilHeld(
     const [first] = listMissingQueues(await cluster.readPeerQueues(id), id);
     return first === undefined ? { found: undefined } : { missing: `waiting for ${first}` };
   });
-  return readHeldFrom(cluster, id);
+  return Math.max(...(await readHeldBeginnings(cluster, id)));
 }
 
 /** What is still missing, by server and group; an empty list of servers is no answer. */
@@ -40,11 +40,12 @@ export function listMissingQueues({ liveServers, newestWals, queues }: PeerQueue
   });
 }
 
-async function readHeldFrom(cluster: HBaseCluster, id: PeerId): Promise<number> {
+/** For each server and WAL group, the time from which the holder has its writes. */
+export async function readHeldBeginnings(cluster: HBaseCluster, id: PeerId): Promise<number[]> {
   const begins = (await cluster.listHeldWals(id))
     .filter(({ live, recovered }) => live && !recovered)
     .flatMap(({ wals }) => toBeginnings(wals));
-  if (begins.length > 0) return Math.max(...begins);
+  if (begins.length > 0) return begins;
   const message = `${cluster.name}: no server keeps WALs for ${id} yet.`;
   throw new Failure('step.not-converged', message, { cluster: cluster.name });
 }

@@ -328,3 +328,13 @@ test('on 1.x the splits of a second rollback are not taken for a truncate either
   await run.approve();
   await run.until(isOfferedFrom('old'));
 });
+
+test('a run that is reset to before its first compare goes forward, although its fence has disabled the source', async () => {
+  const run = await startSteeredRun({ input: { cutover: { fence: 'disable', rollbackWindow: undefined } } });
+  await run.clock.runUntil(() => run.countSteps('compareTable') > 0);
+  const comparingAt = run.handle().tasks();
+  await run.approve();
+  await run.until(({ phase }) => phase === 'completing');
+  run.handle().reset(comparingAt);
+  expect(await run.until(({ phase }) => phase === 'done')).toMatchObject({ leaks: [] });
+});

@@ -11,7 +11,7 @@ module TemporalHBase
       prefixes = request.fetch('tables').map { |name| HB::TableName.valueOf(name).getNameAsString + ',' }
       @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
         @cluster.admin do |admin|
-          full = read(admin, server).select { |region| region[:megabytes] > 0 && region[:name].start_with?(*prefixes) }
+          full = read(admin, server).select { |region| region[:megabytes] > 1 && region[:name].start_with?(*prefixes) }
           full.sort_by { |region| -region[:megabytes] }.each do |region|
             request.change { admin.flushRegion(region[:key]) } if TemporalHBase.monotonic_ms < until_ms
           end
@@ -22,7 +22,7 @@ module TemporalHBase
 
     private
 
-    # Servers count in whole megabytes.
+    # Servers count in whole megabytes, and report anything between nothing and two as one.
     def read(admin, server)
       unless admin.respond_to?(:getRegionMetrics)
         loads = admin.getClusterStatus.getLoad(server).getRegionsLoad.values

@@ -88,11 +88,7 @@ export async function readKeptLineage(record: RunRecord, proof: string): Promise
   return ((await record.readKept(proof))?.value as KeptTable | undefined)?.lineage;
 }
 
-export async function withOwnChanges(
-  record: RunRecord,
-  before: TableLineage,
-  after: TableLineage,
-): Promise<TableLineage> {
+async function withOwnChanges(record: RunRecord, before: TableLineage, after: TableLineage): Promise<TableLineage> {
   const { table, descriptorFile: file } = before;
   if (file === undefined || file === after.descriptorFile) return before;
   return { ...before, descriptorFile: await followOwnChanges(record, table, file) };

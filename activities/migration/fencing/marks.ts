@@ -44,6 +44,21 @@ export async function requireNotCutOver(record: RunRecord, run: RunRef): Promise
   if (mark) throw toDecided({ run, epoch: mark.epoch }, mark);
 }
 
+/**
+ * A run that was reset past its mark stumbles over its own cutover, such as a source that is disabled. No retry heals that.
+ *
+ * @throws Failure `cutover.past-no-return` in place of the failure of the work, if an attempt has cut over.
+ */
+export async function explainByMark<T>(run: RunRef, world: StepWorld, work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof Failure) || error.code !== 'hbase.failed') throw error;
+    await requireNotCutOver((await openSide(run, world)).record, run);
+    throw error;
+  }
+}
+
 /** Call it before a step changes rows of the target. A failover has its mark there, and a cutover on the source. */
 export async function requireClientsOnSource(run: RunRef, world: Pick<StepWorld, 'deps'>): Promise<void> {
   for (const side of ['target', 'source'] as const)

@@ -1,10 +1,10 @@
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
-import { findChange, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import { findChange, parseDescriptorFile, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
-import { readKeptLineage, withOwnChanges } from '../compare/replaced-tables.ts';
+import { readKeptLineage } from '../compare/replaced-tables.ts';
 import { toCutoverProof } from '../way-back/cutover-proof.ts';
 
 interface TruncatesWatch {
@@ -24,8 +24,7 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
   const truncated: TableLineage[] = [];
   for (const is of now) {
     const was = before.find(({ table }) => table === is.table);
-    // A rollback alters a table and may enable it, after which splits alone would look like a truncate.
-    if (was && findChange(await withOwnChanges(record, was, is), is)?.kind === 're-created') truncated.push(is);
+    if (was && findChange(was, is)?.kind === 're-created' && !hasLaterDescriptor(was, is)) truncated.push(is);
   }
   // Over days every region may split, so the next look starts from this one. A truncate is reported until the run knows it.
   lineages[side] = before.map((was) => now.find((is) => is.table === was.table && !truncated.includes(is)) ?? was);
@@ -35,4 +34,12 @@ export async function watchTruncates({ input, world, lineages }: TruncatesWatch,
     table,
     message: `${cluster.name}: table ${table} was truncated, or dropped and created again.`,
   }));
+}
+
+/** Fences and rollbacks alter a table, after which splits alone look like a truncate. But a truncate begins at 1 again (HB99). */
+function hasLaterDescriptor(
+  { descriptorFile: was = '' }: TableLineage,
+  { descriptorFile: is = '' }: TableLineage,
+): boolean {
+  return parseDescriptorFile(is).number > parseDescriptorFile(was).number;
 }

@@ -51,7 +51,7 @@ async function afterFailedAttempt(stage: Stage): Promise<WorkflowHandle> {
   };
   await approve(handle);
   await until(handle, ({ cutovers }) => cutovers.some(({ outcome }) => outcome === 'unfenced'));
-  await until(handle, isBlockedBy('verification'));
+  await until(handle, (status) => status.phase === 'awaiting-approval' && isBlockedBy('verification')(status));
   await handle.executeUpdate('retryTable', { args: [{ table: 'shop:a' }] });
   await approve(handle);
   return ended(handle);

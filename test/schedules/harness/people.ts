@@ -77,7 +77,7 @@ function act(options: PersonOptions, memory: Memory, status: MigrationStatus): v
   const isTired = elapsedMs > patienceMs || status.cutovers.length > TRIES;
   if (isTired || (cancelAfterMs !== undefined && elapsedMs > cancelAfterMs))
     cancel(options, status.phase === 'undoing');
-  if (status.blockers.some(({ code }) => code === 'clients') && scenario.input.cutover?.switchClients === undefined) {
+  if (status.blockers.some(({ code, message }) => code === 'clients' && message.includes('a person switches'))) {
     const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
     clients.switchOver(
       wave.map(({ table }) => table),

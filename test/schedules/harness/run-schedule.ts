@@ -192,7 +192,10 @@ export async function setUp({
     sandbox: build.sandbox,
     limits: limits ?? (options.build ? undefined : drawLimits(random.fork('limits'))),
     onRunStart: ({ workflowId }) => void (workflowId === 'migrate' && holder.onRunStart?.()),
-    onAttempt: (type, attempt) => note?.(`attempt ${attempt} of ${type}`),
+    onAttempt: (type, attempt) => {
+      usedUp.begin(type);
+      note?.(`attempt ${attempt} of ${type}`);
+    },
     onActivityFailure: (type, failure) =>
       note?.(`${type} failed: ${failure.applicationFailureInfo?.type}: ${failure.message}`),
     onActivityEnd: (end) => usedUp.take(end),

@@ -7,6 +7,7 @@ export interface UsedUpSteps {
   take(end: ActivityEnd): void;
   /** Someone asked for another try or for the end, or a new run has begun: they may begin again. */
   forget(): void;
+  begin(activityType: string): void;
   /** Every one of them that a status keeps to itself. */
   judge(status: MigrationStatus): string[];
 }
@@ -15,10 +16,13 @@ interface UsedUp {
   step: string;
   table: string | undefined;
   sinceMs: number;
+  isTriedAgain?: true;
 }
 
 /** A word from a child to its parent, while workers are there. */
 const TOLD_WITHIN_MS = 1_000;
+/** A run that gives a step up to continue as a new run first waits for its watch, which hears of that within a minute. */
+const HANDED_OVER_WITHIN_MS = 70_000;
 /** Before the fence of a cutover: their last failure is the attempt's own, and a person begins the next one. */
 const ENDS_ITS_ATTEMPT = new Set(['predictCutover', 'checkClientSwitch', 'warmFenceGuard', 'startFenceGuard']);
 
@@ -37,9 +41,14 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
       else if (!ENDS_ITS_ATTEMPT.has(step)) steps.set(key, { step, table, sinceMs: nowMs() });
     },
     forget: () => steps.clear(),
+    begin: (activityType) => {
+      for (const used of steps.values()) if (ACTIVITY_PREFIX + used.step === activityType) used.isTriedAgain = true;
+    },
     judge: (status) => {
       const hidden = [...steps.values()].filter(
-        (used) => nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
+        (used) =>
+          nowMs() - used.sinceMs > (used.isTriedAgain ? TOLD_WITHIN_MS : HANDED_OVER_WITHIN_MS) &&
+          !isShown(status, used),
       );
       return hidden.map(({ step, table }) => `I8: ${step} of ${table ?? 'the run'} is tried again, and nobody is told`);
     },

@@ -13,7 +13,7 @@ export interface ProofWindow {
 
 export interface CompareTouchedInput {
   run: RunRef;
-  /** `heldFromMs`: server's clock from which the next window has every write. */
+  /** `heldFromMs`: server's clock at which the next window begins on the first server. */
   window: { held: number; next: number; heldFromMs: number };
   tables: { table: PlannedTable; sinceMs: number; peerId: PeerId; proof?: string | undefined }[];
   level: 'cells' | 'rows';

@@ -7,7 +7,7 @@ import { type Comparison, MOST_SUSPECTS } from '../../../comparing/comparison.ts
 import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
-import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
+import { explainByMark, requireClientsOnSource } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
 import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
@@ -29,7 +29,7 @@ export const compareTable = defineActivity({
     undo: 'none needed: it only looks',
     doneWhen: 'both sides are equal',
   }),
-  run: compareOneTable,
+  run: (input, world) => explainByMark(input.run, world, compareOneTable(input, world)),
 });
 
 async function compareOneTable(asked: CompareTableInput, world: StepWorld): Promise<VerificationVerdict> {

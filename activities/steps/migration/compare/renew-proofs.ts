@@ -1,6 +1,7 @@
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { compareWindow } from '../../../migration/compare/compare-window.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 
 /** Renews the proofs of all tables at once. It runs every hour for months, so its answer has only the verdicts that changed. */
@@ -20,7 +21,8 @@ export const renewProofs = defineActivity({
       const one = byName.get(table.table);
       return one === undefined ? [] : [{ ...one, table }];
     });
-    const { verdicts, ...rest } = await compareWindow({ run, window, tables, level, showKeys }, world);
+    const comparing = compareWindow({ run, window, tables, level, showKeys }, world);
+    const { verdicts, ...rest } = await explainByMark(run, world, comparing);
     const equal = Map.groupBy(
       verdicts.filter(({ result }) => result === 'equal'),
       ({ provenUntilMs }) => provenUntilMs,

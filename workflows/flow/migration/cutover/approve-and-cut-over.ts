@@ -48,6 +48,7 @@ async function waitUntilProven(run: Run): Promise<Evidence> {
     run.history.stopIfLong();
     if (!isReady()) {
       dropApproval(run);
+      if (tracker.status.phase === 'cutting-over') tracker.enter('awaiting-approval');
       // A run that was reset past its mark takes the writes of the clients, and its own clean-up, for damage.
       await retryOnResume(tracker, { what: 'read the marks' }, () => requireNotCutOver(run));
     }

@@ -214,3 +214,14 @@ describe('the rate of reading WALs', () => {
     expect(toReadMs(0, 20_000)).toBe(0);
   });
 });
+
+test('a proof ends where the first server has begun the next window, since later writes are not compared yet', async () => {
+  const fixture = await provenFixture({ servers: 3, rollDelayMs: 2_000 });
+  const { verdicts } = await renew(fixture);
+  const sides = [fixture.old, fixture.new].map(({ cluster }) => cluster.listHeldWals(`${PEER_ID}_w2`));
+  const begins = (await fixture.settle(Promise.all(sides)))
+    .flat()
+    .flatMap(({ wals }) => wals.map(({ startedMs }) => startedMs));
+  expect(new Set(begins).size).toBeGreaterThan(2);
+  expect(verdicts[0]?.provenUntilMs).toBe(Math.min(...begins));
+});
