@@ -335,6 +335,6 @@ test('a run that is reset to before its first compare goes forward, although its
   const comparingAt = run.handle().tasks();
   await run.approve();
   await run.until(({ phase }) => phase === 'completing');
-  run.handle().reset(comparingAt);
+  run.handle().reset(comparingAt - 1);
   expect(await run.until(({ phase }) => phase === 'done')).toMatchObject({ leaks: [] });
 });
