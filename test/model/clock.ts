@@ -102,16 +102,18 @@ export function waitForEver(): Promise<never> {
   return new Promise(() => {});
 }
 
-const IMMEDIATES_AT_ONCE = 64;
 const settling: (() => void)[] = [];
+let immediatesAtOnce = 1;
 let immediatesLeft = 0;
 
-/**
- * Every promise that can go on without time passing has gone on when an immediate comes. That also holds between the
- * immediates of one turn of the event loop, so they are queued in advance: a turn costs a tenth of an event.
- */
+/** Runs many events in one turn of the event loop, which saves a tenth of the time. Nothing may wait for such a turn then. */
+export function batchEvents(): void {
+  immediatesAtOnce = 64;
+}
+
+/** Every promise that can go on without time passing has gone on when an immediate comes, also within one turn. */
 function settle(): Promise<void> {
-  if (immediatesLeft === 0) for (; immediatesLeft < IMMEDIATES_AT_ONCE; immediatesLeft += 1) setImmediate(endSettling);
+  if (immediatesLeft === 0) for (; immediatesLeft < immediatesAtOnce; immediatesLeft += 1) setImmediate(endSettling);
   return new Promise((resolve) => void settling.push(resolve));
 }
 

@@ -1,3 +1,4 @@
+import { batchEvents } from '../model/clock.ts';
 import { runJourneyOfSeed } from './harness/journeys.ts';
 import { runSchedule, type ScheduleResult } from './harness/run-schedule.ts';
 
@@ -8,6 +9,7 @@ const startedMs = performance.now();
 let bad = 0;
 const told = new Map<string, number>();
 
+batchEvents();
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
   const beganMs = performance.now();
   const result = await run({ seed, verbose: process.env['VERBOSE'] !== undefined });

@@ -281,7 +281,7 @@ test('a reset to any moment between the approval and the guard keeps the way bac
     hasArmed = (await run.handle().query<MigrationStatus>('status')).cutovers[0]?.pausedAt !== undefined;
     await run.until(isOfferedFrom('new'));
     await rollBack(run);
-    await complete(run);
+    expect(await complete(run)).toMatchObject({ source: 'new', target: 'old', leaks: [] });
   }
 });
 
@@ -312,7 +312,8 @@ test('a watch that begins while a retry adds its peer does not report that peer 
   run.setReachable('new', false);
   await run.until(isBlockedBy('link'));
   run.setReachable('new', true);
-  await run.until(({ canCutOver }) => canCutOver, 1_200_000);
+  const { blockers } = await run.until((status) => status.canCutOver || isBlockedBy('peer-changed')(status), 1_200_000);
+  expect(blockers.map(({ code }) => code)).toEqual(['approval']);
 });
 
 test('on 1.x the splits of a second rollback are not taken for a truncate either', async () => {
@@ -326,7 +327,7 @@ test('on 1.x the splits of a second rollback are not taken for a truncate either
   await run.until(({ canCutOver }) => canCutOver);
   for (const _ of [1, 2]) run.old.splitRegion('shop:orders');
   await run.approve();
-  await run.until(isOfferedFrom('old'));
+  expect((await run.until(isOfferedFrom('old'))).blockers).toEqual([]);
 });
 
 test('a run that is reset to before its first compare goes forward, although its fence has disabled the source', async () => {

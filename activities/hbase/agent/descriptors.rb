@@ -138,7 +138,7 @@ module TemporalHBase
           retry if TemporalHBase.monotonic_ms - started < LIMIT_MS
           raise Descriptors.not_reopened(descriptor.getTableName)
         rescue Java::JavaUtilConcurrent::ExecutionException => e
-          raise e.getCause
+          raise ErrorReport.cause(e)
         end
       end
     end
