@@ -51,7 +51,7 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
   // A try before this one has its own snapshot, and what it restored is held for that one.
   const snapshots = notes.filter(({ kind }) => kind === 'imported-snapshot').map(({ subject }) => subject);
   const ours = [...new Set([snapshot, ...snapshots])];
-  if ([...ours, ...listEarlierSnapshots(input)].some((one) => isRestoredFrom(found, one))) return;
+  if ([...ours, ...listOwnSnapshots(input)].some((one) => isRestoredFrom(found, one))) return;
   // Noted: an attempt of ours may have died after its clone, before the mark.
   const noted = notes.some(({ kind, subject }) => kind === 'target-table' && subject === planned.table);
   if (noted && (await hasRegionsOf(cluster, planned.table, ours))) return;
@@ -66,9 +66,15 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
   );
 }
 
+/** A run that was reset has forgotten its later tries. */
+const MOST_FORGOTTEN_TRIES = 20;
+
 /** A standing replication deletes its snapshots, and their notes, once the copies are done. Their names follow from the try. */
-function listEarlierSnapshots({ run, table: { table, snapshot: first }, snapshot }: BringBack): SnapshotName[] {
-  const attempts = Array.from({ length: parseRetryAttempt(run.runId, snapshot) }, (_, attempt) => attempt);
+function listOwnSnapshots({ run, table: { table, snapshot: first }, snapshot }: BringBack): SnapshotName[] {
+  const attempts = Array.from(
+    { length: parseRetryAttempt(run.runId, snapshot) + MOST_FORGOTTEN_TRIES },
+    (_, attempt) => attempt,
+  );
   return [first, ...attempts.map((attempt) => mintRetryNames(run.runId, { table, attempt }).snapshot)];
 }
 
