@@ -45,7 +45,7 @@ export async function requireNotCutOver(record: RunRecord, run: RunRef): Promise
 }
 
 /**
- * A run that was reset past its mark stumbles over its own cutover, such as a source that is disabled. No retry heals that.
+ * A run that was reset past its mark stumbles over its own cutover, such as a disabled source, or rows that no peer ships any more. No retry heals that.
  *
  * @throws Failure `cutover.past-no-return` in place of the failure of the work, if an attempt has cut over.
  */
@@ -53,7 +53,7 @@ export async function explainByMark<T>(run: RunRef, world: StepWorld, work: Prom
   try {
     return await work;
   } catch (error) {
-    if (!(error instanceof Failure) || error.code !== 'hbase.failed') throw error;
+    if (!(error instanceof Failure) || !['hbase.failed', 'step.not-converged'].includes(error.code)) throw error;
     await requireNotCutOver((await openSide(run, world)).record, run);
     throw error;
   }

@@ -176,6 +176,25 @@ describe('the recipe on the model', () => {
     await expect(restore(bench, retried, true)).rejects.toMatchObject({ code: 'target.has-data' });
   });
 
+  test('a run that was reset to before its first try: knows the copy of its second one, whose notes are gone', async () => {
+    const bench = createBench();
+    await fillSource(bench);
+    const planned = await plan(bench);
+    const run = toRun(planned);
+    await prepare(bench, planned);
+    const { snapshot } = await bench.run((steps) => steps.mintRetry({ run, table: TABLE, attempt: 2 }));
+    const retried = { ...planned, tables: [{ ...planned.tables[0]!, snapshot }] };
+    await copy(bench, retried);
+    await restore(bench, retried);
+    await bench.run((steps) =>
+      steps.settleNotes({ run, side: 'target', kind: 'imported-snapshot', outcome: 'completed' }),
+    );
+    // As after splits, no region has the name that it has in a snapshot.
+    for (const region of bench.new.state.tables.get(TABLE)!.regions) region.encodedName += '0';
+    await copy(bench, planned);
+    expect(await restore(bench, planned)).toEqual({ changed: true });
+  });
+
   test('a copy whose driver is killed: is started again under a key of its own', async () => {
     const { bench, planned } = await prepareNew();
     const killFirst = () => {
