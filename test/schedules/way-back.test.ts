@@ -339,3 +339,16 @@ test('a run that is reset to before its first compare goes forward, although its
   run.handle().reset(comparingAt - 1);
   expect(await run.until(({ phase }) => phase === 'done')).toMatchObject({ leaks: [] });
 });
+
+test('a peer that was disabled while no watch was running is reported', async () => {
+  const run = await startSteeredRun();
+  await run.until(({ canCutOver }) => canCutOver);
+  // The watch begins again after the link that it reports, and so never sees this peer enabled.
+  run.setReachable('old', false);
+  await run.until(isBlockedBy('link'));
+  const { id } = [...run.old.state.peers.values()].find(({ enabled }) => enabled)!;
+  await run.settle(run.old.cluster.disablePeer(id));
+  run.setReachable('old', true);
+  const { blockers } = await run.until(isBlockedBy('peer-changed'));
+  expect(blockers.map(({ message }) => message).join()).toContain(`peer ${id} was disabled`);
+});

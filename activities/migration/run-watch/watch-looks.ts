@@ -210,6 +210,7 @@ function trackDisabled({ peers: before, disabledSinceMs, world, input }: RunWatc
     if (enabled) disabledSinceMs.delete(id);
     else if (wasEnabled) disabledSinceMs.set(id, world.ctx.nowMs());
     else if (input.seen.includes(`peer-changed:${id}:disabled`)) disabledSinceMs.set(id, Number.NEGATIVE_INFINITY);
+    else if (input.shippingIds?.includes(id) && !disabledSinceMs.has(id)) disabledSinceMs.set(id, world.ctx.nowMs());
   }
 }
 

@@ -53,6 +53,7 @@ export async function runJourney(
       if (status.blockers.some(({ message }) => message.includes('merge references')))
         dropReferences(world.member(status.source));
       enableStuckTargets(schedule, status);
+      enableForgottenPeer(schedule, status);
       // A reset can make a run ask for WALs that it has released since.
       for (const { table, phase, failure } of status.tables)
         if (phase === 'restored' && failure !== undefined) handle().signal('retryTable', { table });
@@ -88,6 +89,20 @@ function enableStuckTargets({ world, clock }: Schedule, { blockers, tables, targ
   const { state, cluster } = world.member(target);
   for (const { table, phase } of tables)
     if (phase === 'restored' && state.tables.get(table)?.enabled === false) cluster.enableTable(table).catch(() => {});
+}
+
+/** A reset can make a run forget that it has disabled its peer. The advice of the blocker is to enable it. */
+function enableForgottenPeer({ world, clock, told }: Schedule, { blockers, source, phase }: MigrationStatus): void {
+  if (!told.has('move disturbed: reset') || phase === 'copying') return;
+  for (const { message, since } of blockers) {
+    const [, id] = /peer (\w+) was disabled/.exec(message) ?? [];
+    const isStuck = id !== undefined && clock.nowMs() - Date.parse(since) > 300_000;
+    if (isStuck)
+      world
+        .member(source)
+        .cluster.enablePeer(id)
+        .catch(() => {});
+  }
 }
 
 /** The model compacts nothing by itself. A major compaction would also change what back-dated writes show. */

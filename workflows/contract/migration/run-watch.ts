@@ -28,6 +28,8 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   unloggedFrom?: Record<string, number>;
   /** The flow of 0.2.0 names none, since it does not know their events. */
   links?: WatchedLink[];
+  /** The peers that the run has enabled. One of them may have been disabled before this watch began. */
+  shippingIds?: PeerId[];
   /** No proof is renewed while a way back waits, so the watch itself looks for tables that were truncated. */
   isWayBack?: boolean;
   /** Keep on the target up to which time everything has arrived, for a failover. */
@@ -57,7 +59,7 @@ export function listLinks({ source, target, findings }: MigrationPlan): WatchedL
 /** The input of `watchClusters`, which reads the rest from the plan in the run record. */
 export interface WatchClustersInput extends Pick<
   WatchRunInput,
-  'run' | 'peerIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs' | 'links'
+  'run' | 'peerIds' | 'shippingIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs' | 'links'
 > {
   /** Tables of the plan that are no part of the wave any more. */
   leftOut: TableName[];

@@ -141,6 +141,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
   const input = {
     run: run.ref,
     peerIds: run.state.peers.filter(({ isBeingAdded }) => !isBeingAdded).map(({ id }) => id),
+    shippingIds: run.state.peers.filter(({ state }) => state === 'shipping').map(({ id }) => id),
     leftOut: listTables(({ leftOutBy }) => leftOutBy !== undefined),
     notBegun: listTables(({ attempts }) => attempts === 0),
     notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),
