@@ -2,7 +2,7 @@ module TemporalHBase
   # Table descriptors: immutable with builders from 2.0 on, mutable on 1.x (HB34).
   module Descriptors
     LIMIT_MS = 600_000
-    LOOK_MS = 100
+    LOOK_MS = 200
 
     def self.not_reopened(table)
       Refusal.new('timeout', "regions of #{table} have not reopened after #{LIMIT_MS / 60_000} minutes")
@@ -128,12 +128,13 @@ module TemporalHBase
       end
 
       # The client looks ever more rarely whether a procedure has ended, at last every four seconds (HB31). Each new wait
-      # begins with the shortest pause again.
+      # begins with the shortest pause again. The waits grow slowly, since the last one needs time for two calls of the master.
       def self.modify_promptly(admin, _table, descriptor)
         future = admin.modifyTableAsync(descriptor)
         started = TemporalHBase.monotonic_ms
         begin
-          future.get(LOOK_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
+          wait_ms = [LOOK_MS, (TemporalHBase.monotonic_ms - started) / 20].max
+          future.get(wait_ms, java.util.concurrent.TimeUnit::MILLISECONDS)
         rescue Java::JavaUtilConcurrent::TimeoutException
           retry if TemporalHBase.monotonic_ms - started < LIMIT_MS
           raise Descriptors.not_reopened(descriptor.getTableName)
