@@ -53,9 +53,10 @@ export async function explainByMark<T>(run: RunRef, world: StepWorld, work: Prom
   try {
     return await work;
   } catch (error) {
-    if (!(error instanceof Failure) || !['hbase.failed', 'step.not-converged'].includes(error.code)) throw error;
-    await requireNotCutOver((await openSide(run, world)).record, run);
-    throw error;
+    if (!(error instanceof Failure && error.retryable)) throw error;
+    const [read] = await Promise.allSettled([openSide(run, world).then(({ record }) => record.readMarks())]);
+    const mark = read.status === 'fulfilled' ? read.value.find(({ decision }) => decision === 'cut-over') : undefined;
+    throw mark === undefined ? error : toDecided({ run, epoch: mark.epoch }, mark);
   }
 }
 
