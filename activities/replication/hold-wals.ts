@@ -12,19 +12,20 @@ export async function ensureHolder(cluster: HBaseCluster, id: PeerId): Promise<v
 }
 
 /**
- * Waits until every server keeps its WALs for the holder. @returns From when on every WAL is held: the latest beginning of
- * those that the queues begin with.
+ * Waits until every server keeps its WALs for the holder.
+ *
+ * @returns for each server and WAL group the time from which its writes are held. The latest one is true of the whole cluster.
  */
 export async function waitUntilHeld(
   { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
   id: PeerId,
-): Promise<number> {
+): Promise<number[]> {
   await waitUntil({ ctx, everyMs: POLL_MS }, async () => {
     ctx.signal.throwIfAborted();
     const [first] = listMissingQueues(await cluster.readPeerQueues(id), id);
     return first === undefined ? { found: undefined } : { missing: `waiting for ${first}` };
   });
-  return Math.max(...(await readHeldBeginnings(cluster, id)));
+  return readHeldBeginnings(cluster, id);
 }
 
 /** What is still missing, by server and group; an empty list of servers is no answer. */
@@ -40,8 +41,7 @@ export function listMissingQueues({ liveServers, newestWals, queues }: PeerQueue
   });
 }
 
-/** For each server and WAL group, the time from which the holder has its writes. */
-export async function readHeldBeginnings(cluster: HBaseCluster, id: PeerId): Promise<number[]> {
+async function readHeldBeginnings(cluster: HBaseCluster, id: PeerId): Promise<number[]> {
   const begins = (await cluster.listHeldWals(id))
     .filter(({ live, recovered }) => live && !recovered)
     .flatMap(({ wals }) => toBeginnings(wals));

@@ -7,7 +7,6 @@ import { isPlaceholder } from '../restoring/placeholder.ts';
 import type { LiftedFence, NoteValues } from '../run-record/note-values.ts';
 import { alterAsOwn, type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { changeOwnDescriptor } from '../run-record/own-descriptors.ts';
 import { isMigration } from '../run-record/record-files.ts';
 import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { closeWals, readWalFolders } from '../replication/close-wals.ts';
@@ -29,14 +28,13 @@ export const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ valu
 };
 
 /** A rollback or a failback that is undone leaves the clients where they are, so the table that they have left refuses writes again (H9). */
-function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster, record, run }: Settling): Leftover {
+function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster, run }: Settling): Leftover {
   const { table } = now;
   const [lacksReadOnly, lacksDisable] = [fence.readOnly && !now.readOnly, !fence.enabled && now.enabled];
   if (!lacksReadOnly && !lacksDisable) return { state: 'settled' };
   const act = async (): Promise<void> => {
     const label = fence.isCopy && { attributes: { [STALE_ATTRIBUTE]: run.runId } };
-    const refuseWrites = () => cluster.alterTable(table, { readOnly: true, ...label });
-    if (lacksReadOnly) await changeOwnDescriptor({ cluster, table, record }, refuseWrites);
+    if (lacksReadOnly) await cluster.alterTable(table, { readOnly: true, ...label });
     if (lacksDisable) await cluster.disableTable(table);
   };
   return { state: 'there', action: 'fence it again', act };

@@ -127,8 +127,8 @@ module TemporalHBase
         admin.modifyTable(descriptor)
       end
 
-      # The client looks ever more rarely whether a procedure has ended, at last every four seconds (HB31). Each new wait
-      # begins with the shortest pause again. The waits grow slowly, since the last one needs time for two calls of the master.
+      # HBase's client polls a procedure at growing intervals, up to four seconds here (HB31). Each `get` begins with the shortest
+      # interval again. Its time limit grows slowly, since the last `get` needs time for two calls to the master.
       def self.modify_promptly(admin, _table, descriptor)
         future = admin.modifyTableAsync(descriptor)
         started = TemporalHBase.monotonic_ms

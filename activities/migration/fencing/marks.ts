@@ -40,12 +40,18 @@ export async function requireUnfenceMark(record: RunRecord, { run, epoch }: Epoc
  * @throws Failure `cutover.past-no-return` when an attempt of the run has cut over.
  */
 export async function requireNotCutOver(record: RunRecord, run: RunRef): Promise<void> {
+  const pastNoReturn = await findCutOver(record, run);
+  if (pastNoReturn) throw pastNoReturn;
+}
+
+async function findCutOver(record: RunRecord, run: RunRef): Promise<Failure | undefined> {
   const mark = (await record.readMarks()).find(({ decision }) => decision === 'cut-over');
-  if (mark) throw toDecided({ run, epoch: mark.epoch }, mark);
+  return mark && toDecided({ run, epoch: mark.epoch }, mark);
 }
 
 /**
- * A run that was reset past its mark stumbles over its own cutover, such as a disabled source, or rows that no peer ships any more. No retry heals that.
+ * After a reset past the mark, a compare can fail because of the run's own cutover: the source is disabled, or no peer ships
+ * rows any more. No retry heals such a failure.
  *
  * @throws Failure `cutover.past-no-return` in place of the failure of the work, if an attempt has cut over.
  */
@@ -54,9 +60,9 @@ export async function explainByMark<T>(run: RunRef, world: StepWorld, work: Prom
     return await work;
   } catch (error) {
     if (!(error instanceof Failure && error.retryable)) throw error;
-    const [read] = await Promise.allSettled([openSide(run, world).then(({ record }) => record.readMarks())]);
-    const mark = read.status === 'fulfilled' ? read.value.find(({ decision }) => decision === 'cut-over') : undefined;
-    throw mark === undefined ? error : toDecided({ run, epoch: mark.epoch }, mark);
+    // If the marks cannot be read either, the failure of the work is the one to report.
+    const [read] = await Promise.allSettled([openSide(run, world).then(({ record }) => findCutOver(record, run))]);
+    throw (read.status === 'fulfilled' ? read.value : undefined) ?? error;
   }
 }
 

@@ -11,8 +11,8 @@ interface Opening {
   world: StepWorld;
 }
 
-/** @returns the time, by the clocks of that cluster, from which the next holder has every write. */
-export async function openWindowOn(side: WindowSide, { run, window, world }: Opening): Promise<number> {
+/** @returns for each server and WAL group the time, by that server's clock, from which the next holder has its writes. */
+export async function openWindowOn(side: WindowSide, { run, window, world }: Opening): Promise<number[]> {
   const { cluster, record } = side;
   const { ctx } = world;
   const { held, next } = window;
@@ -24,9 +24,9 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
     await record.note('wal-holder', id, { id, number: next });
   }
   await ensureHolder(cluster, id);
-  const heldFromMs = await waitUntilHeld({ cluster, ctx }, id);
+  const beginningsMs = await waitUntilHeld({ cluster, ctx }, id);
   await keepFirstHeld({ cluster, record }, { id, number: next });
-  return heldFromMs;
+  return beginningsMs;
 }
 
 /** Rolled before the next holder begins, so that it holds only what is written from now on. */

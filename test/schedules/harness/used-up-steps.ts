@@ -7,6 +7,7 @@ export interface UsedUpSteps {
   take(end: ActivityEnd): void;
   /** Someone asked for another try or for the end, or a new run has begun: they may begin again. */
   forget(): void;
+  /** An attempt of this step begins. */
   begin(activityType: string): void;
   /** Every one of them that a status keeps to itself. */
   judge(status: MigrationStatus): string[];

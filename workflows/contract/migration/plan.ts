@@ -164,15 +164,15 @@ export interface PlanReport {
   plan: MigrationPlan;
   /** What would be done, in order, with the remote commands. */
   steps: PlannedStep[];
-  /** Absent if the run reopens no region for a fence. */
+  /** Absent for a standing replication, and if the fence reopens no region. */
   busiestServer?: BusiestServer;
 }
 
-/** The source's server with the most regions of the wave. The fence takes as long as it needs to reopen them. */
+/** The source's server with the most regions of the wave. The fence takes as long as this server needs to reopen them. */
 export interface BusiestServer {
   server: string;
   regions: number;
-  /** What it would have if all servers had equally many. */
+  /** The number of regions on each server if the wave were balanced. */
   balancedRegions: number;
   /** The settings that limit how many regions reopen at a time, with the values that the gateway knows. */
   limitingSettings: Record<string, string>;

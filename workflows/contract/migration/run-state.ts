@@ -69,7 +69,7 @@ export interface Peer {
   id: PeerId;
   tables: TableName[];
   state: PeerState;
-  /** HBase may not have it yet, so the watch must not report it as removed. */
+  /** HBase may not list this peer yet, so the watch must not report the peer as removed. */
   isBeingAdded?: true;
   /** The last limit that was set, in MB/s for each region server. */
   bandwidthMb?: number;

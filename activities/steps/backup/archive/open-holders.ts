@@ -107,7 +107,7 @@ async function hold({ archive, cluster, input, world }: TickWorld, holder: Archi
   await archive.markHolder({ number, id, by: run.workflowId }, 'noted');
   await note(id);
   await ensureHolder(cluster, id);
-  const heldFromMs = await waitUntilHeld({ cluster, ctx: world.ctx }, id);
+  const heldFromMs = Math.max(...(await waitUntilHeld({ cluster, ctx: world.ctx }, id)));
   await archive.markHolder({ number, id, by: run.workflowId }, 'held');
   return heldFromMs;
 }

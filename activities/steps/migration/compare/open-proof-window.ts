@@ -1,7 +1,6 @@
 import { openWindowOn } from '../../../migration/proof-window/open-window.ts';
-import { readHeldBeginnings } from '../../../replication/hold-wals.ts';
 import { defineActivity } from '../../../step/define-step.ts';
-import { mintHolderId, openSides, type WindowSide } from '../../../migration/proof-window/window-holders.ts';
+import { mintHolderId, openSides } from '../../../migration/proof-window/window-holders.ts';
 
 /**
  * Begins the next window of proofs on both clusters: from here on every WAL is held. What was written in the window
@@ -17,11 +16,8 @@ export const openProofWindow = defineActivity({
   }),
   run: async ({ run, window }, world) => {
     const sides = await openSides(run, world);
-    const open = async (side: WindowSide): Promise<number[]> => {
-      await openWindowOn(side, { run, window, world });
-      return readHeldBeginnings(side.cluster, mintHolderId(run.runId, window.next));
-    };
+    const beginningsMs = await Promise.all(sides.map((side) => openWindowOn(side, { run, window, world })));
     // Servers roll one after another. A failover names this time, so every earlier write must be in the window before.
-    return { heldFromMs: Math.min(...(await Promise.all(sides.map(open))).flat()) };
+    return { heldFromMs: Math.min(...beginningsMs.flat()) };
   },
 });

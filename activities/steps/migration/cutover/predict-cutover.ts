@@ -59,7 +59,7 @@ export const predictCutover = defineActivity({
 /** Writers fill the regions again meanwhile, so a longer flush gains nothing. */
 const FLUSH_LIMIT_MS = 20_000;
 
-/** The fence closes each region, whose clients wait until its memory is written (HB156). A flush blocks no one. */
+/** The fence closes each region, and clients wait while the region flushes (HB156). An open region takes writes during a flush. */
 async function flushBeforeFence({ run, tables, request }: PredictInput, { ctx, deps }: StepWorld): Promise<void> {
   if (request.cutover.fence === 'command') return;
   const writable = tables.filter(({ readOnlyBefore }) => !readOnlyBefore).map(({ table }) => table);

@@ -21,7 +21,7 @@ export const watchWayBack = defineActivity({
   }),
   run: async ({ run }, world) => {
     const side = await openWindowSide(run, world, 'source');
-    const heldFromMs = await openWindowOn(side, { run, window: { next: 1 }, world });
+    const heldFromMs = Math.max(...(await openWindowOn(side, { run, window: { next: 1 }, world })));
     const sinceMs = await side.record.keepFirst(HELD_SINCE, async () => heldFromMs);
     await keepUnloggedBaseline(side, world.ctx);
     const { tables } = await readPlan(run, world.deps);

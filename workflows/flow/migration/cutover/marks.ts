@@ -38,7 +38,8 @@ export async function hasCutOverBefore(run: Run): Promise<boolean> {
 }
 
 /**
- * Call it before a table is copied again, or an operator is asked to repair it, since clients write to the target after a cutover.
+ * Call it before a table is copied again, and before an operator is asked for a repair. After a cutover the clients write to
+ * the target.
  *
  * @throws ApplicationFailure `cutover.past-no-return`, which ends the work before the mark.
  */
