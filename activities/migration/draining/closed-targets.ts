@@ -1,30 +1,37 @@
 import type { TableName } from '../../../workflows/contract/names.ts';
-import type { HBaseCluster, PeerInfo } from '../../hbase/cluster.ts';
+import type { HBaseCluster, PeerInfo, TableDescription } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepContext } from '../../step/context.ts';
 
-/** Most waits are over by then, and a wave may have hundreds of tables. */
+/** Most catch-ups end sooner than this, and each check reads every table of the wave. */
 const EVERY_MS = 30_000;
 const TABLES_AT_ONCE = 8;
 
 /**
  * One table that refuses the sink stops the queue for all tables, and HBase tries again for ever (HB16).
  *
- * @returns a function that says which table it is, if there is one.
+ * @returns a function that names such a table, if there is one.
  */
 export function watchClosedTargets(
-  target: HBaseCluster,
+  { source, target }: { source: HBaseCluster; target: HBaseCluster },
   ctx: StepContext,
 ): (peers: readonly PeerInfo[]) => Promise<string | undefined> {
   let lookedMs = ctx.nowMs();
   let closed: TableName | undefined;
+  // A table that takes no writes on the source is closed on the target too, and has nothing to ship.
+  const isInTheWay = async (table: TableName): Promise<boolean> =>
+    refusesWrites(await target.readTable(table)) && !refusesWrites(await source.readTable(table));
   return async (peers) => {
     if (ctx.nowMs() - lookedMs >= EVERY_MS) {
       const items = peers.flatMap(({ tables }) => tables.map(({ table }) => table));
-      const found = await inParallel({ items, limit: TABLES_AT_ONCE }, (table) => target.readTable(table));
-      closed = found.find((one) => one !== undefined && (!one.enabled || one.readOnly))?.table;
+      const found = await inParallel({ items, limit: TABLES_AT_ONCE }, isInTheWay);
+      closed = items[found.indexOf(true)];
       lookedMs = ctx.nowMs();
     }
     return closed && `${closed} is disabled or READONLY on ${target.name}, which stops the peer until it takes writes`;
   };
+}
+
+function refusesWrites(found: TableDescription | undefined): boolean {
+  return found !== undefined && (!found.enabled || found.readOnly);
 }

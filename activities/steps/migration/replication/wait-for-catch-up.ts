@@ -44,7 +44,7 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
   const { deps, ctx } = world;
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
   const areClosedWalsShipped = createShippedCheck(ctx);
-  const describeClosedTarget = watchClosedTargets(target, ctx);
+  const describeClosedTarget = watchClosedTargets({ source, target }, ctx);
   let mostWals = 0;
   return waitUntil<ReplicationBacklog>({ ctx, everyMs: POLL_MS }, async () => {
     const peers = await Promise.all(peerIds.map((id) => requirePeer(source, id)));

@@ -26,3 +26,16 @@ test('a table that is disabled on the target: is named as the reason, until it i
   await fixture.call(waitForCatchUp, { run, peerIds: [PEER_ID], markerTable: MARKER });
   expect(fixture.progress.map(({ phase }) => phase)).toContainEqual(expect.stringContaining(`${TABLE} is disabled`));
 });
+
+test('a table that is READONLY on both clusters: is not blamed for a wait that has another cause', async () => {
+  const fixture = await createStepsFixture();
+  const { run, settle, clock, old } = fixture;
+  await fixture.replicate(20);
+  for (const { cluster } of [old, fixture.new]) await settle(cluster.alterTable(TABLE, { readOnly: true }));
+  old.state.isCutOff = true;
+  clock.after(90_000, () => void (old.state.isCutOff = false));
+  const startedMs = clock.nowMs();
+  await fixture.call(waitForCatchUp, { run, peerIds: [PEER_ID], markerTable: MARKER });
+  expect(clock.nowMs() - startedMs).toBeGreaterThan(90_000);
+  expect(fixture.progress.filter(({ phase }) => phase.includes(TABLE))).toEqual([]);
+});
