@@ -352,3 +352,15 @@ test('a peer that was disabled while no watch was running is reported', async ()
   const { blockers } = await run.until(isBlockedBy('peer-changed'));
   expect(blockers.map(({ message }) => message).join()).toContain(`peer ${id} was disabled`);
 });
+
+test('a peer that was enabled and disabled while the watch of a killed worker had not timed out is reported', async () => {
+  const run = await startSteeredRun({ isStanding: true });
+  await run.until(() => run.countSteps('watchClusters') > 0);
+  run.workers.kill(1_000);
+  await run.until(({ phase }) => phase === 'replicating');
+  const { id } = [...run.old.state.peers.values()].find(({ enabled }) => enabled)!;
+  await run.settle(run.old.cluster.disablePeer(id));
+  expect(run.log.filter((line) => line.endsWith('attempt 2 of hbase.watchClusters'))).toEqual([]);
+  const { blockers } = await run.until(isBlockedBy('peer-changed'));
+  expect(blockers.map(({ message }) => message).join()).toContain(`peer ${id} was disabled`);
+});

@@ -14,6 +14,7 @@ const SOON_MS = 5_000;
 /** Attempts for a look that has to succeed now. */
 const TRIES = 3;
 const TRY_AGAIN_MS = 2_000;
+const NOTHING_NEW: WatchEvent = { key: 'looked', kind: 'looked', message: 'found nothing new', events: [] };
 
 /**
  * Answers at the first check that finds a problem that is not in `seen`, or finds that one of `seen` is over. With `once` it
@@ -78,9 +79,19 @@ async function keepLooking(state: WatchLoop, sight: Sight): Promise<WatchEvent> 
     const hasSeen = await tryLook(state, sight);
     const event = toAnswer(hasSeen ? findNew(state, sight) : []);
     if (event !== undefined) return event;
+    if (sight.kind === 'peers' && hasSeen && mayHaveMissedEnabling(state)) return NOTHING_NEW;
     if (sight.kind === 'disk' && hasSeen && !state.isOver) report(state);
     await sleepOn(state, hasSeen ? everyMs : Math.min(everyMs, SOON_MS));
   }
+}
+
+/**
+ * A later attempt has the input of the first one. Between the two, the run may have enabled a peer and someone may have
+ * disabled it. Only the workflow knows that, and it starts the watch again with what it knows after any answer.
+ */
+function mayHaveMissedEnabling({ input: { peerIds, shippingIds }, watch, world }: WatchLoop): boolean {
+  if (world.ctx.attempt === 1 || shippingIds === undefined) return false;
+  return watch.peers.some(({ id, enabled }) => !enabled && peerIds.includes(id) && !shippingIds.includes(id));
 }
 
 /** Each start of the watch adds its input to the history, so one answer has all that a check has found (H35). */

@@ -40,7 +40,12 @@ test('a standing replication under a live writer: rows arrive, persons and crash
   // What a person breaks is shown, and over when it is set back.
   const peerId = (await old.listPeers()).find(({ tables: shipped }) => shipped.some((one) => one.table === table))?.id;
   await old.disablePeer(peerId ?? '');
-  await waitForStatus(bench, workflowId, { what: 'the disabled peer', is: isBlockedBy('peer-changed') });
+  // The watch of the killed worker times out after up to 150 s, and a peer is reported when it was disabled for 60 s.
+  await waitForStatus(bench, workflowId, {
+    what: 'the disabled peer',
+    is: isBlockedBy('peer-changed'),
+    timeoutMs: 240_000,
+  });
   await bench.replaceWorker();
   await old.enablePeer(peerId ?? '');
   const isCalm = ({ blockers }: MigrationStatus) => blockers.length === 0;
