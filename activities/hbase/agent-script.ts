@@ -18,6 +18,7 @@ const SHARED = [
   'public_bucket',
   'hdfs',
   'marks',
+  'procedures',
   'descriptors',
   'tables',
   'table_work',

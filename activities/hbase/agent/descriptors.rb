@@ -2,7 +2,6 @@ module TemporalHBase
   # Table descriptors: immutable with builders from 2.0 on, mutable on 1.x (HB34).
   module Descriptors
     LIMIT_MS = 600_000
-    LOOK_MS = 200
 
     def self.not_reopened(table)
       Refusal.new('timeout', "regions of #{table} have not reopened after #{LIMIT_MS / 60_000} minutes")
@@ -124,23 +123,7 @@ module TemporalHBase
 
       # Returns when the master's procedure has reopened every region.
       def self.modify(admin, _table, descriptor)
-        admin.modifyTable(descriptor)
-      end
-
-      # HBase's client polls a procedure at growing intervals, up to four seconds here (HB31). Each `get` begins with the shortest
-      # interval again. Its time limit grows slowly, since the last `get` needs time for two calls to the master.
-      def self.modify_promptly(admin, _table, descriptor)
-        future = admin.modifyTableAsync(descriptor)
-        started = TemporalHBase.monotonic_ms
-        begin
-          wait_ms = [LOOK_MS, (TemporalHBase.monotonic_ms - started) / 20].max
-          future.get(wait_ms, java.util.concurrent.TimeUnit::MILLISECONDS)
-        rescue Java::JavaUtilConcurrent::TimeoutException
-          retry if TemporalHBase.monotonic_ms - started < LIMIT_MS
-          raise Descriptors.not_reopened(descriptor.getTableName)
-        rescue Java::JavaUtilConcurrent::ExecutionException => e
-          raise ErrorReport.cause(e)
-        end
+        Procedures.run(admin, :modifyTable, descriptor)
       end
     end
 
@@ -207,10 +190,6 @@ module TemporalHBase
           waiting, looked = assign_forgotten(admin, table, waiting), now if now - looked > FORGOTTEN_MS
           sleep POLL_SECONDS
         end
-      end
-
-      def self.modify_promptly(admin, table, descriptor)
-        modify(admin, table, descriptor)
       end
 
       # A server that reads a descriptor while it is replaced does not open the region, and the master waits for it for ever

@@ -123,26 +123,26 @@ module TemporalHBase
 
     def add(id, cluster_key, tables)
       config = builder.newBuilder.setClusterKey(cluster_key).setReplicateAllUserTables(false).setTableCFsMap(tables).build
-      @admin.addReplicationPeer(id, config, false)
+      Procedures.run(@admin, :addReplicationPeer, id, config, false)
     end
 
     # Without tables, so that it buffers nothing (H25) and would ship nothing if it were enabled.
     def add_holder(id, endpoint, cluster_key)
       config = builder.newBuilder.setReplicationEndpointImpl(endpoint).setReplicateAllUserTables(false)
       config.setClusterKey(cluster_key) if cluster_key
-      @admin.addReplicationPeer(id, config.build, false)
+      Procedures.run(@admin, :addReplicationPeer, id, config.build, false)
     end
 
     def enable(id)
-      @admin.enableReplicationPeer(id)
+      Procedures.run(@admin, :enableReplicationPeer, id)
     end
 
     def disable(id)
-      @admin.disableReplicationPeer(id)
+      Procedures.run(@admin, :disableReplicationPeer, id)
     end
 
     def remove(id)
-      @admin.removeReplicationPeer(id)
+      Procedures.run(@admin, :removeReplicationPeer, id)
     end
 
     def change_tables(id, tables)

@@ -40,7 +40,7 @@ module TemporalHBase
     end
 
     def clone_snapshot(request)
-      @cluster.admin { |admin| request.change { admin.cloneSnapshot(request.fetch('name'), request.table) } }
+      @cluster.admin { |admin| request.change { Procedures.run(admin, :cloneSnapshot, request.fetch('name'), request.table) } }
       nil
     end
 

@@ -85,13 +85,13 @@ module TemporalHBase
       keys = request.fetch('splitKeys').map { |key| Hex.decode(key) }
       @cluster.admin do |admin|
         descriptor = Descriptors.of(admin).create(request.table, request.fetch('families'), request['attributes'] || {})
-        request.change { keys.empty? ? admin.createTable(descriptor) : admin.createTable(descriptor, matrix(keys)) }
+        request.change { keys.empty? ? admin.createTable(descriptor) : Procedures.run(admin, :createTable, descriptor, matrix(keys)) }
       end
       nil
     end
 
     def enable_table(request)
-      @cluster.admin { |admin| request.change { admin.enableTable(request.table) } }
+      @cluster.admin { |admin| request.change { Procedures.run(admin, :enableTable, request.table) } }
       nil
     end
 
@@ -100,14 +100,14 @@ module TemporalHBase
       @cluster.admin do |admin|
         request.change do
           @files.refuse_when_marked(request['markPath'])
-          admin.disableTable(request.table)
+          Procedures.run(admin, :disableTable, request.table)
         end
       end
       nil
     end
 
     def delete_table(request)
-      @cluster.admin { |admin| request.change { admin.deleteTable(request.table) } }
+      @cluster.admin { |admin| request.change { Procedures.run(admin, :deleteTable, request.table) } }
       nil
     end
 
@@ -117,8 +117,7 @@ module TemporalHBase
       table = request.table
       return @work.wait_for_fence(request) if request['markPath'] && @work.fence_queued?(table)
       @work.wait_for_others(request)
-      # Writers wait for a fence, which is the change that names a mark.
-      alter(table, request.fetch('change'), request['markPath'] ? :modify_promptly : :modify) do |apply|
+      alter(table, request.fetch('change')) do |apply|
         request.change do
           @files.refuse_when_marked(request['markPath'])
           apply.call
@@ -148,11 +147,11 @@ module TemporalHBase
     end
 
     # Yields the change itself, so that the caller's checks stand right before it.
-    def alter(table, change, how = :modify)
+    def alter(table, change)
       @cluster.admin do |admin|
         line = Descriptors.of(admin)
         descriptor = line.changed(line.read(admin, table), change)
-        yield lambda { line.send(how, admin, table, descriptor) }
+        yield lambda { line.modify(admin, table, descriptor) }
       end
     end
 
