@@ -22,13 +22,11 @@ export function joinTables(
     if (step === undefined || !isBeingCopied(row)) return row;
     const phase = PHASE_OF_STEP[step.step] ?? row.phase;
     const isSame = child?.phase === phase;
-    return {
-      ...row,
-      phase,
-      since: isSame ? child.since : row.since,
-      sizeBytes: Math.max(row.sizeBytes, child?.sizeBytes ?? 0),
-      copiedBytes: Math.max(row.copiedBytes, child?.copiedBytes ?? 0, copiedBy(step)),
-    };
+    const joined = { ...row, phase, since: isSame ? child.since : row.since };
+    const bytes = readBytes(step, child);
+    if (bytes === undefined) return joined;
+    const { sizeMarginBytes: _ofPlannedSize, ...measured } = joined;
+    return { ...measured, ...bytes };
   });
 }
 
@@ -37,6 +35,13 @@ function isBeingCopied({ phase }: TableStatus): boolean {
   return phase === 'copying';
 }
 
-function copiedBy({ progress }: PendingStep): number {
-  return progress?.unit === 'bytes' ? (progress.done ?? 0) : 0;
+/** Answers nothing before the snapshot is taken, since only the planned size is known until then. */
+function readBytes(
+  { progress }: PendingStep,
+  child: BootstrapStatus | undefined,
+): Pick<TableStatus, 'sizeBytes' | 'copiedBytes'> | undefined {
+  if (progress?.unit === 'bytes' && progress.total !== undefined)
+    return { sizeBytes: progress.total, copiedBytes: progress.done ?? 0 };
+  if (child === undefined || child.phase === 'waiting' || child.phase === 'snapshot') return undefined;
+  return { sizeBytes: child.sizeBytes, copiedBytes: child.copiedBytes };
 }

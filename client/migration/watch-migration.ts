@@ -112,8 +112,8 @@ export function toDocument(view: MigrationView): object {
     const stuck = toStuckFailure(view);
     return stuck === undefined ? view : { ...view, error: toReportedFailure(stuck) };
   }
-  const { status, progress, pending, nowMs, workflow } = view;
-  return { ...status, progress, pending, copy: forecastCopy(status, nowMs), workflow };
+  const { status, progress, pending, workflow } = view;
+  return { ...status, progress, pending, copy: forecastCopy(status, progress), workflow };
 }
 
 /** A run that did not succeed is reported like any other failure, with its exit code. */

@@ -26,7 +26,7 @@ export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> 
   const { copiedBytes, checksum } = await copySnapshot(copy, sizeBytes);
 
   await copy.waitWhilePaused();
-  copy.enter('restore', { copiedBytes });
+  copy.enter('restore', { copiedBytes: sizeBytes });
   await step(
     'restoreTable',
     { run, table: planned, snapshot, again },

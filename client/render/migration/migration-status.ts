@@ -8,7 +8,7 @@ import type {
   VerificationVerdict,
 } from '../../../workflows/contract/migration/status.ts';
 import type { PendingStep } from '../../temporal/read-pending.ts';
-import { forecastCopy } from './forecast-copy.ts';
+import { forecastCopy, sumBytes } from './forecast-copy.ts';
 import { toCommands } from './to-commands.ts';
 import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
@@ -33,7 +33,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
     ...formatWayBack(status),
     ...formatFailover(status),
-    ...formatCopyForecast(status, nowMs),
+    ...formatCopyForecast(status, progress),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
     ...progress.map((step) => `  now: ${formatProgress(step)}`),
     ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
@@ -50,9 +50,8 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
 /** One line per change, for pipes and logs: the state and its reason. */
 export function formatStatusLine({ status, progress, pending, nowMs }: StatusView): string {
   const reasons = status.blockers.map(({ code, since }) => `${code} (for ${formatSince(since, nowMs)})`);
-  const copied = status.tables.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0);
-  const total = status.tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  const copy = forecastCopy(status, nowMs);
+  const bytes = sumBytes(status.tables);
+  const copy = forecastCopy(status, progress);
   const tables = status.tables.map(({ table, phase }) => `${table}=${phase}`).join(' ');
   // The watch runs beside everything else and would take turns with what matters.
   const active = progress.find(({ step }) => step !== 'watchClusters' && step !== 'watchRun');
@@ -60,7 +59,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
   return [
     status.phase,
     tables,
-    total > 0 ? `copied ${formatBytes(copied)}/${formatBytes(total)}` : '',
+    bytes === undefined ? '' : `copied ${formatBytes(bytes.copiedBytes)}/${formatBytes(bytes.sizeBytes)}`,
     copy === undefined ? '' : `about ${formatDuration(copy.leftMs)} left`,
     status.backlog?.probeLagMs === undefined ? '' : `lag ${formatDuration(status.backlog.probeLagMs)}`,
     reasons.length > 0 ? `waiting: ${reasons.join(', ')}` : '',
@@ -90,15 +89,16 @@ function formatFailover(status: MigrationStatus): string[] {
   return [...describeFailover(status), ...next].map((line) => `  ${line}`);
 }
 
-function formatCopyForecast(status: MigrationStatus, nowMs: number): string[] {
-  const copy = forecastCopy(status, nowMs);
+function formatCopyForecast(status: MigrationStatus, progress: StepProgress[]): string[] {
+  const copy = forecastCopy(status, progress);
   if (copy === undefined) return [];
   const done = `${formatBytes(copy.copiedBytes)} of ${formatBytes(copy.sizeBytes)}`;
   return [`  copied ${done}, ${formatBytes(copy.bytesPerSecond)}/s, about ${formatDuration(copy.leftMs)} left`];
 }
 
 function formatTable(table: TableStatus, nowMs: number): string[] {
-  const copied = table.sizeBytes > 0 ? `${formatBytes(table.copiedBytes)} of ${formatBytes(table.sizeBytes)}` : '';
+  const bytes = sumBytes([table]);
+  const copied = bytes === undefined ? '' : `${formatBytes(bytes.copiedBytes)} of ${formatBytes(bytes.sizeBytes)}`;
   const remark =
     table.failure === undefined ? formatVerdict(table.verification) : `${table.failure.code}: ${table.failure.message}`;
   return [table.table, table.phase, formatSince(table.since, nowMs), copied, remark];

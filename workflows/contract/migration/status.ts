@@ -52,8 +52,12 @@ export interface TableStatus {
   since: string;
   /** Size of the table's files, one replica: first as planned, then of its snapshot. */
   sizeBytes: number;
-  /** Bytes that were copied so far. */
+  /** While the size is the planned one: by how much it may be wrong, since servers report whole MiB for each region. */
+  sizeMarginBytes?: number;
+  /** Bytes of its snapshot that the copy has reached, also those that an earlier copy had brought. */
   copiedBytes: number;
+  /** It is copied by a staging folder, so its bytes are counted once for each stretch of the way. */
+  isStaged?: true;
   /** Copies of this table that were begun; 0 while it waits for the first one. */
   attempts: number;
   verification?: VerificationVerdict;

@@ -78,8 +78,9 @@ export function toFirstState({ peerId, tables }: MigrationPlan): RunState {
   };
 }
 
-export function toWaitingTable({ table, sizeBytes }: PlannedTable): TableStatus {
-  return { table, phase: 'waiting', since: toIso(Date.now()), sizeBytes, copiedBytes: 0, attempts: 0 };
+export function toWaitingTable({ table, sizeBytes, regions }: PlannedTable): TableStatus {
+  const size = { sizeBytes, sizeMarginBytes: regions * 1024 ** 2 };
+  return { table, phase: 'waiting', since: toIso(Date.now()), ...size, copiedBytes: 0, attempts: 0 };
 }
 
 /** The planned tables that no operator has left out. */

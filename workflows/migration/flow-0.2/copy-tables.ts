@@ -86,7 +86,7 @@ export async function bootstrap(
     const result = await runChild(run, { ...what, generation });
     run.restored.add(table);
     if (result.loadedUntilMs !== undefined) run.loadedUntilMs[table] = result.loadedUntilMs;
-    run.live.setTable(table, { phase: 'restored', sizeBytes: result.sizeBytes, copiedBytes: result.copiedBytes });
+    run.live.setTable(table, { phase: 'restored', sizeBytes: result.sizeBytes, copiedBytes: result.sizeBytes });
   } catch (error) {
     // Stopped alone, e.g. by Cancel in the Web UI: what it has made carries notes, and another try finds it by them.
     if (isCancelled(error) && !isStopped(error)) throw failWith('cancelled', 'someone cancelled its copy');

@@ -32,3 +32,13 @@ test('a table that is copied again: has nothing of the child before', () => {
   const row = tableStatus('shop:a', { phase: 'copying', attempts: 2 });
   expect(joinTables([row], { pending: [STEP], children: [CHILD] })).toEqual([{ ...row, phase: 'export' }]);
 });
+
+test('the size of the snapshot replaces a larger planned one, as soon as a job or the child has it', () => {
+  const row = tableStatus('shop:a', { phase: 'copying', attempts: 1, sizeBytes: 4_096, sizeMarginBytes: 4_096 });
+  const progress = { step: 'exportSnapshot', phase: 'export', done: 3, total: 9, unit: 'bytes', at: SINCE } as const;
+  const sizeOf = (pending: PendingStep, ...children: BootstrapStatus[]) =>
+    joinTables([row], { pending: [pending], children }).map((one) => [one.sizeBytes, one.sizeMarginBytes])[0];
+  expect(sizeOf({ ...STEP, progress })).toEqual([9, undefined]);
+  expect(sizeOf(STEP, CHILD)).toEqual([9, undefined]);
+  expect(sizeOf({ ...STEP, step: 'takeSnapshot' }, { ...CHILD, phase: 'snapshot' })).toEqual([4_096, 4_096]);
+});

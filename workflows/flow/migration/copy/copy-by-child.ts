@@ -35,8 +35,14 @@ export async function copyByChild(
   const { plan, ref, tracker, state } = run;
   await waitWhilePaused(run);
   const generation = (tracker.getTable(table)?.attempts ?? 0) + 1;
-  tracker.setTable(table, { phase: 'copying', attempts: generation, failure: undefined, verification: undefined });
   const { mappers, bandwidthMb, via } = getCopyLimits(run);
+  const fresh = { copiedBytes: 0, failure: undefined, verification: undefined };
+  tracker.setTable(table, {
+    phase: 'copying',
+    attempts: generation,
+    ...fresh,
+    ...(via === 'staging' && { isStaged: true }),
+  });
   const roots = toCopyRoots(plan);
   const input = { run: ref, table: getPlannedTable(run, table), ...copy, generation, mappers, bandwidthMb, via, roots };
   const markRestored = (): void => {
@@ -46,7 +52,9 @@ export async function copyByChild(
     const result = await (run.copyInDryRun?.(input) ?? run.history.protect(() => runChild(run, input)));
     markRestored();
     if (result.loadedUntilMs !== undefined) state.loadedUntilMs[table] = result.loadedUntilMs;
-    tracker.setTable(table, { phase: 'restored', sizeBytes: result.sizeBytes, copiedBytes: result.copiedBytes });
+    // The job's own count leaves out the files that an earlier job has copied.
+    const { sizeBytes } = result;
+    tracker.setTable(table, { phase: 'restored', sizeBytes, sizeMarginBytes: undefined, copiedBytes: sizeBytes });
   } catch (error) {
     // Someone has cancelled this child alone. Its work is in the run record, where another attempt finds it.
     if (isCancelled(error) && !isStopped(error)) throw failWith('cancelled', 'someone cancelled its copy');

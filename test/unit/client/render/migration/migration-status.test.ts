@@ -12,6 +12,15 @@ const show = (change: Partial<MigrationStatus>, progress: StepProgress[] = []): 
 const showLine = (change: Partial<MigrationStatus>, progress: StepProgress[] = []): string =>
   formatStatusLine({ status: status(change), progress, pending: [], nowMs: NOW_MS });
 
+const exporting = (table: string, change: Partial<StepProgress>): StepProgress => ({
+  step: 'exportSnapshot',
+  table,
+  phase: 'export',
+  unit: 'bytes',
+  at: SINCE,
+  ...change,
+});
+
 describe('formatStatus', () => {
   test('a blocker: shows its reason, since when, and what to do', () => {
     const blockers = [{ code: 'disk', message: 'full at noon', since: SINCE, fix: 'free space' }];
@@ -21,8 +30,14 @@ describe('formatStatus', () => {
   test('a copy: says how fast it is, and how long the rest needs', () => {
     const tables = [tableStatus('a', { phase: 'export', sizeBytes: 120 * 3_072, copiedBytes: 120 * 1_024 })];
     const copied = 'copied 120.0 KiB of 360.0 KiB, 1.0 KiB/s, about 4 min 0 s left';
-    expect(show({ phase: 'copying', since: SINCE, tables })).toContain(copied);
+    const job = exporting('a', { done: 120 * 1_024, total: 120 * 3_072, leftMs: 240_000 });
+    expect(show({ phase: 'copying', since: SINCE, tables }, [job])).toContain(copied);
     expect(show({ phase: 'verifying', since: SINCE, tables })).not.toContain('left');
+  });
+
+  test('a table that is on the target has all its bytes there, whatever a job has counted', () => {
+    const tables = [tableStatus('a', { phase: 'verified', sizeBytes: 2_048, copiedBytes: 0 })];
+    expect(show({ tables })).toContain('2.0 KiB of 2.0 KiB');
   });
 
   test('a proven table: says of how much', () => {
@@ -82,8 +97,38 @@ describe('formatStatusLine', () => {
     const tables = [tableStatus('a', { phase: 'export', sizeBytes: 2_048, copiedBytes: 1_024 })];
     const blockers = [{ code: 'lag', message: 'behind', since: SINCE }];
     expect(showLine({ phase: 'copying', tables, blockers })).toBe(
-      'copying; a=export; copied 1.0 KiB/2.0 KiB; about 2 min 0 s left; waiting: lag (for 2 min 0 s)',
+      'copying; a=export; copied 1.0 KiB/2.0 KiB; waiting: lag (for 2 min 0 s)',
     );
+  });
+
+  describe('while a job copies 1 KiB a minute', () => {
+    const running = tableStatus('a', { phase: 'export', sizeBytes: 2_048, copiedBytes: 1_024 });
+    const job = exporting('a', { done: 1_024, total: 2_048, leftMs: 60_000 });
+    const beside = (change: Parameters<typeof tableStatus>[1], jobs: StepProgress[] = []) => {
+      const tables = [running, tableStatus('b', { sizeBytes: 4_096, copiedBytes: 0, ...change })];
+      return showLine({ phase: 'copying', tables }, [job, ...jobs]).split('; now:')[0];
+    };
+
+    test('a table that waits is copied at that rate', () => {
+      expect(beside({ phase: 'waiting', sizeMarginBytes: 100 })).toContain('1.0 KiB/6.0 KiB; about 5 min 0 s left');
+    });
+
+    test('a planned size that is mostly rounding gives no total, and no time', () => {
+      expect(beside({ phase: 'waiting', sizeMarginBytes: 4_096 })).toBe('copying; a=export b=waiting');
+    });
+
+    test('a slower job decides', () => {
+      const slower = exporting('b', { done: 0, total: 4_096, leftMs: 600_000 });
+      expect(beside({ phase: 'export' }, [slower])).toContain('about 10 min 0 s left');
+    });
+
+    test('a quarantined table takes no time', () => {
+      expect(beside({ phase: 'quarantined' })).toContain('about 1 min 0 s left');
+    });
+
+    test.each([{ phase: 'export' }, { phase: 'restored', isStaged: true }] as const)('no time beside %o', (other) => {
+      expect(beside(other)).not.toContain('left');
+    });
   });
 
   test('nothing to tell: no empty parts', () => {
