@@ -90,6 +90,9 @@ import { startFenceGuard } from '../activities/steps/migration/cutover/start-fen
 import { stopFenceGuard } from '../activities/steps/migration/cutover/stop-fence-guard.ts';
 import { switchClients } from '../activities/steps/migration/cutover/switch-clients.ts';
 import { unfenceTables } from '../activities/steps/migration/cutover/unfence-tables.ts';
+import { proveQuiet } from '../activities/steps/migration/cutover/prove-quiet.ts';
+import { setReadOnlyAfterMark } from '../activities/steps/migration/cutover/set-read-only-after-mark.ts';
+import { followWals } from '../activities/steps/migration/compare/follow-wals.ts';
 import { waitForClocks } from '../activities/steps/migration/cutover/wait-for-clocks.ts';
 import { checkExports } from '../activities/steps/backup/export/check-exports.ts';
 import { createImportTable } from '../activities/steps/backup/export/create-import-table.ts';
@@ -223,7 +226,10 @@ const STEPS = {
   disableTables,
   unfenceTables,
   proveDrained,
+  proveQuiet,
+  followWals,
   waitForClocks,
+  setReadOnlyAfterMark,
   compareInsideFence,
   setMark,
   openTarget,

@@ -19,7 +19,7 @@ export interface Comparison {
   targetTable: TableName;
   level: 'cells' | 'rows';
   startedMs: number;
-  /** No one writes, and nothing is on its way. So the target need not be read after the source. */
+  /** Nothing is on its way, or a row that differs is compared again then. So the target need not be read after the source. */
   isFenced?: true;
   /** Ranges that were equal in an attempt before. */
   memory?: RangeMemory;

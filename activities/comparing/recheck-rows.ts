@@ -139,9 +139,13 @@ async function lookAtRows(comparison: Comparison, rows: string[]): Promise<Look[
 export async function lookAtBatch(comparison: Comparison, rows: string[]): Promise<Look[]> {
   const { source, target, table, targetTable } = comparison;
   const bounds = comparison.bounds();
-  // The source first: what the target shows can only be newer.
-  const onSource = byRow(await source.digestRows({ table: table.table, rows, ...bounds.source }));
-  const onTarget = byRow(await target.digestRows({ table: targetTable, rows, ...bounds.target }));
+  const readTarget = (): Promise<RowDigest[]> => target.digestRows({ table: targetTable, rows, ...bounds.target });
+  // Outside a fence the source comes first: what the target shows can only be newer.
+  const [ofSource, atOnce] = await Promise.all([
+    source.digestRows({ table: table.table, rows, ...bounds.source }),
+    comparison.isFenced && readTarget(),
+  ]);
+  const [onSource, onTarget] = [byRow(ofSource), byRow(atOnce ?? (await readTarget()))];
   return rows.map((row) => ({ row, onSource: onSource.get(row), onTarget: onTarget.get(row) }));
 }
 

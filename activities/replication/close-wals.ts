@@ -5,8 +5,8 @@ import type { StepContext } from '../step/context.ts';
 import { isDataWal } from './judge-rolled.ts';
 import { type Waiting, waitUntil } from '../step/wait-until.ts';
 
-const POLL_MS = 300;
-const HURRIED_POLL_MS = 20;
+const FIRST_POLL_MS = 20;
+const LONGEST_POLL_MS = 300;
 const ROLL_AGAIN_MS = 15_000;
 const LIMIT_MS = 180_000;
 
@@ -22,23 +22,34 @@ interface Closing {
   holder: PeerId;
   before: WalFolders;
   late?: Waiting<WalFolders>['late'];
-  /** Writers wait, and `before` was read just now. */
-  isHurried?: true;
+}
+
+/** Afterwards everything that was written before the call is in closed WALs. */
+export async function closeOpenWals(place: { cluster: HBaseCluster; ctx: StepContext }, holder: PeerId): Promise<void> {
+  const before = await readWalFolders(place.cluster, holder);
+  await rollUntilClosed(place, { holder, before, firstLook: before });
 }
 
 /**
  * Rolls until every WAL that was written at `before` is closed. The roll comes after its call, so each server is looked
  * at until it writes a newer one (HB12, H2). @returns what is written then.
  */
-export async function closeWals(
+export function closeWals(place: { cluster: HBaseCluster; ctx: StepContext }, closing: Closing): Promise<WalFolders> {
+  return rollUntilClosed(place, closing);
+}
+
+function toPollMs(look: number): number {
+  return Math.min(look * FIRST_POLL_MS, LONGEST_POLL_MS);
+}
+
+function rollUntilClosed(
   { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
-  { holder, before, late, isHurried }: Closing,
+  { holder, before, late, firstLook }: Closing & { firstLook?: WalFolders },
 ): Promise<WalFolders> {
   let rolledMs = Number.NEGATIVE_INFINITY;
-  const everyMs = isHurried ? HURRIED_POLL_MS : POLL_MS;
-  return waitUntil<WalFolders>({ ctx, everyMs, limitMs: LIMIT_MS, late }, async (look) => {
+  return waitUntil<WalFolders>({ ctx, everyMs: toPollMs, limitMs: LIMIT_MS, late }, async (look) => {
     ctx.signal.throwIfAborted();
-    const now = isHurried && look === 1 ? before : await readWalFolders(cluster, holder);
+    const now = look === 1 && firstLook ? firstLook : await readWalFolders(cluster, holder);
     const missing = findUnrolled(before, now);
     if (missing === undefined) return { found: now };
     if (ctx.nowMs() - rolledMs > ROLL_AGAIN_MS) {

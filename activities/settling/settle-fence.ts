@@ -17,14 +17,19 @@ export const lookAtFence: Look<FenceNote> = async ({ value }, settling) => {
   return value.fence === 'command' ? lookAtCommandFence(value, settling) : lookAtTableFence(value, settling);
 };
 
-async function lookAtLastingFence({ table, fence, command }: FenceNote, { cluster }: Settling): Promise<Leftover> {
-  if (fence === 'command') {
-    return { state: 'kept', why: 'its application stays fenced from the source', command: `${command} unfence` };
-  }
+async function lookAtLastingFence(note: FenceNote, { cluster }: Settling): Promise<Leftover> {
+  const { table, fence, command, readOnlyBefore } = note;
   const now = await cluster.readTable(table);
+  const unfence = `temporal-hbase unfence ${cluster.name} ${table}`;
+  if (fence === 'command') {
+    const why = 'its application stays fenced from the source';
+    return now?.readOnly === true && !readOnlyBefore
+      ? { state: 'kept', why: `${why}, and it is READONLY`, command: `${unfence} && ${command} unfence` }
+      : { state: 'kept', why, command: `${command} unfence` };
+  }
   if (!now || (now.enabled && !now.readOnly)) return { state: 'settled' };
   const why = 'it stays fenced, so that a client that still writes there gets an error';
-  return { state: 'kept', why, command: `temporal-hbase unfence ${cluster.name} ${table}` };
+  return { state: 'kept', why, command: unfence };
 }
 
 async function lookAtTableFence(note: FenceNote, { cluster, world, dryRun }: Settling): Promise<Leftover> {

@@ -33,6 +33,11 @@ export async function mapBounded<T, R>(
   return Promise.all(results);
 }
 
+/** The same for pieces of work that differ, all at once. */
+export function runSideBySide(...works: (() => Promise<unknown>)[]): Promise<void> {
+  return forEachBounded(works, works.length, (work) => work());
+}
+
 /** The same for work that finds its next item by itself. A dry run shows one item after the other. */
 export async function runLanes(count: number, lane: () => Promise<void>): Promise<void> {
   const scope = new CancellationScope();

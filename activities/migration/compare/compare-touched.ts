@@ -16,12 +16,24 @@ const WAITING_ROWS = 6_000;
 /** Row keys of all tables that are remembered as compared: most rows are in the WALs of both clusters. */
 const MOST_REMEMBERED = 1_000_000;
 const FEW_REGIONS = 16;
+/** To remember a WAL costs a compare of the rows that wait, and a second worker would gain less than this by it. */
+const REMEMBERED_AFTER_MS = 1_000;
 
 export interface TouchedCompare {
   ctx: StepContext;
   sides: readonly { side: WindowSide; wals: readonly WindowWal[] }[];
   tables: readonly { comparison: Comparison; sinceMs: number; isDisabled?: true | undefined }[];
-  memory?: WalMemory;
+  memory?: WalMemory | undefined;
+  /** It is not done again, but for the rows that differed. */
+  followed?: FollowedWals | undefined;
+}
+
+/** What an earlier compare of the same window has seen. */
+export interface FollowedWals {
+  /** Closed WALs, each of whose rows was compared after the WAL was closed. */
+  wals: string[];
+  /** The rows that differed then, mostly since they were on their way. */
+  suspects: Record<TableName, string[]>;
 }
 
 /** What a second worker need not read again. */
@@ -51,18 +63,15 @@ export interface TouchedLook {
  * Compares every row that the WALs of both clusters touch, as they are read: never more than some thousand keys of a
  * table wait at a time, and a row that is compared twice does no harm.
  */
-export async function compareTouched({ ctx, sides, tables, memory }: TouchedCompare): Promise<TouchedLooks> {
+export async function compareTouched({ ctx, sides, tables, memory, followed }: TouchedCompare): Promise<TouchedLooks> {
   const keys = { left: MOST_REMEMBERED };
   const open = new Map(
     tables.map(({ comparison }) => {
       const { table } = comparison.table;
-      return [table, openTable(comparison, { keys, seen: memory?.recall(table) })];
+      return [table, openTable(comparison, { keys, seen: memory?.recall(table), suspects: followed?.suspects[table] })];
     }),
   );
-  const unread = sides.map(({ side, wals }) => ({
-    side,
-    wals: wals.filter((wal) => memory?.isRead(nameOf(side, wal)) !== true),
-  }));
+  const unread = listUnread({ sides, memory, followed });
   const total = unread.reduce((sum, { wals }) => sum + wals.length, 0);
   let read = 0;
   const startedMs = ctx.nowMs();
@@ -72,7 +81,8 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
     readMs[side.side] = ctx.nowMs() - startedMs;
     ctx.progress({ phase: 'reading which rows were touched', done: read, total, unit: 'wals' });
     // More may be written to one that is open.
-    if (memory && wal.closed) await keepRead(memory, { wal: nameOf(side, wal), open });
+    if (memory && wal.closed && ctx.nowMs() - startedMs >= REMEMBERED_AFTER_MS)
+      await keepRead(memory, { wal: nameOf(side, wal), open });
   };
   const question = {
     ctx,
@@ -102,7 +112,13 @@ export async function compareTouched({ ctx, sides, tables, memory }: TouchedComp
   return { looks: await Promise.all([...open.values()].map((table) => table.end())), readMs };
 }
 
-function nameOf({ side }: WindowSide, { name }: WindowWal): string {
+function listUnread({ sides, memory, followed }: Omit<TouchedCompare, 'ctx' | 'tables'>): TouchedCompare['sides'] {
+  const known = new Set(followed?.wals);
+  const isRead = (wal: string): boolean => known.has(wal) || memory?.isRead(wal) === true;
+  return sides.map(({ side, wals }) => ({ side, wals: wals.filter((wal) => !isRead(nameOf(side, wal))) }));
+}
+
+export function nameOf({ side }: WindowSide, { name }: WindowWal): string {
   return `${side}/${name}`;
 }
 
@@ -155,12 +171,16 @@ function createLoadedCompare(comparison: Comparison): (cluster: HBaseCluster, re
 
 function openTable(
   comparison: Comparison,
-  { keys, seen = emptyTally() }: { keys: { left: number }; seen: Tally | undefined },
+  {
+    keys,
+    seen = emptyTally(),
+    suspects,
+  }: { keys: { left: number }; seen: Tally | undefined; suspects?: string[] | undefined },
 ): OpenTable {
   const compared = new Set<string>();
   const spans = { tooWide: 0 };
   const fileEvents: TouchedLook['fileEvents'] = {};
-  let waiting = new Set<string>();
+  let waiting = new Set(suspects);
   let tally = seen;
   let failed: { error: unknown } | undefined;
   let work = Promise.resolve();

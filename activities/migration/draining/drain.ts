@@ -20,7 +20,7 @@ export interface DrainOptions extends Omit<MarkerTables, 'markerTable'> {
 }
 
 /** Quick, since writers wait meanwhile. */
-const POLL_MS = 75;
+const POLL_MS = 40;
 /** Without new edits a 1.x source never looks past the end of a rolled WAL (HB13). */
 const TICK_MS = 1_000;
 /** Without a marker table another roll is the edit: ever rarer, since each of them makes a file. */
@@ -90,7 +90,7 @@ async function waitForTwoPasses(state: Drain, rolled: RolledWal[]): Promise<Pass
   for (let tickMs = state.ctx.nowMs(); passes.length < 2;) {
     const seen = await look(state, rolled);
     if (seen === 'roll-again') return undefined;
-    if (seen && (await haveSentinelsArrived(state))) {
+    if (seen && (passes.length === 1 || (await haveSentinelsArrived(state)))) {
       passes.push(seen);
       continue;
     }

@@ -38,29 +38,36 @@ interface QuietQuestion {
   run: RunRef;
   tables: TableName[];
   markerTable?: TableName | undefined;
+  /** What `readQuietStartMs` has answered after the fence. The first interval begins then. */
+  sinceMs?: number;
+}
+
+export async function readQuietStartMs(cluster: HBaseCluster, markerTable: TableName | undefined): Promise<number> {
+  return readOldestClockMs(cluster, await toFreeMarker(cluster, markerTable));
 }
 
 /**
  * Waits until no wave table saw an edit through one roll and a quiet interval (H16). It counts from the SLOWEST server's
  * clock, since WAL entries and cells carry the clock of their server.
  */
-export async function waitUntilQuiet({ run, tables, markerTable }: QuietQuestion, world: StepWorld): Promise<void> {
+export async function waitUntilQuiet(
+  { run, tables, markerTable, sinceMs }: QuietQuestion,
+  world: StepWorld,
+): Promise<{ hasSeenWrites: boolean }> {
   const { ctx } = world;
   const { cluster } = await openSide(run, world);
   const late = ({ missing, table = '' }: MissingPart): never => {
     throw new Failure('cutover.failed', `${cluster.name}: ${missing}.`, { cluster: cluster.name, table });
   };
-  await waitUntil({ ctx, everyMs: 0, limitMs: QUIET_LIMIT_MS, late }, async () => {
-    const marker = await toFreeMarker(cluster, markerTable);
-    const fromMs = await readOldestClockMs(cluster, marker);
-    await cluster.rollWals();
-    await ctx.sleep(QUIET_MS);
+  return waitUntil<{ hasSeenWrites: boolean }>({ ctx, everyMs: 0, limitMs: QUIET_LIMIT_MS, late }, async (look) => {
+    const fromMs = look === 1 && sinceMs !== undefined ? sinceMs : await readQuietStartMs(cluster, markerTable);
+    const [marker] = await Promise.all([toFreeMarker(cluster, markerTable), cluster.rollWals(), ctx.sleep(QUIET_MS)]);
     // Cells from after this were stamped ahead by a client, and may be as old as the table.
     const untilMs = await readNewestClockMs(cluster, marker);
     const question = { cluster, tables, fromMs, untilMs };
     // Cells show what skipped the WAL, and WALs what has another time than its cells: deletes, and times that clients set.
-    const touched = new Set([...(await listNewCells(question)), ...(await listLogged(question, run, world))]);
-    if (touched.size === 0) return { found: true };
+    const touched = new Set((await Promise.all([listNewCells(question), listLogged(question, run, world)])).flat());
+    if (touched.size === 0) return { found: { hasSeenWrites: look > 1 } };
     const [table] = touched;
     const missing = `the application is fenced, but writes still arrive at ${[...touched].join(', ')}`;
     return { missing, ...(table === undefined ? {} : { table }) };

@@ -1,6 +1,6 @@
 import type { ProofWindow } from '../../../workflows/contract/migration/proof-window.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
-import { closeWals, readWalFolders } from '../../replication/close-wals.ts';
+import { closeOpenWals } from '../../replication/close-wals.ts';
 import { ensureHolder, waitUntilHeld } from '../../replication/hold-wals.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { keepFirstHeld, mintHolderId, releaseWindowHolders, type WindowSide } from './window-holders.ts';
@@ -29,12 +29,12 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
   return beginningsMs;
 }
 
-/** Rolled before the next holder begins, so that it holds only what is written from now on. */
-async function closeWindow(
+/** Closes the WALs that this holder holds. A holder that begins afterwards holds only what is written from now on. */
+export async function closeWindow(
   { cluster, holders }: WindowSide,
   { held, world: { ctx } }: Pick<Opening, 'world'> & { held: number | undefined },
 ): Promise<void> {
   const holder = holders.find(({ number }) => number === held)?.id;
   if (holder === undefined) return;
-  await closeWals({ cluster, ctx }, { holder, before: await readWalFolders(cluster, holder) });
+  await closeOpenWals({ cluster, ctx }, holder);
 }

@@ -95,12 +95,15 @@ async function lookForWals(side: WindowSide, { held, next }: ReadWindow): Promis
   const idOf = (number: number | undefined) => holders.find((holder) => holder.number === number)?.id;
   const [heldId, nextId] = [idOf(held), idOf(next)];
   if (heldId === undefined) throw missing(cluster, `the run record does not name the peer ${held} that kept them`);
-  const peer = (await cluster.listPeers()).find(({ id }) => id === heldId);
+  // Writers may wait for this, so all three are asked at once. What has happened to the peer explains a failure of the others.
+  const reading = Promise.all([keepFirstHeld(side, { id: heldId, number: held }), cluster.listHeldWals(heldId)]);
+  const [peers] = await Promise.all([cluster.listPeers(), Promise.allSettled([reading])]);
+  const peer = peers.find(({ id }) => id === heldId);
   if (!peer) throw missing(cluster, `someone removed the peer ${heldId}, which kept them`);
   if (peer.enabled) throw missing(cluster, `someone enabled the peer ${heldId}, so they were released`);
-  const queues = await cluster.listHeldWals(heldId);
+  const [first, queues] = await reading;
   const names = new Set(queues.flatMap(namesOf));
-  const letGo = (await keepFirstHeld(side, { id: heldId, number: held })).find((name) => !names.has(name));
+  const letGo = first.find((name) => !names.has(name));
   if (letGo !== undefined) throw missing(cluster, `${letGo} was released`);
   const later = new Set(nextId === undefined ? [] : (await cluster.listHeldWals(nextId)).flatMap(namesOf));
   const wals = queues.flatMap(toFound).filter(({ name }) => !later.has(name));

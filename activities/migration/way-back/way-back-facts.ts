@@ -13,7 +13,7 @@ const DISK_LIMIT_PERCENT = 85;
 export function toWayBackRequest(request: MigrationRequest, tables: TableName[]): MigrationRequest {
   const { source, target, name, verify, alerts, acceptWarnings, families, copy } = request;
   // A fence command is at home on the first source, where the guard of that cutover runs it.
-  const { fenceCommand: _ofFirstSource, fence, ...cutover } = request.cutover;
+  const { fenceCommand: _ofFirstSource, readOnlyAfterMark: _withThatCommand, fence, ...cutover } = request.cutover;
   return {
     source: target,
     target: source,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { startWriter } from '../../../sandbox/index.ts';
-import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
+import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { BY_APPLICATION, type InstalledApplication } from '../../e2e/example-application/start-application.ts';
 import type { PlainClient } from '../../e2e/plain-client.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -39,8 +39,9 @@ const READING_MS = 8_000;
 const GATE_LIMIT_MS = 15 * 60_000;
 
 export async function measureDefaultFence(stage: PauseStage, twins: Twins): Promise<MeasuredCutover> {
+  const waiting = await migrateToGate(stage, twins, { switchClients: 'switch-writers' });
   await using writer = await startOneWriter(stage, [twins.table, twins.twin]);
-  const run = await migrate(stage, twins, { switchClients: 'switch-writers' });
+  const run = await cutOver(stage, twins, waiting);
   await writer.stop();
   const [pause, ...more] = await writer.readPauses();
   if (pause === undefined || more.length > 0) throw new Error(`${twins.table}: the writer has not moved exactly once`);
@@ -50,9 +51,10 @@ export async function measureDefaultFence(stage: PauseStage, twins: Twins): Prom
 }
 
 export async function measureCommandFence(stage: PauseStage, twins: Twins): Promise<MeasuredCutover> {
+  const waiting = await migrateToGate(stage, twins, BY_APPLICATION);
   await using _writerOfTwin = await startOneWriter(stage, [twins.twin]);
   await using application = await stage.application.start(twins.table, 'b');
-  const run = await migrate(stage, twins, BY_APPLICATION);
+  const run = await cutOver(stage, twins, waiting);
   await application.waitForWriteOn('new');
   await application.stop();
   const { acknowledged, errors } = application;
@@ -78,8 +80,14 @@ interface ApprovedRun {
   approvedAtMs: number;
 }
 
-/** The twin is fenced while the run waits for its approval, so both fences meet the same load. */
-async function migrate(stage: PauseStage, { table, twin }: Twins, cutover: object): Promise<ApprovedRun> {
+interface WaitingRun {
+  hbase: MigrationClient;
+  workflowId: string;
+  readStatus: () => Promise<MigrationStatus>;
+}
+
+/** No writer runs yet: on two cores it would triple the time of a copy, which is not measured here. */
+async function migrateToGate(stage: PauseStage, { table }: Twins, cutover: object): Promise<WaitingRun> {
   const hbase = new MigrationClient({ client: stage.migrator.temporal });
   const request = { source: 'old', target: 'new', tables: [table], acceptWarnings: ACCEPTED };
   const { workflowId } = await hbase.startMigration({ ...request, cutover: { maxWritePause: '5m', ...cutover } });
@@ -89,7 +97,18 @@ async function migrate(stage: PauseStage, { table, twin }: Twins, cutover: objec
     if (failure !== undefined) throw new Error(`${workflowId}: ${failure.message}`);
     return status;
   };
-  await waitUntil('the gate is open', async () => (await readStatus()).canCutOver, GATE_LIMIT_MS);
+  await waitForStatus('the gate is open', async () => (await readStatus()).canCutOver);
+  return { hbase, workflowId, readStatus };
+}
+
+/** It asks once a second, as `status --watch` does. More queries would take the worker's time while writers wait. */
+function waitForStatus(what: string, holds: () => Promise<boolean>): Promise<unknown> {
+  return waitUntil(what, () => sleep(1_000).then(holds), GATE_LIMIT_MS);
+}
+
+/** The twin is fenced while the run waits for its approval, so both fences meet the same load. */
+async function cutOver(stage: PauseStage, { twin }: Twins, waiting: WaitingRun): Promise<ApprovedRun> {
+  const { hbase, workflowId, readStatus } = waiting;
   await sleep(READING_MS);
   const bareFenceMs = await timed(() => stage.shell.run(`set_read_only '${twin}', true`));
   await stage.shell.run(`set_read_only '${twin}', false`);
@@ -97,7 +116,7 @@ async function migrate(stage: PauseStage, { table, twin }: Twins, cutover: objec
   const { evidenceDigest: digest = '' } = await readStatus();
   const approvedAtMs = Date.now();
   await hbase.approveCutover(workflowId, { by: 'bench', digest });
-  await waitUntil('the run has ended', async () => (await readStatus()).phase === 'done', GATE_LIMIT_MS);
+  await waitForStatus('the run has ended', async () => (await readStatus()).phase === 'done');
   return { report: await hbase.waitForMigration(workflowId), bareFenceMs, approvedAtMs };
 }
 

@@ -21,10 +21,10 @@ test('the example application queues its writes during the cutover: none fails, 
     target: 'new',
     tables: [table],
     acceptWarnings: ACCEPTED,
-    cutover: { maxWritePause: '2m', ...BY_APPLICATION },
+    cutover: { maxWritePause: '2m', ...BY_APPLICATION, readOnlyAfterMark: true },
   });
   await approveWhenReady(bench, workflowId);
-  await bench.hbase.waitForMigration(workflowId);
+  const { residues } = await bench.hbase.waitForMigration(workflowId);
   await application.waitForWriteOn('new');
   await application.stop();
 
@@ -37,4 +37,6 @@ test('the example application queues its writes during the cutover: none fails, 
       .toSorted();
   expect(await rowsOf(target)).toEqual(acknowledgedBy('old', 'new'));
   expect(await rowsOf(source)).toEqual(acknowledgedBy('old'));
+  await expect(source.run(`put '${table}', 'forgotten', 'd:q', 'v'`)).rejects.toThrow('read only');
+  expect(residues.map(({ command }) => command)).toEqual([`temporal-hbase unfence old ${table} && fence-app unfence`]);
 });

@@ -1,5 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { FENCE_COMMAND } from '../../model/model-deps.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { holdAt } from '../../workflows/backup/backup-site.ts';
 import { ACCEPTED, requestFor } from '../../workflows/model-environment.ts';
@@ -202,6 +203,11 @@ export const MIGRATION_STORIES: Stories = {
       const handle = await atTheGate(stage);
       stage.source.bulkLoad('shop:a', [{ row: '15', family: 'd', qualifier: '61', value: 'aa' }]);
       await until(handle, ({ notices }) => notices.some(({ message }) => message.includes('were loaded on')));
+      await approve(handle);
+      return ended(handle);
+    },
+    'completed-with-an-application-fence': async (stage) => {
+      const handle = await migrating(stage, { fence: 'command', fenceCommand: FENCE_COMMAND, readOnlyAfterMark: true });
       await approve(handle);
       return ended(handle);
     },

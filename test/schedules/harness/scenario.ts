@@ -135,6 +135,7 @@ function createInput(tables: string[], random: Random): MigrateTablesInput {
       maxWritePause: random.pick(['30s', '60s', '2m']),
       fence,
       ...(fence === 'command' ? { fenceCommand: FENCE_COMMAND } : {}),
+      ...(fence === 'command' && tables.length % 2 === 1 && { readOnlyAfterMark: true }),
       ...(random.chance(0.7) ? { switchClients: SWITCH_COMMAND } : {}),
     },
     acceptWarnings: [

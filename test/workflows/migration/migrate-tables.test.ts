@@ -46,19 +46,12 @@ test('migrateTables: an approved wave goes over and reports its proof', async ()
     'sealEvidence',
     'predictCutover',
   ];
-  const fence = [
-    'startFenceGuard',
-    'fenceTables',
-    'proveDrained',
-    'waitForClocks',
-    'compareInsideFence',
-    'setMark',
-    'openTarget',
-  ];
-  const end = ['switchClients', 'stopFenceGuard', 'settle peer source', 'auditLeaks', 'closeRun'];
+  const fence = ['followWals', 'startFenceGuard', 'fenceTables', 'proveDrained', 'compareInsideFence', 'setMark'];
+  const end = ['openTarget', 'switchClients', 'stopFenceGuard', 'settle peer source', 'auditLeaks', 'closeRun'];
   const seen = [...inOrder, ...fence, ...end].map((name) => names.indexOf(name));
   expect(seen).toEqual([...seen].sort((a, b) => a - b));
   expect(seen).not.toContain(-1);
+  expect(names.slice(names.indexOf('proveDrained'), names.indexOf('setMark'))).toContain('waitForClocks');
 });
 
 test('migrateTables: with fence disable the tables close between the last proof and the mark', async () => {

@@ -35,4 +35,6 @@ export interface CompareInsideFenceInput extends CopiedLoads {
   level: 'cells' | 'rows';
   fullInsideFenceCells: number;
   showKeys: boolean;
+  /** What the last `followWals` of this attempt has answered. */
+  followed?: string | undefined;
 }

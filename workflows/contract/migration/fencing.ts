@@ -41,6 +41,11 @@ export interface FenceInput {
   tables: { table: TableName; readOnlyBefore: boolean }[];
 }
 
+export interface FenceTablesInput extends FenceInput {
+  /** The workflow proves an application's fence by `proveQuiet`. Runs of 0.2.0 leave that to `fenceTables`. */
+  provesQuietLater?: true;
+}
+
 export interface FenceResult {
   changed: boolean;
   /** Source clock after the proof. */
@@ -67,6 +72,8 @@ export interface StoppedGuard extends StepResult {
 export interface FencedTables extends FenceResult {
   /** How long ago the first fence was submitted: from then on writers were refused. */
   fencedForMs?: number;
+  /** The slowest source clock after an application's fence that `proveQuiet` still has to prove. */
+  quietSinceMs?: number;
 }
 
 export interface UnfencedTables extends FenceResult {

@@ -19,6 +19,7 @@ import type {
   FenceResult,
   ArmedGuard,
   FencedTables,
+  FenceTablesInput,
   UnfencedTables,
   StoppedGuard,
   Mark,
@@ -162,7 +163,16 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
   startFenceGuard(input: FenceInput & { deadlineMs: number }): Promise<ArmedGuard>;
   stopFenceGuard(input: { run: RunRef; epoch: number }): Promise<StoppedGuard>;
   /** Fences all tables in parallel and proves it per region. Notes the old value first; looks at the mark first. */
-  fenceTables(input: FenceInput): Promise<FencedTables>;
+  fenceTables(input: FenceTablesInput): Promise<FencedTables>;
+  /** Waits for a second without a write. A drain that has begun after `sinceMs` holds only if no write was seen. */
+  proveQuiet(input: {
+    run: RunRef;
+    tables: TableName[];
+    markerTable?: TableName | undefined;
+    sinceMs: number;
+  }): Promise<{ hasSeenWrites: boolean }>;
+  /** Makes the source's tables READONLY behind an application's fence, when the mark is set. */
+  setReadOnlyAfterMark(input: { run: RunRef; epoch: number; tables: TableName[] }): Promise<StepResult>;
   /** The second half of `fence: disable`, between the compare and the mark; looks for bulk loads a last time. */
   disableTables(input: FenceInput & CopiedLoads): Promise<FenceResult>;
   unfenceTables(input: FenceInput): Promise<UnfencedTables>;
@@ -186,6 +196,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
   compareTouchedRows(input: CompareTouchedInput): Promise<TouchedVerdicts>;
   /** Lets go of every WAL of the run's windows but of those that holder `keep` holds. */
   closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
+  /** Compares the rows of the WALs so far, and answers the name of its note. Without a name it has saved no work. */
+  followWals(input: CompareInsideFenceInput): Promise<{ followed?: string }>;
   /** All tables, inside the fence: small ones whole, others by the rows touched since their last proof. */
   compareInsideFence(input: CompareInsideFenceInput): Promise<VerificationVerdict[]>;
   /** POINT OF NO RETURN: create-if-absent; the answer is the winner, which the workflow obeys. */

@@ -60,7 +60,12 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   warmFenceGuard: { timeout: 'attempt', creates: ['guard'], dryRun: changed },
   startFenceGuard: { timeout: 'attempt', creates: ['guard'], dryRun: changed },
   stopFenceGuard: { timeout: 'guard', dryRun: changed },
-  fenceTables: { timeout: 'fence', dryRun: fenced },
+  fenceTables: {
+    timeout: 'fence',
+    dryRun: ({ fence }) => ({ ...fenced(), ...(fence === 'command' && { quietSinceMs: Date.now() }) }),
+  },
+  proveQuiet: { timeout: 'fence', dryRun: () => ({ hasSeenWrites: false }) },
+  setReadOnlyAfterMark: { timeout: 'change', creates: ['fence'], dryRun: changed },
   disableTables: { timeout: 'fence', dryRun: fenced },
   unfenceTables: { timeout: 'urgent' },
   proveDrained: { timeout: 'fence', dryRun: () => ({ rolled: [], passes: [], sentinels: 0, durationMs: 0 }) },
@@ -79,6 +84,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     }),
   },
   closeProofWindow: { timeout: 'change', creates: ['wal-holder'], dryRun: changed },
+  followWals: { timeout: 'optional', dryRun: () => ({}) },
   compareInsideFence: {
     timeout: 'fence',
     dryRun: ({ tables }) => tables.map(({ table }) => toEqual(table.table, 'window')),

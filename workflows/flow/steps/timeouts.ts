@@ -14,6 +14,7 @@ export type TimeoutKind =
   | 'record'
   | 'probe'
   | 'fence'
+  | 'optional'
   | 'mark'
   | 'urgent'
   | 'guard'
@@ -102,6 +103,13 @@ export const KINDS = {
     heartbeatTimeout: HEARTBEAT,
     // The bound ends them, after an hour at the latest.
     retry: { initialInterval: '200 milliseconds', maximumInterval: '2 seconds' },
+    cancellationType: ActivityCancellationType.TRY_CANCEL,
+  },
+  /** It only saves a later step some work, so it gets one attempt. */
+  optional: {
+    startToCloseTimeout: '30 minutes',
+    heartbeatTimeout: HEARTBEAT,
+    retry: { maximumAttempts: 1 },
     cancellationType: ActivityCancellationType.TRY_CANCEL,
   },
   /** An unknown answer is asked for again without end, since the winner decides what happens next. */

@@ -4,13 +4,16 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import { BULK_LOAD_LOOKBACK_MS, requireNoBulkLoads } from '../../../migration/draining/bulk-loads.ts';
-import { compareFencedRows, type FencedTable } from '../../../migration/compare/compare-fenced-rows.ts';
+import {
+  compareFencedRows,
+  type FencedTable,
+  isComparedByWals,
+} from '../../../migration/compare/compare-fenced-rows.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import { judgeTable } from '../../../migration/compare/judge-table.ts';
 import { type FenceMemory, openFenceMemory } from '../../../migration/compare/fence-memory.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { type CompareInsideFenceInput, isComparedWhole } from '../../../../workflows/contract/migration/compare.ts';
-import { isLive } from '../../../../workflows/contract/migration/plan.ts';
+import type { CompareInsideFenceInput } from '../../../../workflows/contract/migration/compare.ts';
 import { startFencedProof } from '../../../migration/compare/start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
@@ -36,7 +39,10 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   const names = tables.map(({ table: { table } }) => table);
   const memory = openFenceMemory(input, world.ctx);
   // Of the first attempt: what was compared then is covered by the looks for bulk loads as well.
-  const startMs = await memory.keepStart(() => readOldestClockMs(source));
+  const [startMs] = await Promise.all([
+    memory.keepStart(() => readOldestClockMs(source)),
+    inParallel({ items: tables, limit: TABLES_AT_ONCE }, (fenced) => requireReadable(source, fenced)),
+  ]);
   // The long look back goes on beside the compare; the last look then only reads WALs from after the roll.
   const [verdicts] = await Promise.all([
     compareTables(input, { ...world, memory }),
@@ -52,11 +58,8 @@ interface FenceWorld extends StepWorld {
 
 /** Small tables whole, the others by the rows that their WALs touch. */
 async function compareTables(input: CompareInsideFenceInput, world: FenceWorld): Promise<VerificationVerdict[]> {
-  const { run, tables, fullInsideFenceCells } = input;
-  const source = await world.deps.cluster(run.source);
-  await inParallel({ items: tables, limit: TABLES_AT_ONCE }, (fenced) => requireReadable(source, fenced));
-  const isByWals = (fenced: FencedTable): boolean =>
-    !isLive(fenced.table) || !isComparedWhole(fenced, fullInsideFenceCells);
+  const { tables, fullInsideFenceCells } = input;
+  const isByWals = (fenced: FencedTable): boolean => isComparedByWals(fenced, fullInsideFenceCells);
   const [whole, touched] = await Promise.all([
     inParallel({ items: tables.filter((fenced) => !isByWals(fenced)), limit: TABLES_AT_ONCE }, (fenced) =>
       world.memory.once(fenced.table.table, () => compareSmall(input, { fenced, world })),

@@ -1,12 +1,12 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import type { FenceInput, FencedTables } from '../../../../workflows/contract/migration/fencing.ts';
+import type { FenceInput, FencedTables, FenceTablesInput } from '../../../../workflows/contract/migration/fencing.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { FenceNote } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
-import { callFenceCommand, waitUntilQuiet } from '../../../migration/fencing/fence-application.ts';
+import { callFenceCommand, readQuietStartMs, waitUntilQuiet } from '../../../migration/fencing/fence-application.ts';
 import {
   fenceTable,
   requireFree,
@@ -26,12 +26,15 @@ export const fenceTables = defineActivity({
   plan: (input) => ({
     command: describeFence(input),
     undo: 'the old value of each table, by the workflow or by the fence guard',
-    doneWhen: 'every region refuses a test write that could never change anything',
+    doneWhen:
+      input.fence === 'command'
+        ? 'the command ends with exit code 0'
+        : 'every region refuses a test write that could never change anything',
   }),
   run: fenceAll,
 });
 
-async function fenceAll(input: FenceInput, world: StepWorld): Promise<FencedTables> {
+async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<FencedTables> {
   const { cluster, record } = await openSide(input.run, world);
   await requireUnmarked(record, input);
   // What a table waits for after that may be the attempt's own fence, whose regions still reopen.
@@ -84,13 +87,17 @@ async function fenceInHBase({ input, cluster, record, world }: HBaseFence) {
   };
 }
 
-async function fenceApplication(input: FenceInput, cluster: HBaseCluster, world: StepWorld) {
+async function fenceApplication(input: FenceTablesInput, cluster: HBaseCluster, world: StepWorld) {
   const tables = namesOf(input);
-  const { markerTable } = await readPlan(input.run, world.deps);
+  const [{ markerTable }, regions] = await Promise.all([
+    readPlan(input.run, world.deps),
+    inParallel({ items: tables, limit: TABLES_AT_ONCE }, (table) => cluster.listRegions(table)),
+  ]);
+  const fenced = { changed: true, regions: regions.flat().length };
   await callFenceCommand(input, 'fence', world);
+  if (input.provesQuietLater) return { ...fenced, quietSinceMs: await readQuietStartMs(cluster, markerTable) };
   await waitUntilQuiet({ run: input.run, tables, markerTable }, world);
-  const regions = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, (table) => cluster.listRegions(table));
-  return { changed: true, regions: regions.flat().length };
+  return fenced;
 }
 
 function namesOf({ tables }: FenceInput): TableName[] {

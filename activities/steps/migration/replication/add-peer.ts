@@ -3,7 +3,7 @@ import { withoutCancellation } from '../../../hbase/request-scope.ts';
 import { defineStep, type RunSide } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
-import { closeWals, readWalFolders } from '../../../replication/close-wals.ts';
+import { closeOpenWals } from '../../../replication/close-wals.ts';
 import { findPeerDifference, readPeer, shipsLess, toForeignPeerFailure } from '../../../replication/peers.ts';
 
 /** From here on the source keeps every WAL. Never adopts a peer that ships anything else. */
@@ -33,7 +33,7 @@ export const addPeer = defineStep({
     const found = await readPeer(cluster, peer.id);
     if (found === undefined) {
       // A new peer ships the open WALs from their beginning, with edits that a truncate may have removed since (H59).
-      await closeWals({ cluster, ctx }, { holder: peer.id, before: await readWalFolders(cluster, peer.id) });
+      await closeOpenWals({ cluster, ctx }, peer.id);
       await cluster.addPeer(peer);
       return withoutCancellation(() => noteAgain({ cluster, record }, peer));
     }

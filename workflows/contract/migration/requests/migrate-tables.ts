@@ -61,6 +61,9 @@ export const cutoverSchema = z.strictObject({
   fenceCommand: named('a command')
     .optional()
     .describe('Command of the clusters file that fences and unfences the application; needed with "command".'),
+  readOnlyAfterMark: flag
+    .optional()
+    .describe('With "command": make the tables of the source READONLY when the clients are switched (default: false).'),
   switchClients: named('a command')
     .optional()
     .describe('Command of the clusters file that switches the clients (default: a person switches them).'),
@@ -215,6 +218,10 @@ export function findCutoverContradictions(cutover: CheckedRequest['cutover']): P
     ...problem(cutover.fence === 'command' && cutover.fenceCommand === undefined, {
       field: 'cutover.fenceCommand',
       message: 'is missing; "fence": "command" needs the name of a command that fences the application',
+    }),
+    ...problem(cutover.readOnlyAfterMark === true && cutover.fence !== 'command', {
+      field: 'cutover.readOnlyAfterMark',
+      message: `true has no effect with "fence": "${cutover.fence}", which leaves the tables READONLY; leave it out`,
     }),
     ...problem(cutover.approval === 'automatic' && cutover.approvers !== undefined, {
       field: 'cutover.approvers',

@@ -9,6 +9,7 @@ import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../reques
 import { retryOnResume } from '../retry-on-resume.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
+import { releaseComparedWals } from '../verify/proof-windows.ts';
 import { listOutdatedTables, renewProofs, waitAndRenew } from '../verify/renew-proofs.ts';
 import { dropUnusedWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
 import { cutOver } from './cut-over.ts';
@@ -103,6 +104,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
   bandwidth.isLifted = false;
   await dropUnusedWayBack(run);
+  await releaseComparedWals(run);
   await run.recorder.stop();
   return false;
 }
@@ -122,7 +124,8 @@ async function liftBandwidthLimit(run: Run): Promise<void> {
 async function proveAgain(run: Run): Promise<void> {
   run.tracker.enter('verifying');
   const areAllWhole = run.proofs.areAllOutdated;
-  await renewProofs(run, { areAllWhole });
+  // To remove a holder takes seconds, in which more rows are written. The clean-up after the mark removes it anyway.
+  await renewProofs(run, { areAllWhole, keepsWals: !areAllWhole });
   await checkClustersNow(run);
   if (areAllWhole || !run.proofs.areAllOutdated) return;
   await renewProofs(run, { areAllWhole: true });

@@ -7,12 +7,12 @@ import { openAttempt, type Attempt } from './cutover-attempt.ts';
 import { hasCutOver } from './marks.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
-import { provenTables, watchBlockers } from '../status/readiness.ts';
-import { getOldestNeededHolder } from '../verify/proof-windows.ts';
+import { provenTables } from '../status/readiness.ts';
+import { fenceAndProve, followWals } from './fence-and-prove.ts';
+import { runSideBySide } from '../../bounded.ts';
 import { getWave, type Run, getLiveWave } from '../run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
-import { recordVerdict } from '../verify/verdicts.ts';
 import { failWith, isCancelled, isTimedOut, toCause } from '../../workflow-failure.ts';
 
 /**
@@ -27,7 +27,7 @@ export async function cutOver(run: Run, approval: Approval, checks: ApprovalChec
   const attempt = openAttempt(run, approval.by);
   let isGuarded = false;
   try {
-    const forecast = await predict(run, attempt, checks);
+    const prepared = await prepare(run, attempt, checks);
     // No `await` lies between this check and the guard, from which on messages are refused. So each accepted one is obeyed.
     const why = checks.findLapse();
     if (why !== undefined)
@@ -36,7 +36,7 @@ export async function cutOver(run: Run, approval: Approval, checks: ApprovalChec
         `Nothing was fenced: the approval by ${approval.by} is no longer valid: ${why}.`,
       );
     isGuarded = true;
-    await fenceToMark(run, attempt, forecast);
+    await fenceToMark(run, attempt, prepared);
     return 'cut-over';
   } catch (error) {
     if (isGuarded && (await giveBack(run, attempt)) === 'cut-over') return 'cut-over';
@@ -52,24 +52,31 @@ interface ApprovalChecks {
   proveAgain: () => Promise<void>;
 }
 
-/** Refuses a pause that cannot fit before anything is fenced (H15), and asks the switch command whether it is ready. */
-async function predict(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
-  const { plan, ref } = run;
-  const { switchClients } = plan.request.cutover;
-  const tables = getWave(run);
+interface Prepared {
+  forecast: CutoverForecast;
+  followed: string | undefined;
+}
+
+/** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
+async function prepare(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<Prepared> {
   const forecast = await attempt.time('predict', () => predictShortest(run, checks));
   run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
   if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
-  if (switchClients !== undefined) {
-    await attempt.time('check-switch', () =>
-      step(
-        'checkClientSwitch',
-        { run: ref, command: switchClients, tables: tables.map(({ table }) => table) },
-        { summary: `could ${switchClients} switch now?` },
-      ),
-    );
-  }
-  return forecast;
+  const prepared: Prepared = { forecast, followed: undefined };
+  await runSideBySide(
+    () => checkSwitch(run, attempt),
+    async () => (prepared.followed = await attempt.time('follow', () => followWals(run))),
+  );
+  return prepared;
+}
+
+async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
+  const { switchClients: command } = run.plan.request.cutover;
+  if (command === undefined) return;
+  const input = { run: run.ref, command, tables: getWave(run).map(({ table }) => table) };
+  await attempt.time('check-switch', () =>
+    step('checkClientSwitch', input, { summary: `could ${command} switch now?` }),
+  );
 }
 
 /**
@@ -104,7 +111,7 @@ export function predictPause(run: Run): Promise<CutoverForecast> {
 }
 
 /** Starts the guard, stops writes, proves that all data has arrived and sets the mark, all within the bound. */
-async function fenceToMark(run: Run, attempt: Attempt, forecast: CutoverForecast): Promise<void> {
+async function fenceToMark(run: Run, attempt: Attempt, { forecast, followed }: Prepared): Promise<void> {
   const {
     armedForMs = 0,
     alone,
@@ -123,7 +130,10 @@ async function fenceToMark(run: Run, attempt: Attempt, forecast: CutoverForecast
   const startedMs = Date.now();
   try {
     const leftMs = (): number => Math.max(0, boundMs - (Date.now() - startedMs));
-    await CancellationScope.withTimeout(boundMs + LAST_RESORT_MS, () => proveAndMark(run, attempt, leftMs));
+    await CancellationScope.withTimeout(boundMs + LAST_RESORT_MS, async () => {
+      await fenceAndProve(run, { attempt, leftMs, followed });
+      await attempt.time('mark', () => setCutOverMark(run, attempt));
+    });
   } catch (error) {
     const pausedMs = Date.now() - startedMs;
     if (!isTimedOut(error) && !(isCancelled(error) && pausedMs >= boundMs)) throw error;
@@ -135,99 +145,10 @@ async function fenceToMark(run: Run, attempt: Attempt, forecast: CutoverForecast
 /** Each step ends at the bound and says what it waited for. After this extra time, a step that hangs is cancelled. */
 const LAST_RESORT_MS = 2_000;
 
-/** @param leftMs answers the rest of the bound, all of which each step may use. */
-async function proveAndMark(run: Run, attempt: Attempt, leftMs: () => number): Promise<void> {
-  const { ref, plan } = run;
-  const { markerTable } = plan;
-  const fenced = await attempt.time('fence', () =>
-    step('fenceTables', attempt.fence, {
-      summary: `fence ${listNames(run)}, and prove it per region`,
-      withinMs: leftMs(),
-    }),
-  );
-  attempt.beganPause(fenced.fencedForMs);
-  run.tracker.setCutover(attempt.epoch, { fencedAt: new Date(fenced.provenAtMs).toISOString() });
-  await attempt.time('drain', () =>
-    step(
-      'proveDrained',
-      {
-        run: ref,
-        peerIds: getPeerIds(run),
-        markerTable,
-        sentinel: `${ref.runId}-${attempt.epoch}`,
-        timeLimitMs: leftMs(),
-      },
-      { summary: 'prove that every write has arrived', withinMs: leftMs() },
-    ),
-  );
-  await attempt.time('clocks', () =>
-    step(
-      'waitForClocks',
-      { run: ref, markerTable, peerIds: getPeerIds(run) },
-      { summary: 'until the target clocks have passed the source', withinMs: leftMs() },
-    ),
-  );
-  await attempt.time('compare', () => compareFenced(run, leftMs()));
-  if (attempt.fence.fence === 'disable') {
-    await attempt.time('disable', () =>
-      step(
-        'disableTables',
-        { ...attempt.fence, loadedUntilMs: run.state.loadedUntilMs },
-        {
-          summary: `disable ${listNames(run)}, check for bulk loads a last time`,
-          withinMs: leftMs(),
-        },
-      ),
-    );
-  }
-  await attempt.time('mark', () => setCutOverMark(run, attempt));
-}
-
-function listNames(run: Run): string {
-  return getLiveWave(run)
-    .map(({ table }) => table)
-    .join(', ');
-}
-
 function countCells({ tracker }: Run): Record<TableName, number> {
   return Object.fromEntries(
     tracker.status.tables.flatMap(({ table, verification }) => (verification ? [[table, verification.cells]] : [])),
   );
-}
-
-/** A table without a verdict counts as different (I3). The watch's blockers count too, since READONLY stops no bulk load. */
-async function compareFenced(run: Run, withinMs: number): Promise<void> {
-  const { level, fullInsideFenceCells, showKeys } = run.plan.request.verify;
-  const tables = getWave(run).map((table) => {
-    const proof = run.tracker.getTable(table.table)?.verification;
-    return {
-      table,
-      sinceMs: proof?.provenUntilMs ?? 0,
-      cells: proof?.cells ?? Number.MAX_SAFE_INTEGER,
-      proof: proof?.proof,
-    };
-  });
-  const verdicts = await step(
-    'compareInsideFence',
-    {
-      run: run.ref,
-      epoch: run.state.epoch,
-      window: { held: getOldestNeededHolder(run) },
-      tables,
-      level,
-      fullInsideFenceCells,
-      showKeys,
-      loadedUntilMs: run.state.loadedUntilMs,
-    },
-    { summary: `compare ${tables.length} tables inside the fence`, withinMs },
-  );
-  for (const verdict of verdicts) recordVerdict(run.tracker, verdict);
-  const equal = new Set(verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table));
-  const unproven = tables.filter(({ table }) => !equal.has(table.table)).map(({ table }) => table.table);
-  if (unproven.length > 0)
-    throw failWith('verify.mismatch', `These tables differ inside the fence: ${unproven.join(', ')}.`);
-  const seen = watchBlockers(run.tracker.status);
-  if (seen.length > 0) throw failWith('cutover.failed', `This happened while writes were fenced: ${seen.join('; ')}.`);
 }
 
 /** POINT OF NO RETURN. The workflow and the guard both try to create the mark, and the first of them decides. */

@@ -103,6 +103,9 @@ function toMarkPause(run: Run, epoch: number): { pauseToMarkMs?: number } {
 
 type Tracker = Run['tracker'];
 
+/** The detail of a step that was cancelled, also because a step beside it has failed. */
+const STOPPED = 'stopped';
+
 async function timeStep<T>(
   tracker: Tracker,
   { epoch, name }: { epoch: number; name: string },
@@ -125,7 +128,7 @@ async function timeStep<T>(
     finish('ok');
     return result;
   } catch (error) {
-    finish('failed', isCancelled(error) ? 'stopped' : toCause(error).message);
+    finish('failed', isCancelled(error) ? STOPPED : toCause(error).message);
     throw error;
   }
 }
@@ -143,7 +146,8 @@ function recordFailure({ tracker }: Run, epoch: number, error: unknown): void {
     : toCause(error);
   const { code, message } = failure;
   tracker.setCutover(epoch, { outcome: 'unfenced', failure: { code, message } });
-  const failed = tracker.getCutover(epoch)?.steps.find(({ outcome }) => outcome === 'failed');
+  const ended = tracker.getCutover(epoch)?.steps.filter(({ outcome }) => outcome === 'failed') ?? [];
+  const failed = ended.find(({ detail }) => detail !== STOPPED) ?? ended[0];
   tracker.notice(`cutover ${epoch} stopped${failed === undefined ? '' : ` at ${failed.name}`}: ${code}: ${message}`);
   tracker.recordMilestone('mark');
 }

@@ -40,6 +40,15 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     step('stopFenceGuard', { run: ref, epoch }, { summary: 'stop the fence guard' }),
   );
   for (const why of silent) tracker.notice(`a fence guard of attempt ${epoch} may still run: ${why}; it does no harm`);
+  if (plan.request.cutover.readOnlyAfterMark) await setReadOnly(run, input.tables);
+}
+
+/** The last drain follows, and ships what a client that the application's fence has missed wrote until now. */
+async function setReadOnly({ tracker, ref, state }: Run, tables: TableName[]): Promise<void> {
+  const summary = `make ${tables.length} tables of ${ref.source} READONLY`;
+  await retryOnResume(tracker, { what: summary, policy }, () =>
+    step('setReadOnlyAfterMark', { run: ref, epoch: state.epoch, tables }, { summary }),
+  );
 }
 
 /** Runs the switch command, or waits for an operator. An operator's confirmation also ends a command that keeps failing. */

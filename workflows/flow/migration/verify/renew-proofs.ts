@@ -55,14 +55,15 @@ export function listOutdatedTables({ tracker, proofs }: Run): TableName[] {
 
 /**
  * Proves the time since the last proof, by the rows that the WALs touch. An outdated table is compared whole instead. With
- * `areAllWhole` every table is, which proves or finds the writes without WAL that the watch has counted so far (H19).
+ * `areAllWhole` every table is, which proves or finds the writes without WAL that the watch has counted so far (H19). With
+ * `keepsWals` the caller releases the WALs that are compared.
  */
-export async function renewProofs(run: Run, { areAllWhole = false } = {}): Promise<void> {
-  if (!areAllWhole) return compareSinceProofs(run, { areAllWhole });
+export async function renewProofs(run: Run, { areAllWhole = false, keepsWals = false } = {}): Promise<void> {
+  if (!areAllWhole) return compareSinceProofs(run, { areAllWhole, keepsWals });
   const { plan, proofs } = run;
   const startedMs = Date.now();
   await checkClustersNow(run);
-  await compareSinceProofs(run, { areAllWhole });
+  await compareSinceProofs(run, { areAllWhole, keepsWals });
   await forgetUnloggedWrites(run);
   // A client may never stop writing without WAL, so whole compares have to rest.
   const spreadMs = (plan.request.cutover.approvalExpiresMs * plan.tables.length) / MOST_COMPARES;
@@ -70,7 +71,10 @@ export async function renewProofs(run: Run, { areAllWhole = false } = {}): Promi
   proofs.restFromWholeComparesUntil(Date.now() + Math.max(REST_FACTOR * (Date.now() - startedMs), spreadMs, leastMs));
 }
 
-async function compareSinceProofs(run: Run, { areAllWhole }: { areAllWhole: boolean }): Promise<void> {
+async function compareSinceProofs(
+  run: Run,
+  { areAllWhole, keepsWals }: { areAllWhole: boolean; keepsWals: boolean },
+): Promise<void> {
   const { tracker, proofs } = run;
   if (areAllWhole) proofs.beginWholeCompare();
   const tables = provenTables(tracker.status);
@@ -82,7 +86,7 @@ async function compareSinceProofs(run: Run, { areAllWhole }: { areAllWhole: bool
     if (areAllWhole || !tracker.status.paused) await compareWholeAgain(run, whole);
     const renewed = byWals.length === 0 ? undefined : await compareTouchedRows(run, window, byWals);
     proofs.recordRenewal(renewed && { walBytes: renewed.walBytes, lookMs: renewed.lookMs, rates: renewed.rates });
-    await releaseComparedWals(run);
+    if (!keepsWals) await releaseComparedWals(run);
   } catch (error) {
     if (isStopped(error)) {
       if (areAllWhole) proofs.outdateAll();

@@ -51,7 +51,9 @@ async function attempt(input: CompareInsideFenceInput, { checkpoint, fails }: Sp
   const spy = (cluster: HBaseCluster): HBaseCluster => ({
     ...cluster,
     digestRange: (range) => ask(`range ${range.startRow}`, () => cluster.digestRange(range)),
-    readWalRows: (page) => ask(`wal ${page.uri.split('/').at(-1)}`, () => cluster.readWalRows(page)),
+    // Only a compare that takes a while remembers its WALs.
+    readWalRows: (page) =>
+      ask(`wal ${page.uri.split('/').at(-1)}`, () => ctx.sleep(1_000).then(() => cluster.readWalRows(page))),
   });
   const cluster = async (name: string): Promise<HBaseCluster> =>
     name === fixture.run.target ? spy(await fixture.deps.cluster(name)) : fixture.deps.cluster(name);

@@ -93,6 +93,10 @@ describe('MIGRATION.parse', () => {
     expect(fieldsOf({ ...smallest, cutover: { fence: 'command' } })).toEqual(['cutover.fenceCommand']);
   });
 
+  test('READONLY after the mark, with a fence of HBase: is refused', () => {
+    expect(fieldsOf({ ...smallest, cutover: { readOnlyAfterMark: true } })).toEqual(['cutover.readOnlyAfterMark']);
+  });
+
   test('a staging root without staging: is refused', () => {
     expect(fieldsOf({ ...smallest, copy: { staging: 's3' } })).toEqual(['copy.staging']);
   });

@@ -1,0 +1,81 @@
+import { expect, test } from 'vitest';
+import { HELD_UP_MS } from '../../../../../../activities/facts/read-clocks.ts';
+import { compareInsideFence } from '../../../../../../activities/steps/migration/compare/compare-inside-fence.ts';
+import { followWals } from '../../../../../../activities/steps/migration/compare/follow-wals.ts';
+import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
+import { createStepsFixture, PEER_ID, TABLE, toRow } from '../../steps-fixture.ts';
+
+const ROW = toRow(7);
+
+async function openWindow(fullInsideFenceCells = 0) {
+  const fixture = await createStepsFixture({ traits: { rollDelayMs: 100 } });
+  const { run, table, clock, old } = fixture;
+  await fixture.replicate(20);
+  await fixture.call(openProofWindow, { run, window: { next: 1 } });
+  await clock.runFor(2 * HELD_UP_MS);
+  const tables = [{ table, sinceMs: clock.nowMs(), cells: 20 }];
+  const rules = { level: 'cells', fullInsideFenceCells, showKeys: true } as const;
+  const input = { run, tables, epoch: 1, window: { held: 1 }, loadedUntilMs: {}, ...rules };
+  let follows = 0;
+  return {
+    ...fixture,
+    follow: async (followed?: string) => {
+      const ctx = { ...fixture.stepWorld.ctx, operation: `follow-${(follows += 1)}` };
+      return (await fixture.settle(followWals.run({ ...input, followed }, { ...fixture.stepWorld, ctx }))).followed;
+    },
+    // The drain has rolled the source when the compare begins.
+    compare: async (followed: string | undefined) => {
+      await fixture.settle(old.cluster.rollWals());
+      await clock.runFor(10_000);
+      return (await fixture.call(compareInsideFence, { ...input, followed }))[0];
+    },
+    spoilTarget: () => fixture.new.mutate(TABLE, { row: ROW, family: 'd', qualifier: '61', type: 'put', value: 'ee' }),
+  };
+}
+
+test('rows that were equal when they were followed are not read inside the fence', async () => {
+  const { write, clock, follow, compare } = await openWindow();
+  for (let at = 0; at < 10; at += 1) write(toRow(at), 'cd');
+  await clock.runFor(10_000);
+  const followed = await follow();
+  write(toRow(15), 'cd');
+  expect(await compare(followed)).toMatchObject({ result: 'equal', rowsSource: 1 });
+  expect(await compare(undefined)).toMatchObject({ result: 'equal', rowsSource: 11 });
+});
+
+test('a row that was on its way is compared again, and is equal once it has arrived', async () => {
+  const { old, settle, write, follow, compare } = await openWindow();
+  await settle(old.cluster.disablePeer(PEER_ID));
+  write(ROW, 'cd');
+  const followed = await follow();
+  await settle(old.cluster.enablePeer(PEER_ID));
+  expect(await compare(followed)).toMatchObject({ result: 'equal', rowsSource: 1 });
+});
+
+test('a row that never arrives is found, although its WAL was followed twice', async () => {
+  const { old, settle, write, follow, compare } = await openWindow();
+  await settle(old.cluster.disablePeer(PEER_ID));
+  write(ROW, 'cd');
+  expect(await compare(await follow(await follow()))).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a row that was equal, and that someone changes on the target afterwards, is found', async () => {
+  const { write, clock, follow, spoilTarget, compare } = await openWindow();
+  write(ROW, 'cd');
+  await clock.runFor(10_000);
+  const followed = await follow();
+  spoilTarget();
+  expect(await compare(followed)).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a note that does not exist: every WAL is read', async () => {
+  const { spoilTarget, follow, compare } = await openWindow();
+  spoilTarget();
+  await follow();
+  expect(await compare('followed-by-no-one')).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a table that is compared whole inside the fence is not followed', async () => {
+  const { follow } = await openWindow(1_000);
+  expect(await follow()).toBeUndefined();
+});

@@ -1,0 +1,74 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { CompareInsideFenceInput } from '../../../workflows/contract/migration/compare.ts';
+import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
+import { createStubSteps, failAs, type StepStubs, type StubSteps, untilCancelled } from '../stub-steps.ts';
+import { approve, startWorkflowEnvironment, until, type WorkflowEnvironment } from '../workflow-environment.ts';
+
+let env: WorkflowEnvironment;
+beforeAll(async () => {
+  env = await startWorkflowEnvironment();
+});
+afterAll(() => env.stop());
+
+const BY_COMMAND = { fence: 'command', fenceCommand: 'fence-app' } as const;
+
+async function cutOver(overrides: StepStubs, cutover: Parameters<typeof createStubSteps>[2] = {}) {
+  const stubs = createStubSteps(['shop:a'], overrides, { approval: 'automatic', ...cutover });
+  const ended = Promise.withResolvers<MigrationReport>();
+  await env.withMigration(stubs, async (handle) => ended.resolve(await handle.result()));
+  return { stubs, report: await ended.promise };
+}
+
+const inputsOf = ({ calls }: StubSteps, step: string) =>
+  calls.filter(({ name }) => name === step).map(({ input }) => input);
+
+test('each compare continues from what the one before has followed', async () => {
+  let follows = 0;
+  const { stubs } = await cutOver({ followWals: async () => ({ followed: `note-${(follows += 1)}` }) });
+  const compares = [...inputsOf(stubs, 'followWals'), ...inputsOf(stubs, 'compareInsideFence')];
+  expect(compares.map((input) => (input as CompareInsideFenceInput).followed)).toEqual([undefined, 'note-1', 'note-2']);
+});
+
+test('following the WALs fails: a notice says so, and the compare inside the fence does its work', async () => {
+  const { stubs, report } = await cutOver({ followWals: () => Promise.reject(failAs('hbase.failed', 'no roll')) });
+  expect(report.cutovers).toMatchObject([{ outcome: 'cut-over' }]);
+  expect(report.notices.map(({ message }) => message)).toContainEqual(expect.stringContaining('no roll'));
+  expect(inputsOf(stubs, 'compareInsideFence')).toEqual([expect.not.objectContaining({ followed: expect.anything() })]);
+});
+
+test('a step fails beside one that still runs: the notice names the one that has failed', async () => {
+  const stubs = createStubSteps(['shop:a'], {
+    waitForClocks: untilCancelled,
+    compareInsideFence: () => Promise.reject(failAs('verify.unreadable', 'a WAL is missing')),
+  });
+  await env.withMigration(stubs, async (handle) => {
+    await approve(handle);
+    const { notices } = await until(handle, ({ cutovers }) => cutovers[0]?.outcome === 'unfenced');
+    expect(notices.map(({ message }) => message)).toContainEqual(
+      expect.stringContaining('cutover 1 stopped at compare: verify.unreadable'),
+    );
+  });
+  expect(stubs.names()).not.toContain('openTarget');
+});
+
+test.each([
+  { hasSeenWrites: false, drains: 1 },
+  { hasSeenWrites: true, drains: 2 },
+])('an application has written after its fence: $hasSeenWrites, so $drains drains', async ({ drains, ...quiet }) => {
+  const { stubs } = await cutOver({ proveQuiet: async () => quiet }, BY_COMMAND);
+  const beforeCompare = stubs.names().slice(0, stubs.names().indexOf('compareInsideFence'));
+  expect(beforeCompare).toContain('proveQuiet');
+  expect(beforeCompare.filter((name) => name === 'proveDrained')).toHaveLength(drains);
+  expect(stubs.names()).not.toContain('setReadOnlyAfterMark');
+});
+
+test('readOnlyAfterMark: READONLY comes after the switch, and before the last drain', async () => {
+  const { stubs } = await cutOver({}, { ...BY_COMMAND, readOnlyAfterMark: true });
+  const last = ['switchClients', 'setReadOnlyAfterMark', 'proveDrained'];
+  expect(
+    stubs
+      .names()
+      .filter((name) => last.includes(name))
+      .slice(1),
+  ).toEqual(last);
+});

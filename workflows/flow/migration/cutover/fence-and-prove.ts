@@ -1,0 +1,148 @@
+/** Everything that writers wait for before the mark. Steps that do not need each other run side by side. */
+import type { CompareInsideFenceInput } from '../../../contract/migration/compare.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { toIso } from '../../../contract/quantities.ts';
+import { runSideBySide } from '../../bounded.ts';
+import { step } from '../../step-proxies.ts';
+import { failWith, isStopped, toCause } from '../../workflow-failure.ts';
+import { getPeerIds } from '../peers/peers.ts';
+import { getLiveWave, getWave, type Run } from '../run.ts';
+import { watchBlockers } from '../status/readiness.ts';
+import { getOldestNeededHolder } from '../verify/proof-windows.ts';
+import { recordVerdict } from '../verify/verdicts.ts';
+import type { Attempt } from './cutover-attempt.ts';
+
+interface Pause {
+  attempt: Attempt;
+  /** Answers the rest of the bound, all of which each step may use. */
+  leftMs: () => number;
+  /** What `followWals` has answered before the fence. */
+  followed: string | undefined;
+}
+
+/** Stops writes, and proves that the target has all of them. */
+export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
+  const { attempt, leftMs } = pause;
+  let { followed } = pause;
+  const quietSinceMs = await fence(run, pause);
+  // HBase ships the last writes up to a second later, and the rows before them are compared in that time.
+  await runSideBySide(
+    () => (quietSinceMs === undefined ? drain(run, pause) : drainUntilQuiet(run, pause, quietSinceMs)),
+    async () => (followed = await attempt.time('follow', () => followWals(run, { followed, withinMs: leftMs() }))),
+  );
+  await runSideBySide(
+    () => attempt.time('clocks', () => waitForClocks(run, leftMs())),
+    () => attempt.time('compare', () => compareFenced(run, { followed, withinMs: leftMs() })),
+  );
+  // The watch's blockers count too, since READONLY stops no bulk load.
+  const seen = watchBlockers(run.tracker.status);
+  if (seen.length > 0) throw failWith('cutover.failed', `This happened while writes were fenced: ${seen.join('; ')}.`);
+  if (attempt.fence.fence === 'disable') await attempt.time('disable', () => disable(run, pause));
+}
+
+/** @returns for an application's fence, from when on it has to be proven. */
+async function fence(run: Run, { attempt, leftMs }: Pause): Promise<number | undefined> {
+  const summary = `fence ${listLive(run).join(', ')}`;
+  const { fencedForMs, provenAtMs, quietSinceMs } = await attempt.time('fence', () =>
+    step('fenceTables', { ...attempt.fence, provesQuietLater: true }, { summary, withinMs: leftMs() }),
+  );
+  attempt.beganPause(fencedForMs);
+  run.tracker.setCutover(attempt.epoch, { fencedAt: toIso(provenAtMs) });
+  return quietSinceMs;
+}
+
+async function drain(run: Run, { attempt, leftMs }: Pause, suffix = ''): Promise<void> {
+  const { ref, plan } = run;
+  const input = {
+    run: ref,
+    peerIds: getPeerIds(run),
+    markerTable: plan.markerTable,
+    sentinel: `${ref.runId}-${attempt.epoch}${suffix}`,
+    timeLimitMs: leftMs(),
+  };
+  await attempt.time('drain', () =>
+    step('proveDrained', input, { summary: 'prove that every write has arrived', withinMs: leftMs() }),
+  );
+}
+
+/** A write that comes after the application's fence may be behind the roll of the drain, which then proves nothing (H16). */
+async function drainUntilQuiet(run: Run, pause: Pause, sinceMs: number): Promise<void> {
+  const { attempt, leftMs } = pause;
+  const input = { run: run.ref, tables: listLive(run), markerTable: run.plan.markerTable, sinceMs };
+  const summary = 'prove that the application has stopped writing';
+  let hasSeenWrites = false;
+  await runSideBySide(
+    async () =>
+      ({ hasSeenWrites } = await attempt.time('quiet', () =>
+        step('proveQuiet', input, { summary, withinMs: leftMs() }),
+      )),
+    () => drain(run, pause),
+  );
+  if (hasSeenWrites) await drain(run, pause, '-again');
+}
+
+interface Following {
+  followed?: string | undefined;
+  withinMs?: number;
+}
+
+/**
+ * Compares the rows that were written so far, so that the compare inside the fence has only the last moments left. After a
+ * failure that compare does the work itself.
+ *
+ * @returns what the next of these steps continues from.
+ */
+export async function followWals(run: Run, { followed, ...limit }: Following = {}): Promise<string | undefined> {
+  try {
+    const summary = 'compare the rows that were written so far';
+    return (await step('followWals', toCompareInput(run, followed), { summary, ...limit })).followed ?? followed;
+  } catch (error) {
+    if (isStopped(error)) throw error;
+    const { code, message } = toCause(error);
+    run.tracker.notice(`more rows are left to compare inside the fence: ${code}: ${message}`);
+    return followed;
+  }
+}
+
+async function waitForClocks(run: Run, withinMs: number): Promise<void> {
+  const input = { run: run.ref, markerTable: run.plan.markerTable, peerIds: getPeerIds(run) };
+  await step('waitForClocks', input, { summary: 'until the target clocks have passed the source', withinMs });
+}
+
+/** A table without a verdict counts as different (I3). */
+async function compareFenced(run: Run, { followed, ...limit }: Following): Promise<void> {
+  const input = toCompareInput(run, followed);
+  const summary = `compare ${input.tables.length} tables inside the fence`;
+  const verdicts = await step('compareInsideFence', input, { summary, ...limit });
+  for (const verdict of verdicts) recordVerdict(run.tracker, verdict);
+  const equal = new Set(verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table));
+  const unproven = input.tables.map(({ table }) => table.table).filter((table) => !equal.has(table));
+  if (unproven.length > 0)
+    throw failWith('verify.mismatch', `These tables differ inside the fence: ${unproven.join(', ')}.`);
+}
+
+function toCompareInput(run: Run, followed: string | undefined): CompareInsideFenceInput {
+  const { level, fullInsideFenceCells, showKeys } = run.plan.request.verify;
+  const { epoch, loadedUntilMs } = run.state;
+  const tables = getWave(run).map((table) => {
+    const proof = run.tracker.getTable(table.table)?.verification;
+    return {
+      table,
+      sinceMs: proof?.provenUntilMs ?? 0,
+      cells: proof?.cells ?? Number.MAX_SAFE_INTEGER,
+      proof: proof?.proof,
+    };
+  });
+  const window = { held: getOldestNeededHolder(run) };
+  return { run: run.ref, epoch, window, tables, level, fullInsideFenceCells, showKeys, loadedUntilMs, followed };
+}
+
+async function disable(run: Run, { attempt, leftMs }: Pause): Promise<void> {
+  const summary = `disable ${listLive(run).join(', ')}, check for bulk loads a last time`;
+  const input = { ...attempt.fence, loadedUntilMs: run.state.loadedUntilMs };
+  await step('disableTables', input, { summary, withinMs: leftMs() });
+}
+
+function listLive(run: Run): TableName[] {
+  return getLiveWave(run).map(({ table }) => table);
+}
