@@ -75,11 +75,12 @@ test('unlogged writes: whole tables are compared while the gate waits, and an ap
   sights.unlogged = 7;
   await run.clock.runFor(10 * PERIOD_MS);
   expect(countWhole(stubs)).toBe(before + 1);
+  expect(listHolders(stubs)).toHaveLength(1);
   const { evidenceDigest } = await run.readStatus();
   await run.send('approveCutover', { by: 'ann', digest: evidenceDigest });
   expect(await run.end()).toMatchObject({ phase: 'done' });
   expect(countWhole(stubs)).toBe(before + 1);
-  expect(listHolders(stubs)).toHaveLength(1);
+  expect(stubs.names()).toEqual(expect.arrayContaining(['settle wal-holder source', 'settle wal-holder target']));
 });
 
 test('unlogged writes that go on: whole compares rest longer than they take, and WALs are let go all the same', async () => {

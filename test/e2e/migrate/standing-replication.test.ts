@@ -51,14 +51,16 @@ test('a standing replication under a live writer: rows arrive, persons and crash
   const isCalm = ({ blockers }: MigrationStatus) => blockers.length === 0;
   await waitForStatus(bench, workflowId, { what: 'the enabled peer', is: isCalm });
 
-  // It begins with the WAL that is being written (HB7). Whether that was enough is what a whole compare says.
+  // The peer that is added again ships nothing from before it (H59), so the writes in between are missing.
   await old.removePeer(peerId ?? '');
   await waitForStatus(bench, workflowId, { what: 'the removed peer', is: isBlockedBy('held') });
-  const resumedMs = Date.now();
   await bench.hbase.resume(workflowId, { by: 'test' });
+  await waitForStatus(bench, workflowId, { what: 'the whole compare', is: isBlockedBy('verification') });
+  const retriedMs = Date.now();
+  await bench.hbase.retryTable(workflowId, table);
   const isProvenAgain = ({ blockers, tables: [row] }: MigrationStatus) =>
-    blockers.length === 0 && Date.parse(row?.verification?.startedAt ?? '') > resumedMs;
-  await waitForStatus(bench, workflowId, { what: 'the whole compare', is: isProvenAgain, timeoutMs: 300_000 });
+    blockers.length === 0 && Date.parse(row?.verification?.startedAt ?? '') > retriedMs;
+  await waitForStatus(bench, workflowId, { what: 'the second copy', is: isProvenAgain, timeoutMs: 300_000 });
 
   await writer.stop();
   const hasAll = async () => {
