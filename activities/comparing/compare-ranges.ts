@@ -15,13 +15,17 @@ export async function compareWhole(comparison: Comparison): Promise<Tally> {
 }
 
 /** Streams both sides of every range past each other; only digests travel. */
-export async function compareRanges(comparison: Comparison, ranges: readonly KeyRange[]): Promise<Tally> {
+export async function compareRanges(
+  comparison: Comparison,
+  ranges: readonly KeyRange[],
+  atOnce: number = RANGES_AT_ONCE,
+): Promise<Tally> {
   const seen = { rows: 0 };
   const report = (rows: number): void => {
     seen.rows += rows;
     comparison.ctx.progress({ table: comparison.table.table, phase: 'comparing', done: seen.rows, unit: 'rows' });
   };
-  const tallies = await inParallel({ items: ranges, limit: RANGES_AT_ONCE }, (range) =>
+  const tallies = await inParallel({ items: ranges, limit: atOnce }, (range) =>
     compareOnce({ comparison, range, report }),
   );
   return sumTallies(tallies);

@@ -10,7 +10,7 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
  */
 export async function compareRegions(
   comparison: Comparison,
-  { cluster, regions }: { cluster: HBaseCluster; regions: readonly string[] },
+  { cluster, regions, atOnce }: { cluster: HBaseCluster; regions: readonly string[]; atOnce?: number },
 ): Promise<Tally> {
   const { table } = comparison.table;
   const live = new Map((await cluster.listRegions(table)).map((region) => [region.encodedName, region]));
@@ -20,5 +20,5 @@ export async function compareRegions(
     const message = `${cluster.name}: region ${name} of ${table} was empty or had other store files since the table was compared, and does not exist any more.`;
     throw new Failure('verify.outdated', message, { cluster: cluster.name, table });
   });
-  return compareRanges(comparison, ranges);
+  return compareRanges(comparison, ranges, atOnce);
 }

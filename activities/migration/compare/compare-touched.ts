@@ -16,6 +16,8 @@ const WAITING_ROWS = 6_000;
 /** Row keys of all tables that are remembered as compared: most rows are in the WALs of both clusters. */
 const MOST_REMEMBERED = 1_000_000;
 const FEW_REGIONS = 16;
+/** The fence reopens every region, and an empty one costs little more than its round trip. */
+const EMPTY_REGIONS_AT_ONCE = 32;
 /** To remember a WAL costs a compare of the rows that wait, and a second worker would gain less than this by it. */
 const REMEMBERED_AFTER_MS = 1_000;
 
@@ -210,7 +212,9 @@ function openTable(
   const compareLoaded = createLoadedCompare(comparison);
   return {
     takeRegions: (cluster, regions) =>
-      (work = work.then(() => compareMore(() => compareRegions(comparison, { cluster, regions })))),
+      (work = work.then(() =>
+        compareMore(() => compareRegions(comparison, { cluster, regions, atOnce: EMPTY_REGIONS_AT_ONCE })),
+      )),
     takeLoaded: (cluster, regions) => (work = work.then(() => compareMore(() => compareLoaded(cluster, regions)))),
     takeFileEvents: (side, events) => void (fileEvents[side] ??= []).push(...events),
     take: async (rows) => {

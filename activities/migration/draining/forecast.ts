@@ -26,7 +26,7 @@ const FENCE_COSTS = {
   readonly: { fence: [1_500, 100], unfence: [1_000, 60] },
   // READONLY first, then closed; a disabled table opens writable at once.
   disable: { fence: [2_500, 150], unfence: [1_500, 60] },
-  command: { fence: [4_000, 0], unfence: [2_000, 0] },
+  command: { fence: [2_000, 0], unfence: [2_000, 0] },
 } as const satisfies Record<MigrationRequest['cutover']['fence'], Record<'fence' | 'unfence', readonly number[]>>;
 
 /**
@@ -35,6 +35,8 @@ const FENCE_COSTS = {
  */
 const MANY_REGIONS = 50;
 const BUSIER = 1.5;
+/** If no one wrote then, no region had to flush when it closed. Under a writer the same table took almost this much longer. */
+const WITH_FLUSHES = 3;
 
 /** Both sides, one after the other, at half the measured speed of a warm agent. */
 const COMPARED_CELLS_PER_SECOND = 40_000;
@@ -42,6 +44,8 @@ const COMPARED_BYTES_PER_SECOND = 50 * 1024 ** 2;
 const BYTES_PER_CELL = 100;
 /** A window compare of a table that is too large to be compared whole. */
 const WINDOW_COMPARE_MS = 1_000;
+/** The proof of an application's fence, which runs beside the drain. */
+const QUIET_MS = 1_500;
 const OPEN_MS = 500;
 /** Fixed and per-region cost of a disable, a snapshot and a clone. */
 const RENAME_COSTS = [4_000, 200] as const;
@@ -103,7 +107,7 @@ export function predictCosts(
   const pausesMs = isReopened ? Math.max(0, ...pauses) : 0;
   return {
     fenceMs: pausesMs + Math.max(fence[0] + fence[1] * regions + reopenMs, measured.reopenMs),
-    drainMs: measured.drainMs,
+    drainMs: isReopened ? measured.drainMs : Math.max(measured.drainMs, QUIET_MS),
     clocksMs: Math.max(measured.clocksMs, 0),
     compareMs: Math.max(predictCompareMs(input), windowCompareMs),
     openMs: OPEN_MS,
@@ -132,7 +136,9 @@ function countReopening({ tables, reopenedMs, settings, ownSettings, request }: 
     if (measuredMs === undefined || regions < MANY_REGIONS) total.regions += regions;
     else {
       const pausesMs = predictReopenPausesMs({ ...settings, ...ownSettings?.get(table) }, regions);
-      total.reopenMs += BUSIER * Math.max(0, measuredMs - pausesMs);
+      const workedMs = Math.max(0, measuredMs - pausesMs);
+      const byRuleMs = FENCE_COSTS.readonly.fence[1] * regions;
+      total.reopenMs += Math.max(BUSIER * workedMs, Math.min(WITH_FLUSHES * workedMs, byRuleMs));
     }
   }
   return total;

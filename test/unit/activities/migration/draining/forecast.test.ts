@@ -88,7 +88,8 @@ describe('predictCosts', () => {
         measured,
       ).fenceMs;
     expect(of(400)).toBe(41_500);
-    expect(of(400, 4_000)).toBe(7_500);
+    expect(of(400, 4_000)).toBe(13_500);
+    expect(of(400, 20_000)).toBe(of(400));
     expect(of(400, 60_000)).toBe(91_500);
     // The master's own time.
     expect(of(1, 400)).toBe(of(1));
