@@ -154,7 +154,14 @@ async function tell(
       arrangeUpgrade({ ...schedule, random, to: builds.to, moment: choose(schedule.scenario), onUpgrade }),
     );
   };
-  return runSchedule({ ...options, build: builds.from, arrange });
+  const adjust = (drawn: Scenario): Scenario => toReleased(options.adjust?.(drawn) ?? drawn);
+  return runSchedule({ ...options, build: builds.from, arrange, adjust });
+}
+
+/** A release refuses a field of the request that it does not know. */
+function toReleased(scenario: Scenario): Scenario {
+  const { readOnlyAfterMark: _unreleased, ...cutover } = scenario.input.cutover ?? {};
+  return { ...scenario, input: { ...scenario.input, cutover } };
 }
 
 /** What the upgrade meets: by the model, and by the status that the person saw last. */
