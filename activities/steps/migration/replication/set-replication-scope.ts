@@ -42,8 +42,10 @@ export const setReplicationScope = defineStep({
 function listLacking({ families: found, table }: TableDescription, wanted: FamilyName[]): FamilyName[] {
   const scopes = new Map(found.map(({ name, scope }) => [name, scope]));
   const gone = wanted.filter((name) => !scopes.has(name));
-  if (gone.length > 0)
-    throw new Failure('hbase.not-found', `${table} has no family ${gone.join(', ')} any more.`, { table });
+  if (gone.length > 0) {
+    const fix = 'Change its schema back before a retry, or migrate the table in another run.';
+    throw new Failure('hbase.not-found', `${table} has no family ${gone.join(', ')} any more. ${fix}`, { table });
+  }
   return wanted.filter((name) => scopes.get(name) !== REPLICATED);
 }
 
