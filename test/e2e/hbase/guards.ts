@@ -17,7 +17,7 @@ export interface Guard {
 
 export interface GuardHome {
   gateway: Gateway;
-  /** On the gateway, and on HDFS for the mark. */
+  /** On the gateway, and on HDFS for the mark. It must be new: an order that a killed test has left would arm the next guard. */
   folder: string;
 }
 

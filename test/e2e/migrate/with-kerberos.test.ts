@@ -12,7 +12,7 @@ import type { RestoreReport } from '../../../workflows/contract/backup/restore.t
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { type ConnectedDeps, createDeps } from '../../../worker/deps.ts';
 import { type Guard, LONG, startWarmGuard } from '../hbase/guards.ts';
-import { connectClusters, type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
+import { connectClusters, newNamespace, type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
 import { digestWhole } from '../hbase/read-digests.ts';
 import { killAgents } from '../faults/session-programs.ts';
 import { startKdcProxy } from '../kdc-proxy.ts';
@@ -37,7 +37,7 @@ beforeAll(async () => {
   opened = openClusters(sandbox.clustersFile);
   deps = createDeps(loadInventory(sandbox.clustersFile));
   await loadTables(sandbox.clusters.old, [{ name: GUARDED }]);
-  const home = { gateway: opened.gateway('old'), folder: '/tmp/guard-with-kerberos' };
+  const home = { gateway: opened.gateway('old'), folder: `/tmp/guard-${newNamespace()}` };
   guard = await startWarmGuard(home, { warm: LONG, tables: [{ table: GUARDED }] });
   await (await deps.jobs('old')).ensure(OLD_PROGRAM);
   ticketsEndMs = Date.now() + TICKET_MS;
@@ -123,7 +123,7 @@ test('a KDC that does not answer when tickets should be renewed: guard and agent
   const cluster = changed.cluster('old');
   await cluster.readFacts();
   const agentEndsMs = Date.now() + TICKET_MS;
-  const home = { gateway: changed.gateway('old'), folder: '/tmp/guard-without-kdc' };
+  const home = { gateway: changed.gateway('old'), folder: `/tmp/guard-${newNamespace()}` };
   const alone = await startWarmGuard(home, { warm: LONG, tables: [{ table: GUARDED }] });
   const tables = [{ table: GUARDED, fence: 'readonly' as const, readOnlyBefore: false }];
   // More than half of a ticket, and less than all of it.
@@ -162,7 +162,7 @@ test('a session of ZooKeeper that has lost its login: is replaced, also beside a
   const environment = { HBASE_OPTS: '-Djava.security.auth.login.config=/nowhere/jaas.conf' };
   await using changed = connectClusters([{ ...getOld(), environment }]);
   const gateway = changed.gateway('old');
-  const path = '/tmp/as-nobody-with-kerberos.rb';
+  const path = `/tmp/as-nobody-${newNamespace()}.rb`;
   await gateway.upload({ path, content: `${getAgentParts()}\n${AS_NOBODY}`, mode: 0o600 });
   const argv = [gateway.cluster.programs.hbase, ...JRUBY, path];
   const { stdout, stderr } = await gateway.exec(argv, { login: true, timeoutMs: 120_000 });
