@@ -33,7 +33,7 @@ import { getKerberosConf, getKerberosFlags, writeJaas } from './kerberos-conf.ts
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
 import { createHandle, type StartedHBaseCluster } from './started-cluster.ts';
 import type { ClusterTraits } from './traits.ts';
-import { getYarnConf } from './yarn-conf.ts';
+import { getYarnConf, withWorkingZooKeeper } from './yarn-conf.ts';
 
 export interface HBaseClusterOptions {
   /** Lower-case letters, digits and hyphens; unique within `stateDir`. */
@@ -207,7 +207,10 @@ async function writeFiles(
   const containers = {
     host: toHost(state),
     flags: realm ? getKerberosFlags(realm) : [],
-    jars: state.yarn === undefined ? [] : [...(await installHadoop(state.line, options)), ...clientJars],
+    jars:
+      state.yarn === undefined
+        ? []
+        : [...withWorkingZooKeeper(await installHadoop(state.line, options), installation.jars), ...clientJars],
   };
   await writeConf({
     folder: folders.confDir,

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import type { ClusterFolders } from './cluster-folders.ts';
 import { toContainersConf, type YarnConf } from './conf.ts';
@@ -92,4 +92,10 @@ const CAPACITY_SCHEDULER: YarnConf['capacityScheduler'] = {
 
 function toContainerClassPath(folders: ClusterFolders, jars: readonly string[]): string {
   return [...jars, toContainersConf(folders.confDir)].join(',');
+}
+
+/** The ZooKeeper client of Hadoop 2.10 cannot connect on JDK 14 and later (ZOOKEEPER-3779), so containers get that of HBase. */
+export function withWorkingZooKeeper(hadoopJars: readonly string[], hbaseJars: readonly string[]): string[] {
+  const ofHBase = hbaseJars.filter((jar) => /^zookeeper(-jute)?-[\d.]+\.jar$/.test(basename(jar)));
+  return hadoopJars.flatMap((jar) => (basename(jar) === 'zookeeper-3.4.14.jar' ? ofHBase : jar));
 }
