@@ -2,6 +2,7 @@ import type { TableName } from '../../workflows/contract/names.ts';
 import { endWalCopy, isWalCopy } from '../backup/wals/copy-by-job.ts';
 import type { NoteKind, SettledNotes, SettleNotesInput } from '../../workflows/contract/notes.ts';
 import type { Outcome, RunRef } from '../../workflows/contract/run.ts';
+import { toReopenTurns } from '../../workflows/contract/reopen-turns.ts';
 import type { TableChange } from '../hbase/table-verbs.ts';
 import { changeOwnDescriptor } from '../run-record/own-descriptors.ts';
 import { type StepWorld } from '../step/define-step.ts';
@@ -85,9 +86,34 @@ export async function settleEach<K extends RecordNoteKind>(
   settling: Settling,
   look: Look<NoteValues[K]>,
 ): Promise<SettledNotes> {
-  const limit = REOPENS.has(settling.kind) ? 1 : AT_ONCE;
-  const settled = await inParallel({ items: settling.notes, limit }, (note) => settleOne(settling, note, look));
-  return mergeSettled(settled);
+  const settle = (note: RunNote): Promise<SettledNotes> => settleOne(settling, note, look);
+  if (!REOPENS.has(settling.kind))
+    return mergeSettled(await inParallel({ items: settling.notes, limit: AT_ONCE }, settle));
+  const turns = toReopenTurns(await listNotedTables(settling));
+  // Each change writes the whole descriptor, so two changes of one table must not meet.
+  const settleTable = ({ notes }: NotedTable): Promise<SettledNotes[]> =>
+    inParallel({ items: notes, limit: 1 }, settle);
+  const settled = await inParallel({ items: turns, limit: 1 }, (turn) =>
+    inParallel({ items: turn, limit: turn.length }, settleTable),
+  );
+  return mergeSettled(settled.flat(2));
+}
+
+interface NotedTable {
+  notes: RunNote[];
+  regions: number;
+  replicas: number;
+}
+
+/** A table that cannot be read counts as large. Its own turn meets that failure again, and the other tables are still settled. */
+function listNotedTables({ notes, cluster }: Settling): Promise<NotedTable[]> {
+  const tables = [...Map.groupBy(notes, ({ value }) => (value as { table?: TableName } | null)?.table)];
+  return inParallel({ items: tables, limit: AT_ONCE }, async ([table, own]) => {
+    const found =
+      table === undefined || tables.length === 1 ? undefined : await cluster.readTable(table).catch(() => undefined);
+    const replicas = Number(found?.attributes['REGION_REPLICATION'] ?? 1);
+    return { notes: own, regions: found?.regions ?? Infinity, replicas };
+  });
 }
 
 async function settleOne<V>(settling: Settling, note: RunNote, look: Look<V>): Promise<SettledNotes> {

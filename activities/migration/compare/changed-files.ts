@@ -20,7 +20,7 @@ import {
   type TableOnSide,
 } from './proven-files.ts';
 
-const TABLES_AT_ONCE = 4;
+const TABLES_AT_ONCE = 8;
 
 /**
  * Lists the files of a table before it is compared whole. A further attempt may attach to the jobs of the first one, so the

@@ -19,7 +19,8 @@ import { listWindowWals } from '../proof-window/window-wals.ts';
 import { isLive } from '../../../workflows/contract/migration/plan.ts';
 import { startProof } from './start-proof.ts';
 
-const TABLES_AT_ONCE = 4;
+/** Most of a table's time goes into round trips to the gateways. */
+const TABLES_AT_ONCE = 12;
 
 /**
  * Compares every row that the closed WALs of the window touch on either cluster. The time of the write chooses those rows, not

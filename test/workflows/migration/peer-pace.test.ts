@@ -104,16 +104,3 @@ describe.concurrent('the bandwidth of the peer', () => {
     expect(stubs.names()).not.toContain('setPeerBandwidth');
   });
 });
-
-test('scopes: are set table by table, since each change reopens all regions of its table', async () => {
-  await env.withMigration(createStubSteps(['shop:a', 'shop:b', 'shop:c']), async (handle) => {
-    await approve(handle);
-    await handle.result();
-    const events = (await handle.fetchHistory()).events ?? [];
-    const tasks = events
-      .map(({ activityTaskScheduledEventAttributes: scheduled }) => scheduled)
-      .filter((scheduled) => scheduled?.activityType?.name === 'hbase.setReplicationScope')
-      .map((scheduled) => String(scheduled?.workflowTaskCompletedEventId));
-    expect(new Set(tasks).size).toBe(3);
-  });
-});

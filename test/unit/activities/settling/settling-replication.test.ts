@@ -176,18 +176,33 @@ describe('settleNotes: fence and guard', () => {
   });
 });
 
-test('settleNotes: scopes are set back table by table, since each change reopens all regions of its table', async () => {
+test('settleNotes: scopes of small tables are set back side by side, and that of a large table alone', async () => {
   const fixture = await createStepsFixture();
-  const tables = ['shop:a', 'shop:b', 'shop:c'];
-  for (const table of tables) {
-    await fixture.settle(fixture.old.cluster.createTable(tableSpec(table, 1)));
+  const splitKeys = Array.from({ length: 40 }, (_, at) => (0x10 + at).toString(16));
+  const families = ['d', 'e'].map((name) => ({ name, scope: 1 }));
+  const specs = [
+    { ...tableSpec('shop:a', 1), families },
+    tableSpec('shop:b', 1),
+    { ...tableSpec('shop:c', 1), splitKeys },
+    tableSpec('shop:d', 1),
+  ];
+  for (const { table, ...spec } of specs) {
+    await fixture.settle(fixture.old.cluster.createTable({ table, ...spec }));
     await note(fixture, 'old', { kind: 'scope', subject: table, value: { table, scopes: { d: 0 } } });
   }
-  const calls: string[] = [];
+  await note(fixture, 'old', { kind: 'scope', subject: 'shop:a e', value: { table: 'shop:a', scopes: { e: 0 } } });
+  const changedAtOnce: string[] = [];
+  const changing: string[] = [];
   fixture.link.onCall = ({ verb, args: [table] }) => {
-    if (['alterTable', 'readTable'].includes(verb)) calls.push(String(table));
+    if (verb === 'alterTable') changedAtOnce.push([...changing, String(table)].toSorted().join(' '));
+    if (verb === 'alterTable') changing.push(String(table));
+    // The second look follows the change.
+    if (verb === 'readTable' && changing.includes(String(table))) changing.splice(changing.indexOf(String(table)), 1);
   };
   await settle(fixture, 'scope');
-  expect(calls.filter((table, at) => table !== calls[at - 1])).toEqual(tables);
+  expect(changedAtOnce).toContain('shop:a shop:b');
+  expect(changedAtOnce.filter((tables) => /c|d|a shop:a/.test(tables))).toEqual(['shop:c', 'shop:d']);
+  const scopes = specs.flatMap(({ table }) => [...fixture.old.state.tables.get(table)!.families.values()]);
+  expect(scopes.map(({ scope }) => scope)).toEqual([0, 0, 0, 0, 0]);
   expect(await notesOf(fixture, 'old', 'scope')).toEqual([]);
 });
