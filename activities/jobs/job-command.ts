@@ -49,7 +49,8 @@ export function toJobCommand(
     const input = toToolInput(job, toSettings(job.settings, cluster));
     return { argv: [programs.hbase, ...JRUBY, `${FROM_JOB}/${scripts.agent}`], input, shared: false };
   }
-  const settings = toSettings(job.settings, cluster).map(([name, value]) => `-D${name}=${value}`);
+  const all = { ...toCopyDefaults(job), ...Object.fromEntries(toSettings(job.settings, cluster)) };
+  const settings = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
   return { argv: [programs.hbase, job.className, ...settings, ...job.args], input: '', shared: false };
 }
 
@@ -67,17 +68,26 @@ function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
   return { ...job.work, settings: Object.fromEntries(toSettings(job.settings, cluster)) };
 }
 
+const EXPORT_BUFFER = 'snapshot.export.buffer.size';
+
+/** ExportSnapshot gives each mapper a buffer of one HDFS block. That fills the heap (HB49), and it is slower than a small one (HB157). */
+const SMALL_BUFFER = { [EXPORT_BUFFER]: String(1 << 20) };
+
 /**
- * ExportSnapshot gives each mapper a buffer of one HDFS block, 128 MB: two tables in one JVM and it is out of heap (HB49)
- * (measured on 2.4.17).
+ * An export has a JVM of its own only where MapReduce is local, which runs one mapper at a time by default. A copy to or from
+ * a bucket names its own buffer, and stays at one mapper, since the clients of buckets need the heap (HB107). These settings
+ * are no part of the job, whose claim an older release may have made.
  */
-const SHARED_SETTINGS = { 'snapshot.export.buffer.size': String(4 << 20) };
+function toCopyDefaults({ className, settings }: ToolJob): Record<string, string> {
+  if (!className.endsWith('.ExportSnapshot') || EXPORT_BUFFER in settings) return {};
+  return { ...SMALL_BUFFER, 'mapreduce.local.map.tasks.maximum': '4' };
+}
 
 function toSharedCommand(
   job: ToolJob,
   { cluster, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
 ): JobCommand {
-  const input = toToolInput(job, toSettings({ ...SHARED_SETTINGS, ...job.settings }, cluster));
+  const input = toToolInput(job, toSettings({ ...SMALL_BUFFER, ...job.settings }, cluster));
   return {
     argv: [cluster.programs.hbase, ...JRUBY, `${FROM_RUNNER}/${scripts.runner}`, String(scripts.runnerIdleSeconds)],
     input,

@@ -33,8 +33,7 @@ module JobRunner
     def run(log)
       conf = org.apache.hadoop.hbase.HBaseConfiguration.create
       @settings.each { |name, value| conf.set(name, value) }
-      # Local jobs of one JVM that begin in the same millisecond would share a folder of that name (MAPREDUCE-6441).
-      conf.set('mapreduce.cluster.local.dir', File.join(@folder, 'local')) if JobRunner.local?(conf)
+      configure_local(conf) if JobRunner.local?(conf)
       type = conf.getClassByName(@class_name)
       (COUNTED.include?(@class_name) ? run_job(type, conf) : run_tool(type, conf)) & 255
     rescue java.lang.Throwable => e
@@ -43,6 +42,13 @@ module JobRunner
     end
 
     private
+
+    def configure_local(conf)
+      # Local jobs of one JVM that begin in the same millisecond would share a folder of that name (MAPREDUCE-6441).
+      conf.set('mapreduce.cluster.local.dir', File.join(@folder, 'local'))
+      # A driver looks at its job once a second, and a small job has ended long before that. A local look asks no server.
+      conf.set('mapreduce.client.progressmonitor.pollinterval', '100')
+    end
 
     # As Hadoop does it: also a class whose constructor is not public, such as DistCp (HB75).
     def run_tool(type, conf)

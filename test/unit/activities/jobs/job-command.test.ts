@@ -31,6 +31,19 @@ test('tool: queue and options of the clusters file come first, the job own setti
   expect(shared).toBe(false);
 });
 
+test('an export in a JVM of its own: runs four mappers with small buffers, unless a bucket or the clusters file has other needs', () => {
+  const toSettings = (settings: Record<string, string>, options: string[] = []) => {
+    const job = { ...tool({ settings }), className: 'x.ExportSnapshot' };
+    const { argv } = toJobCommand(job, { cluster: clusterOn([], { mapReduce: { options } }), scripts });
+    return argv.filter((word) => /buffer|local/.test(word));
+  };
+  const small = '-Dsnapshot.export.buffer.size=1048576';
+  expect(toSettings({})).toEqual([small, '-Dmapreduce.local.map.tasks.maximum=4']);
+  const one = '-Dmapreduce.local.map.tasks.maximum=1';
+  expect(toSettings({}, [one])).toEqual([small, one]);
+  expect(toSettings({ 'snapshot.export.buffer.size': '7' })).toEqual(['-Dsnapshot.export.buffer.size=7']);
+});
+
 test('shared: any settings and arguments survive the runner input', () => {
   const text = fc.string({ unit: 'grapheme' });
   fc.assert(
