@@ -1,54 +1,42 @@
+import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { DataConverter } from '@temporalio/common';
-import { bundleWorkflowCode, type Logger } from '@temporalio/worker';
+import type { Logger } from '@temporalio/worker';
+import type { BundlerAnswer, BundlerOrder } from './bundler.ts';
 
-/** Our workflows: sources in a clone, compiled in the package. */
-export const WORKFLOWS_PATH = fileURLToPath(
-  new URL(import.meta.url.endsWith('.ts') ? '../workflows/index.ts' : '../workflows/index.js', import.meta.url),
-);
+/** Sources in a clone, compiled files in the package. */
+const SUFFIX = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
-/** Node's code for reading `fs.F_OK` and its like. */
-const FS_CONSTANTS_DEPRECATED = 'DEP0176';
-
-/**
- * Bundles our workflows with the SDK that is installed. `Worker.create` would do the same, but it logs webpack's whole
- * report as INFO. Here the report is DEBUG, unless the build fails.
- */
-export function bundleOurWorkflows(logger: Logger, dataConverter: DataConverter = {}): Promise<{ code: string }> {
-  const { payloadConverterPath, failureConverterPath } = dataConverter;
-  return withoutFsWarning(() =>
-    bundleWorkflowCode({
-      workflowsPath: WORKFLOWS_PATH,
-      payloadConverterPath,
-      failureConverterPath,
-      logger: withInfoAsDebug(logger),
-    }),
-  );
-}
-
-function withInfoAsDebug(logger: Logger): Logger {
-  return {
-    log: (level, message, meta) => logger.log(level === 'INFO' ? 'DEBUG' : level, message, meta),
-    trace: (message, meta) => logger.trace(message, meta),
-    debug: (message, meta) => logger.debug(message, meta),
-    info: (message, meta) => logger.debug(message, meta),
-    warn: (message, meta) => logger.warn(message, meta),
-    error: (message, meta) => logger.error(message, meta),
-  };
-}
+export const WORKFLOWS_PATH = fileURLToPath(new URL(`../workflows/index.${SUFFIX}`, import.meta.url));
 
 /**
  * The bundler of newer SDKs (seen in 1.28) copies every property of `node:fs`, and Node 24 warns about the deprecated ones.
- * No operator can act on that, and it breaks a log of JSON lines. Every other warning passes.
+ * No operator can act on that, and it breaks a log of JSON lines.
  */
-async function withoutFsWarning<T>(work: () => Promise<T>): Promise<T> {
-  const { emitWarning } = process;
-  process.emitWarning = (...warning: unknown[]) => {
-    if (!warning.includes(FS_CONSTANTS_DEPRECATED)) Reflect.apply(emitWarning, process, warning);
-  };
-  try {
-    return await work();
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+const WITHOUT_FS_WARNING = '--disable-warning=DEP0176';
+const TIME_LIMIT_MS = 10 * 60_000;
+
+/**
+ * Bundles our workflows with the SDK that is installed. `Worker.create` would do the same, but the worker would keep the
+ * 200 MB of webpack for its whole life, and log its report as INFO. Here the report is DEBUG, unless the build fails.
+ */
+export function bundleOurWorkflows(logger: Logger, dataConverter: DataConverter = {}): Promise<{ code: string }> {
+  const { payloadConverterPath, failureConverterPath } = dataConverter;
+  const order: BundlerOrder = { workflowsPath: WORKFLOWS_PATH, payloadConverterPath, failureConverterPath };
+  const bundler = fork(new URL(`./bundler.${SUFFIX}`, import.meta.url), [JSON.stringify(order)], {
+    execArgv: [WITHOUT_FS_WARNING],
+    serialization: 'advanced',
+    timeout: TIME_LIMIT_MS,
+  });
+  return new Promise((resolve, reject) => {
+    bundler.on('message', (answer: BundlerAnswer) => {
+      if ('code' in answer) resolve(answer);
+      else if ('error' in answer) reject(answer.error);
+      else logger.log(answer.level === 'INFO' ? 'DEBUG' : answer.level, answer.message);
+    });
+    bundler.on('error', reject);
+    bundler.on('close', (exitCode, signal) => {
+      reject(new Error(`The process that bundles the workflows has ended without an answer (${signal ?? exitCode}).`));
+    });
+  });
 }

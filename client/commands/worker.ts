@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { FAILURES } from '../../workflows/contract/failures.ts';
 import { defineCommand } from '../terminal/define-command.ts';
@@ -48,6 +49,8 @@ export const workerCommand = defineCommand<WorkerFlags>({
     if (workflowBundle !== undefined && !existsSync(workflowBundle)) {
       throw new Failure('request.invalid', `--workflow-bundle: the file ${workflowBundle} does not exist`);
     }
+    // A worker mostly waits, so a small heap matters more than a fast one. It has to be said before the SDK is loaded.
+    setFlagsFromString('--optimize-for-size');
     const { resolveTarget } = await import('../temporal/connect-client.ts');
     const { startWorker } = await import('../../worker/start-worker.ts');
     const { toDataConverter } = await import('../temporal/remote-codec.ts');

@@ -7,6 +7,7 @@ const STARTERS = new Set([
   'sandbox/host/processes.ts',
   'sandbox/reaper.ts',
   'sandbox/host/run-program.ts',
+  'worker/bundle-workflows.ts',
 ]);
 const QUOTING = /replaceAll\("'"/;
 const SHELL = /\bshell: (?!false)|\bexec(?:Sync)?\b[^}]*\} from 'node:child_process'/;
