@@ -1,12 +1,13 @@
 import { startSandbox, type SandboxDescription } from '../../sandbox/index.ts';
-import { NO_FIGURES, toResult, type BenchResult, type Figures } from './figures.ts';
+import { NO_FIGURES, toResult, type BenchResult, type Figures, type PartsOptions } from './figures.ts';
 import { measureAgentCall } from './measure-agent-call.ts';
-import { measureOneTable, measureTwentyTables } from './measure-migrations.ts';
+import { moveGatewaysAway } from './far-gateways.ts';
+import { measureOneTable, measureTwentyTables, measureWorkerMemory } from './measure-migrations.ts';
 import { measureStart } from './measure-start.ts';
 import { measureTakeover } from './measure-takeover.ts';
 import { measureWalReading } from './measure-wal-reading.ts';
 import { measureWritePause } from './measure-write-pause.ts';
-import { startMigrator, type Migrator } from './migration.ts';
+import { buildPackagedWorker, startMigrator, type Migrator } from './migration.ts';
 
 /** What every part works with. */
 export interface Bench {
@@ -16,26 +17,37 @@ export interface Bench {
   note(text: string): void;
 }
 
-export const PARTS = ['one', 'twenty', 'pause', 'agent', 'start', 'wal', 'takeover'] as const;
+export const PARTS = ['one', 'twenty', 'memory', 'pause', 'agent', 'start', 'wal', 'takeover'] as const;
 export type Part = (typeof PARTS)[number];
 
-export interface BenchOptions {
-  parts: readonly Part[];
+export interface BenchOptions extends PartsOptions<Part, BenchResult> {
   /** Of the part `pause`. */
   cutovers: number;
-  note(text: string): void;
-  /** Gets the figures again after each part. */
-  keep(result: BenchResult): void;
 }
 
-/** All parts on one fresh sandbox, one after another. */
+/** These parts time whole migrations, by the packaged worker, which waits for HBase's timers and for the network as in production. */
+const AS_IN_PRODUCTION: readonly Part[] = ['one', 'twenty', 'memory'];
+
+/** Whole migrations come first. The other parts follow on a second sandbox, whose gateways are near. */
 export async function runBench({ parts, cutovers, note, keep }: BenchOptions): Promise<void> {
-  await using started = await startSandbox({ onProgress: note });
-  const sandbox = started.description;
-  await using migrator = await startMigrator(sandbox);
-  const bench: Bench = { sandbox, migrator, note };
   let figures: Figures = NO_FIGURES;
-  const measure: Record<Part, () => Promise<Partial<Figures>>> = {
+  for (const isFar of [true, false]) {
+    const asked = PARTS.filter((part) => parts.includes(part) && AS_IN_PRODUCTION.includes(part) === isFar);
+    if (asked.length === 0) continue;
+    await using started = await startSandbox({ defaultTimings: isFar, isLarge: isFar, onProgress: note });
+    await using _links = isFar ? await moveGatewaysAway(started) : undefined;
+    const sandbox = started.description;
+    await using migrator = await startMigrator(sandbox, isFar ? await buildPackagedWorker() : undefined);
+    for (const part of asked) {
+      figures = { ...figures, ...(await measure({ sandbox, migrator, note }, { part, cutovers })) };
+      keep(toResult(figures, sandbox.pair));
+    }
+  }
+}
+
+function measure(bench: Bench, { part, cutovers }: { part: Part; cutovers: number }): Promise<Partial<Figures>> {
+  const measures: Record<Part, () => Promise<Partial<Figures>>> = {
+    memory: async () => ({ workerRssMb: await measureWorkerMemory(bench) }),
     agent: async () => ({ agentCallMsMedian: await measureAgentCall(bench) }),
     one: async () => ({ oneTableRatio: await measureOneTable(bench) }),
     twenty: async () => ({ twentyTablesRatio: await measureTwentyTables(bench) }),
@@ -44,8 +56,5 @@ export async function runBench({ parts, cutovers, note, keep }: BenchOptions): P
     takeover: async () => ({ takeoverMs: await measureTakeover(bench) }),
     pause: async () => ({ writePauseMs: await measureWritePause(bench, { cutovers, regions: 20 }) }),
   };
-  for (const part of PARTS.filter((each) => parts.includes(each))) {
-    figures = { ...figures, ...(await measure[part]()) };
-    keep(toResult(figures, sandbox.pair));
-  }
+  return measures[part]();
 }

@@ -8,6 +8,8 @@ export interface BenchResult {
   oneTableRatio: number | null;
   /** Twenty tables in one wave by us ÷ ten times the script on two of them. */
   twentyTablesRatio: number | null;
+  /** The most that the worker has held, when it has migrated 300 tables in one wave. */
+  workerRssMb: number | null;
   /** Per cutover: last acknowledged write on the source to the first on the target. */
   writePauseMs: number[] | null;
   agentCallMsMedian: number | null;
@@ -24,6 +26,14 @@ export interface BenchResult {
 
 export type Figures = Omit<BenchResult, 'ok' | 'machine'>;
 
+export interface PartsOptions<Part, Result> {
+  parts: readonly Part[];
+  /** Progress, for whoever watches. */
+  note(text: string): void;
+  /** Gets the figures again after each part, since a later one may fail. */
+  keep(result: Result): void;
+}
+
 export interface Machine {
   cores: number;
   node: string;
@@ -34,6 +44,7 @@ export interface Machine {
 export const NO_FIGURES: Figures = {
   oneTableRatio: null,
   twentyTablesRatio: null,
+  workerRssMb: null,
   writePauseMs: null,
   agentCallMsMedian: null,
   startRatios: null,
@@ -46,7 +57,7 @@ export interface Row {
   value: number;
   /** None for what is only told. */
   target?: number;
-  unit: '' | ' ms';
+  unit: '' | ' ms' | ' MB';
   /** The target is the least, not the most. */
   atLeast?: true;
 }
@@ -89,8 +100,9 @@ function toRows(figures: Figures): Row[] {
   const { oneTableRatio, twentyTablesRatio, writePauseMs, agentCallMsMedian, startRatios, takeoverMs, walRowsRatio } =
     figures;
   const all: [string, number | null, number, Row['unit']][] = [
-    ['one table, by us ÷ by hand', oneTableRatio, 0.35, ''],
-    ['twenty tables, by us ÷ by hand (two tables × 10)', twentyTablesRatio, 0.06, ''],
+    ['one table, by us ÷ by hand', oneTableRatio, 0.2, ''],
+    ['twenty tables, by us ÷ by hand (two tables × 10)', twentyTablesRatio, 0.02, ''],
+    ['memory of the worker, 300 tables', figures.workerRssMb, 300, ' MB'],
     ['write pause, median', writePauseMs && median(writePauseMs), 2_000, ' ms'],
     ['write pause, worst', writePauseMs && Math.max(...writePauseMs), 5_000, ' ms'],
     ['agent call over SSH, median', agentCallMsMedian, 10, ' ms'],

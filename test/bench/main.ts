@@ -51,24 +51,30 @@ const BENCHES = {
   },
   backup: {
     parts: BACKUP_PARTS,
-    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
-      const result = await runBackupBench({ parts: BACKUP_PARTS.filter(isAsked), note });
-      keep({ result, table: formatBackupBench(result) });
-    },
+    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+      runBackupBench({
+        parts: BACKUP_PARTS.filter(isAsked),
+        note,
+        keep: (result) => keep({ result, table: formatBackupBench(result) }),
+      }),
   },
   storages: {
     parts: STORAGE_PARTS,
-    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
-      const result = await runStoragesBench({ parts: STORAGE_PARTS.filter(isAsked), note });
-      keep({ result, table: formatStoragesBench(result) });
-    },
+    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+      runStoragesBench({
+        parts: STORAGE_PARTS.filter(isAsked),
+        note,
+        keep: (result) => keep({ result, table: formatStoragesBench(result) }),
+      }),
   },
   proof: {
     parts: PROOF_PARTS,
-    run: async ({ isAsked, note, keep }: Asked): Promise<void> => {
-      const result = await runProofBench({ parts: PROOF_PARTS.filter(isAsked), note });
-      keep({ result, table: formatProofBench(result) });
-    },
+    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+      runProofBench({
+        parts: PROOF_PARTS.filter(isAsked),
+        note,
+        keep: (result) => keep({ result, table: formatProofBench(result) }),
+      }),
   },
   history: {
     parts: HISTORY_PARTS,

@@ -1,11 +1,13 @@
 import { loadTables } from '../../sandbox/index.ts';
 import type { Bench } from './bench.ts';
 import { migrateByHand } from './by-hand.ts';
+import { readPeakMb } from './scale/read-memory.ts';
 
 const ONE_TABLE = { regions: 4, rows: 50_000, bytesPerRow: 600 };
 const SMALL_TABLE = { rows: 200 };
 const BY_HAND = 2;
 const TWENTY = 20;
+const MOST_TABLES = 300;
 
 /** We go first, so that cold servers are ours to pay. */
 export async function measureOneTable({ sandbox, migrator, note }: Bench): Promise<number> {
@@ -37,6 +39,18 @@ export async function measureTwentyTables({ sandbox, migrator, note }: Bench): P
   const scale = TWENTY / BY_HAND;
   note(`${BY_HAND} tables by hand: ${seconds(byHandMs)}; × ${scale} = ${seconds(byHandMs * scale)} for twenty`);
   return durationMs / (byHandMs * scale);
+}
+
+/** The peak of the worker's process since it started. */
+export async function measureWorkerMemory({ sandbox, migrator, note }: Bench): Promise<number> {
+  note(
+    `${MOST_TABLES} tables of 200 rows: loading them; the worker has held ${await readPeakMb(migrator.workerPid)} MB`,
+  );
+  const tables = Array.from({ length: MOST_TABLES }, (_, at) => ({ name: `many:rows${at}`, ...SMALL_TABLE }));
+  await loadTables(sandbox.clusters.old, tables);
+  const { durationMs } = await migrator.migrate('bench-many', ['many:*']);
+  note(`${MOST_TABLES} tables by us, in one wave: ${seconds(durationMs)}`);
+  return readPeakMb(migrator.workerPid);
 }
 
 function seconds(ms: number): string {

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { Client, Connection } from '@temporalio/client';
 import { MigrationClient } from '../../client/migration/migration-client.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
 import { startWorkerProcess, type SandboxDescription } from '../../sandbox/index.ts';
 import type { MigrationReport } from '../../workflows/contract/migration/status.ts';
 
@@ -23,10 +25,20 @@ export interface Migrator extends AsyncDisposable {
  */
 export const ACCEPTED = ['bug.HBASE-29987', 'metrics.unreadable'];
 
-const TIMEOUT_MS = 10 * 60_000;
+const TIMEOUT_MS = 25 * 60_000;
 
-export async function startMigrator(sandbox: SandboxDescription): Promise<Migrator> {
-  const worker = await startWorkerProcess(sandbox);
+/** Builds the package. Its worker needs 35 MB less than that of a clone, which also holds Node's TypeScript compiler. */
+export async function buildPackagedWorker(): Promise<typeof startWorkerProcess> {
+  const root = new URL('../../', import.meta.url);
+  await runProgramOrFail(['npm', 'run', '--prefix', fileURLToPath(root), 'build'], { timeoutMs: TIMEOUT_MS });
+  const built = (await import(new URL('dist/sandbox/index.js', root).href)) as {
+    startWorkerProcess: typeof startWorkerProcess;
+  };
+  return built.startWorkerProcess;
+}
+
+export async function startMigrator(sandbox: SandboxDescription, startWorker = startWorkerProcess): Promise<Migrator> {
+  const worker = await startWorker(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
   const temporal = new Client({ connection });
   const hbase = new MigrationClient({ client: temporal });

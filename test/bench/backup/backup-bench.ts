@@ -13,6 +13,8 @@ import { DEFAULT_TASK_QUEUE } from '../../../workflows/contract/workflow-types.t
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { ExpiryReport } from '../../../workflows/contract/backup/expiry.ts';
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
+import { moveGatewaysAway } from '../far-gateways.ts';
+import type { PartsOptions } from '../figures.ts';
 import {
   deleteSnapshots,
   exportByHand,
@@ -34,11 +36,12 @@ import { writeSyntheticBackups } from './synthetic-backups.ts';
 /** The line whose ExportSnapshot compares checksums, so that both do the same work. */
 const CLUSTER = 'new';
 const SET = { cluster: CLUSTER, set: 'bench' };
-const ONE: Shape = { tables: 1, regions: 4, first: 0, rows: 12_000, bytesPerRow: 100_000 };
+export const ONE: Shape = { tables: 1, regions: 4, first: 0, rows: 12_000, bytesPerRow: 100_000 };
+const LARGE: Shape = { ...ONE, rows: 50_000 };
 const SIX: Shape = { tables: 6, regions: 4, first: 0, rows: 2_000, bytesPerRow: 100_000 };
 const CHANGE = { regions: 4, first: 50_000, rows: 600, bytesPerRow: 100_000 };
 
-export const BACKUP_PARTS = ['one', 'six', 'increment', 'expiry'] as const;
+export const BACKUP_PARTS = ['one', 'large', 'six', 'increment', 'expiry'] as const;
 export type BackupPart = (typeof BACKUP_PARTS)[number];
 
 interface Shape extends Omit<Filling, 'tables'> {
@@ -55,23 +58,22 @@ interface BackupBench {
 }
 
 /** On one fresh sandbox: we go first, so that cold servers and files are ours to pay. */
-export async function runBackupBench({
-  parts,
-  note,
-}: {
-  parts: readonly BackupPart[];
-  note: (text: string) => void;
-}): Promise<BackupBenchResult> {
-  return withBackupBench({ note }, async (bench) =>
-    toBackupBenchResult(await measure(bench, parts), bench.sandbox.pair),
-  );
+export function runBackupBench({ parts, note, keep }: PartsOptions<BackupPart, BackupBenchResult>): Promise<void> {
+  return withBackupBench({ note }, async (bench) => {
+    let figures = NO_BACKUP_FIGURES;
+    for (const part of parts) {
+      figures = { ...figures, ...(await measure(bench, part)) };
+      keep(toBackupBenchResult(figures, bench.sandbox.pair));
+    }
+  });
 }
 
 export async function withBackupBench<R>(
   { note, ...options }: Pick<BackupBench, 'note'> & SandboxOptions,
   use: (bench: BackupBench) => Promise<R>,
 ): Promise<R> {
-  await using started = await startSandbox({ ...options, onProgress: note });
+  await using started = await startSandbox({ ...options, defaultTimings: true, onProgress: note });
+  await using _links = await moveGatewaysAway(started);
   const sandbox = started.description;
   await using _worker = await startWorkerProcess(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
@@ -92,8 +94,7 @@ export async function withBackupBench<R>(
   }
 }
 
-async function measure(bench: BackupBench, parts: readonly BackupPart[]): Promise<BackupFigures> {
-  let figures = NO_BACKUP_FIGURES;
+function measure(bench: BackupBench, part: BackupPart): Promise<Partial<BackupFigures>> {
   const measures: Record<BackupPart, () => Promise<Partial<BackupFigures>>> = {
     six: async () => {
       const { backup, restore, ...speeds } = await measureCopies(bench, { namespace: 'six', shape: SIX });
@@ -103,18 +104,24 @@ async function measure(bench: BackupBench, parts: readonly BackupPart[]): Promis
       const { backup, restore } = await measureCopies(bench, { namespace: 'one', shape: ONE });
       return { oneTableBackupRatio: backup, oneTableRestoreRatio: restore };
     },
+    large: async () => ({
+      largeTableBackupRatio: (await measureBackup(bench, { namespace: 'large', shape: LARGE })).ratio,
+    }),
     increment: async () => ({ incrementRatio: await measureIncrement(bench) }),
     expiry: async () => ({ expiryMsPerEntry: await measureExpiry(bench) }),
   };
-  for (const part of BACKUP_PARTS.filter((each) => parts.includes(each)))
-    figures = { ...figures, ...(await measures[part]()) };
-  return figures;
+  return measures[part]();
 }
 
-/** Ours ÷ by hand, of tables of the same shape in two namespaces: what is copied once would be skipped then. */
-export async function measureCopies(
+interface Copies {
+  namespace: string;
+  shape: Shape;
+}
+
+/** By hand ÷ ours, of tables of the same shape in two namespaces: what is copied once would be skipped then. */
+export async function measureBackup(
   { sandbox, root, note, execute }: BackupBench,
-  { namespace, shape: { tables, ...filling } }: { namespace: string; shape: Shape },
+  { namespace, shape: { tables, ...filling } }: Copies,
 ) {
   const cluster = sandbox.clusters[CLUSTER];
   const names = Array.from({ length: tables }, (_, index) => `t${index}`);
@@ -132,11 +139,19 @@ export async function measureCopies(
   const exportMs = await exportByHand(cluster, { snapshots, from: cluster.rootDir, to: byHand });
   note(`${namespace}: backup of ${bytes} bytes: ${seconds(backupMs)}; by hand: ${seconds(exportMs)}`);
   await deleteSnapshots(cluster, snapshots);
+  return { ratio: exportMs / backupMs, backupMs, bytes, set, exported: { snapshots, from: byHand } };
+}
+
+/** The same, and then the restore of both. */
+export async function measureCopies(bench: BackupBench, copies: Copies) {
+  const { sandbox, note, execute } = bench;
+  const { namespace } = copies;
+  const { ratio, backupMs, bytes, set, exported } = await measureBackup(bench, copies);
   const restoreMs = await timed(() => execute('restoreTables', { ...set, as: { namespace: `${namespace}back` } }));
-  const restoreByHandMs = await restoreByHand(cluster, { snapshots, from: byHand });
+  const restoreByHandMs = await restoreByHand(sandbox.clusters[CLUSTER], exported);
   note(`${namespace}: restore: ${seconds(restoreMs)}; by hand: ${seconds(restoreByHandMs)}`);
   return {
-    backup: exportMs / backupMs,
+    backup: ratio,
     restore: restoreByHandMs / restoreMs,
     backupMbPerSecond: bytes / 1_000 / backupMs,
     restoreMbPerSecond: bytes / 1_000 / restoreMs,

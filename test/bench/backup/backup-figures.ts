@@ -18,9 +18,11 @@ export interface BackupFigures {
   backupThroughputRatio: number | null;
   /** Time of ExportSnapshot back and `clone_snapshot` for each of six tables ÷ time of our whole restore. */
   restoreThroughputRatio: number | null;
-  /** The same of one table, that is copied in ten seconds: the fixed seconds of a whole backup show, so without target. */
+  /** The same of one table of 1.2 GB, which is copied in ten seconds: the fixed seconds of a backup show, so without target. */
   oneTableBackupRatio: number | null;
   oneTableRestoreRatio: number | null;
+  /** The same of the backup of one table of 5 GB. */
+  largeTableBackupRatio: number | null;
   /** Of ours, of six tables. */
   backupMbPerSecond: number | null;
   restoreMbPerSecond: number | null;
@@ -35,6 +37,7 @@ export const NO_BACKUP_FIGURES: BackupFigures = {
   restoreThroughputRatio: null,
   oneTableBackupRatio: null,
   oneTableRestoreRatio: null,
+  largeTableBackupRatio: null,
   backupMbPerSecond: null,
   restoreMbPerSecond: null,
   expiryMsPerEntry: null,
@@ -56,6 +59,7 @@ function toRows(figures: BackupFigures): Row[] {
     { figure: 'restore throughput ÷ by hand, six tables', value: figures.restoreThroughputRatio, ...least },
     { figure: 'backup ÷ ExportSnapshot, one table', value: figures.oneTableBackupRatio, unit: '' },
     { figure: 'restore ÷ by hand, one table', value: figures.oneTableRestoreRatio, unit: '' },
+    { figure: 'backup ÷ ExportSnapshot, one large table', value: figures.largeTableBackupRatio, ...least },
     { figure: 'expiry, per backup of 1,000', value: figures.expiryMsPerEntry, target: 100, unit: ' ms' },
   ];
   return all.flatMap(({ value, ...row }) => (value === null ? [] : [{ ...row, value }]));

@@ -1,8 +1,8 @@
 import { loadTables, startSandbox } from '../../../sandbox/index.ts';
 import { installApplication } from '../../e2e/example-application/start-application.ts';
 import { openPlainClient } from '../../e2e/plain-client.ts';
+import { moveGatewaysAway } from '../far-gateways.ts';
 import { startMigrator } from '../migration.ts';
-import { moveGatewaysAway } from './far-gateways.ts';
 import { measureCommandFence, measureDefaultFence, type PauseStage, ROWS } from './measure-cutover.ts';
 import { type PauseBenchResult, type Samples, type SeriesName, toPauseBenchResult } from './pause-figures.ts';
 
@@ -25,8 +25,6 @@ const SERIES: Record<PausePart, Series[]> = {
   ],
 };
 
-const ROUND_TRIP_MS = 40;
-
 export interface PauseBenchOptions {
   parts: readonly PausePart[];
   /** At most so many of each series. */
@@ -41,7 +39,7 @@ export async function runPauseBench({ parts, cutovers = Infinity, note, keep }: 
   const samples: Samples = {};
   for (const part of parts) {
     await using started = await startSandbox({ defaultTimings: true, isLarge: true, onProgress: note });
-    await using _links = await moveGatewaysAway(started, ROUND_TRIP_MS);
+    await using _links = await moveGatewaysAway(started);
     const sandbox = started.description;
     const application = await installApplication(sandbox);
     const environment = { ...sandbox.environment, TEMPORAL_HBASE_CLUSTERS: application.clustersFile };

@@ -9,7 +9,8 @@ import type { CompareReport } from '../../../workflows/contract/comparing/compar
 import { DEFAULT_TASK_QUEUE } from '../../../workflows/contract/workflow-types.ts';
 import { type Filling, fillTable, timed } from '../backup/by-hand.ts';
 import { readSteps } from '../backup/read-steps.ts';
-import { countSent, type SentBytes } from './count-sent.ts';
+import { type FarGateways, moveGatewaysAway } from '../far-gateways.ts';
+import type { PartsOptions } from '../figures.ts';
 import { NO_PROOF_FIGURES, type ProofBenchResult, type ProofFigures, toProofBenchResult } from './proof-figures.ts';
 
 const VERIFY = 'org.apache.hadoop.hbase.mapreduce.replication.VerifyReplication';
@@ -26,7 +27,8 @@ export type ProofPart = (typeof PROOF_PARTS)[number];
 interface ProofBench {
   sandbox: SandboxDescription;
   client: Client;
-  sent: SentBytes;
+  /** All that leaves the source for a compare goes through its gateway: the jobs of each cluster know only their own. */
+  gateways: FarGateways;
   note(text: string): void;
 }
 
@@ -34,32 +36,29 @@ interface ProofBench {
  * On two clusters that hold the same, each with a YARN of its own. Tasks of minutes are compiled as on any cluster, and not
  * lightly as in the tests.
  */
-export async function runProofBench({
-  parts,
-  note,
-}: {
-  parts: readonly ProofPart[];
-  note: (text: string) => void;
-}): Promise<ProofBenchResult> {
+export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPart, ProofBenchResult>): Promise<void> {
   const hbaseSite = { 'mapreduce.map.java.opts': ['-Xmx300m', '-XX:+UseSerialGC', ...JVM_OPENS].join(' ') };
   await using started = await startSandbox({
     yarn: true,
+    defaultTimings: true,
     hbaseSite: { old: hbaseSite, new: hbaseSite },
     onProgress: note,
   });
   const sandbox = started.description;
-  await using sent = await countSent(started);
+  await using gateways = await moveGatewaysAway(started);
   await using _worker = await startWorkerProcess(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
-  const bench: ProofBench = { sandbox, client: new Client({ connection }), sent, note };
+  const bench: ProofBench = { sandbox, client: new Client({ connection }), gateways, note };
   try {
     // As operators do before anything; a worker that runs for weeks has its agents warm.
     await new MigrationClient({ client: bench.client }).checkClusters();
     let figures: ProofFigures = NO_PROOF_FIGURES;
-    if (parts.includes('small')) figures = { ...figures, smallTablesProofRatio: await measureSmall(bench) };
-    for (const megabytes of parts.includes('large') ? LARGE_MB : [])
-      figures = { ...figures, ...(await measureLarge(bench, megabytes)) };
-    return toProofBenchResult(figures, sandbox.pair);
+    const add = (more: Partial<ProofFigures>): void => {
+      figures = { ...figures, ...more };
+      keep(toProofBenchResult(figures, sandbox.pair));
+    };
+    if (parts.includes('small')) add({ smallTablesProofRatio: await measureSmall(bench) });
+    for (const megabytes of parts.includes('large') ? LARGE_MB : []) add(await measureLarge(bench, megabytes));
   } finally {
     await connection.close();
   }
@@ -67,14 +66,14 @@ export async function runProofBench({
 
 /** We go first, so that cold servers are ours to pay. */
 async function measureLarge(bench: ProofBench, megabytes: number) {
-  const { note, sent } = bench;
+  const { note, gateways } = bench;
   const table = `large:mb${megabytes}`;
   note(`one table of ${megabytes} MB: loading it on both clusters`);
   const rows = megabytes * 1_000;
   const bytes = await fillBoth(bench, { tables: [table], regions: 4, rows, bytesPerRow: 1_000 });
-  const sentBefore = sent.bytes();
+  const sentBefore = gateways.bytesFromSource();
   const compareMs = await timed(() => compare(bench, { tables: [table], agentCompareCells: 0 }));
-  const crossed = sent.bytes() - sentBefore;
+  const crossed = gateways.bytesFromSource() - sentBefore;
   const verifyMs = await timed(() => verify(bench, { table, rows }));
   const ratio = compareMs / verifyMs;
   note(`${megabytes} MB: compare ${seconds(compareMs)}, VerifyReplication ${seconds(verifyMs)}: ${ratio.toFixed(2)}`);

@@ -30,7 +30,7 @@ export function formatProofBench(result: ProofBenchResult): string {
 
 function toRows({ proofRatio, crossedShare, smallTablesProofRatio }: ProofFigures): Row[] {
   const all: [string, number | null, number][] = [
-    ['compare of one large table ÷ VerifyReplication', proofRatio, 1],
+    ['compare of one large table ÷ VerifyReplication', proofRatio, 0.7],
     ['bytes that left the source ÷ bytes of the table', crossedShare, 0.02],
     ['compare of twenty small tables ÷ VerifyReplication (two tables × 10)', smallTablesProofRatio, 0.06],
   ];
