@@ -13,6 +13,9 @@ module TemporalHBase
     RETRY_SECONDS = 0.5
     # A fence that was under way when the mark was set may still arrive: look again before calling it open.
     SETTLE_SECONDS = 2
+    # Hundreds of changes at once fill the call queue of the master, which then refuses everybody.
+    TABLES_AT_ONCE = 16
+    PLACE_MS = 1000
     COMMAND_LIMIT_SECONDS = 120
     EXIT_UNFENCED = 3
     RESULT_TRIES = 20
@@ -134,9 +137,24 @@ module TemporalHBase
     end
 
     def unfence_all
-      undo = @settings['tables'].map { |entry| [entry['table'], lambda { unfence(entry) }] }
-      undo << ['command', lambda { run_command }] if @settings['unfenceCommand']
-      undo.map { |subject, work| Thread.new { timed(subject, &work) } }.map { |thread| thread.value }
+      command = Thread.new { timed('command') { run_command } } if @settings['unfenceCommand']
+      places = java.util.concurrent.Semaphore.new(TABLES_AT_ONCE)
+      tables = @settings['tables'].map do |entry|
+        # A table that waits for someone's lock keeps its place, so the next table does not wait for a place for ever.
+        places.tryAcquire(PLACE_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
+        Thread.new { unfence_in_place(entry, places) }
+      end
+      (tables + [command].compact).map { |thread| thread.value }
+    end
+
+    def unfence_in_place(entry, places)
+      has_place = true
+      timed(entry['table']) do
+        restore(entry)
+        places.release if has_place
+        has_place = false
+        stays_open?(entry)
+      end
     end
 
     # In the run record: this host may be gone before anyone asks it. The last thing that is done, so that the one who finds
@@ -162,8 +180,7 @@ module TemporalHBase
     end
 
     # Whatever the regions say now: a fence may still be queued at the master.
-    def unfence(entry)
-      restore(entry)
+    def stays_open?(entry)
       return false unless open?(entry)
       sleep SETTLE_SECONDS
       restore(entry)

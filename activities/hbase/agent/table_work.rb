@@ -145,9 +145,40 @@ module TemporalHBase
       end
     end
 
+    # Each table of a fence polls the master, whose answer grows with every table (HB104). So the callers that wait at the same
+    # time share one reading. That reading begins after they have asked, so it is as fresh as one of their own.
+    class SharedReading
+      def initialize
+        @lock = Mutex.new
+        @begun = java.util.concurrent.atomic.AtomicLong.new
+        @number = 0
+      end
+
+      def read
+        asked = @begun.get
+        shared = @lock.synchronize do
+          if @number <= asked
+            @number = @begun.incrementAndGet
+            @answer = nil
+            @answer = [yield]
+          end
+          @answer
+        end
+        # After a failure each caller asks by itself, so that no caller waits for the timeouts of all others.
+        shared ? shared[0] : yield
+      end
+    end
+
     # One reading of the master's procedures, locks and regions in transition; nil when we may not see them.
     class Work
+      # A process has one cluster.
+      READING = SharedReading.new
+
       def self.read(cluster)
+        READING.read { ask(cluster) }
+      end
+
+      def self.ask(cluster)
         cluster.admin do |admin|
           if admin.respond_to?(:getLocks)
             new(Json.parse(LiveProcedures.read(cluster.connection, admin)), Json.parse(admin.getLocks.to_s),

@@ -59,6 +59,21 @@ describe('the fence guard', () => {
     });
   });
 
+  test('gives a table back although more tables before it are stuck than it changes at once', async () => {
+    await withTables(async ([table]) => {
+      const missing = `${table}_missing`;
+      const guard = await startWarmGuard({ gateway, folder }, { warm: LONG, tables: [{ table }] });
+      const tables = [...Array.from({ length: 17 }, () => fenceOf(missing)), fenceOf(table)];
+      await guard.arm({ markPath: guard.markPath, deadlineMs: 600_000, tables });
+      await cluster.alterTable(table, { readOnly: true }, guard);
+      await cluster.files.create(guard.markPath, toMark('unfence'));
+      await expect.poll(guard.log, { timeout: 60_000 }).toContain(`GUARD UNFENCED ${table} `);
+      expect(await cluster.probeFence(table)).toMatchObject({ rejected: 0, unknown: [] });
+      await cluster.createTable({ table: missing, families: [{ name: 'd' }], splitKeys: [] });
+      expect(await guard.exit).toMatchObject({ exitCode: 3 });
+    });
+  });
+
   test('obeys an unfence that somebody else has decided', async () => {
     await withTables(async ([table]) => {
       const guard = await startArmed({ deadlineMs: 600_000, tables: [fenceOf(table)] });
@@ -68,6 +83,29 @@ describe('the fence guard', () => {
       expect(await cluster.probeFence(table)).toMatchObject({ rejected: 0, unknown: [] });
     });
   });
+});
+
+/** Twenty callers ask while the first reading is under way. The third reading fails. */
+const SHARING_SCRIPT = `
+shared = TemporalHBase::TableWork::SharedReading.new
+count = java.util.concurrent.atomic.AtomicLong.new
+begun, may_end = java.util.concurrent.Semaphore.new(0), java.util.concurrent.Semaphore.new(0)
+first = Thread.new { shared.read { begun.release; may_end.acquire; count.incrementAndGet } }
+begun.acquire
+others = (1..20).map { Thread.new { shared.read { count.incrementAndGet } } }
+sleep 0.05 until others.all? { |thread| thread.status == 'sleep' }
+may_end.release
+puts "ANSWERS #{first.value} #{others.map { |thread| thread.value }.uniq.join(' ')}"
+puts "FAILED #{shared.read { raise 'no master' } rescue $!.message}"
+puts "AFTERWARDS #{shared.read { count.incrementAndGet }}"`;
+
+test('readings of the master: callers that wait share the next one, and never get an older one', async () => {
+  const path = `${folder}/sharing.rb`;
+  await gateway.upload({ path, content: `${getAgentParts()}\n${SHARING_SCRIPT}`, mode: 0o600 });
+  const argv = [gateway.cluster.programs.hbase, ...JRUBY, path];
+  const { stdout, stderr } = await gateway.exec(argv, { timeoutMs: 120_000 });
+  await gateway.exec(['rm', '-r', '--', folder], { timeoutMs: 10_000 });
+  expect(stdout, stderr).toContain('ANSWERS 1 2\nFAILED no master\nAFTERWARDS 3\n');
 });
 
 test('the rule of marks: the guard reads each as TypeScript does', async () => {
