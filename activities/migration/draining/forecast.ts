@@ -29,6 +29,9 @@ const FENCE_COSTS = {
   command: { fence: [2_000, 0], unfence: [2_000, 0] },
 } as const satisfies Record<MigrationRequest['cutover']['fence'], Record<'fence' | 'unfence', readonly number[]>>;
 
+/** What each further table adds beside its regions: it has a procedure of the master, and round trips of its own (HB158). */
+const TABLE_COSTS = { changeMs: 150, compareMs: 40 } as const;
+
 /**
  * A table of many regions takes as long as it did when its scope was set, on as busy a cluster; a hundred servers reopen
  * far more at a time than one. What a small one takes is mostly the master's own time.
@@ -105,14 +108,16 @@ export function predictCosts(
     .map((planned) => predictRenameMs(planned, input.clonedMs?.get(planned.table)));
   // One table waits beside the other.
   const pausesMs = isReopened ? Math.max(0, ...pauses) : 0;
+  const further = Math.max(0, tables.length - 1);
+  const changesMs = isReopened ? TABLE_COSTS.changeMs * further : 0;
   return {
-    fenceMs: pausesMs + Math.max(fence[0] + fence[1] * regions + reopenMs, measured.reopenMs),
+    fenceMs: pausesMs + changesMs + Math.max(fence[0] + fence[1] * regions + reopenMs, measured.reopenMs),
     drainMs: isReopened ? measured.drainMs : Math.max(measured.drainMs, QUIET_MS),
     clocksMs: Math.max(measured.clocksMs, 0),
-    compareMs: Math.max(predictCompareMs(input), windowCompareMs),
+    compareMs: Math.max(predictCompareMs(input) + TABLE_COSTS.compareMs * further, windowCompareMs),
     openMs: OPEN_MS,
     ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
-    unfenceMs: pausesMs + Math.max(unfence[0] + unfence[1] * regions + reopenMs, measured.reopenMs),
+    unfenceMs: pausesMs + changesMs + Math.max(unfence[0] + unfence[1] * regions + reopenMs, measured.reopenMs),
     pausesMs,
   };
 }

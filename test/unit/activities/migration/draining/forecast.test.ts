@@ -40,6 +40,15 @@ describe('toForecast', () => {
 describe('predictCosts', () => {
   const measured = { reopenMs: 0, drainMs: 100, clocksMs: -50 };
 
+  test('300 tables of one region: no less than they have taken on a real cluster', async () => {
+    const { table } = await createStepsFixture();
+    const tables = Array.from({ length: 300 }, () => ({ ...table, regions: 1 }));
+    const { fenceMs, compareMs, unfenceMs } = predictCosts({ settings: {}, tables, request: REQUEST }, measured);
+    expect(fenceMs).toBeGreaterThan(40_000);
+    expect(compareMs).toBeGreaterThan(10_000);
+    expect(unfenceMs).toBeGreaterThan(57_000);
+  });
+
   test('compare: what the last window took counts when it is more than the size tells', async () => {
     const { table } = await createStepsFixture();
     const of = (windowCompareMs: number) =>
