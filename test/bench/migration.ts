@@ -65,7 +65,7 @@ async function migrate(
     target: 'new',
     tables,
     name,
-    cutover: { approval: 'automatic', maxWritePause: '2m', switchClients: 'switch-writers' },
+    cutover: { approval: 'automatic', maxWritePause: '5m', switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   const report = await withLimit(hbase, workflowId);
