@@ -14,6 +14,6 @@ export function isRetired(peer: PeerTables, newer: readonly PeerRef[]): boolean 
 
 /** What the run noted before it added each peer, oldest first. */
 export async function readNotedPeers(record: RunRecord): Promise<PeerRef[]> {
-  const notes = (await record.readNotes()).filter(({ kind }) => kind === 'peer');
+  const notes = await record.readNotes('peer');
   return notes.toSorted((a, b) => (a.at < b.at ? -1 : 1)).map(({ value }) => value as PeerRef);
 }

@@ -47,13 +47,12 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
   const { cluster, record, table: planned, snapshot } = input;
   if (isPlaceholder(found, input.run.runId)) return;
   if (planned.targetBefore === 'copy' && found.attributes[STALE_ATTRIBUTE] !== undefined) return;
-  const notes = await record.readNotes();
   // A try before this one has its own snapshot, and what it restored is held for that one.
-  const snapshots = notes.filter(({ kind }) => kind === 'imported-snapshot').map(({ subject }) => subject);
+  const snapshots = (await record.readNotes('imported-snapshot')).map(({ subject }) => subject);
   const ours = [...new Set([snapshot, ...snapshots])];
   if ([...ours, ...listOwnSnapshots(input)].some((one) => isRestoredFrom(found, one))) return;
   // Noted: an attempt of ours may have died after its clone, before the mark.
-  const noted = notes.some(({ kind, subject }) => kind === 'target-table' && subject === planned.table);
+  const noted = (await record.readNote('target-table', planned.table)) !== undefined;
   if (noted && (await hasRegionsOf(cluster, planned.table, ours))) return;
   if (noted) await requireRegions(cluster, planned.table);
   if (planned.targetBefore === 'empty' && !(await cluster.hasRows(planned.table))) return;

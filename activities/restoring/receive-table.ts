@@ -14,8 +14,8 @@ export interface ReceivingTable {
 }
 
 export async function observeReceiving(table: TableName, { cluster, record }: RunSide) {
-  const [notes, found] = await Promise.all([record.readNotes('restored-table'), cluster.readTable(table)]);
-  if (!notes.some(({ subject }) => subject === table)) return { done: false as const, why: `${table} is not noted` };
+  const [note, found] = await Promise.all([record.readNote('restored-table', table), cluster.readTable(table)]);
+  if (!note) return { done: false as const, why: `${table} is not noted` };
   if (!found?.enabled) return { done: false as const, why: `${table} is ${found ? 'disabled' : 'not there'}` };
   return observeOpen(cluster, table);
 }
@@ -26,9 +26,8 @@ export async function receiveTable(
   { cluster, record }: RunSide,
   readSpec: () => Promise<Omit<CreateTableSpec, 'table'>>,
 ): Promise<void> {
-  const [notes, found] = await Promise.all([record.readNotes('restored-table'), cluster.readTable(table)]);
-  const isNoted = notes.some(({ subject }) => subject === table);
-  if (isNew && found && !isNoted) {
+  const [note, found] = await Promise.all([record.readNote('restored-table', table), cluster.readTable(table)]);
+  if (isNew && found && !note) {
     const message = `${table} on ${cluster.name} was created after the plan, by someone else: nothing is written to it.`;
     throw new Failure('target.has-data', message, { cluster: cluster.name, table });
   }

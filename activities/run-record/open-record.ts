@@ -25,6 +25,7 @@ export function openRecord(store: ClaimStore, runId: RunId): RunRecord {
     },
     note: (kind, subject, value) => writeNote(store, { runId, kind, subject }, value),
     readNotes: (kind) => (kind === undefined ? readNotes(store, runId) : readNotesOfKind(store, runId, kind)),
+    readNote: (kind, subject) => readNote(store, kind, paths.note(runId, kind, subject)),
     removeNote: async (kind, subject) => {
       await files.remove(paths.note(runId, kind, subject));
     },

@@ -8,8 +8,7 @@ import type { RecordNoteKind, RunRecord } from './run-record.ts';
  * @throws Failure `peer.changed` for a peer, else `preflight.failed`.
  */
 export async function requireNoted(record: RunRecord, kind: RecordNoteKind, subject: string): Promise<void> {
-  const isNoted = (await record.readNotes(kind)).some((note) => note.subject === subject);
-  if (isNoted) return;
+  if ((await record.readNote(kind, subject)) !== undefined) return;
   const { cluster } = record;
   const message = `The ${kind} ${subject} exists on ${cluster}, but this run did not create it: it is left as it is.`;
   throw new Failure(kind === 'peer' ? 'peer.changed' : 'preflight.failed', message, { cluster });

@@ -38,6 +38,7 @@ export interface RunRecord {
   note<K extends RecordNoteKind, V extends NoteValues[K]>(kind: K, subject: string, value: V): Promise<V>;
   /** The notes of one kind. @default every kind */
   readNotes(kind?: RecordNoteKind): Promise<RunNote[]>;
+  readNote(kind: RecordNoteKind, subject: string): Promise<RunNote | undefined>;
   removeNote(kind: RecordNoteKind, subject: string): Promise<void>;
   /** Gone once what it notes is settled: `within` of what must not be made after that. */
   notePath(kind: RecordNoteKind, subject: string): string;

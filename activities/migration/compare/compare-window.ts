@@ -16,7 +16,7 @@ import { findReplaced } from './replaced-tables.ts';
 import { toRates } from '../proof-window/predict-window.ts';
 import { openSides } from '../proof-window/window-holders.ts';
 import { listWindowWals } from '../proof-window/window-wals.ts';
-import { isLive } from '../../../workflows/contract/migration/plan.ts';
+import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import { startProof } from './start-proof.ts';
 
 /** Most of a table's time goes into round trips to the gateways. */
@@ -30,7 +30,7 @@ const TABLES_AT_ONCE = 12;
 export async function compareWindow(input: CompareTouchedInput, world: StepWorld): Promise<TouchedVerdicts> {
   const { run, window } = input;
   const sides = await readWindow(input, world);
-  const { request } = await readPlan(run, world.deps);
+  const { request, markerTable } = await readPlan(run, world.deps);
   const live = input.tables.map(({ table }) => table).filter(isLive);
   const listing = { tables: live.map(({ table }) => table), next: window.next, world };
   const files = await Promise.all(sides.map(({ side }) => listAfterWindow(side, listing)));
@@ -54,7 +54,7 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   ]);
   const lookMs = world.ctx.nowMs() - startedMs;
   const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
-    judge(input, { look: withChange(look, replaced), files, world }),
+    judge({ ...input, markerTable }, { look: withChange(look, replaced), files, world }),
   );
   const walBytes = sides.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
   return {
@@ -80,7 +80,7 @@ type TableOutcome = { verdict: VerificationVerdict } | { failure: TouchedVerdict
 
 /** One table that cannot be compared does not keep the others from their proof. */
 async function judge(
-  { run, level, showKeys, tables }: CompareTouchedInput,
+  { run, level, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
   { look, files, world }: { look: TouchedLook; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
   const { comparison, outcome, fileEvents } = look;
@@ -88,7 +88,6 @@ async function judge(
   const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
   try {
     if ('error' in outcome) throw outcome.error;
-    const { markerTable } = await readPlan(run, world.deps);
     const method = level === 'rows' ? 'counts' : 'agents';
     const live = { peerId, markerTable };
     const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);

@@ -39,7 +39,7 @@ async function takeLastSnapshot(
   if ((await cluster.readTable(table))?.enabled) await cluster.disableTable(table);
   await record.note('imported-snapshot', snapshot, { snapshot, table });
   if (!(await cluster.findSnapshots(snapshot)).includes(snapshot)) await cluster.takeSnapshot(snapshot, table);
-  const note = (await record.readNotes('purge-hold')).find(({ subject }) => subject === table);
+  const note = await record.readNote('purge-hold', table);
   const hold = note?.value as NoteValues['purge-hold'] | undefined;
   if (hold) await cluster.alterSnapshot(snapshot, { attributes: { [hold.attribute]: hold.before } });
 }

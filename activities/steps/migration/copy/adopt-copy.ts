@@ -21,8 +21,8 @@ export const adoptCopy = defineStep({
   },
   apply: async (input, { cluster, record }) => {
     const { table } = input.table;
-    const [found, notes] = await Promise.all([cluster.readTable(table), record.readNotes('target-table')]);
-    const isCopy = found?.attributes[STALE_ATTRIBUTE] !== undefined || notes.some(({ subject }) => subject === table);
+    const [found, note] = await Promise.all([cluster.readTable(table), record.readNote('target-table', table)]);
+    const isCopy = found?.attributes[STALE_ATTRIBUTE] !== undefined || note !== undefined;
     if (!found || !isCopy) {
       const message = `${table} on ${cluster.name} is not the copy that the plan has found any more: it is not changed.`;
       throw new Failure('target.has-data', message, { cluster: cluster.name, table });

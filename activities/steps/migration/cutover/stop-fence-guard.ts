@@ -21,7 +21,7 @@ export const stopFenceGuard = defineActivity({
 
 async function endGuard({ run, epoch }: StepInput<'stopFenceGuard'>, { ctx, deps }: StepWorld): Promise<StoppedGuard> {
   const [jobs, { cluster, record }] = await Promise.all([deps.jobs(run.source), openSide(run, { deps })]);
-  const fenced = (await record.readNotes()).filter(({ kind }) => kind === 'fence');
+  const fenced = await record.readNotes('fence');
   const mark = await record.readMark(epoch);
   if (fenced.length > 0 && !mark) {
     const tables = fenced.map(({ subject }) => subject).join(', ');

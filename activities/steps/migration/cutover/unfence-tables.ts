@@ -53,6 +53,6 @@ async function unfence(input: FenceInput, { cluster, record, world }: Parts) {
 }
 
 async function readOldValues(record: RunRecord): Promise<Map<string, FenceNote>> {
-  const notes = (await record.readNotes()).filter(({ kind }) => kind === 'fence');
+  const notes = await record.readNotes('fence');
   return new Map(notes.map(({ subject, value }) => [subject, value as FenceNote]));
 }
