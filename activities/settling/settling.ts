@@ -4,6 +4,7 @@ import type { NoteKind, SettledNotes, SettleNotesInput } from '../../workflows/c
 import type { Outcome, RunRef } from '../../workflows/contract/run.ts';
 import { toReopenTurns } from '../../workflows/contract/reopen-turns.ts';
 import type { TableChange } from '../hbase/table-verbs.ts';
+import { countReplicas } from '../migration/preflight/judge-tables.ts';
 import { changeOwnDescriptor } from '../run-record/own-descriptors.ts';
 import { type StepWorld } from '../step/define-step.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -102,17 +103,17 @@ export async function settleEach<K extends RecordNoteKind>(
 interface NotedTable {
   notes: RunNote[];
   regions: number;
-  replicas: number;
+  replicas?: number;
 }
 
 /** A table that cannot be read counts as large. Its own turn meets that failure again, and the other tables are still settled. */
 function listNotedTables({ notes, cluster }: Settling): Promise<NotedTable[]> {
   const tables = [...Map.groupBy(notes, ({ value }) => (value as { table?: TableName } | null)?.table)];
   return inParallel({ items: tables, limit: AT_ONCE }, async ([table, own]) => {
-    const found =
-      table === undefined || tables.length === 1 ? undefined : await cluster.readTable(table).catch(() => undefined);
-    const replicas = Number(found?.attributes['REGION_REPLICATION'] ?? 1);
-    return { notes: own, regions: found?.regions ?? Infinity, replicas };
+    const mayShareTurn = table !== undefined && tables.length > 1;
+    const found = mayShareTurn ? await cluster.readTable(table).catch(() => undefined) : undefined;
+    if (!found) return { notes: own, regions: Infinity };
+    return { notes: own, regions: found.regions, replicas: countReplicas(found) };
   });
 }
 

@@ -49,7 +49,7 @@ export const workerCommand = defineCommand<WorkerFlags>({
     if (workflowBundle !== undefined && !existsSync(workflowBundle)) {
       throw new Failure('request.invalid', `--workflow-bundle: the file ${workflowBundle} does not exist`);
     }
-    // A worker mostly waits, so a small heap matters more than a fast one. It has to be said before the SDK is loaded.
+    // A worker mostly waits, so memory matters more than speed. V8 needs the flag before the SDK is loaded.
     setFlagsFromString('--optimize-for-size');
     const { resolveTarget } = await import('../temporal/connect-client.ts');
     const { startWorker } = await import('../../worker/start-worker.ts');

@@ -2,15 +2,25 @@
 const MOST_REGIONS = 32;
 const MOST_TABLES = 8;
 
+interface TableRegions {
+  regions: number;
+  replicas?: number;
+}
+
+/** Each replica of a region reopens too. */
+export function countWithReplicas({ regions, replicas = 1 }: TableRegions): number {
+  return regions * replicas;
+}
+
 /**
  * Groups changes of descriptors into turns, in their order. Each change reopens all regions of its table, so a large table has a
  * turn of its own. The change of a small table is mostly the master's own waiting, so small tables share a turn.
  */
-export function toReopenTurns<T extends { regions: number; replicas?: number }>(tables: readonly T[]): T[][] {
+export function toReopenTurns<T extends TableRegions>(tables: readonly T[]): T[][] {
   const turns: T[][] = [];
   let reopening = 0;
   for (const table of tables) {
-    const regions = table.regions * (table.replicas ?? 1);
+    const regions = countWithReplicas(table);
     const turn = turns.at(-1);
     if (turn !== undefined && turn.length < MOST_TABLES && reopening + regions <= MOST_REGIONS) {
       turn.push(table);

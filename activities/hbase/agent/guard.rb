@@ -140,7 +140,7 @@ module TemporalHBase
       command = Thread.new { timed('command') { run_command } } if @settings['unfenceCommand']
       places = java.util.concurrent.Semaphore.new(TABLES_AT_ONCE)
       tables = @settings['tables'].map do |entry|
-        # A table that waits for someone's lock keeps its place, so the next table does not wait for a place for ever.
+        # A table that waits for someone's lock keeps its place. So the next table begins after PLACE_MS even without a place.
         places.tryAcquire(PLACE_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
         Thread.new { unfence_in_place(entry, places) }
       end
@@ -179,7 +179,7 @@ module TemporalHBase
       { 'subject' => subject, 'tookMs' => took }
     end
 
-    # Whatever the regions say now: a fence may still be queued at the master.
+    # A fence may still be queued at the master, so the table is restored once more although its regions take writes.
     def stays_open?(entry)
       return false unless open?(entry)
       sleep SETTLE_SECONDS

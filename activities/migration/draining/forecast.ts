@@ -1,6 +1,7 @@
 import { type MigrationRequest, type PlannedTable, isRenamed } from '../../../workflows/contract/migration/plan.ts';
 import { isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import { countWithReplicas } from '../../../workflows/contract/reopen-turns.ts';
 import type { CutoverForecast } from '../../../workflows/contract/migration/fencing.ts';
 
 /** What one cutover is expected to cost, in milliseconds. */
@@ -125,10 +126,6 @@ export function predictCosts(
 /** The first clone of the table was its rehearsal. Closing the regions and taking the snapshot count as much again. */
 export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'>, clonedMs = 0): number {
   return Math.max(RENAME_COSTS[0] + RENAME_COSTS[1] * countWithReplicas(table), 2 * clonedMs);
-}
-
-function countWithReplicas({ regions, replicas = 1 }: Pick<PlannedTable, 'regions' | 'replicas'>): number {
-  return regions * replicas;
 }
 
 /** Regions for the rule of thumb, and what the others take, in the fence and again in the unfence: the same change. */

@@ -7,7 +7,10 @@ import { quarantineOnFailure } from '../copy/quarantine.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
 
-/** Sets REPLICATION_SCOPE to 1 where it is 0, so that few regions reopen at a time. A table that refuses is quarantined. */
+/**
+ * Sets REPLICATION_SCOPE to 1 where it is 0. The tables change in turns, so that few regions reopen at a time. A table that
+ * refuses is quarantined.
+ */
 export const setReplicationScopes: Phase = definePhase(
   { name: 'scopes', what: 'set the replication scopes' },
   async (run) => {
