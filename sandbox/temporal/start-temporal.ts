@@ -109,6 +109,8 @@ function toServerArguments({ dbFile, port, uiPort }: Launch): string[] {
     ['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
     // Off by default before server 1.32.
     ['--dynamic-config-value', 'frontend.WorkflowPauseEnabled=true'],
+    // By default the server sends its version and its ID to its makers, at the start and then daily.
+    ['--dynamic-config-value', 'frontend.enableServerVersionCheck=false'],
     // A database file with default settings takes 20 workflows a second; with these it is as fast as memory.
     ['--sqlite-pragma', 'journal_mode=wal'],
     ['--sqlite-pragma', 'synchronous=1'],
