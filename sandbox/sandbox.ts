@@ -51,7 +51,7 @@ export interface SandboxOptions {
   regionServers?: number;
   /** Each master in a process of its own, so that it can be killed. @default false */
   ownMaster?: boolean;
-  /** HBase waits, retries and cleans as slowly as it does by default. @default false */
+  /** HBase waits, retries and cleans as slowly as it does by default, and servers, gateways and containers have an ordinary JVM. @default false */
   defaultTimings?: boolean;
   /** Several WALs per region server. @default false */
   multiwal?: boolean;

@@ -29,6 +29,7 @@ import {
 import { writeGateway } from './gateway.ts';
 import { installHBase } from './install.ts';
 import { installGatewayJruby, installHadoop, installStorageClient } from './install-extras.ts';
+import { getJvmTuning } from './jvm.ts';
 import { getKerberosConf, getKerberosFlags, writeJaas } from './kerberos-conf.ts';
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
 import { createHandle, type StartedHBaseCluster } from './started-cluster.ts';
@@ -203,10 +204,10 @@ async function writeFiles(
   options: HBaseClusterOptions & { clientJars: readonly string[] },
 ): Promise<void> {
   const { storages = [], clientJars } = options;
-  const { realm, place } = state;
+  const { realm, place, traits } = state;
   const containers = {
     host: toHost(state),
-    flags: realm ? getKerberosFlags(realm) : [],
+    flags: [...getJvmTuning(traits), ...(realm ? getKerberosFlags(realm) : [])],
     jars:
       state.yarn === undefined
         ? []
@@ -222,7 +223,7 @@ async function writeFiles(
     coreSite: Object.assign({}, ...storages.map(({ coreSite }) => coreSite)) as Properties,
     nameservice: state.nameservice,
     rootDir: state.rootDir,
-    traits: state.traits,
+    traits,
     realm,
     place,
     secured: realm && getKerberosConf(realm),
@@ -230,7 +231,7 @@ async function writeFiles(
   });
   if (realm !== undefined) await writeJaas(folders.confDir, realm);
   const gatewayJruby = await installGatewayJruby(state.line, options);
-  await writeGateway({ clusterDir: folders.clusterDir, installation, gatewayJruby, clientJars, realm, place });
+  await writeGateway({ clusterDir: folders.clusterDir, installation, gatewayJruby, clientJars, realm, place, traits });
 }
 
 /** JVMs start best side by side, and a region server waits for its master. A master does not wait long for HDFS. */

@@ -188,7 +188,6 @@ function getHBaseSite(options: ConfOptions): Properties {
     'hbase.tmp.dir': join(options.dataDir, 'hbase'),
     ...getServerAddresses(options),
     ...getZooKeeper(options),
-    ...getWal(options.multiwal),
     ...SMALL,
     ...(options.traits?.hasDefaultTimings ? {} : QUICK),
     // The master starts the moment all of them have reported, and spreads the regions over all.
@@ -198,6 +197,8 @@ function getHBaseSite(options: ConfOptions): Properties {
     'replication.source.ratio': 1,
     'hbase.snapshot.enabled': true,
     ...options.hbaseSite,
+    // Where no provider is named, HBase chooses its own: `asyncfs` from 2.0 on, `filesystem` before.
+    ...(options.multiwal && { 'hbase.wal.provider': 'multiwal' }),
   };
 }
 
@@ -226,18 +227,6 @@ function getZooKeeper({ ports, dataDir, realm, place }: ConfOptions): Properties
     'hbase.zookeeper.property.admin.enableServer': false,
     'hbase.zookeeper.property.maxClientCnxns': 1000,
     'zookeeper.znode.parent': '/hbase',
-  };
-}
-
-function getWal(multiwal: boolean): Properties {
-  // The asynchronous provider reaches into HDFS internals and breaks where HBase was built for another Hadoop.
-  const provider: Properties = multiwal
-    ? { 'hbase.wal.provider': 'multiwal', 'hbase.wal.regiongrouping.delegate.provider': 'filesystem' }
-    : { 'hbase.wal.provider': 'filesystem' };
-  return {
-    ...provider,
-    'hbase.wal.meta_provider': 'filesystem',
-    'hbase.procedure.store.region.wal.provider': 'filesystem',
   };
 }
 

@@ -10,7 +10,7 @@ import { getArchiveFlags } from './class-archives.ts';
 import type { ClusterFolders } from './cluster-folders.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { HBaseInstallation } from './install.ts';
-import { JVM_LIGHT, JVM_OPENS } from './jvm.ts';
+import { getJvmTuning, JVM_OPENS } from './jvm.ts';
 import { getServerFlags } from './kerberos-conf.ts';
 
 /** For HDFS, HBase and the commands of a gateway are this user, whoever runs the sandbox. It is no superuser. */
@@ -93,7 +93,7 @@ export async function startAndWait(
 
 async function startDaemons(
   place: ClusterPlace,
-  { name, realm, serverJars = [], place: host }: ClusterState,
+  { name, realm, serverJars = [], place: host, traits }: ClusterState,
   daemons: DaemonProcess,
 ): Promise<ProcessRecord> {
   const { folders, installation, stateDir } = place;
@@ -106,6 +106,7 @@ async function startDaemons(
     what,
     ...runAt(host, installation.java.java, [
       ...getJvmFlags(place, daemons),
+      ...getJvmTuning(traits),
       ...login,
       `-Dsandbox.process=${what}`,
       'Daemons',
@@ -126,7 +127,6 @@ function getJvmFlags(place: ClusterPlace, daemons: DaemonProcess): string[] {
   const logs = ['hbase', 'hadoop', 'yarn'].map((product) => `-D${product}.log.dir=${folders.logsDir}`);
   return [
     `-Xmx${daemons.heapMb}m`,
-    ...JVM_LIGHT,
     '-XX:ReservedCodeCacheSize=160m',
     '-Djava.net.preferIPv4Stack=true',
     ...JVM_OPENS,

@@ -6,8 +6,9 @@ import type { StartedRealm } from '../kerberos/start-realm.ts';
 import type { NetworkPlace } from '../network/hosts.ts';
 import { HDFS_USER } from './daemons.ts';
 import { getAssetPath, type HBaseInstallation } from './install.ts';
-import { HBASE_OPENS, JVM_OPENS } from './jvm.ts';
+import { getJvmTuning, HBASE_OPENS, JVM_OPENS } from './jvm.ts';
 import { getKerberosFlags } from './kerberos-conf.ts';
+import type { ClusterTraits } from './traits.ts';
 
 const LOG_ERRORS = ['-Xlog:disable', '-Xlog:all=error:stderr'];
 const COMMANDS = ['hbase', 'hadoop', 'hdfs', 'yarn', 'record-archives'] as const;
@@ -22,6 +23,7 @@ export interface GatewayToWrite {
   realm?: StartedRealm | undefined;
   /** Where its commands run if no gateway has started them. @default here */
   place?: NetworkPlace | undefined;
+  traits?: ClusterTraits | undefined;
 }
 
 /**
@@ -45,7 +47,7 @@ export async function writeGateway(gateway: GatewayToWrite): Promise<string> {
   return binDir;
 }
 
-function formatGatewayEnv({ installation, gatewayJruby, clientJars, realm, place }: GatewayToWrite): string {
+function formatGatewayEnv({ installation, gatewayJruby, clientJars, realm, place, traits }: GatewayToWrite): string {
   const login = realm === undefined ? [] : getKerberosFlags(realm);
   const values = {
     SANDBOX_HDFS_USER: HDFS_USER,
@@ -60,6 +62,7 @@ function formatGatewayEnv({ installation, gatewayJruby, clientJars, realm, place
     SANDBOX_OPENS: JVM_OPENS.join(' '),
     SANDBOX_GATEWAY_JRUBY: gatewayJruby ?? installation.jruby,
     SANDBOX_HBASE_OPENS: HBASE_OPENS.join(' '),
+    SANDBOX_TUNING: getJvmTuning(traits).join(' '),
     SANDBOX_LOG_FLAGS: LOG_ERRORS.join(' '),
     SANDBOX_LOGIN_FLAGS: login.join(' '),
   };

@@ -1,3 +1,5 @@
+import type { ClusterTraits } from './traits.ts';
+
 /** Hadoop and HBase reflect into the JDK; this list serves HBase 1.7 to 2.6 on JDK 17 to 25. */
 const OPENED_PACKAGES = [
   'java.io java.nio java.net java.lang java.lang.reflect java.security java.util java.util.concurrent java.util.regex',
@@ -35,3 +37,8 @@ export const HBASE_OPENS: readonly string[] = [
 
 /** Short lives on few cores: the optimising compiler and G1 cost more start time and memory than they give back. */
 export const JVM_LIGHT: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+
+/** A cluster with HBase's default timings is there to be measured, so its JVMs choose their own compiler and collector. */
+export function getJvmTuning(traits: ClusterTraits | undefined): readonly string[] {
+  return traits?.hasDefaultTimings ? [] : JVM_LIGHT;
+}

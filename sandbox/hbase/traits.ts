@@ -11,6 +11,6 @@ export interface ClusterTraits {
   hasStandby?: boolean;
   /** The master is in a process of its own, so that it can be killed. */
   hasOwnMaster?: boolean;
-  /** HBase waits, retries and cleans as slowly as it does by default. */
+  /** HBase waits, retries and cleans as slowly as it does by default, and every JVM has its default compiler and collector. */
   hasDefaultTimings?: boolean;
 }

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 
 import type { ClusterFolders } from './cluster-folders.ts';
 import { toContainersConf, type YarnConf } from './conf.ts';
-import { JVM_LIGHT, JVM_OPENS } from './jvm.ts';
+import { JVM_OPENS } from './jvm.ts';
 
 export const YARN_PORTS = [
   'resourceManager',
@@ -65,7 +65,7 @@ function getYarnSite({ ports, host, folders, jars }: YarnPlace): YarnConf['yarnS
 }
 
 function getMapredSite({ ports, flags, folders, jars }: YarnPlace): YarnConf['mapredSite'] {
-  const java = ['-Xmx300m', ...JVM_LIGHT, ...JVM_OPENS, ...flags].join(' ');
+  const java = ['-Xmx300m', ...JVM_OPENS, ...flags].join(' ');
   return {
     'mapreduce.framework.name': 'yarn',
     'mapreduce.application.classpath': toContainerClassPath(folders, jars),

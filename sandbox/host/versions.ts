@@ -120,6 +120,13 @@ const HBASE_2_4: HBaseLine = {
 
 const JDK_8 = '8.0.412';
 
+/** `asyncfs` reaches into the internals of HDFS, and HBase 2.0 and 2.1 know those of Hadoop 2.7. Many sites run them so. */
+const CLASSIC_WALS = {
+  'hbase.wal.provider': 'filesystem',
+  'hbase.wal.meta_provider': 'filesystem',
+  'hbase.wal.regiongrouping.delegate.provider': 'filesystem',
+};
+
 const HBASE_2_1: HBaseLine = {
   ...HBASE_2_4,
   line: '2.1.10',
@@ -127,6 +134,7 @@ const HBASE_2_1: HBaseLine = {
   shell: { version: '2.4.17', borrowed: true },
   gatewayJdk: JDK_8,
   gatewayJruby: '9.1.13.0',
+  hbaseSite: CLASSIC_WALS,
 };
 
 const PHOENIX_SITE = { 'hbase.regionserver.wal.codec': 'org.apache.hadoop.hbase.regionserver.wal.IndexedWALEditCodec' };

@@ -2,7 +2,6 @@ import path from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { newId } from '../../../client/temporal/new-id.ts';
-import { JVM_OPENS } from '../../../sandbox/hbase/jvm.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { startSandbox, startWorkerProcess, type SandboxDescription } from '../../../sandbox/index.ts';
 import type { CompareReport } from '../../../workflows/contract/comparing/compare-tables.ts';
@@ -32,18 +31,9 @@ interface ProofBench {
   note(text: string): void;
 }
 
-/**
- * On two clusters that hold the same, each with a YARN of its own. Tasks of minutes are compiled as on any cluster, and not
- * lightly as in the tests.
- */
+/** On two clusters that hold the same, each with a YARN of its own. */
 export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPart, ProofBenchResult>): Promise<void> {
-  const hbaseSite = { 'mapreduce.map.java.opts': ['-Xmx300m', '-XX:+UseSerialGC', ...JVM_OPENS].join(' ') };
-  await using started = await startSandbox({
-    yarn: true,
-    defaultTimings: true,
-    hbaseSite: { old: hbaseSite, new: hbaseSite },
-    onProgress: note,
-  });
+  await using started = await startSandbox({ yarn: true, defaultTimings: true, onProgress: note });
   const sandbox = started.description;
   await using gateways = await moveGatewaysAway(started);
   await using _worker = await startWorkerProcess(sandbox);

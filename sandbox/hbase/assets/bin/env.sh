@@ -31,12 +31,12 @@ run() {
   [ "$java" = "$SANDBOX_JAVA" ] || use_archive='' flags=''
   # No JVM can both use an archive and record another.
   case " ${options:-} " in *ArchiveClassesAtExit*) use_archive= ;; esac
-  collector=-XX:+UseSerialGC
-  case " ${options:-} " in *UseG1GC* | *UseParallelGC* | *UseZGC* | *UseSerialGC*) collector= ;; esac
+  tuning=$SANDBOX_TUNING
+  case " ${options:-} " in *UseG1GC* | *UseParallelGC* | *UseZGC* | *UseSerialGC*) tuning=${tuning%-XX:+UseSerialGC} ;; esac
   level=${HBASE_ROOT_LOGGER:-${HADOOP_ROOT_LOGGER:-INFO,console}}
   export CLASSPATH="$class_path${extra_class_path:+:$extra_class_path}"
   # shellcheck disable=SC2086
-  exec ${SANDBOX_ENTER:+"$SANDBOX_ENTER"} "$java" -Xmx512m -XX:TieredStopAtLevel=1 $collector -Xshare:auto ${use_archive:+"$use_archive"} \
+  exec ${SANDBOX_ENTER:+"$SANDBOX_ENTER"} "$java" -Xmx512m $tuning -Xshare:auto ${use_archive:+"$use_archive"} \
     -Djava.net.preferIPv4Stack=true $flags $SANDBOX_LOGIN_FLAGS ${on_out_of_memory:+"$on_out_of_memory"} \
     -Dhbase.log.dir="$home/logs" -Dsandbox.log.level="${level%%,*}" -Dhbase.root.logger="$level" \
     -Dlog4j2.configurationFile="$conf/log4j2-client.properties" \

@@ -57,8 +57,8 @@ describe('writeConf', () => {
     }
   });
 
-  test('several WALs come only on demand', async () => {
-    expect(await readSite('hbase-site.xml')).toContain(provider('filesystem'));
+  test('HBase chooses its WALs, unless several are asked for', async () => {
+    expect(await readSite('hbase-site.xml')).not.toContain('provider');
     expect(await readSite('hbase-site.xml', { multiwal: true })).toContain(provider('multiwal'));
   });
 
