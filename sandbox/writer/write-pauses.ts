@@ -5,12 +5,23 @@ export interface WritePause {
   table: string;
   from: string;
   to: string;
+  /** The first refused or delayed write was sent. If the writer has only held its writes back, this is `lastMs`. */
+  startedMs: number;
   /** Answer to the last acknowledged write on `from`. */
   lastMs: number;
   /** Answer to the first acknowledged write on `to`. */
   firstMs: number;
+  /** From `startedMs` to `firstMs`. */
   pauseMs: number;
 }
+
+/** One write, as its client saw it. */
+export type SeenWrite = Pick<LedgerOp, 'cluster' | 'outcome' | 'triedMs' | 'endedMs'>;
+
+/** A write normally takes milliseconds. One that takes this long has waited, for example for a region that reopens. */
+const DELAYED_MS = 500;
+/** A fence reaches one region after another, so good writes lie between the refused ones. This long a calm separates two troubles. */
+const CALM_MS = 3_000;
 
 /** Writes of one table that failed one after another, until one was acknowledged again. */
 export interface RefusalPeriod {
@@ -26,18 +37,42 @@ export interface RefusalPeriod {
 
 /** One entry per table and switch, in order of time. */
 export function listWritePauses(ledger: Ledger): WritePause[] {
-  return groupByTable(ledger.ops.filter(({ outcome }) => outcome === 'ACK')).flatMap((ops) =>
-    ops.slice(1).flatMap((op, index) => {
-      const before = ops[index];
-      return before === undefined || before.cluster === op.cluster ? [] : [toPause(before, op)];
-    }),
-  );
+  return [...Map.groupBy(ledger.ops, ({ table }) => table)].flatMap(([table, ops]) => listPausesOf(table, ops));
 }
 
-function toPause(last: LedgerOp, first: LedgerOp): WritePause {
-  const lastMs = last.endedMs ?? last.triedMs;
-  const firstMs = first.endedMs ?? first.triedMs;
-  return { table: first.table, from: last.cluster, to: first.cluster, lastMs, firstMs, pauseMs: firstMs - lastMs };
+/** The same for the writes of any client to one table, in the order in which they were sent. */
+export function listPausesOf(table: string, writes: readonly SeenWrite[]): WritePause[] {
+  const pauses: WritePause[] = [];
+  let last: SeenWrite | undefined;
+  let sinceSwitch: SeenWrite[] = [];
+  for (const write of writes) {
+    sinceSwitch.push(write);
+    if (write.outcome !== 'ACK') continue;
+    if (last !== undefined && last.cluster !== write.cluster) {
+      const [lastMs, firstMs] = [getEndMs(last), getEndMs(write)];
+      const startedMs = findStartMs(sinceSwitch, lastMs);
+      const [from, to] = [last.cluster, write.cluster];
+      pauses.push({ table, from, to, startedMs, lastMs, firstMs, pauseMs: firstMs - startedMs });
+      sinceSwitch = [];
+    }
+    last = write;
+  }
+  return pauses;
+}
+
+/** Goes back from the last acknowledged write, until the client had a calm time. */
+function findStartMs(writes: readonly SeenWrite[], lastMs: number): number {
+  let startedMs = lastMs;
+  for (const write of writes.toReversed()) {
+    if (getEndMs(write) < startedMs - CALM_MS) break;
+    const isTroubled = write.outcome !== 'ACK' || getEndMs(write) - write.triedMs >= DELAYED_MS;
+    if (isTroubled) startedMs = Math.min(startedMs, write.triedMs);
+  }
+  return startedMs;
+}
+
+function getEndMs({ endedMs, triedMs }: SeenWrite): number {
+  return endedMs ?? triedMs;
 }
 
 /** Every period in which a table's writes were refused or went unanswered. */

@@ -9,7 +9,7 @@ export interface DemoResult {
   acknowledgedWrites: number;
   lostWrites: number;
   resurrectedCells: number;
-  /** Last acknowledged write on the source to the first on the target, per table, from the ledgers. */
+  /** For each table, from its first refused or delayed write to its first acknowledged one on the target, by the ledgers. */
   writePauseMs: number[];
   tables: string[];
   verifiedCells: number;
@@ -20,7 +20,7 @@ export interface DemoResult {
   ticketsExpired?: number;
   /** These three are there only with `--rollback`. The writer of the second wave is on the old cluster again. */
   rolledBack?: boolean;
-  /** The longest time from a table's last acknowledged write on the new cluster to its first one on the old cluster. */
+  /** The longest such pause of a table on its way back to the old cluster. */
   rollbackPauseMs?: number;
   /** Writes of that writer, to either cluster, that the old cluster lacks. */
   lostWritesAfterRollback?: number;
@@ -115,7 +115,7 @@ export function formatDemoResult(result: DemoResult): string[] {
     `  lost writes          ${result.lostWrites}`,
     `  deleted cells back   ${result.resurrectedCells}`,
     `  verified cells       ${result.verifiedCells}`,
-    `  writes paused for    ${pauses} (as the writers saw it, per table)`,
+    `  writes paused for    ${pauses} (per table, from its first refused or delayed write)`,
     ...formatRollback(result),
     `  worker kills         ${result.workerKills}`,
     ...(result.kerberos ? [`  tickets that ended   ${result.ticketsExpired}`] : []),

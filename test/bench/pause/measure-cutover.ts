@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { startWriter } from '../../../sandbox/index.ts';
+import { listPausesOf } from '../../../sandbox/writer/write-pauses.ts';
 import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { BY_APPLICATION, type InstalledApplication } from '../../e2e/example-application/start-application.ts';
 import type { PlainClient } from '../../e2e/plain-client.ts';
@@ -21,7 +22,7 @@ export interface Twins {
 }
 
 export interface MeasuredCutover {
-  /** From the last write that the source has acknowledged to the first one that the target has. */
+  /** From the first refused or delayed write to the first one that the target has acknowledged. */
   pauseMs: number;
   /** What `Admin.modifyTable` took to make the twin READONLY. */
   bareFenceMs: number;
@@ -57,10 +58,11 @@ export async function measureCommandFence(stage: PauseStage, twins: Twins): Prom
   const run = await cutOver(stage, twins, waiting);
   await application.waitForWriteOn('new');
   await application.stop();
-  const { acknowledged, errors } = application;
-  const first = acknowledged.findIndex(({ cluster }) => cluster === 'new');
-  const [lastMs = Number.NaN, firstMs = Number.NaN] = [acknowledged[first - 1]?.atMs, acknowledged[first]?.atMs];
-  return toMeasured(stage, { ...run, table: twins.table, lastMs, firstMs, clientErrors: errors.length });
+  const writes = application.acknowledged.map((write) => ({ ...write, outcome: 'ACK' as const }));
+  const [pause, ...more] = listPausesOf(twins.table, writes);
+  if (pause === undefined || more.length > 0)
+    throw new Error(`${twins.table}: the application has not moved exactly once`);
+  return toMeasured(stage, { ...run, ...pause, clientErrors: application.errors.length });
 }
 
 function startOneWriter({ sandbox: { clusters, stateDir } }: PauseStage, tables: string[]) {
@@ -122,19 +124,19 @@ async function cutOver(stage: PauseStage, { twin }: Twins, waiting: WaitingRun):
 
 interface SeenCutover extends ApprovedRun {
   table: string;
-  lastMs: number;
+  startedMs: number;
   firstMs: number;
   clientErrors: number;
 }
 
 function toMeasured({ note }: PauseStage, seen: SeenCutover): MeasuredCutover {
-  const { report, bareFenceMs, approvedAtMs, lastMs, firstMs, clientErrors } = seen;
+  const { report, bareFenceMs, approvedAtMs, startedMs, firstMs, clientErrors } = seen;
   const { steps = [], predictedPauseMs = Number.NaN } = report.cutovers.at(-1) ?? {};
-  const pauseMs = firstMs - lastMs;
+  const pauseMs = firstMs - startedMs;
   const approvalToSwitchMs = firstMs - approvedAtMs;
-  // Each step is shown by its start and its end, counted from the last write on the source.
+  // Each step is shown by its start and its end, counted from the start of the pause.
   const spans = steps.map(({ name, startedAt, durationMs = 0 }) => {
-    const fromMs = Date.parse(startedAt) - lastMs;
+    const fromMs = Date.parse(startedAt) - startedMs;
     return `${name} ${fromMs}..${fromMs + durationMs}`;
   });
   const times = `pause ${pauseMs}, bare fence ${Math.round(bareFenceMs)}, predicted ${predictedPauseMs}`;

@@ -19,6 +19,8 @@ import org.apache.hadoop.hbase.util.Bytes;
  * Usage: Load PORT TABLE FAMILY NAME=CLUSTER_KEY... It writes to the first cluster.
  */
 public final class Load {
+  private static final BlockingQueue<Long> TRIED_MS = new LinkedBlockingQueue<>();
+
   public static void main(String[] args) throws Exception {
     TableName table = TableName.valueOf(args[1]);
     Map<String, Connection> clusters = new HashMap<>();
@@ -34,6 +36,7 @@ public final class Load {
     new Thread(() -> printAnswers(answers)).start();
     for (int number = 0; System.in.available() == 0; number++) {
       Put put = new Put(Bytes.toBytes(toRow(number)));
+      TRIED_MS.add(System.currentTimeMillis());
       answers.add(writes.put(table, put.addColumn(Bytes.toBytes(args[2]), Bytes.toBytes("q"), Bytes.toBytes("v"))));
       Thread.sleep(10);
     }
@@ -47,9 +50,11 @@ public final class Load {
   private static void printAnswers(BlockingQueue<Future<String>> answers) {
     for (int number = 0; ; number++) {
       try {
-        String cluster = answers.take().get();
+        Future<String> answer = answers.take();
+        Long triedMs = TRIED_MS.poll();
+        String cluster = answer.get();
         if (cluster == null) System.exit(0);
-        System.out.println("ACK " + toRow(number) + " " + cluster + " " + System.currentTimeMillis());
+        System.out.println("ACK " + toRow(number) + " " + cluster + " " + triedMs + " " + System.currentTimeMillis());
       } catch (ExecutionException | InterruptedException error) {
         System.out.println("ERROR " + toRow(number) + " " + error);
       }

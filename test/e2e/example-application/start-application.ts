@@ -25,7 +25,7 @@ export interface InstalledApplication {
 }
 
 export interface Application extends AsyncDisposable {
-  readonly acknowledged: readonly { row: string; cluster: string; atMs: number }[];
+  readonly acknowledged: readonly { row: string; cluster: string; triedMs: number; endedMs: number }[];
   readonly errors: readonly string[];
   waitForWriteOn(cluster: string): Promise<void>;
   /** Resolves when each put has its answer. */
@@ -69,8 +69,8 @@ async function start([program, ...args]: [string, ...string[]], classes: string)
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-2_000)));
   createInterface(child.stdout).on('line', (line) => {
-    const [kind, row = '', cluster = '', atMs] = line.split(' ');
-    if (kind === 'ACK') acknowledged.push({ row, cluster, atMs: Number(atMs) });
+    const [kind, row = '', cluster = '', triedMs, endedMs] = line.split(' ');
+    if (kind === 'ACK') acknowledged.push({ row, cluster, triedMs: Number(triedMs), endedMs: Number(endedMs) });
     else if (kind === 'ERROR') errors.push(line);
   });
   const application: Application = {

@@ -46,7 +46,7 @@ describe('parseLedger', () => {
 });
 
 describe('listWritePauses', () => {
-  test('listWritePauses: from the last answer of the one to the first answer of the other', () => {
+  test('listWritePauses: writes that were only held back count from the last answer', () => {
     const text = [
       ...formatOp({ sequence: 1, cluster: 'old', timeMs: 100 }),
       ...formatOp({ sequence: 2, cluster: 'old', timeMs: 200 }),
@@ -54,7 +54,40 @@ describe('listWritePauses', () => {
       ...formatOp({ sequence: 4, cluster: 'new', timeMs: 900 }),
     ].join('');
     expect(listWritePauses(parseLedger(text))).toEqual([
-      { table: 't', from: 'old', to: 'new', lastMs: 200, firstMs: 900, pauseMs: 700 },
+      { table: 't', from: 'old', to: 'new', startedMs: 200, lastMs: 200, firstMs: 900, pauseMs: 700 },
+    ]);
+  });
+
+  const listPauses = (ops: Omit<Op, 'sequence'>[]) =>
+    listWritePauses(parseLedger(ops.flatMap((op, at) => formatOp({ sequence: at + 1, ...op })).join('')));
+
+  test('listWritePauses: counts from the first refusal, although other regions took writes for 20 s more', () => {
+    const fencing = Array.from({ length: 20 }, (_, second) => [
+      { timeMs: 10_000 + second * 1_000, state: 'REFUSED' },
+      { timeMs: 10_500 + second * 1_000 },
+    ]);
+    expect(listPauses([{ timeMs: 9_990 }, ...fencing.flat(), { cluster: 'new', timeMs: 34_000 }])).toMatchObject([
+      { startedMs: 10_000, lastMs: 29_500, pauseMs: 24_000 },
+    ]);
+  });
+
+  test('listWritePauses: counts from a write that was acknowledged late', () => {
+    const ops = [{ timeMs: 990 }, { timeMs: 1_000, tookMs: 4_000 }, { timeMs: 5_010, state: 'REFUSED' }];
+    expect(listPauses([...ops, { cluster: 'new', timeMs: 7_000 }])).toMatchObject([{ pauseMs: 6_000 }]);
+  });
+
+  test('listWritePauses: an earlier attempt that gave writes back is not counted', () => {
+    const ops = [{ timeMs: 1_000, state: 'REFUSED' }, { timeMs: 2_000 }, { timeMs: 9_000, state: 'AMBIGUOUS' }];
+    expect(listPauses([...ops, { timeMs: 9_500 }, { cluster: 'new', timeMs: 11_000 }])).toMatchObject([
+      { pauseMs: 2_000 },
+    ]);
+  });
+
+  test('listWritePauses: a quick way back does not count the pause before it', () => {
+    const there = [{ timeMs: 100 }, { timeMs: 200, state: 'REFUSED' }, { cluster: 'new', timeMs: 900 }];
+    expect(listPauses([...there, { cluster: 'old', timeMs: 1_500 }])).toMatchObject([
+      { to: 'new', pauseMs: 800 },
+      { to: 'old', pauseMs: 600 },
     ]);
   });
 
@@ -88,6 +121,9 @@ describe('listRefusalPeriods', () => {
   });
 });
 
-function formatOp(op: { sequence: number; cluster?: string; timeMs: number; state?: string; note?: string }): string[] {
-  return [formatLine({ ...op, state: 'TRY' }), formatLine({ ...op, state: op.state ?? 'ACK' })];
+type Op = { sequence: number; cluster?: string; timeMs: number; tookMs?: number; state?: string; note?: string };
+
+function formatOp({ tookMs = 0, ...op }: Op): string[] {
+  const answer = { ...op, timeMs: op.timeMs + tookMs, state: op.state ?? 'ACK' };
+  return [formatLine({ ...op, state: 'TRY' }), formatLine(answer)];
 }
