@@ -32,8 +32,7 @@ const story = await createBackupStory(1);
 const target = story.old.state.findCluster('zk-new:2181:/hbase');
 if (target === undefined) throw new Error('The model has no cluster "new".');
 
-// The clusters file of the model has no alert target, so the alerts stay in the outbox.
-const watchResult = await runScheduled<Stored['watchResult']>('watchBackups');
+const watchResult = await watchWithoutDelivery();
 const { backups, instantMs } = await fillRoot();
 const answers = await ask();
 const runs = await interruptRuns();
@@ -77,9 +76,18 @@ async function applySchedules(): Promise<ScheduleOptions[]> {
   return created;
 }
 
+function getScheduledInput(type: string): object {
+  return schedules.find(({ action }) => action.workflowType === type)?.action.args?.[0] as object;
+}
+
 function runScheduled<T>(type: string, more: object = {}): Promise<T> {
-  const input = schedules.find(({ action }) => action.workflowType === type)?.action.args?.[0] as object;
-  return story.run<T>(type, { ...input, ...more });
+  return story.run<T>(type, { ...getScheduledInput(type), ...more });
+}
+
+/** The clusters file of the model has no such alert target, so the alerts stay in the outbox. */
+function watchWithoutDelivery(): Promise<Stored['watchResult']> {
+  const { sets } = getScheduledInput('watchBackups') as { sets: object[] };
+  return runScheduled('watchBackups', { sets: sets.map((set) => ({ ...set, to: ['removed'] })) });
 }
 
 function put(table: string, row: string, value: string): void {

@@ -3,10 +3,11 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The commit of each released version. Both say 0.1.0 in their package.json. */
+/** The commit of each released version. The first two both say 0.1.0 in their package.json. */
 export const RELEASES = {
   '0.1.0': '884a1a63076975dcf7a13e75c3e970649df1967d',
   '0.2.0': '5ad7265714e526b860349f95e0ed7f4e62fc0df7',
+  '0.3.0': '1a316fa342c37d9dfd8952050a009b97ca29ff8b',
 } as const;
 
 export type Release = keyof typeof RELEASES;

@@ -22,8 +22,8 @@ const LAYOUT = [...PAGE.matchAll(/^\| `(\S*\/[^`]*)` \| (?:\[.*\]\(#(.*)\))?/gm)
   section,
 }));
 
-/** The keys of users, and parts that another section describes. */
-const NOT_ENTERED = new Set(['tags', 'attributes', 'plan', 'lineage']);
+/** The keys of users and of regions, and parts that another section describes. */
+const NOT_ENTERED = new Set(['tags', 'attributes', 'plan', 'lineage', 'settings', 'regionsMadeMs']);
 
 function listKeys(value: unknown, skipped: ReadonlySet<string>): string[] {
   if (typeof value !== 'object' || value === null) return [];

@@ -10,6 +10,7 @@ const SEALS = {
   '0.1.0': 'eda008082956e2249d5c3ca4c4d39626af6972b562a89c529ec5bbcb3285aa88',
   [OVERRULED]: '912e9a3f6db2c7830f90389efd0908be8517013bd815bce726c803d7a80e31cc',
   '0.2.0': '62088359bffecc97f6304a924ff2befc2cf5d6b7a46174862130aba27255498b',
+  '0.3.0': 'd822516e0e4f814142d86bcd3c5925b3564ec395a5b13df4ec614135edfc6fea',
 };
 
 const sections = readSections();

@@ -16,6 +16,7 @@ type Workflows = typeof workflows;
 const SEALS: Record<Release, string> = {
   '0.1.0': '04d47c81c0d41ed98afe03b7d7bfff2b7689fc1334efa23f2cc820d4490653e8',
   '0.2.0': '6fa253e9b9d987f9ff1d86c023b1ca9eeb4aa9aaad7ed8587346478e09866037',
+  '0.3.0': 'c04fe414f7720f1a122ee99254963d83618e731517937c11d206efdc3ca17fa4',
 };
 
 /** Today's workflows and steps over what the release has left, from the moment at which it stopped. */
