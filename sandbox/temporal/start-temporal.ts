@@ -13,6 +13,9 @@ const READY_TIMEOUT_MS = 60_000;
 /** Stopped right after its start, the server takes up to ten seconds. */
 const STOP_GRACE_MS = 30_000;
 
+/** Without this setting a server sends its version and its ID to Temporal's makers, at its start and then daily. */
+export const NO_VERSION_CHECK = 'frontend.enableServerVersionCheck=false';
+
 export interface TemporalOptions extends InstallOptions {
   stateDir: string;
   /** Keeps workflows over a restart. @default `temporal-<server version>.db` in the state folder */
@@ -109,8 +112,7 @@ function toServerArguments({ dbFile, port, uiPort }: Launch): string[] {
     ['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
     // Off by default before server 1.32.
     ['--dynamic-config-value', 'frontend.WorkflowPauseEnabled=true'],
-    // By default the server sends its version and its ID to its makers, at the start and then daily.
-    ['--dynamic-config-value', 'frontend.enableServerVersionCheck=false'],
+    ['--dynamic-config-value', NO_VERSION_CHECK],
     // A database file with default settings takes 20 workflows a second; with these it is as fast as memory.
     ['--sqlite-pragma', 'journal_mode=wal'],
     ['--sqlite-pragma', 'synchronous=1'],

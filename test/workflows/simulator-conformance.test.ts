@@ -7,6 +7,7 @@ import { bundleWorkflowCode, DefaultLogger, Runtime, Worker } from '@temporalio/
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { defaultCacheDir } from '../../sandbox/host/folders.ts';
 import { installTemporal } from '../../sandbox/temporal/install-temporal.ts';
+import { NO_VERSION_CHECK } from '../../sandbox/temporal/start-temporal.ts';
 import { type Engine, type EngineWorker, type RunStep, STORY_LIMITS, type StoryRun } from '../model/temporal/engine.ts';
 import { toDynamicConfig } from '../model/temporal/limits.ts';
 import { STORIES } from '../model/temporal/stories.ts';
@@ -34,6 +35,7 @@ beforeAll(async () => {
   const extraArgs = [
     'history.transferProcessorMaxPollRPS=2000',
     'frontend.WorkflowPauseEnabled=true',
+    NO_VERSION_CHECK,
     ...toDynamicConfig(STORY_LIMITS),
   ];
   temporal = await TestWorkflowEnvironment.createLocal({

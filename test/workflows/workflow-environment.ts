@@ -8,6 +8,7 @@ import { inject } from 'vitest';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { defaultCacheDir } from '../../sandbox/host/folders.ts';
 import { installTemporal } from '../../sandbox/temporal/install-temporal.ts';
+import { NO_VERSION_CHECK } from '../../sandbox/temporal/start-temporal.ts';
 import { describeRun } from '../support/describe-run.ts';
 import { tell } from '../support/tell.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -15,7 +16,7 @@ import { IN_PROCESS } from './in-process.ts';
 import type { StubSteps } from './stub-steps.ts';
 
 /** The dev server polls its own queues 20 times a second by default, which makes every step wait; pauses are opt-in. */
-const SETTINGS = ['history.transferProcessorMaxPollRPS=2000', 'frontend.WorkflowPauseEnabled=true'];
+const SETTINGS = ['history.transferProcessorMaxPollRPS=2000', 'frontend.WorkflowPauseEnabled=true', NO_VERSION_CHECK];
 
 let hasRuntime = false;
 

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ConnectedClient } from '../../../client/temporal/connect.ts';
 import { defaultCacheDir } from '../../../sandbox/host/folders.ts';
 import { installTemporal } from '../../../sandbox/temporal/install-temporal.ts';
+import { NO_VERSION_CHECK } from '../../../sandbox/temporal/start-temporal.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { runCli } from '../../unit/client/run-cli.ts';
 import { FULL, WITHOUT_ARCHIVE } from './backups-yaml.ts';
@@ -19,7 +20,9 @@ let folder: string;
 beforeAll(async () => {
   Runtime.install({ logger: new DefaultLogger('ERROR') });
   const { path } = await installTemporal({ cacheDir: defaultCacheDir(), pinnedOnly: true });
-  temporal = await TestWorkflowEnvironment.createLocal({ server: { executable: { type: 'existing-path', path } } });
+  temporal = await TestWorkflowEnvironment.createLocal({
+    server: { executable: { type: 'existing-path', path }, extraArgs: ['--dynamic-config-value', NO_VERSION_CHECK] },
+  });
   client = temporal.client;
   folder = mkdtempSync(join(tmpdir(), 'thb-backups-'));
 });
