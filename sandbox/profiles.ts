@@ -11,6 +11,7 @@ interface ProfileOptions {
   twoRealms?: boolean;
   nameservice?: string;
   regionServers?: number;
+  multiwal?: boolean;
 }
 
 interface Profile {
@@ -32,10 +33,13 @@ const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   emr: { options: { yarn: true }, ...onBoth({ root: 'home' }) },
   bucket: { options: { pair: '2.6.1:2.6.1', storage: ['s3'] }, ...onBoth({ root: 'bucket' }) },
   'secure-ha': {
-    options: { pair: '2.6.1:2.6.1', kerberos: true, yarn: true, nameservice: 'ns1' },
-    ...onBoth({ hasStandby: true }),
+    options: { pair: '2.6.1:2.6.1', kerberos: true, yarn: true, nameservice: 'ns1', multiwal: true },
+    ...onBoth({ hasStandby: true, hasCompressedWals: true }),
   },
-  hosts: { options: { regionServers: 3 }, ...onBoth({ hasOwnMaster: true, hasDefaultTimings: true }) },
+  hosts: {
+    options: { regionServers: 3 },
+    ...onBoth({ hasOwnMaster: true, hasDefaultTimings: true, hasThreeReplicas: true }),
+  },
 };
 
 /** Adds what the profile `like` has. A pair or a nameservice that is given wins, and storages are added. */
@@ -48,6 +52,7 @@ export function applyProfile<Options extends ProfileOptions & { like?: ProfileNa
     pair: given.pair ?? options.pair,
     nameservice: given.nameservice ?? options.nameservice,
     regionServers: Math.max(given.regionServers ?? 1, options.regionServers ?? 1),
+    multiwal: options.multiwal ?? given.multiwal,
     yarn: options.yarn ?? given.yarn,
     kerberos: options.kerberos ?? given.kerberos,
     storage: [...new Set([...(options.storage ?? []), ...(given.storage ?? [])])],

@@ -16,7 +16,7 @@ import {
   readClusterState,
   writeClusterState,
 } from './cluster-state.ts';
-import { type Properties, toDefaultFs, toHost, writeConf } from './conf.ts';
+import { listFurtherDataNodes, type Properties, toDefaultFs, toHost, writeConf } from './conf.ts';
 import {
   type ClusterPlace,
   type DaemonProcess,
@@ -234,10 +234,15 @@ async function writeFiles(
   await writeGateway({ clusterDir: folders.clusterDir, installation, gatewayJruby, clientJars, realm, place, traits });
 }
 
-/** JVMs start best side by side, and a region server waits for its master. A master does not wait long for HDFS. */
+/**
+ * JVMs start best side by side, and a region server waits for its master. A master does not wait long for HDFS,
+ * and a WAL keeps the DataNodes that were there when it began.
+ */
 export async function startAll(place: ClusterPlace, state: ClusterState): Promise<ProcessRecord[]> {
   const start = (some: DaemonProcess[]) => Promise.all(some.map((daemons) => startAndWait(place, state, daemons)));
   const all = getProcesses(state);
   const first = all.filter(({ process }) => state.traits?.hasOwnMaster && process === 'control');
-  return [...(await start(first)), ...(await start(all.filter((daemons) => !first.includes(daemons))))];
+  const dataNodes = all.filter(({ process }) => listFurtherDataNodes(state.traits).includes(process));
+  const others = all.filter((daemons) => ![...first, ...dataNodes].includes(daemons));
+  return [...(await start(first)), ...(await start(dataNodes)), ...(await start(others))];
 }

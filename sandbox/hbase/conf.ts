@@ -34,7 +34,7 @@ export interface ConfOptions {
   /** How many the cluster starts with. */
   regionServers: number;
   multiwal: boolean;
-  /** More lines of `hbase-site.xml`; they win. */
+  /** More lines of `hbase-site.xml`; they win, except over `multiwal`. */
   hbaseSite: Properties;
   /** More lines of `core-site.xml`. */
   coreSite?: Properties;
@@ -74,9 +74,10 @@ export type Properties = Readonly<Record<string, string | number | boolean>>;
 export async function writeConf(options: ConfOptions): Promise<void> {
   const { folder, secured, traits } = options;
   const bucket = traits?.root === 'bucket' ? getBucketConf(toRootDir(options), toDefaultFs(options)) : undefined;
+  const hdfsSite = { ...getHdfsSite(options), ...secured?.hdfsSite };
   const ofHadoop: Record<string, string> = {
     'core-site.xml': formatXml({ ...getCoreSite(options), ...secured?.coreSite, ...bucket?.coreSite }),
-    'hdfs-site.xml': formatXml({ ...getHdfsSite(options), ...secured?.hdfsSite }),
+    'hdfs-site.xml': formatXml(hdfsSite),
     'mapred-site.xml': formatXml({
       ...(options.yarn?.mapredSite ?? getLocalMapredSite(options)),
       ...secured?.mapredSite,
@@ -90,6 +91,31 @@ export async function writeConf(options: ConfOptions): Promise<void> {
     'hbase-env.sh': (traits?.hbaseEnv ?? []).map((line) => `${line}\n`).join(''),
   });
   if (options.yarn !== undefined) await writeFolder(toContainersConf(folder), ofHadoop);
+  for (const name of listFurtherDataNodes(traits)) {
+    const site = formatXml({ ...hdfsSite, ...getFurtherDataNode(name, options) });
+    await writeFolder(toProcessConf(folder, name), { 'hdfs-site.xml': site });
+  }
+}
+
+/** The first DataNode runs in the process `control`, and each further one in a process of this name. */
+export function listFurtherDataNodes(traits: ClusterTraits | undefined): string[] {
+  return traits?.hasThreeReplicas ? ['datanode-2', 'datanode-3'] : [];
+}
+
+/** For one process, the files in this folder replace those of the cluster. */
+export function toProcessConf(confDir: string, process: string): string {
+  return join(confDir, process);
+}
+
+/** Clients learn its ports from the NameNode, so any free ones will do. */
+function getFurtherDataNode(name: string, options: ConfOptions): Properties {
+  const anyPort = `${toAddress(options)}:0`;
+  return {
+    'dfs.datanode.data.dir': pathToFileURL(join(options.dataDir, name)).href,
+    'dfs.datanode.address': anyPort,
+    'dfs.datanode.ipc.address': anyPort,
+    'dfs.datanode.http.address': anyPort,
+  };
 }
 
 /** The nodes of a YARN have the configuration of Hadoop only. */
@@ -155,7 +181,7 @@ function getHdfsSite({ ports, dataDir, nameservice, realm, place, traits }: Conf
     ...(nameservice === undefined
       ? {}
       : getNameservice(nameservice, { address, ports, dataDir, hasStandby: traits?.hasStandby ?? false })),
-    'dfs.replication': 1,
+    'dfs.replication': 1 + listFurtherDataNodes(traits).length,
     'dfs.namenode.name.dir': pathToFileURL(join(dataDir, 'namenode')).href,
     'dfs.datanode.data.dir': pathToFileURL(join(dataDir, 'datanode')).href,
     'dfs.namenode.rpc-address': `${address}:${ports.nameNode}`,
@@ -188,6 +214,7 @@ function getHBaseSite(options: ConfOptions): Properties {
     'hbase.tmp.dir': join(options.dataDir, 'hbase'),
     ...getServerAddresses(options),
     ...getZooKeeper(options),
+    ...(options.traits?.hasCompressedWals && COMPRESSED_WALS),
     ...SMALL,
     ...(options.traits?.hasDefaultTimings ? {} : QUICK),
     // The master starts the moment all of them have reported, and spreads the regions over all.
@@ -229,6 +256,11 @@ function getZooKeeper({ ports, dataDir, realm, place }: ConfOptions): Properties
     'zookeeper.znode.parent': '/hbase',
   };
 }
+
+const COMPRESSED_WALS: Properties = {
+  'hbase.regionserver.wal.enablecompression': true,
+  'hbase.regionserver.wal.value.enablecompression': true,
+};
 
 /** Two clusters must fit a laptop. */
 const SMALL: Properties = {

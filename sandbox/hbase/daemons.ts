@@ -9,6 +9,7 @@ import { runAt } from '../network/hosts.ts';
 import { getArchiveFlags } from './class-archives.ts';
 import type { ClusterFolders } from './cluster-folders.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { listFurtherDataNodes, toProcessConf } from './conf.ts';
 import type { HBaseInstallation } from './install.ts';
 import { getJvmTuning, JVM_OPENS } from './jvm.ts';
 import { getServerFlags } from './kerberos-conf.ts';
@@ -69,6 +70,7 @@ export function getProcesses(state: ClusterState): DaemonProcess[] {
   return [
     getControlProcess(state),
     ...(state.traits?.hasStandby ? [1, 2].map(getNameNodeProcess) : []),
+    ...listFurtherDataNodes(state.traits).map((process) => ({ process, roles: ['datanode'], heapMb: 192 })),
     ...(state.traits?.hasOwnMaster ? [MASTER_PROCESS] : []),
     ...state.regionServers.map((_, position) => getRegionServerProcess(state, position + 1)),
     ...(state.yarn !== undefined ? [getYarnProcess()] : []),
@@ -102,6 +104,9 @@ async function startDaemons(
   await rm(readyFile, { force: true });
   const what = toWhat(name, daemons.process);
   const login = realm === undefined ? [] : getServerFlags(folders.confDir, realm);
+  const ownConf = listFurtherDataNodes(traits).includes(daemons.process)
+    ? [toProcessConf(folders.confDir, daemons.process)]
+    : [];
   return startRecorded(stateDir, {
     what,
     ...runAt(host, installation.java.java, [
@@ -115,7 +120,10 @@ async function startDaemons(
     ]),
     cwd: folders.clusterDir,
     // By environment, not by argument, so that `ps` stays readable.
-    env: { CLASSPATH: [...installation.jars, folders.confDir, ...serverJars].join(':'), HADOOP_USER_NAME: HDFS_USER },
+    env: {
+      CLASSPATH: [...installation.jars, ...ownConf, folders.confDir, ...serverJars].join(':'),
+      HADOOP_USER_NAME: HDFS_USER,
+    },
     logFile: join(folders.logsDir, `${daemons.process}.log`),
     // What they hold is thrown away with them, and an orderly end takes up to a minute.
     stopSignal: daemons.process === 'yarn' ? 'SIGTERM' : 'SIGKILL',

@@ -11,6 +11,10 @@ export interface ClusterTraits {
   hasStandby?: boolean;
   /** The master is in a process of its own, so that it can be killed. */
   hasOwnMaster?: boolean;
+  /** Three DataNodes, and each block on all of them. */
+  hasThreeReplicas?: boolean;
+  /** The WALs are compressed by a dictionary, and from HBase 2.5 on their values too. */
+  hasCompressedWals?: boolean;
   /** HBase waits, retries and cleans as slowly as it does by default, and every JVM has its default compiler and collector. */
   hasDefaultTimings?: boolean;
 }

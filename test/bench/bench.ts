@@ -34,7 +34,7 @@ export async function runBench({ parts, cutovers, note, keep }: BenchOptions): P
   for (const isFar of [true, false]) {
     const asked = PARTS.filter((part) => parts.includes(part) && AS_IN_PRODUCTION.includes(part) === isFar);
     if (asked.length === 0) continue;
-    await using started = await startSandbox({ defaultTimings: isFar, isLarge: isFar, onProgress: note });
+    await using started = await startSandbox({ defaultTimings: true, isLarge: isFar, onProgress: note });
     await using _links = isFar ? await moveGatewaysAway(started) : undefined;
     const sandbox = started.description;
     await using migrator = await startMigrator(sandbox, isFar ? await buildPackagedWorker() : undefined);

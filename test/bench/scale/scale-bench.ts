@@ -21,13 +21,7 @@ export async function runScaleBench({
   parts: readonly ScalePart[];
   note: (text: string) => void;
 }): Promise<ScaleBenchResult> {
-  // A full collection of such a heap takes longer than the session of eight seconds.
-  const hbaseSite = { 'zookeeper.session.timeout': 20_000 };
-  await using started = await startSandbox({
-    isLarge: true,
-    hbaseSite: { old: hbaseSite, new: hbaseSite },
-    onProgress: note,
-  });
+  await using started = await startSandbox({ defaultTimings: true, isLarge: true, onProgress: note });
   const sandbox = started.description;
   await using migrator = await startMigrator(sandbox);
   const bench: Bench = { sandbox, migrator, note };

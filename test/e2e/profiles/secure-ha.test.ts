@@ -17,4 +17,7 @@ async function failOverDuringCopy({ sandbox, bench }: Profile, workflowId: strin
 }
 
 // Both clusters call their own HDFS `ns1`, so a root on one of them would be another one for each.
-defineProfileTests({ like: 'secure-ha' }, { root: 'files', meanwhile: failOverDuringCopy });
+defineProfileTests(
+  { like: 'secure-ha' },
+  { accepted: ['wal.compression'], root: 'files', meanwhile: failOverDuringCopy },
+);

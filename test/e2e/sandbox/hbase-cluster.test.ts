@@ -166,6 +166,38 @@ describe('a pair of 2.4.17 and 2.6.1', () => {
   });
 });
 
+describe('what a stock cluster has', () => {
+  const readLog = (cluster: StartedHBaseCluster) => readFile(join(cluster.logsDir, 'regionserver-1.log'), 'utf8');
+
+  // HBase falls back to the classic provider where `asyncfs` does not fit its Hadoop, so only its log shows which one writes.
+  test.each([
+    ['2.1.10', 'FSHLogProvider'],
+    ['2.4.17', 'AsyncFSWALProvider'],
+    ['2.5.13', 'AsyncFSWALProvider'],
+    ['2.6.4', 'AsyncFSWALProvider'],
+  ] as const)('%s writes its WALs by %s', async (line, provider) => {
+    await using cluster = await startHBaseCluster({ name: 'provider', line, stateDir });
+    const used = (await readLog(cluster)).match(/(?<=Instantiating WALProvider of type class \S+\.)\w+$/gm);
+    expect(new Set(used)).toEqual(new Set([provider]));
+  });
+
+  test('with default timings, servers, gateways and containers have an ordinary JVM; an open WAL has three replicas', async () => {
+    const traits = { hasDefaultTimings: true, hasThreeReplicas: true, hasOwnMaster: true };
+    await using cluster = await startHBaseCluster({ name: 'stock', line: '2.6.1', stateDir, traits, yarn: true });
+    const flags = await Promise.all([
+      ...cluster.processes.map(({ pid }) => readFile(`/proc/${pid}/cmdline`, 'utf8')),
+      readFile(join(cluster.confDir, 'mapred-site.xml'), 'utf8'),
+      run(cluster, ['hbase', 'version'], { env: { HBASE_OPTS: '-XX:+PrintCommandLineFlags' } }),
+    ]);
+    for (const text of flags) expect(text).toMatch(/-Xmx|MaxHeapSize/);
+    expect(flags.join()).not.toContain('TieredStopAtLevel');
+    expect(await readLog(cluster)).toContain('AsyncFSWALProvider');
+    const fsck = ['fsck', '/hbase/WALs', '-openforwrite', '-files', '-blocks'];
+    const blocks = await run(cluster, ['hdfs', ...fsck], { env: { HADOOP_USER_NAME: 'hdfs' } });
+    expect(new Set(blocks.match(/Live_repl=\d+|Expected_repl=\d+/g))).toEqual(new Set(['Expected_repl=3']));
+  });
+});
+
 describe('1.7.1', () => {
   test('start: serves on this JDK, and its gateway reads with its own client', async () => {
     await using cluster = await startHBaseCluster({ name: 'old-line', line: '1.7.1', stateDir });
