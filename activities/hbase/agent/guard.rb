@@ -141,14 +141,13 @@ module TemporalHBase
       places = java.util.concurrent.Semaphore.new(TABLES_AT_ONCE)
       tables = @settings['tables'].map do |entry|
         # A table that waits for someone's lock keeps its place. So the next table begins after PLACE_MS even without a place.
-        places.tryAcquire(PLACE_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
-        Thread.new { unfence_in_place(entry, places) }
+        has_place = places.tryAcquire(PLACE_MS, java.util.concurrent.TimeUnit::MILLISECONDS)
+        Thread.new { unfence_in_place(entry, places, has_place) }
       end
       (tables + [command].compact).map { |thread| thread.value }
     end
 
-    def unfence_in_place(entry, places)
-      has_place = true
+    def unfence_in_place(entry, places, has_place)
       timed(entry['table']) do
         restore(entry)
         places.release if has_place
