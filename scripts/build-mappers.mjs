@@ -7,11 +7,19 @@ import { fileURLToPath } from 'node:url';
 import { installHBase } from '../sandbox/hbase/install.ts';
 import { runProgramOrFail } from '../sandbox/host/run-program.ts';
 
+// Another major version makes other bytes of the same sources.
+const JAVAC_VERSION = 17;
+
 const agent = fileURLToPath(new URL('../activities/hbase/agent/', import.meta.url));
 const file = process.argv[2] ?? join(agent, 'mappers.jar');
 
 // Classes that are compiled against the oldest line run on all: test/e2e/hbase/line-1.7.test.ts and the pair of e2e.
 const { folder, java } = await installHBase('1.7.1');
+const compiler = (await runProgramOrFail([java.javac, '-version'], { timeoutMs: 60_000 })).trim();
+if (!compiler.startsWith(`javac ${JAVAC_VERSION}`))
+  throw new Error(
+    `mappers.jar is built with javac ${JAVAC_VERSION}, but ${java.javac} is ${compiler}. Set JAVA_HOME to a JDK ${JAVAC_VERSION}.`,
+  );
 const sources = (await readdir(join(agent, 'mappers'))).toSorted().map((name) => join(agent, 'mappers', name));
 const classes = await mkdtemp(join(tmpdir(), 'mappers-'));
 const flags = ['-nowarn', '--release', '8', '-Xlint:-options', '-proc:none', '-cp', join(folder, 'lib', '*')];
