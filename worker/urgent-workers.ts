@@ -1,12 +1,13 @@
 import { Context } from '@temporalio/activity';
 import { Runtime, Worker } from '@temporalio/worker';
+import { URGENT_SUFFIX } from '../activities/step/temporal-host.ts';
 import { ACTIVITY_PREFIX } from '../workflows/contract/workflow-types.ts';
 
 type Activities = Record<string, unknown>;
 
 const ARMS_GUARD = `${ACTIVITY_PREFIX}startFenceGuard`;
 
-const toUrgentQueue = (taskQueue: string): string => `${taskQueue}-urgent`;
+const toUrgentQueue = (taskQueue: string): string => `${taskQueue}${URGENT_SUFFIX}`;
 
 /**
  * Copies and the user's own activities can fill every slot of a worker, while writers wait for the fence to end. So each worker

@@ -65,15 +65,16 @@ export class AgentClient implements Agent {
     { table, limitMs = DEFAULT_LIMIT_MS, isChange = false }: CallOptions = {},
   ): Promise<unknown> {
     const askedMs = performance.now();
-    const { operation, validityMs = REQUEST_VALIDITY_MS, endsMs = Infinity } = getRequestScope();
+    const { operation, validityMs = REQUEST_VALIDITY_MS, endsMs = Infinity, isUrgent } = getRequestScope();
     const signal = getEnd();
+    const sent = isUrgent ? { ...args, urgent: true } : args;
     const reply = await whileWaiting({ cluster: this.cluster, verb, isChange }, async () => {
       const connected = await this.#connect();
       const times = {
         deadlineMs: Math.min(askedMs + validityMs, endsMs),
         limitMs: Math.min(performance.now() + limitMs, endsMs),
       };
-      return connected.call({ verb, args, operation, isChange, ...times, signal });
+      return connected.call({ verb, args: sent, operation, isChange, ...times, signal });
     });
     if (reply.error === undefined) return reply.ok;
     const place = { cluster: this.cluster, table };

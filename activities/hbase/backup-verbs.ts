@@ -94,6 +94,8 @@ export interface WalRowsPage {
   tables: TableName[];
   /** Server's clock: entries written before are left out. */
   sinceMs: number;
+  /** Server's clock. If given, no rows are listed, and the WAL is read only up to the first entry written after it. */
+  markersUntilMs?: number | undefined;
   /** `nextEntry` of the previous page; 0 for the first. */
   fromEntry: number;
   /** A page has more rows when the last entry has many. */

@@ -21,6 +21,8 @@ export interface RequestScope {
    * begins after it: its step would be told by a bare time-out, and the next attempt would meet it.
    */
   endsMs?: number;
+  /** Writers wait for the step, so the agent reads for it on threads that nothing else uses. */
+  isUrgent?: boolean | undefined;
   /** What is asked and not answered yet, for the frame of the step, which tells of a cluster that stays silent. */
   waits?: Set<Wait>;
 }

@@ -8,6 +8,8 @@ export interface StepContext {
   readonly attempt: number;
   /** `<workflow>/<run>/<activity>/<attempt>`: names this attempt wherever it asks for something. */
   readonly operation: string;
+  /** Writers wait for this step: it came by the urgent task queue. */
+  readonly isUrgent?: boolean | undefined;
   /** Why `signal` was aborted. Only `requested` may stop a remote job: the other causes leave it running. */
   cancelCause(): CancelCause | undefined;
   /** How far the work is. The frame of the step repeats it with each heartbeat. */
@@ -48,6 +50,7 @@ export function withProgress(ctx: StepContext, progress: StepContext['progress']
     signal: ctx.signal,
     attempt: ctx.attempt,
     operation: ctx.operation,
+    isUrgent: ctx.isUrgent,
     progress,
     log: (line) => ctx.log(line),
     cancelCause: () => ctx.cancelCause(),

@@ -95,9 +95,9 @@ async function untilNoneBegins({ ctx, waits }: Frame): Promise<void> {
 const LAST_WORD_MS = 1_000;
 
 function toScope<N extends StepName>({ unstoppable }: Activity<N>, { ctx, waits }: Frame): RequestScope {
-  const { operation, signal, limitMs } = ctx;
+  const { operation, signal, limitMs, isUrgent } = ctx;
   const ends = limitMs === undefined ? {} : { endsMs: performance.now() + limitMs - LAST_WORD_MS };
-  return { operation, waits, ...ends, ...(unstoppable ? {} : { signal }) };
+  return { operation, waits, isUrgent, ...ends, ...(unstoppable ? {} : { signal }) };
 }
 
 /** What a step is about, as far as its declaration and its input say. */

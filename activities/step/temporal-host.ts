@@ -4,6 +4,9 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { type CancelCause, sleepAnyway, type StepContext } from './context.ts';
 import type { StepHost } from './host.ts';
 
+/** Ends the name of the task queue for the steps that writers wait for. */
+export const URGENT_SUFFIX = '-urgent';
+
 /** The only file of the steps that knows Temporal. */
 export const temporalHost: StepHost = {
   createContext: createTemporalContext,
@@ -16,6 +19,7 @@ function createTemporalContext(): StepContext {
     signal: context.cancellationSignal,
     attempt: context.info.attempt,
     operation: toOperation(context.info),
+    isUrgent: context.info.taskQueue.endsWith(URGENT_SUFFIX),
     cancelCause: () => toCancelCause(context),
     progress: (report) => context.heartbeat(report),
     log: (line) => context.log.info(line),

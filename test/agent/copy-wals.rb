@@ -177,6 +177,11 @@ found = (0..every.size).step(5).map do |bytes|
 end
 puts "grows: #{found.uniq.join(' ')}"
 
+# The markers of the first five entries, which end with the compaction.
+asked = Asked['uri', path.call('every.1').to_s, 'tables', %w[shop:a shop:c], 'sinceMs', 0, 'limit', 100]
+markers = TemporalHBase::WalRows.new(place).read_wal_rows(asked.update('markersUntilMs' => 1_700_000_000_050))
+puts "markers: #{TemporalHBase::Json.dump(markers)}"
+
 # One that has moved since it was listed.
 Dir.mkdir("#{folder}/oldWALs")
 write_bytes.call('oldWALs/moved.1', whole)

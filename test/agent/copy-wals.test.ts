@@ -61,6 +61,9 @@ test.each(['1.7.1', '2.4.17', '2.6.1'] as const)(
         'broken: rows: Java::OrgApacheHadoopFs::ChecksumException',
         'broken: bulk loads: Java::OrgApacheHadoopFs::ChecksumException',
       ]);
+      const markers: unknown = JSON.parse(/^markers: (.*)$/m.exec(printed)![1]!);
+      const fileEvents = ['opened', 'written', 'written', 'replaced'].map((kind) => ({ kind }));
+      expect(markers).toMatchObject({ entries: 6, tables: [{ table: 'shop:a', rows: [], fileEvents }] });
       const copies = [...told.map(({ name }) => name), 'moved.1'].toSorted();
       expect((await readdir(path.join(folder, 'root'))).filter((name) => !name.startsWith('.'))).toEqual(copies);
     } finally {

@@ -132,7 +132,8 @@ function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][nu
   };
 }
 
-export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEntry, limit }: WalRowsPage): WalRows {
+export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
+  const { uri, tables, sinceMs, markersUntilMs, fromEntry, limit } = page;
   const all = (readSource(world, uri).payload ?? []) as WalEntry[];
   const rows = new Map(tables.map((table) => [table, new Set<string>()]));
   const loads = new Map<string, string[]>();
@@ -142,11 +143,12 @@ export function readWalRows(world: SnapshotWorld, { uri, tables, sinceMs, fromEn
   let entries = fromEntry;
   for (; entries < all.length && count() < limit; entries += 1) {
     const { table, cells, atMs, loaded, emptyRegion, fileEvent } = all[entries]!;
+    if (atMs > (markersUntilMs ?? Infinity)) break;
     if (atMs < sinceMs) continue;
     if (loaded) loads.set(table, [...(loads.get(table) ?? []), loaded.region]);
     if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
     if (fileEvent) events.get(table)?.push({ ...fileEvent, atMs });
-    for (const { row } of cells) rows.get(table)?.add(row);
+    if (markersUntilMs === undefined) for (const { row } of cells) rows.get(table)?.add(row);
   }
   return {
     tables: [...rows]

@@ -161,6 +161,8 @@ module TemporalHBase
       'fs.azure.delete.threads' => 16
     }
 
+    BULK_FAN_OUT = 6
+
     # `fan_out` is for short calls; `bulk_fan_out` for long reads, which wait for each other.
     attr_reader :conf, :fan_out, :bulk_fan_out, :nameservices
 
@@ -172,8 +174,14 @@ module TemporalHBase
       Login.start(@conf)
       @nameservices = Nameservices.new(@conf)
       @fan_out = Pool.growing(24)
-      @bulk_fan_out = Pool.new(6)
+      @bulk_fan_out = Pool.new(BULK_FAN_OUT)
+      @urgent_fan_out = Pool.new(BULK_FAN_OUT)
       @lock = Mutex.new
+    end
+
+    # Writers wait for an urgent request, so its long reads have threads that no backup can hold.
+    def bulk_fan_out_for(request)
+      request['urgent'] ? @urgent_fan_out : @bulk_fan_out
     end
 
     def connection

@@ -7,7 +7,8 @@ module TemporalHBase
   #   reply    <sentinel> {"id": 7, "at": 123400, "ok": ...}  or  {..., "error": {"kind", "class", "message", "chain"}}
   #
   # `at` and `beforeMs` are on the agent's monotonic clock: the caller learns it from the hello and from each reply, so
-  # that time which a request spent in a stalled connection counts too.
+  # that time which a request spent in a stalled connection counts too. Any request may have `"urgent": true` among its
+  # arguments: writers wait for its reply.
   class Request
     attr_reader :id, :verb
 
@@ -83,6 +84,7 @@ module TemporalHBase
       @output_lock = Mutex.new
       @requests = java.util.concurrent.ConcurrentHashMap.new
       @bulk = Pool.new(BULK_THREADS)
+      @urgent_bulk = Pool.new(BULK_THREADS)
       @others = Pool.growing(1)
       @last_use_ms = TemporalHBase.monotonic_ms
     end
@@ -118,9 +120,14 @@ module TemporalHBase
     def start(request)
       @requests.put(request.id, request)
       area, method, kind = VERBS[request.verb]
-      # Admin's changes block for minutes, and a server that hangs holds the one who asks it: the mark, the unfence and the
-      # pings wait for none of them.
-      (kind.to_s =~ /\Abulk/ ? @bulk : @others).submit { answer(request, area, method) }
+      pool_for(request, kind).submit { answer(request, area, method) }
+    end
+
+    # Admin's changes block for minutes, and a server that hangs holds the one who asks it: the mark, the unfence and the
+    # pings wait for none of them. The long reads of a write pause do not wait for those of a backup either.
+    def pool_for(request, kind)
+      return @others unless kind.to_s =~ /\Abulk/
+      request['urgent'] ? @urgent_bulk : @bulk
     end
 
     def answer(request, area, method)

@@ -95,11 +95,7 @@ module TemporalHBase
     def read(peer)
       ATTEMPTS.times do
         before = versions
-        found = begin
-          before && queues(before.keys, peer)
-        rescue Java::OrgApacheZookeeper::KeeperException::NoNodeException
-          nil
-        end
+        found = before && queues(before.keys, peer)
         return found if found && before == versions
       end
       raise Refusal.new('failed', "the replication queues changed during each of #{ATTEMPTS} readings")
@@ -133,8 +129,9 @@ module TemporalHBase
     # nil when a server's node went away in between; an absent root raises, but on a cluster without any replication.
     def versions
       return {} if never_replicated?
-      servers = children(root)
-      servers.sort.inject({ root => version(root) }) { |map, s| map.update("#{root}/#{s}" => version("#{root}/#{s}")) }
+      servers = children(root).sort.map { |server| "#{root}/#{server}" }
+      known = { root => version(root) }
+      known.merge(Hash[servers.zip(@cluster.fan_out.map(servers) { |node| version(node) })])
     end
 
     # The root is made with the first peer. The region servers' node beside it shows that the parent is the right one.
@@ -143,8 +140,10 @@ module TemporalHBase
       version(root).nil? && !version(servers).nil?
     end
 
+    # nil when a node went away meanwhile.
     def queues(nodes, peer)
-      (nodes - [root]).map { |node| queues_of(node, peer) }.flatten
+      found = @cluster.fan_out.map(nodes - [root]) { |node| queues_of(node, peer) }
+      found.include?(nil) ? nil : found.flatten
     end
 
     def queues_of(node, peer)
@@ -153,6 +152,8 @@ module TemporalHBase
         { 'queue' => queue, 'server' => node.split('/').last, 'recovered' => queue != peer,
           'wals' => children("#{node}/#{queue}").map { |name| Wals.parse(name) } }
       end
+    rescue Java::OrgApacheZookeeper::KeeperException::NoNodeException
+      nil
     end
 
     def children(node)
@@ -171,16 +172,17 @@ module TemporalHBase
     def with_session
       tries = 0
       begin
-        yield session
+        used = session
+        yield used
       rescue Java::OrgApacheZookeeper::KeeperException::ConnectionLossException,
              Java::OrgApacheZookeeper::KeeperException::SessionExpiredException
-        forget
+        forget(used)
         tries += 1
         tries < 3 ? retry : raise
       rescue Java::OrgApacheZookeeper::KeeperException::AuthFailedException,
              Java::OrgApacheZookeeper::KeeperException::NoAuthException
         raise if tries > 1 || Login.current.nil?
-        forget
+        forget(used)
         tries += 2
         # Without a KDC this fails, and says so.
         Login.current.renew
@@ -205,9 +207,11 @@ module TemporalHBase
       (zookeeper::ZKUtil.respond_to?(:connect) ? zookeeper::ZKUtil : zookeeper::RecoverableZooKeeper).connect(conf, Watcher.new)
     end
 
-    def forget
+    # Many questions meet the loss of one session at once, and none of them may close the next one.
+    def forget(lost)
       @lock.synchronize do
-        @session.close if @session
+        next unless lost && @session.equal?(lost)
+        @session.close
         @session = nil
       end
     end

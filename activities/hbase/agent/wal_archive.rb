@@ -1,6 +1,9 @@
 module TemporalHBase
   # What an archive of WALs is made from: those a peer's queues hold, copies of closed ones, and what is in a copy.
   class WalArchive
+    # The files of all WALs by name, and the start of the newest one of each group.
+    Listing = Struct.new(:places, :newest_ms)
+
     def initialize(cluster, files, queues, wals)
       @cluster = cluster
       @files = files
@@ -15,7 +18,7 @@ module TemporalHBase
       Wals::LOOKS.times do |look|
         sleep Wals::PAUSE_SECONDS if look > 0
         request.stop_if_cancelled
-        found = look(request.fetch('id'))
+        found = look(request.fetch('id'), @cluster.bulk_fan_out_for(request))
         break if found.all? { |queue| queue['wals'].all? { |wal| wal['path'] || wal['newest'] } }
       end
       found.each { |queue| queue['wals'].each { |wal| wal.delete('newest') } }
@@ -35,11 +38,12 @@ module TemporalHBase
 
     private
 
-    def look(peer)
+    def look(peer, pool)
       queues = @queues.queues_of(peer)
       live = Status.read_servers(@cluster).map { |s| s.to_s }
       places = locate
-      queues.map { |queue| describe(queue, live, places) }
+      listing = Listing.new(places, find_newest_ms(places.keys))
+      queues.map { |queue| describe(queue, live, listing, pool) }
     end
 
     # The queues come first, so that a WAL which is no longer where it was is found in what is listed later.
@@ -48,23 +52,28 @@ module TemporalHBase
       (folders.flatten + @wals.old_wals).inject({}) { |map, status| map.update(status.getPath.getName => status) }
     end
 
-    def describe(queue, live, places)
+    def describe(queue, live, listing, pool)
       owned = live.include?(queue['server']) && !queue['recovered']
-      newest = owned ? newest_of(queue, places) : {}
+      newest = owned ? newest_of(queue, listing) : {}
       wals = queue['wals'].reject { |wal| wal['group'] =~ /\.meta\z/ }
-      told = @cluster.bulk_fan_out.map(wals) do |wal|
-        describe_wal(wal, places[wal['name']], newest[wal['group']] == wal['startedMs'], owned)
+      told = pool.map(wals) do |wal|
+        describe_wal(wal, listing.places[wal['name']], newest[wal['group']] == wal['startedMs'], owned)
       end
       { 'queue' => queue['queue'], 'server' => queue['server'], 'live' => live.include?(queue['server']),
         'recovered' => queue['recovered'], 'wals' => told }
     end
 
-    # By group, as the queue or the folder has it: whichever was seen later.
-    def newest_of(queue, places)
-      groups = queue['wals'].inject({}) { |map, wal| map.update(wal['group'] => true) }
-      wals = places.keys.select { |name| Wals.wal?(name) }.map { |name| Wals.parse(name) } + queue['wals']
-      wals.select { |wal| groups.key?(wal['group']) }.inject({}) do |newest, wal|
+    def find_newest_ms(names)
+      names.select { |name| Wals.wal?(name) }.map { |name| Wals.parse(name) }.inject({}) do |newest, wal|
         newest.update(wal['group'] => [newest[wal['group']] || 0, wal['startedMs']].max)
+      end
+    end
+
+    # By group, as the queue or the folder has it: whichever was seen later.
+    def newest_of(queue, listing)
+      queue['wals'].inject({}) do |newest, wal|
+        group = wal['group']
+        newest.update(group => [newest[group], listing.newest_ms[group], wal['startedMs']].compact.max)
       end
     end
 

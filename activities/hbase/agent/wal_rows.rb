@@ -13,8 +13,7 @@ module TemporalHBase
     # One page. An open WAL is read to where its writer has synced.
     def read_wal_rows(request)
       reading = wake(request) || open(request)
-      tables = request.fetch('tables').to_java(:string)
-      page = reading.read(tables, request.fetch('sinceMs'), request.fetch('limit')) { request.stop_if_cancelled }
+      page = read_page(reading, request)
       if reading.hasMore
         keep(request, reading)
         reading = nil
@@ -25,6 +24,13 @@ module TemporalHBase
     end
 
     private
+
+    def read_page(reading, request)
+      tables = request.fetch('tables').to_java(:string)
+      since_ms, until_ms, limit = request.fetch('sinceMs'), request['markersUntilMs'], request.fetch('limit')
+      return reading.readMarkers(tables, since_ms, until_ms, limit) { request.stop_if_cancelled } if until_ms
+      reading.read(tables, since_ms, limit) { request.stop_if_cancelled }
+    end
 
     def place(request, entries)
       [request.fetch('uri'), entries]

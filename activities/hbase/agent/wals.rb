@@ -80,7 +80,7 @@ module TemporalHBase
     def bulk_loads(tables, request)
       since = request.fetch('sinceMs')
       wanted = tables.inject({}) { |map, name| map.update(name => true) }
-      looks = @cluster.bulk_fan_out.map(written_since(since - SKEW_MS)) do |status|
+      looks = @cluster.bulk_fan_out_for(request).map(written_since(since - SKEW_MS)) do |status|
         request.stop_if_cancelled
         read_or_name(status.getPath, request)
       end

@@ -57,7 +57,7 @@ export interface WindowFiles {
   side: WindowSide;
   listedAt: ClockBounds;
   listed: Map<TableName, RegionFiles[] | undefined>;
-  /** The markers in the WALs that have begun since the window closed. They are read once, and only on demand. */
+  /** The markers in the WALs between the end of the window and the listing. They are read once, and only on demand. */
   readLaterEvents(table: TableName): Promise<FileEvent[]>;
 }
 
@@ -69,26 +69,31 @@ export async function listAfterWindow(
     { items: tables, limit: TABLES_AT_ONCE },
     async (table) => [table, await side.cluster.listStoreFiles(table)] as const,
   );
+  const listedAt = await readClockBounds(side.cluster);
+  const reading = { tables, next, untilMs: listedAt.newestMs, world };
   let later: Promise<Map<TableName, FileEvent[]>> | undefined;
   return {
     side,
-    listedAt: await readClockBounds(side.cluster),
+    listedAt,
     listed: new Map(listed),
-    readLaterEvents: async (table) => (await (later ??= readEvents(side, { tables, next, world }))).get(table) ?? [],
+    readLaterEvents: async (table) => (await (later ??= readEvents(side, reading))).get(table) ?? [],
   };
 }
 
+/** A marker from after the listing cannot explain it, and a busy cluster writes gigabytes while the window is compared. */
 async function readEvents(
   side: WindowSide,
-  { tables, next, world }: { tables: TableName[]; next: number; world: StepWorld },
+  { tables, next, untilMs, world }: { tables: TableName[]; next: number; untilMs: number; world: StepWorld },
 ): Promise<Map<TableName, FileEvent[]>> {
   const events = new Map(tables.map((table): [TableName, FileEvent[]] => [table, []]));
+  const wals = await listWindowWals(side, { window: { held: next }, world });
   await readTouched({
     ctx: world.ctx,
     cluster: side.cluster,
-    wals: await listWindowWals(side, { window: { held: next }, world }),
+    wals: wals.filter(({ startedMs }) => startedMs <= untilMs),
     tables,
     sinceMs: 0,
+    markersUntilMs: untilMs,
     take: async ({ table, fileEvents }) => void events.get(table)?.push(...fileEvents),
     done: async () => {},
   });

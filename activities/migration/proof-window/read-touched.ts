@@ -16,6 +16,8 @@ export interface TouchedReading {
   wals: readonly WindowWal[];
   tables: TableName[];
   sinceMs: number;
+  /** Asks for markers only, up to this time of the servers. */
+  markersUntilMs?: number;
   /** What one page has of a table; the next page of the WAL waits for it. A row may come again. */
   take(touched: WalRows['tables'][number]): Promise<void>;
   /** One WAL was read. */
@@ -28,9 +30,9 @@ export async function readTouched(reading: TouchedReading): Promise<void> {
 }
 
 async function readWal(reading: TouchedReading, wal: WindowWal): Promise<void> {
-  const { ctx, cluster, tables, sinceMs, take, done } = reading;
+  const { ctx, cluster, tables, sinceMs, markersUntilMs, take, done } = reading;
   const { path: uri = '', bytes } = wal;
-  const page = { uri, bytes, tables, sinceMs, limit: PAGE_ROWS };
+  const page = { uri, bytes, tables, sinceMs, markersUntilMs, limit: PAGE_ROWS };
   for (let fromEntry: number | undefined = 0; fromEntry !== undefined;) {
     ctx.signal.throwIfAborted();
     const read: WalRows = await cluster.readWalRows({ ...page, fromEntry }).catch((error: unknown) => {

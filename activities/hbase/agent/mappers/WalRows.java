@@ -36,6 +36,22 @@ public final class WalRows implements Closeable {
     }
   }
 
+  private static final class Wanted {
+    private final long sinceMs;
+    private final long untilMs;
+    private final boolean withRows;
+
+    private Wanted(long sinceMs, long untilMs, boolean withRows) {
+      this.sinceMs = sinceMs;
+      this.untilMs = untilMs;
+      this.withRows = withRows;
+    }
+
+    private boolean includes(WalEntries entry) {
+      return entry.writtenMs >= sinceMs && (withRows || entry.isMarker);
+    }
+  }
+
   /** @param bytes from a listing: a WAL that has some and cannot be read is never an empty one. */
   public WalRows(Configuration conf, String wal, long bytes) {
     this.wal = wal;
@@ -63,13 +79,23 @@ public final class WalRows implements Closeable {
    * @param sinceMs server's clock: what was written before is left out.
    */
   public String read(String[] tables, long sinceMs, long limit, Progressable progress) throws IOException {
+    return readPage(tables, new Wanted(sinceMs, Long.MAX_VALUE, true), limit, progress);
+  }
+
+  /** The same without rows. The last page ends at the first entry that was written after `untilMs`. */
+  public String readMarkers(String[] tables, long sinceMs, long untilMs, long limit, Progressable progress) throws IOException {
+    return readPage(tables, new Wanted(sinceMs, untilMs, false), limit, progress);
+  }
+
+  private String readPage(String[] tables, Wanted wanted, long limit, Progressable progress) throws IOException {
     Map<TableName, Touched> page = new LinkedHashMap<>();
     for (String table : tables) page.put(TableName.valueOf(table), new Touched());
     long count = 0;
     while (count < limit && next(progress)) {
       WalEntries entry = reading.entry();
+      if (entry.writtenMs > wanted.untilMs) break;
       Touched touched = page.get(entry.table);
-      if (touched != null && entry.writtenMs >= sinceMs) count += add(touched, entry);
+      if (touched != null && wanted.includes(entry)) count += add(touched, entry);
     }
     hasMore = count >= limit;
     String next = hasMore ? ",\"nextEntry\":" + entries() : "";

@@ -2,9 +2,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { MockActivityEnvironment } from '@temporalio/testing';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AgentClient, type AgentClientOptions } from '../../../../activities/hbase/agent-client.ts';
 import { withRequestScope } from '../../../../activities/hbase/request-scope.ts';
+import { bindActivity } from '../../../../activities/step/host.ts';
+import { temporalHost } from '../../../../activities/step/temporal-host.ts';
 import type { Failure } from '../../../../workflows/contract/failure.ts';
 import { createLocalGateway } from '../../../support/local-gateway.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
@@ -36,6 +39,14 @@ describe('AgentClient', () => {
     expect(uploads).toEqual([join(folder, 'work', 'agents', SCRIPT.fileName)]);
     await connect().call('echo');
     expect(uploads).toHaveLength(1);
+  });
+
+  test('only a step on the urgent task queue asks for the threads that are reserved for the write pause', async () => {
+    const agent = connect();
+    const step = bindActivity({ name: 'compareInsideFence', run: () => agent.call('echo') }, { host: temporalHost });
+    for (const taskQueue of ['hbase', 'hbase-urgent'])
+      await new MockActivityEnvironment({ taskQueue, startToCloseTimeoutMs: 60_000 }).run(step, {});
+    expect((await readRequests()).map(({ args }) => args)).toEqual([{}, { urgent: true }]);
   });
 
   test('a refusal of the agent is a failure of the closed table', async () => {

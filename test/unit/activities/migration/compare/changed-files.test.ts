@@ -3,6 +3,8 @@ import { closeProofWindow } from '../../../../../activities/steps/migration/comp
 import { compareTable } from '../../../../../activities/steps/migration/compare/compare-table.ts';
 import { compareTouchedRows } from '../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
+import { listAfterWindow } from '../../../../../activities/migration/compare/changed-files.ts';
+import { openWindowSide } from '../../../../../activities/migration/proof-window/window-holders.ts';
 import { findRegion, flushToFile } from '../../../../model/writes.ts';
 import { createStepsFixture, PEER_ID, TABLE } from '../../steps/steps-fixture.ts';
 
@@ -54,6 +56,43 @@ test('flushes, also between the end of a window and its listing: no region is co
   flush('second');
   expect((await renew({ afterClosing: () => flush('third') })).verdicts).toMatchObject([{ result: 'equal' }]);
   expect((await renew()).verdicts).toMatchObject([{ result: 'equal' }]);
+});
+
+test('a flush just before the listing, on a busy cluster: only its marker is read, and nothing after the listing', async () => {
+  const { fixture } = await proveTable();
+  const { run, stepWorld: world, old } = fixture;
+  const side = await fixture.settle(openWindowSide(run, world, 'source'));
+  const pages = [];
+  const readWalRows = async (page) => {
+    const read = await side.cluster.readWalRows(page);
+    pages.push(read);
+    return read;
+  };
+  const writeAndFlush = (file, rows) => {
+    for (let row = 0; row < rows; row += 1) fixture.write(row.toString(16).padStart(4, '0'), 'aa');
+    flushToFile(old.state, TABLE, { row: 'fe', file });
+  };
+  const countRead = async (files) => {
+    const events = await fixture.settle(files.readLaterEvents(TABLE));
+    const rows = pages.flatMap(({ tables }) => tables).flatMap((touched) => touched.rows);
+    return { files: events.flatMap((event) => event.files), rows: rows.length, wals: pages.length };
+  };
+  writeAndFlush('before', 100);
+  const watched = { ...side, cluster: { ...side.cluster, readWalRows } };
+  const files = await fixture.settle(listAfterWindow(watched, { tables: [TABLE], next: 1, world }));
+  const held = await fixture.settle(old.cluster.listHeldWals(side.holders[0].id));
+  for (let minute = 0; minute < 3; minute += 1) {
+    await fixture.clock.runFor(60_000);
+    writeAndFlush('after', 1_000);
+    await fixture.settle(old.cluster.rollWals());
+  }
+  await fixture.clock.runFor(60_000);
+  expect(await countRead(files)).toEqual({
+    files: ['first', 'before'],
+    rows: 0,
+    wals: held.flatMap(({ wals }) => wals).length,
+  });
+  expect(pages.reduce((sum, { entries }) => sum + entries, 0)).toBeLessThan(200);
 });
 
 test('a file that a region reads, and that is deleted: neither kind of compare gives a verdict', async () => {
