@@ -49,7 +49,7 @@ if (options.sandbox) {
 const left = slow.filter((file) => !(options.sandbox && onSharedPair.includes(file)));
 if (left.length > 0) {
   console.log(
-    `\nThe change also reaches ${left.length} slower files. The nearest run first in: npm run verify -- --for 10m`,
+    `\nThe change also reaches ${left.length} slower files. Those that CI chooses run in: npm run verify -- --ci`,
   );
 }
 tally.finish();

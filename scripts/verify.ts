@@ -1,55 +1,82 @@
-/** `npm run verify`: every test that has not passed on this tree, shard by shard, with each result recorded. */
+/** `npm run verify`: every test that has not passed on this code, shard by shard, with each result recorded. */
 import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
+import { RELEASES } from '../test/support/releases.ts';
 import { parseDuration } from '../workflows/contract/parse-time.ts';
+import { chooseForCi, formatChoice, toShards } from './testing/ci-choice.ts';
+import { CI_SETS } from './testing/ci-sets.ts';
 import { parseCommandLine, refuse } from './testing/command-line.ts';
 import type { FileOutcome } from './testing/file-reporter.ts';
-import { readCheckout, readCommitted } from './testing/git.ts';
+import { findCommit, readCheckout, readCommitted } from './testing/git.ts';
+import { importLog } from './testing/import-log.ts';
 import { parseResults, readResults, RECORD, recordOutcome, updateRecord } from './testing/results.ts';
 import { afterSeconds, exitOnSignals, runVitest } from './testing/run-vitest.ts';
-import { estimateSeconds, planShards, takeNextShard, type Shard } from './testing/shards.ts';
+import { estimateSeconds, planShards, sortByUrgency, takeNextShard, type Shard } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
 import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
 import { formatSeconds, Tally } from './testing/tally.ts';
-import { hasPassedOn, measureRecentReach, sortByUrgency } from './testing/urgency.ts';
+import { judgeFile } from './testing/verdicts.ts';
 
-const USAGE = `npm run verify                       every test file that has not passed on this tree
-npm run verify -- --for 20m          as many of them as fit into this time, the most urgent first
+const USAGE = `npm run verify                       every test file that has not passed on this code
+npm run verify -- --for 20m          as many of them as fit into this time: failed ones first, then the oldest
 npm run verify -- --shard kerberos   only this shard, or all shards of this suite; may be repeated
 npm run verify -- phoenix            only the files whose path contains this text
-npm run verify -- --status           runs nothing; lists the shards, and the last result of each file`;
+npm run verify -- --ci               only the cluster files that CI chooses by the changed folders
+npm run verify -- --status           runs nothing; lists the shards, and the verdict of each file; also with --ci
+npm run verify -- --import ci.log    runs nothing; records the results in a log of .ci/run, failures too`;
 
 /** This only ends a shard that hangs. It leaves room for the downloads of a first run. */
 const SHARD_LIMIT_SECONDS = 60 * 60;
 
 const { values: options, positionals: pathParts } = parseCommandLine(USAGE, {
   allowPositionals: true,
-  options: { for: { type: 'string' }, shard: { type: 'string', multiple: true }, status: { type: 'boolean' } },
+  options: {
+    for: { type: 'string' },
+    shard: { type: 'string', multiple: true },
+    ci: { type: 'boolean' },
+    status: { type: 'boolean' },
+    import: { type: 'string' },
+  },
 });
 const checkout = readCheckout() ?? refuse(USAGE, ['Results are recorded by commit, so this needs a Git clone.']);
-const tree = checkout.uncommitted.length === 0 ? checkout.tree : undefined;
 const allFiles = listTestFiles();
-// The committed durations decide, so that all machines divide one commit into the same shards.
-const allShards = planShards(allFiles, parseResults(readCommitted(RECORD)));
+// The committed durations decide, so that all machines divide one commit into the same shards, and choose the same files for CI.
+const committed = parseResults(readCommitted(RECORD));
+const allShards = planShards(allFiles, committed);
+const lastRelease: string = Object.values(RELEASES).at(-1) ?? 'HEAD';
 const budget = options.for === undefined ? { ms: Infinity } : parseDuration(options.for);
 const budgetSeconds = 'ms' in budget ? budget.ms / 1_000 : 0;
 
 const problems = listProblems();
 if (problems.length > 0) refuse(USAGE, problems);
-const shards = chooseShards();
+const shards = options.ci ? chooseCiShards() : chooseShards();
 const files = shards.flatMap((shard) => shard.files);
 
-if (options.status) console.log(formatStatus(shards, { results: readResults(), tree }));
+if (options.import !== undefined) importResults(options.import);
+else if (options.status) console.log(formatStatus(shards, { results: readResults(), checkout }));
 else await verify();
+
+function importResults(log: string): void {
+  // npm runs a script in the root of the package, and says in INIT_CWD where the user was.
+  const imported = importLog(resolve(process.env['INIT_CWD'] ?? '.', log), allFiles);
+  if ('problems' in imported) refuse(USAGE, imported.problems);
+  generateDocs();
+  console.log([...imported.report, formatCounts(files, { results: readResults(), checkout })].join('\n'));
+}
 
 async function verify(): Promise<void> {
   exitOnSignals();
   process.once('exit', generateDocs);
-  if (tree === undefined)
+  if (checkout.uncommitted.length > 0)
     console.log(`Nothing is recorded, because these are not committed: ${checkout.uncommitted.join(', ')}`);
   updateRecord(allFiles);
   const results = readResults();
-  const open = files.filter((file) => !hasPassedOn(tree, results.get(toKey(file))));
-  let waiting = sortByUrgency(open, { results, distanceOf: measureRecentReach(results) });
+  const open = files.filter((file) => judgeFile(file, { results, checkout }) !== 'passed');
+  if (open.length < files.length)
+    console.log(
+      `${files.length - open.length} of ${files.length} files have passed on this code, and do not run again.`,
+    );
+  let waiting = sortByUrgency(open, results);
   const tally = new Tally();
   for (;;) {
     const seconds = budgetSeconds - process.uptime();
@@ -69,13 +96,16 @@ async function verify(): Promise<void> {
     waiting = waiting.filter((file) => !shard.files.includes(file));
   }
   tally.printSlowest();
-  console.log(`\n${formatCounts(files, { results: readResults(), tree })}`);
+  console.log(`\n${formatCounts(files, { results: readResults(), checkout })}`);
   tally.finish();
 }
 
 function record(outcome: FileOutcome): void {
   if (recordOutcome(outcome, checkout)) updateRecord(allFiles);
-  else if (tree !== undefined) console.log(`\n${toKey(outcome)} is not recorded: the checkout changed during the run.`);
+  else if (checkout.uncommitted.length === 0)
+    console.log(
+      `\n${toKey(outcome)} is not recorded: the code or a page that it reads differs from ${checkout.commit}.`,
+    );
 }
 
 /** README and docs/compatibility.md show the record, and `npm run check` fails while they are out of date. */
@@ -94,13 +124,27 @@ function chooseShards(): Shard[] {
     .filter((shard) => shard.files.length > 0);
 }
 
+function chooseCiShards(): Shard[] {
+  const choice = chooseForCi({ sets: CI_SETS, files: allFiles, record: committed, lastRelease });
+  console.log(`${formatChoice(choice, committed)}\n`);
+  return toShards(choice.chosen.map(({ file }) => file));
+}
+
 function isNamed(shard: Shard, name: string): boolean {
   return shard.name === name || shard.files[0]?.suite.name === name;
 }
 
 function listProblems(): string[] {
   const names = allShards.map(({ name }) => name).join(', ');
+  const isNarrowed = options.for !== undefined || options.shard !== undefined || pathParts.length > 0;
   return [
+    ...(options.ci && isNarrowed ? ['--ci chooses the files itself, so it takes no --for, --shard or path.'] : []),
+    ...(options.ci && findCommit(lastRelease) === undefined
+      ? [`--ci needs the last release, ${lastRelease}. In a shallow clone, run: git fetch --unshallow`]
+      : []),
+    ...(options.import !== undefined && (isNarrowed || options.ci || options.status)
+      ? ['--import takes no other option and no path.']
+      : []),
     ...(budgetSeconds > 0
       ? []
       : [`--for ${JSON.stringify(options.for)} must be a duration above 0, such as 20m or 1h30m.`]),

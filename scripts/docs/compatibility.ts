@@ -1,7 +1,11 @@
-/** docs/compatibility.md and README's summary of it. Both say only what the record of results says. */
+/**
+ * docs/compatibility.md and README's summary of it. Both say only what the record of results says. They judge each result
+ * against the code of the newest one, and name its commit, so a later commit makes them neither untrue nor out of date.
+ */
 import { basename } from 'node:path';
 import type { Result, Results } from '../testing/results.ts';
-import { toKey, type Project } from '../testing/suites.ts';
+import { toKey, type Project, type TestFile } from '../testing/suites.ts';
+import { judgeResult, type Verdict } from '../testing/verdicts.ts';
 import { SET_UPS, type SetUp } from './set-ups.ts';
 
 const LAYERS: readonly { projects: Project[]; against: string }[] = [
@@ -50,64 +54,95 @@ The random tables of \`npm run lives\` never have: coprocessors, encryption or c
 region server; an owner's \`restore_snapshot\` of a table that HBase itself breaks by it; [deletes whose effect depends on compactions](point-in-time.md#what-it-cannot-see).
 `;
 
-type Verdict = 'passed' | 'failed' | 'no result';
+/** A set-up has the first of these verdicts that any of its files has. */
+const WORST_FIRST: readonly Verdict[] = ['failed', 'no result', 'passed on older code', 'passed'];
+
+type Judge = (file: TestFile) => Verdict;
 
 export function formatCompatibility(results: Results): string {
+  const judge = createJudge(results);
   const sections = Object.entries(SET_UPS).map(([heading, setUps]) => {
-    const rows = setUps.map((setUp) => formatSetUp(setUp, results));
+    const rows = setUps.map((setUp) => formatSetUp(setUp, results, judge));
     return `## ${heading}\n\n${formatTable(['set-up', 'result', 'commits', 'tests'], rows)}`;
   });
   return `# Compatibility
 
-This page lists the set-ups that have a test on real clusters, with the last recorded result of each. Treat a set-up as
-tested only if it says _passed_. [What has no test](#not-tested) is at the end.
+This page lists the set-ups that have a test on real clusters, with the last recorded result of each.
+[What has no test](#not-tested) is at the end.
+
+| result | means |
+| --- | --- |
+| passed | Each of its tests passed on the code of ${formatNewest(results)}, the last one with a recorded result. |
+| passed on older code | Each of its tests passed, but at least one has not run on that code. The set-up may have broken since. |
+| failed | The last run of one of its tests failed. |
+| no result | One of its tests has no recorded run. |
+
+The page does not cover later commits. \`npm run verify -- --status\` judges every file against the code of your clone, and
+\`npm run verify\` generates this page from \`test/results.jsonl\`.
 
 All clusters run on one machine, on loopback or in network namespaces, with small tables. They have HBase 2.4.17 and 2.6.1 unless a row
 names other versions. HBase before 1.2 is refused.
-
-\`npm run verify\` generates this page from \`test/results.jsonl\`; \`npm run verify -- --status\` lists every file.
 
 ${sections.join('\n\n')}
 
 ## All recorded results
 
-${formatLayers(results)}
+${formatLayers(results, judge)}
 
 ${BEYOND_THE_RECORD}`;
 }
 
 export function formatEvidence(results: Results): string {
-  const verdicts = Object.values(SET_UPS).flatMap((setUps) => setUps.map((setUp) => toVerdict(setUp, results)));
+  const judge = createJudge(results);
+  const verdicts = Object.values(SET_UPS).flatMap((setUps) => setUps.map((setUp) => judgeSetUp(setUp, judge)));
   const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length;
-  return `Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed, ${count('failed')} failed, and ${count('no result')} lack a result.`;
+  return (
+    `Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed on ${formatNewest(results)}, ` +
+    `the last one with a recorded result.\n${count('passed on older code')} passed on older code, ` +
+    `${count('failed')} failed, and ${count('no result')} lack a result.`
+  );
 }
 
-function toVerdict({ files }: SetUp, results: Results): Verdict {
-  const outcomes = files.map((file) => results.get(toKey(file))?.outcome);
-  if (outcomes.includes('failed')) return 'failed';
-  return outcomes.includes(undefined) ? 'no result' : 'passed';
+const findNewest = (results: Results): Result | undefined =>
+  [...results.values()].toSorted((a, b) => a.at.localeCompare(b.at)).at(-1);
+
+function formatNewest(results: Results): string {
+  const newest = findNewest(results);
+  return newest === undefined ? 'no commit' : `commit ${newest.commit.slice(0, 8)} (${newest.at.slice(0, 10)})`;
 }
 
-function formatSetUp(setUp: SetUp, results: Results): string[] {
-  const verdict = toVerdict(setUp, results);
+/** The record does not say which pages a commit has, so only the code counts here. */
+function createJudge(results: Results): Judge {
+  const newestTree = findNewest(results)?.tree;
+  return (file) => judgeResult(results.get(toKey(file)), ({ tree }) => tree === newestTree);
+}
+
+function judgeSetUp({ files }: SetUp, judge: Judge): Verdict {
+  return WORST_FIRST.find((verdict) => files.some((file) => judge(file) === verdict)) ?? 'no result';
+}
+
+function formatSetUp(setUp: SetUp, results: Results, judge: Judge): string[] {
+  const verdict = judgeSetUp(setUp, judge);
   const found = setUp.files.flatMap((file) => results.get(toKey(file)) ?? []);
-  const tests = setUp.files.map((file) => {
-    const outcome = results.get(toKey(file))?.outcome ?? 'no result';
-    return `\`${basename(file.path, '.test.ts')}\`${outcome === verdict ? '' : ` (${outcome})`}`;
-  });
+  const tests = setUp.files.map(
+    (file) => `\`${basename(file.path, '.test.ts')}\`${judge(file) === verdict ? '' : ` (${judge(file)})`}`,
+  );
   return [setUp.title, verdict === 'failed' ? '**failed**' : verdict, formatCommits(found), tests.join(', ')];
 }
 
-function formatLayers(results: Results): string {
+function formatLayers(results: Results, judge: Judge): string {
   const rows = LAYERS.map(({ projects, against }) => {
     const found = [...results.values()].filter(({ project }) => projects.includes(project));
-    const passed = found.filter(({ outcome }) => outcome === 'passed');
-    const tests = passed.reduce((sum, result) => sum + result.tests, 0);
-    const failed = found.length > passed.length ? `; **files that failed: ${found.length - passed.length}**` : '';
-    const summary = found.length === 0 ? 'no result' : `${tests} tests in ${passed.length} files${failed}`;
-    return [`\`${projects[0]}\``, against, summary, formatCommits(found)];
+    const summarize = (verdict: Verdict): string => {
+      const files = found.filter((result) => judge(result) === verdict);
+      const tests = files.reduce((sum, result) => sum + result.tests, 0);
+      return files.length === 0 ? 'none' : `${tests} tests in ${files.length} ${files.length === 1 ? 'file' : 'files'}`;
+    };
+    const failed = found.filter(({ outcome }) => outcome === 'failed').length;
+    const counts = [summarize('passed'), summarize('passed on older code'), failed === 0 ? 'none' : `**${failed}**`];
+    return [`\`${projects[0]}\``, against, ...counts, formatCommits(found)];
   });
-  return formatTable(['layer', 'runs against', 'passed', 'commits'], rows);
+  return formatTable(['layer', 'runs against', 'passed', 'passed on older code', 'files that failed', 'commits'], rows);
 }
 
 /** The commits of the oldest and of the newest result, and the day of the oldest. */

@@ -2,6 +2,7 @@
 import { matchesGlob } from 'node:path';
 import { SOURCE_FOLDERS } from '../checks/files.mjs';
 import { readImports } from '../checks/imports.mjs';
+import { PAGES_READ } from './pages-read.ts';
 import { needsClusters, type SuiteFile, type TestFile } from './suites.ts';
 
 /** Code and data that tests load without importing them. A change there counts like a change of a direct import. */
@@ -14,8 +15,7 @@ const UNSEEN_BY_IMPORTS: readonly { changed: string; tests: string }[] = [
   { changed: '{activities/hbase/agent-*.ts,scripts/build-mappers.mjs,test/agent/*.{rb,java}}', tests: 'test/agent/**' },
   { changed: 'test/releases/**', tests: 'test/*/releases/**' },
   { changed: 'activities/**/*.sh', tests: 'test/ssh/jobs/**' },
-  { changed: '{*.md,docs/**,test/README.md}', tests: 'test/unit/docs/**' },
-  { changed: 'docs/{plugin,sandbox}.md', tests: 'test/{package/typescript,e2e/package/pages}.test.ts' },
+  ...PAGES_READ.map(({ pages, tests }) => ({ changed: pages, tests })),
   { changed: '{package.json,scripts/build.mjs}', tests: 'test/package/**' },
 ];
 

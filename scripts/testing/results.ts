@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { FileOutcome } from './file-reporter.ts';
-import { readCheckout, type Checkout } from './git.ts';
+import { getDigests, isSameDigests, readCheckout, type Checkout, type Digests } from './git.ts';
 import { ROOT, toKey, type TestFile } from './suites.ts';
 
 /** The record that is committed. Only `npm run verify` writes it. */
@@ -11,10 +11,9 @@ export const RECORD = 'test/results.jsonl';
 /** Every run appends its results here, outside of Git, so that `npm test` leaves a clone clean. */
 const JOURNAL = 'report/results.jsonl';
 
-export interface Result extends TestFile {
+export interface Result extends TestFile, Digests {
   outcome: 'passed' | 'failed';
   commit: string;
-  tree: string;
   /** ISO 8601. */
   at: string;
   tests: number;
@@ -66,33 +65,41 @@ export function updateRecord(files: readonly TestFile[], root = ROOT): void {
   // A process that is killed while it writes must not leave half a record.
   const draft = join(root, `${JOURNAL}.${process.pid}`);
   mkdirSync(dirname(draft), { recursive: true });
-  writeFileSync(draft, kept.map((result) => `${JSON.stringify(result)}\n`).join(''));
+  writeFileSync(draft, toLines(kept));
   renameSync(draft, join(root, RECORD));
 }
 
 /**
  * Appends the outcome to the journal, and returns whether it did. A result says something about a commit, so nothing
- * is recorded if the tested files differed from it at the start of the run, or differ now.
+ * is recorded if the code, or a page that the test reads, differed from it at the start of the run, or differs now.
  */
 export function recordOutcome(outcome: FileOutcome, atStart: Checkout | undefined, root = ROOT): boolean {
-  if (atStart === undefined || atStart.uncommitted.length > 0) return false;
+  if (atStart === undefined) return false;
+  const digests = getDigests(outcome, atStart);
+  if (digests === undefined) return false;
   const now = readCheckout(root);
-  if (now?.tree !== atStart.tree || now.uncommitted.length > 0) return false;
+  if (now === undefined || !isSameDigests(digests, getDigests(outcome, now))) return false;
   const { project, path, passed, skipped, failures, seconds } = outcome;
   const result: Result = {
     project,
     path,
     outcome: failures.length === 0 && skipped === 0 ? 'passed' : 'failed',
     commit: atStart.commit,
-    tree: atStart.tree,
+    ...digests,
     at: new Date().toISOString(),
     tests: passed + skipped + failures.length,
     seconds,
   };
-  const journal = join(root, JOURNAL);
-  mkdirSync(dirname(journal), { recursive: true });
-  appendFileSync(journal, `${JSON.stringify(result)}\n`);
+  appendToJournal([result], root);
   return true;
 }
+
+export function appendToJournal(results: readonly Result[], root = ROOT): void {
+  const journal = join(root, JOURNAL);
+  mkdirSync(dirname(journal), { recursive: true });
+  appendFileSync(journal, toLines(results));
+}
+
+const toLines = (results: readonly Result[]): string => results.map((result) => `${JSON.stringify(result)}\n`).join('');
 
 const readText = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');

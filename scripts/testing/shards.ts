@@ -1,6 +1,6 @@
 /** Divides the test files into shards, and chooses what fits into a given time. */
 import type { Results } from './results.ts';
-import { toKey, type Project, type SuiteFile } from './suites.ts';
+import { toKey, type Project, type SuiteFile, type TestFile } from './suites.ts';
 
 /** A shard takes at most 15 minutes. Packing it for 12 leaves room for a slow day. */
 const PACKED_SECONDS = 12 * 60;
@@ -46,6 +46,15 @@ export function planShards(files: readonly SuiteFile[], results: Results): Shard
     }
     return parts.map((part, index) => ({ name: parts.length === 1 ? name : `${name}.${index + 1}`, files: part }));
   });
+}
+
+/** First what has failed, then what has waited longest. */
+export function sortByUrgency<File extends TestFile>(files: readonly File[], results: Results): File[] {
+  const ranked = files.map((file) => {
+    const result = results.get(toKey(file));
+    return { file, rank: result?.outcome === 'failed' ? 0 : 1, at: result?.at ?? '' };
+  });
+  return ranked.toSorted((a, b) => a.rank - b.rank || a.at.localeCompare(b.at)).map(({ file }) => file);
 }
 
 /**

@@ -1,41 +1,35 @@
 /** What `npm run verify -- --status` prints. */
-import type { Result, Results } from './results.ts';
 import { estimateSeconds, type Shard } from './shards.ts';
 import { toKey, type SuiteFile } from './suites.ts';
 import { formatSeconds } from './tally.ts';
-import { hasPassedOn } from './urgency.ts';
+import { judgeFile, type Standing, type Verdict } from './verdicts.ts';
 
-export interface Standing {
-  results: Results;
-  /** The tree of the checkout; undefined if it has uncommitted changes. */
-  tree: string | undefined;
-}
+const VERDICT_WIDTH = 'passed on older code'.length;
 
 export function formatStatus(shards: readonly Shard[], standing: Standing): string {
-  const { results } = standing;
   const lines = shards.flatMap(({ name, files }) => [
-    `${name} (about ${formatSeconds(estimateSeconds(files, results))})`,
-    ...files.map((file) => `  ${formatFile(file, results.get(toKey(file)))}`),
+    `${name} (about ${formatSeconds(estimateSeconds(files, standing.results))})`,
+    ...files.map((file) => `  ${formatFile(file, standing)}`),
   ]);
   const files = shards.flatMap((shard) => shard.files);
   return [...lines, '', formatCounts(files, standing)].join('\n');
 }
 
-export function formatCounts(files: readonly SuiteFile[], { results, tree }: Standing): string {
-  const found = files.map((file) => results.get(toKey(file)));
-  const count = (isSo: (result: Result | undefined) => boolean): number => found.filter(isSo).length;
-  const current = count((result) => hasPassedOn(tree, result));
-  const earlier = count((result) => result?.outcome === 'passed') - current;
+export function formatCounts(files: readonly SuiteFile[], standing: Standing): string {
+  const verdicts = files.map((file) => judgeFile(file, standing));
+  const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length;
   return (
-    `Of ${files.length} files, ${current} passed on this tree and ${earlier} on an earlier one; ` +
-    `${count((result) => result?.outcome === 'failed')} failed, and ${count((result) => result === undefined)} have no result.`
+    `Of ${files.length} files, ${count('passed')} passed on this code and ${count('passed on older code')} on older code; ` +
+    `${count('failed')} failed, and ${count('no result')} have no result.`
   );
 }
 
-function formatFile({ path }: SuiteFile, result: Result | undefined): string {
-  if (result === undefined) return `${'no result'.padEnd(38)}  ${path}`;
-  const { outcome, commit, at, seconds, lastPassedOn } = result;
-  const verdict = outcome === 'failed' ? 'FAILED' : outcome;
+function formatFile(file: SuiteFile, standing: Standing): string {
+  const verdict = judgeFile(file, standing);
+  const shown = (verdict === 'failed' ? 'FAILED' : verdict).padEnd(VERDICT_WIDTH);
+  const result = standing.results.get(toKey(file));
+  if (result === undefined) return `${shown}${' '.repeat(34)}${file.path}`;
+  const { commit, at, seconds, lastPassedOn } = result;
   const lastPass = lastPassedOn === undefined ? [] : [`(last passed on ${lastPassedOn})`];
-  return [verdict, commit, at.slice(0, 10), formatSeconds(seconds).padStart(6), path, ...lastPass].join('  ');
+  return [shown, commit, at.slice(0, 10), formatSeconds(seconds).padStart(6), file.path, ...lastPass].join('  ');
 }

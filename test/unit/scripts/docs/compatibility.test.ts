@@ -23,6 +23,30 @@ test('a set-up has passed only if each of its tests has', () => {
   expect(readRow(migration!, calls!)).toContain('| passed | c0ffee00, 2026-01-01 |');
 });
 
-test("README's summary counts the set-ups that lack a result", () => {
-  expect(formatEvidence(toResults(migration!, calls!))).toContain(`1 passed, 0 failed, and ${setUps.length - 1} lack`);
+const NEWER = { commit: 'beef000000', tree: 'newer', at: '2026-02-01T00:00:00Z' };
+const UNIT = { project: 'unit', path: 'test/unit/a.test.ts' } as const;
+
+test('a set-up has passed on older code as soon as any test has a result on newer code', () => {
+  expect(readRow(migration!, calls!, { ...UNIT, ...NEWER })).toContain('| passed on older code | c0ffee00');
+  expect(readRow(migration!, { ...calls!, ...NEWER })).toMatch(/\| passed on older code \|.*`line-1.4` \(passed\) \|/);
+  expect(readRow({ ...migration!, outcome: 'failed' }, { ...calls!, ...NEWER })).toContain('| **failed** |');
+});
+
+test('a later commit with the same code makes no result older', () => {
+  expect(readRow(migration!, { ...calls!, ...NEWER, tree: 't' })).toContain('| passed |');
+});
+
+test('the table of layers counts both kinds of passes apart', () => {
+  const page = formatCompatibility(toResults({ ...migration!, tests: 2 }, { ...calls!, ...NEWER, tests: 5 }));
+  expect(page).toContain('| 5 tests in 1 file | 2 tests in 1 file | none |');
+});
+
+test("README's summary names the commit that it speaks of, and counts each verdict", () => {
+  const lacking = `0 failed, and ${setUps.length - 1} lack a result`;
+  const current = formatEvidence(toResults(migration!, calls!));
+  expect(current).toContain('1 passed on commit c0ffee00 (2026-01-01)');
+  expect(current).toContain(`0 passed on older code, ${lacking}`);
+  const older = formatEvidence(toResults(migration!, calls!, { ...UNIT, ...NEWER }));
+  expect(older).toContain('0 passed on commit beef0000 (2026-02-01)');
+  expect(older).toContain(`1 passed on older code, ${lacking}`);
 });

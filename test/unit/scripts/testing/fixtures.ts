@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -24,4 +25,23 @@ export function createFolder(files: Record<string, string>) {
   };
   for (const [path, text] of Object.entries(files)) write(path, text);
   return { ...folder, write };
+}
+
+export function createClone(files: Record<string, string> = {}) {
+  const folder = createFolder({ '.gitignore': '/report/\n', 'source.ts': '1', 'test/results.jsonl': '', ...files });
+  const settings = ['user.name=test', 'user.email=test@example.org', 'commit.gpgSign=false'].flatMap((one) => [
+    '-c',
+    one,
+  ]);
+  const git = (...args: string[]) =>
+    execFileSync('git', [...settings, ...args], { cwd: folder.path, encoding: 'utf8' });
+  /** Changes these files, commits everything, and returns the commit as a result names it. */
+  const commit = (...paths: string[]) => {
+    for (const path of paths) folder.write(path, crypto.randomUUID());
+    git('add', '-A');
+    git('commit', '--allow-empty', '-qm', 'change');
+    return git('rev-parse', 'HEAD').slice(0, 10);
+  };
+  git('init', '-q');
+  return { ...folder, commit, firstCommit: commit() };
 }

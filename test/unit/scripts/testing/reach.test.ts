@@ -17,9 +17,9 @@ function choose(...changed: string[]) {
 
 describe('the tests of a change', () => {
   test('a source runs the unit tests that import it, and no replay', () => {
-    const { projects, quick } = choose('scripts/testing/shards.ts');
+    const { projects, quick } = choose('scripts/testing/status.ts');
     expect(projects).toEqual(['unit']);
-    expect(quick).toEqual(['test/unit/scripts/testing/shards.test.ts']);
+    expect(quick).toEqual(['test/unit/scripts/testing/verdicts.test.ts']);
   });
 
   test('workflow code runs the replay and a few seeds', () => {

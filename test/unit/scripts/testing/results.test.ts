@@ -1,6 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { listChanges, listRecentChanges, readCheckout } from '../../../../scripts/testing/git.ts';
+import { listChanges, readCheckout } from '../../../../scripts/testing/git.ts';
 import {
   parseResults,
   readRecord,
@@ -8,28 +7,11 @@ import {
   recordOutcome,
   updateRecord,
 } from '../../../../scripts/testing/results.ts';
-import { createFolder, toResults } from './fixtures.ts';
+import { createClone, toResults } from './fixtures.ts';
 
 const FILE = { project: 'unit', path: 'test/unit/a.test.ts' } as const;
 const KEY = 'unit test/unit/a.test.ts';
 const PASSED = { ...FILE, passed: 3, skipped: 0, failures: [], seconds: 1.5 };
-
-function createClone() {
-  const folder = createFolder({ '.gitignore': '/report/\n', 'source.ts': '1', 'test/results.jsonl': '' });
-  const git = (args: string[], env = {}) =>
-    execFileSync('git', args, { cwd: folder.path, env: { ...process.env, ...env } });
-  const commit = (date = '2026-01-10T00:00:00Z') => {
-    git(['add', '-A']);
-    const settings = ['user.name=test', 'user.email=test@example.org', 'commit.gpgSign=false'].flatMap((one) => [
-      '-c',
-      one,
-    ]);
-    git([...settings, 'commit', '-qm', 'change'], { GIT_COMMITTER_DATE: date });
-  };
-  git(['init', '-q']);
-  commit('2026-01-01T00:00:00Z');
-  return { ...folder, commit };
-}
 
 describe('the record of results', () => {
   test('gets a result with its commit, and committing it keeps the tree', () => {
@@ -90,13 +72,4 @@ describe('the record of results', () => {
   test('names a line that a merge has left', () => {
     expect(() => parseResults('<<<<<<< HEAD\n')).toThrow('is not JSON; remove it: <<<<<<< HEAD');
   });
-});
-
-test('recent changes are those of the day before the newest commit', () => {
-  using clone = createClone();
-  clone.write('a.ts', '');
-  clone.commit('2026-01-10T00:00:00Z');
-  clone.write('b.ts', '');
-  clone.commit('2026-01-10T20:00:00Z');
-  expect(listRecentChanges(clone.path).toSorted()).toEqual(['a.ts', 'b.ts']);
 });

@@ -1,9 +1,8 @@
 import { globSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { estimateSeconds, planShards, takeNextShard } from '../../../../scripts/testing/shards.ts';
+import { estimateSeconds, planShards, sortByUrgency, takeNextShard } from '../../../../scripts/testing/shards.ts';
 import * as suites from '../../../../scripts/testing/suites.ts';
-import { sortByUrgency } from '../../../../scripts/testing/urgency.ts';
 import { toResults } from './fixtures.ts';
 
 const { listTestFiles, selectFiles, toKey } = suites;
@@ -74,17 +73,12 @@ describe('shards', () => {
   });
 });
 
-test('urgency: first what failed, then what changes touch, then what has waited longest', () => {
-  const names = ['newest', 'far', 'never', 'near', 'edited', 'failed'];
-  const files = names.map((path) => ({ project: 'e2e' as const, path }));
+test('urgency: first what failed, then what has waited longest', () => {
+  const files = ['newest', 'old', 'never', 'failed'].map((path) => ({ project: 'e2e' as const, path }));
   const results = toResults(
     { project: 'e2e', path: 'newest', at: '2026-01-09' },
-    { project: 'e2e', path: 'far', at: '2026-01-02' },
-    { project: 'e2e', path: 'near', at: '2026-01-08' },
-    { project: 'e2e', path: 'edited', at: '2026-01-09' },
+    { project: 'e2e', path: 'old', at: '2026-01-02' },
     { project: 'e2e', path: 'failed', at: '2026-01-09', outcome: 'failed' },
   );
-  const distances: Record<string, number> = { edited: 0, near: 1, newest: 5 };
-  const sorted = sortByUrgency(files, { results, distanceOf: ({ path }) => distances[path] ?? Infinity });
-  expect(sorted.map(({ path }) => path)).toEqual(['failed', 'edited', 'near', 'never', 'far', 'newest']);
+  expect(sortByUrgency(files, results).map(({ path }) => path)).toEqual(['failed', 'never', 'old', 'newest']);
 });

@@ -1,0 +1,154 @@
+/** Which files on real clusters CI runs for a change of which sources. `npm test` and the demo run for every change. */
+
+export interface CiSet {
+  name: string;
+  /** `a/` is a folder with all below it, `a/*` the files directly in it, and anything else one file. */
+  sources: string[];
+  /** Names below test/e2e. The `first` files of all changed sets are chosen before the `more` files of any. */
+  first: string[];
+  more: string[];
+}
+
+const below = (folder: string, names: string[]): string[] => names.map((name) => `${folder}/${name}`);
+
+const ofProduct = (product: string): string[] =>
+  ['activities', 'activities/steps', 'workflows', 'workflows/contract'].map((layer) => `${layer}/${product}/`);
+
+/** The most important come first: what stops or loses writes, then what loses backups. A source may be in several sets. */
+export const CI_SETS: readonly CiSet[] = [
+  {
+    name: 'cutover',
+    sources: [
+      ...below('activities', ['fences/', 'hbase/fence-verbs.ts']),
+      ...below('activities/hbase/agent', ['fences.rb', 'guard.rb', 'marks.rb']),
+      ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'way-back/']),
+      ...below('activities/steps/migration', ['cutover/', 'failover/', 'way-back/']),
+      ...below('workflows/flow/migration', ['cutover/', 'failover/', 'rollback/', 'way-back/']),
+      ...below('workflows/migration', ['fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),
+      'workflows/flow/urgent-queue.ts',
+      'worker/urgent-workers.ts',
+    ],
+    first: ['faults/dead-orchestrator', 'way-back/rollback'],
+    more: ['migrate/application-fence', 'profiles/cdh5', 'migrate/standing-replication', 'profiles/secure-ha'],
+  },
+  {
+    name: 'migration',
+    sources: [
+      ...below('activities', ['copiers/', 'copying/', 'facts/']),
+      ...below('activities/migration', ['planning/', 'preflight/']),
+      ...below('activities/steps/migration', ['copy/', 'plan/', 'run/']),
+      ...below('workflows/flow/migration', ['*', 'copy/', 'prepare/', 'requests/', 'status/']),
+      ...below('workflows', ['contract/migration/', 'migration/*']),
+    ],
+    first: ['migrate/by-bucket'],
+    more: ['migrate/changing-tables'],
+  },
+  {
+    name: 'backup',
+    sources: [
+      ...ofProduct('backup'),
+      ...below('activities', ['restoring/', 'steps/restore/', 'steps/snapshot/']),
+      ...below('client', ['backup/', 'commands/backup/']),
+      'workflows/flow/backup/',
+    ],
+    first: ['backup/in-bucket'],
+    more: ['backup/export-import', 'backup/restore-over-changes'],
+  },
+  {
+    name: 'agent',
+    sources: below('activities', ['hbase/', 'jobs/', 'ssh/']),
+    first: ['jobs/shared-runner'],
+    more: ['hbase/pair', 'profiles/cdh5'],
+  },
+  {
+    name: 'command line',
+    sources: [
+      ...below('activities', ['inventory/', 'steps/clusters/']),
+      ...below('client', ['*', 'commands/*', 'commands/migration/', 'migration/', 'runs/', 'temporal/']),
+      'workflows/contract/requests/',
+    ],
+    first: ['cli/look'],
+    more: ['cli/bad-input'],
+  },
+  {
+    name: 'sandbox',
+    sources: below('sandbox', ['*', 'hbase/', 'host/', 'ssh/', 'storage/', 'temporal/', 'writer/']),
+    first: ['sandbox/writer'],
+    more: ['sandbox/sandbox'],
+  },
+  {
+    name: 'compare',
+    sources: [
+      ...below('activities', ['comparing/', 'migration/compare/', 'migration/proof-window/']),
+      ...below('activities/steps', ['compare/', 'migration/compare/']),
+      ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
+    ],
+    first: ['migrate/touched-rows'],
+    more: ['migrate/changed-files'],
+  },
+  {
+    name: 'replication',
+    sources: [
+      ...below('activities', ['migration/run-watch/', 'replication/', 'steps/migration/replication/']),
+      ...below('workflows/flow/migration', ['monitor/', 'peers/', 'standing/']),
+    ],
+    first: ['migrate/standing-replication'],
+    more: [],
+  },
+  {
+    name: 'runs',
+    sources: [
+      ...below('activities', ['*', 'names/', 'run-record/', 'settling/', 'step/', 'steps/run/']),
+      ...below('workflows', ['*', 'contract/*', 'contract/both/', 'flow/*', 'flow/steps/']),
+    ],
+    first: ['faults/reset-past-mark'],
+    more: ['faults/dead-storage'],
+  },
+  { name: 'worker', sources: ['worker/', 'package-lock.json'], first: ['package/foreign-worker'], more: [] },
+  {
+    name: 'Kerberos',
+    sources: ['activities/hbase/agent/login.rb', 'activities/ssh/kerberos-login.ts', 'sandbox/kerberos/'],
+    first: ['profiles/secure-ha'],
+    more: [],
+  },
+  {
+    name: 'snapshots',
+    sources: [...ofProduct('local-snapshots'), ...below('client', ['commands/local-snapshots/', 'local-snapshots/'])],
+    first: ['local-snapshots/rollback'],
+    more: [],
+  },
+  {
+    name: 'CopyTable',
+    sources: [...ofProduct('table-copy'), 'client/commands/table-copy/', 'workflows/flow/table-copy/'],
+    first: ['table-copy/copy-tables'],
+    more: [],
+  },
+  {
+    name: 'root directories',
+    sources: [...ofProduct('root-copy'), 'client/commands/root-copy/'],
+    first: ['root-copy/copy-root'],
+    more: [],
+  },
+  { name: 'two data centres', sources: ['sandbox/network/'], first: ['profiles/hosts'], more: [] },
+  {
+    name: 'needs no cluster file',
+    sources: [
+      // Alerts reach no cluster.
+      ...below('activities', ['alerts/', 'steps/alerts/']),
+      // CI always runs the demo, and unit tests cover what is printed.
+      ...below('client', ['demo/', 'render/', 'terminal/']),
+      // Only runs of 0.2.0 take this flow, and `npm test` replays their histories.
+      'workflows/migration/flow-0.2/',
+    ],
+    first: [],
+    more: [],
+  },
+];
+
+export const toTestPath = (name: string): string => `test/e2e/${name}.test.ts`;
+
+export function isInSource(path: string, source: string): boolean {
+  if (source.endsWith('/')) return path.startsWith(source);
+  if (source.endsWith('/*')) return path.slice(0, path.lastIndexOf('/')) === source.slice(0, -2);
+  return path === source;
+}

@@ -1,0 +1,25 @@
+/** The tests that read docs. Their results belong to these pages too; all other results belong to the code alone. */
+import { matchesGlob } from 'node:path';
+import type { TestFile } from './suites.ts';
+
+export const PAGES_READ: readonly { tests: string; pages: string }[] = [
+  { tests: 'test/unit/{docs/**,scripts/docs/transcripts.test.ts}', pages: '{*.md,docs/**,test/README.md}' },
+  { tests: 'test/unit/scripts/testing/verdicts.test.ts', pages: 'docs/**' },
+  { tests: 'test/types/documented-kinds.test.ts', pages: 'docs/{alerts,ways}.md' },
+  { tests: 'test/unit/activities/facts/judge-side.test.ts', pages: 'docs/inventory.md' },
+  { tests: 'test/unit/client/backup/schedules/backups-file.test.ts', pages: 'docs/backup-schedules.md' },
+  { tests: 'test/unit/releases/backup-format.test.ts', pages: 'docs/internals/backup-format.md' },
+  { tests: 'test/workflows/backup/other-schedulers.test.ts', pages: 'docs/other-schedulers.md' },
+  { tests: 'test/workflows/run-labels.test.ts', pages: 'docs/command-line.md' },
+  { tests: 'test/{package/typescript,workflows/own-workflow}.test.ts', pages: 'docs/plugin.md' },
+  { tests: 'test/e2e/package/pages.test.ts', pages: 'docs/{plugin,internals/sandbox}.md' },
+  { tests: 'test/e2e/migrate/application-fence.test.ts', pages: 'docs/examples/**' },
+  { tests: 'test/e2e/rights/least-rights.test.ts', pages: 'docs/security.md' },
+  { tests: 'test/e2e/ui/create-schedule.test.ts', pages: 'docs/backup-schedules.md' },
+];
+
+/** Those of the paths that the test reads. */
+export function selectPagesRead(test: TestFile, paths: readonly string[]): string[] {
+  const rows = PAGES_READ.filter(({ tests }) => matchesGlob(test.path, tests));
+  return paths.filter((path) => rows.some(({ pages }) => matchesGlob(path, pages)));
+}

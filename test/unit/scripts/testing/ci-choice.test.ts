@@ -1,0 +1,187 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { SOURCE_FOLDERS } from '../../../../scripts/checks/files.mjs';
+import { BUDGET_SECONDS, chooseForCi, formatChoice, selectForChanges } from '../../../../scripts/testing/ci-choice.ts';
+import { CI_SETS, isInSource, toTestPath } from '../../../../scripts/testing/ci-sets.ts';
+import type { Result } from '../../../../scripts/testing/results.ts';
+import { listTestFiles, PAIR_SELECTION, ROOT, selectFiles, toKey } from '../../../../scripts/testing/suites.ts';
+import { runProgramOrFail } from '../../../../sandbox/host/run-program.ts';
+import { createClone, toResults } from './fixtures.ts';
+
+const files = listTestFiles();
+const named = (name: string) => files.find(({ path }) => path === toTestPath(name))!;
+const toNames = (candidates: { file: { path: string } }[]) =>
+  candidates.map(({ file }) => file.path.slice('test/e2e/'.length, -'.test.ts'.length));
+
+const listed = await runProgramOrFail(['git', 'ls-files', '--cached', '--others', '--exclude-standard'], {
+  cwd: ROOT,
+  timeoutMs: 20_000,
+});
+const PATHS = listed.trimEnd().split('\n');
+const NAMES = [...new Set(CI_SETS.flatMap(({ first, more }) => [...first, ...more]))];
+
+function select(changed: string[], secondsOf: (index: number) => number) {
+  const results = NAMES.map(named).map(({ project, path }, index) => ({ project, path, seconds: secondsOf(index) }));
+  const record = toResults(...results);
+  return { record, ...selectForChanges(changed, { sets: CI_SETS, files, record }) };
+}
+
+describe('the table of scripts/testing/ci-sets.ts', () => {
+  const inSets = CI_SETS.flatMap(({ sources }) => sources);
+  const isInASet = (path: string) => inSets.some((source) => isInSource(path, source));
+
+  test('puts every source into a set, if only into the one that needs no cluster file', () => {
+    const sources = PATHS.filter((path) => SOURCE_FOLDERS.includes(path.split('/')[0]!));
+    expect(sources.length).toBeGreaterThan(1_000);
+    expect(sources.filter((path) => !isInASet(path))).toEqual([]);
+  });
+
+  test.each(['activities', 'activities/steps/migration', 'workflows/flow', 'client', 'sandbox'])(
+    'lacks a new folder in %s until someone decides on it',
+    (folder) => expect(isInASet(`${folder}/new/file.ts`)).toBe(false),
+  );
+
+  test('names only sources and tests that exist', () => {
+    expect(inSets.filter((source) => !PATHS.some((path) => isInSource(path, source)))).toEqual([]);
+    expect(NAMES.filter((name) => named(name) === undefined)).toEqual([]);
+  });
+
+  test('has no file of npm test, which would get a second attempt', () => {
+    const ofNpmTest = selectFiles(PAIR_SELECTION).map(({ path }) => path);
+    expect(NAMES.filter((name) => ofNpmTest.includes(toTestPath(name)))).toEqual([]);
+  });
+});
+
+describe('the choice for a change', () => {
+  test.each([
+    'workflows/flow/migration/cutover/fence-and-prove.ts',
+    'activities/steps/migration/cutover/fence-tables.ts',
+    'activities/hbase/agent/guard.rb',
+  ])("%s chooses the cutover's files", (path) => {
+    expect(PATHS).toContain(path);
+    expect(toNames(select([path], () => 200).chosen)).toEqual(
+      expect.arrayContaining(['faults/dead-orchestrator', 'way-back/rollback']),
+    );
+    expect(toNames(select([path], () => 60).chosen)).toEqual(
+      expect.arrayContaining(['migrate/application-fence', 'migrate/standing-replication', 'profiles/secure-ha']),
+    );
+  });
+
+  test('does not fill the time', () => {
+    const choose = (...changed: string[]) => toNames(select(changed, () => 1).chosen);
+    expect(choose('docs/sizing.md', 'client/render/a.ts', 'test/unit/a.test.ts')).toEqual([]);
+    expect(choose('activities/table-copy/a.ts')).toEqual(['table-copy/copy-tables']);
+    expect(choose('test/e2e/table-copy/copy-tables.test.ts')).toEqual(['table-copy/copy-tables']);
+  });
+
+  test('gives each changed set its first files before any set gets more', () => {
+    const { chosen } = select(['activities/fences/a.ts', 'activities/table-copy/a.ts'], () => 300);
+    expect(toNames(chosen)).toEqual(['faults/dead-orchestrator', 'way-back/rollback', 'table-copy/copy-tables']);
+  });
+
+  test('stays within the budget if everything has changed, and names each file once, as chosen or as left', () => {
+    const durations = fc.array(fc.integer({ min: 1, max: 450 }), { minLength: NAMES.length, maxLength: NAMES.length });
+    fc.assert(
+      fc.property(durations, (seconds) => {
+        const { chosen, left, record } = select(PATHS, (index) => seconds[index]!);
+        const total = chosen.reduce((sum, { file }) => sum + record.get(toKey(file))!.seconds, 0);
+        expect(total).toBeLessThan(BUDGET_SECONDS);
+        expect(toNames(chosen).slice(0, 2)).toEqual(['faults/dead-orchestrator', 'way-back/rollback']);
+        expect(toNames([...chosen, ...left]).toSorted()).toEqual(NAMES.toSorted());
+      }),
+      { numRuns: 10 },
+    );
+  });
+});
+
+describe('what has changed, in a clone that is told no base', () => {
+  const [A1, A2, B, C] = ['way-back/rollback', 'migrate/application-fence', 'backup/in-bucket', 'cli/look'] as const;
+  const sets = [
+    { name: 'a', sources: ['a/'], first: [A1], more: [A2] },
+    { name: 'b', sources: ['b/'], first: [B], more: [] },
+    { name: 'c', sources: ['c/'], first: [C], more: [] },
+  ];
+
+  /** Three of the four files fit into the budget. */
+  function createProject() {
+    const clone = createClone();
+    const toResult = (name: string, result: Partial<Result>) => {
+      const { project, path } = named(name);
+      return { project, path, seconds: 300, ...result };
+    };
+    const results = new Map<string, ReturnType<typeof toResult>>();
+    const run = (names: string[], result: Partial<Result>) => {
+      for (const name of names) results.set(name, toResult(name, result));
+    };
+    run([A1, A2, B, C], { commit: clone.firstCommit });
+    const choose = () => {
+      const record = toResults(...results.values());
+      const choice = chooseForCi({ sets, files, record, lastRelease: clone.firstCommit, root: clone.path });
+      return { base: choice.base, chosen: toNames(choice.chosen), text: formatChoice(choice, record) };
+    };
+    return { ...clone, run, choose };
+  }
+
+  test('a change at the start of a long landing counts, also if results were recorded at its end', () => {
+    using project = createProject();
+    project.commit('a/fence.ts');
+    for (let count = 0; count < 20; count++) project.commit('docs/sizing.md');
+    project.run([A1, B], { commit: project.commit() });
+    project.commit('test/results.jsonl');
+    expect(project.choose()).toMatchObject({ base: project.firstCommit, chosen: [A1, A2] });
+  });
+
+  test('once the choice for a large landing has passed, each small one gets only its own set', () => {
+    using project = createProject();
+    const large = project.commit('a/1.ts', 'b/1.ts', 'c/1.ts');
+    expect(project.choose().chosen).toEqual([A1, B, C]);
+    project.run([A1, B, C], { commit: large });
+    project.commit('docs/sizing.md');
+    expect(project.choose()).toMatchObject({ base: large, chosen: [] });
+
+    const small = project.commit('b/2.ts');
+    expect(project.choose()).toMatchObject({ base: large, chosen: [B] });
+    project.run([B], { commit: small });
+    project.commit('c/2.ts');
+    expect(project.choose()).toMatchObject({ base: small, chosen: [C] });
+  });
+
+  test('a failure, a pass before the change and a commit of another history do not move the base', () => {
+    using project = createProject();
+    const before = project.commit('docs/sizing.md');
+    const changed = project.commit('b/1.ts');
+    project.run([C], { commit: changed });
+    for (const result of [
+      { commit: changed, outcome: 'failed' },
+      { commit: before },
+      { commit: '0123456789' },
+    ] as const) {
+      project.run([B], result);
+      expect(project.choose().chosen).toEqual([B]);
+    }
+  });
+
+  test('a file that is not committed counts', () => {
+    using project = createProject();
+    project.write('c/new.ts', '');
+    expect(project.choose().chosen).toEqual([C]);
+  });
+
+  test('the listing says what was chosen, why, and what is left', () => {
+    using project = createProject();
+    expect(project.choose().text).toContain('No set of cluster files is concerned');
+    project.commit('a/1.ts', 'a/2.ts', 'b/1.ts', 'c/1.ts');
+    expect(project.choose().text.split('\n')).toEqual([
+      `Changed since ${project.firstCommit}, the last release:`,
+      '  a: a/1.ts and 1 more',
+      '  b: b/1.ts',
+      '  c: c/1.ts',
+      'Chosen, about 15:40 of at most 16:00 with the start of clusters:',
+      '   5:00  test/e2e/way-back/rollback.test.ts (a)',
+      '   5:00  test/e2e/backup/in-bucket.test.ts (b)',
+      '   5:00  test/e2e/cli/look.test.ts (c)',
+      'Left to `npm run verify`, because they do not fit:',
+      '   5:00  test/e2e/migrate/application-fence.test.ts (a)',
+    ]);
+  });
+});

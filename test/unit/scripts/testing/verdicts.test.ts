@@ -1,0 +1,86 @@
+import { globSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { listFiles, readText } from '../../../../scripts/checks/files.mjs';
+import { readCheckout } from '../../../../scripts/testing/git.ts';
+import { PAGES_READ, selectPagesRead } from '../../../../scripts/testing/pages-read.ts';
+import { measureReach, readImporters } from '../../../../scripts/testing/reach.ts';
+import { readResults, recordOutcome } from '../../../../scripts/testing/results.ts';
+import { formatStatus } from '../../../../scripts/testing/status.ts';
+import { listTestFiles, ROOT } from '../../../../scripts/testing/suites.ts';
+import { judgeFile } from '../../../../scripts/testing/verdicts.ts';
+import { createClone } from './fixtures.ts';
+
+const ALL = listTestFiles();
+const named = (name: string) => ALL.find(({ path }) => path === `test/e2e/${name}.test.ts`)!;
+const PLAIN = named('way-back/rollback');
+const READER = named('rights/least-rights');
+const OLDER = 'passed on older code';
+
+function createTestedClone() {
+  const clone = createClone({ 'docs/security.md': '1', 'docs/sizing.md': '1' });
+  const record = (file = PLAIN, failures: string[] = []) =>
+    recordOutcome({ ...file, passed: 1, skipped: 0, failures, seconds: 1 }, readCheckout(clone.path), clone.path);
+  const readStanding = () => ({ results: readResults(clone.path), checkout: readCheckout(clone.path)! });
+  const judge = () => [PLAIN, READER].map((file) => judgeFile(file, readStanding()));
+  record(PLAIN);
+  record(READER);
+  return { ...clone, record, readStanding, judge };
+}
+
+describe('the verdicts of a test and of one that reads docs/security.md', () => {
+  test.each([
+    ['docs/sizing.md', ['passed', 'passed']],
+    ['docs/transcripts.json', ['passed', 'passed']],
+    ['README.md', ['passed', 'passed']],
+    ['test/README.md', ['passed', 'passed']],
+    ['docs/security.md', ['passed', OLDER]],
+    ['source.ts', [OLDER, OLDER]],
+    ['test/e2e/support.ts', [OLDER, OLDER]],
+  ])('after a change of %s, committed or not: %j', (path, verdicts) => {
+    using clone = createTestedClone();
+    clone.write(path, '2');
+    expect(clone.judge()).toEqual(verdicts);
+    clone.commit();
+    expect(clone.judge()).toEqual(verdicts);
+  });
+
+  test('an uncommitted page only keeps its reader from being recorded', () => {
+    using clone = createTestedClone();
+    clone.write('docs/security.md', '2');
+    expect([clone.record(PLAIN), clone.record(READER)]).toEqual([true, false]);
+  });
+
+  test('the status gives each verdict its own words, and a failure does not age', () => {
+    using clone = createTestedClone();
+    const [failing, unknown] = [named('cli/look'), named('cli/bad-input')];
+    clone.record(failing, ['a test: wrong']);
+    clone.commit('source.ts');
+    clone.record(PLAIN);
+    const status = formatStatus([{ name: 'all', files: [PLAIN, READER, failing, unknown] }], clone.readStanding());
+    expect(status.split('\n').slice(1)).toEqual([
+      expect.stringMatching(/^ {2}passed {2,}\w{10} .*rollback/),
+      expect.stringMatching(/^ {2}passed on older code .*least-rights/),
+      expect.stringMatching(/^ {2}FAILED .*look/),
+      expect.stringMatching(/^ {2}no result .*bad-input/),
+      '',
+      'Of 4 files, 1 passed on this code and 1 on older code; 1 failed, and 1 have no result.',
+    ]);
+  });
+});
+
+describe('PAGES_READ of scripts/testing/pages-read.ts', () => {
+  test('has a row for each test that opens something below docs/, itself or through a helper', () => {
+    const opensPage = /\b(?:read\w*|URL|join|globSync)\([^)\n]*\bdocs\//;
+    const openers = listFiles(['test'], /\.ts$/).filter((path) => opensPage.test(readText(path)));
+    const distanceOf = measureReach(openers, readImporters());
+    const readers = ALL.filter((file) => distanceOf(file) < Infinity);
+    const pages = globSync('docs/**', { cwd: ROOT });
+    expect(readers).toContain(READER);
+    expect(readers.filter((file) => selectPagesRead(file, pages).length === 0).map(({ path }) => path)).toEqual([]);
+  });
+
+  test('has no pattern that matches nothing', () => {
+    const patterns = PAGES_READ.flatMap(({ tests, pages }) => [tests, pages]);
+    expect(patterns.filter((pattern) => globSync(pattern, { cwd: ROOT }).length === 0)).toEqual([]);
+  });
+});
