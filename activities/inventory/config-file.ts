@@ -4,6 +4,12 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { INPUT_LIMITS } from '../../workflows/contract/requests/limits.ts';
 import { limitProblems } from '../../workflows/contract/requests/problems.ts';
 import { withoutNulls } from '../../workflows/contract/requests/schema-fields.ts';
+import {
+  findWideningNulls,
+  toFields,
+  type Unchecked,
+  type Widening,
+} from '../../workflows/contract/requests/widening-nulls.ts';
 import { describeFileError } from './file-error.ts';
 import { toFileProblems } from './problems.ts';
 import { parseYaml, type YamlSource } from './source.ts';
@@ -16,6 +22,8 @@ export interface FileKind<Schema extends z.ZodType> {
   /** Code of the failure of a bad one. */
   code: FailureCode;
   schema: Schema;
+  /** The fields that must not be null, since runs would overwrite or delete more without them. */
+  listWidenings: (input: Unchecked) => Widening[];
   /** What to do with a secret that someone put into the file. */
   secretFix: string;
   /** Shown when there is none. */
@@ -47,14 +55,16 @@ export function parseConfigFile<Schema extends z.ZodType>(
 }
 
 function checkText<Schema extends z.ZodType>(
-  { schema, secretFix }: FileKind<Schema>,
+  { schema, listWidenings, secretFix }: FileKind<Schema>,
   { file, text }: { file: string; text: string },
 ): { data: z.output<Schema>; source: YamlSource } | { problems: Problem[] } {
   const source = parseYaml(file, text);
   if (source.errors.length > 0) return { problems: source.errors.map(({ at, message }) => ({ field: at, message })) };
-  const parsed = schema.safeParse(withoutNulls(source.value ?? {}, schema));
-  if (parsed.success) return { data: parsed.data, source };
-  return { problems: toFileProblems(parsed.error.issues, { source, schema, secretFix }) };
+  const input = withoutNulls(source.value ?? {}, schema);
+  const parsed = schema.safeParse(input);
+  const nulls = findWideningNulls(source.value, listWidenings(toFields(input)));
+  if (parsed.success && nulls.length === 0) return { data: parsed.data, source };
+  return { problems: toFileProblems({ issues: parsed.error?.issues ?? [], nulls }, { source, schema, secretFix }) };
 }
 
 export function refuseConfigFile<Schema extends z.ZodType>(

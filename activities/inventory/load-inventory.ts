@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { inEachEntry, widenings } from '../../workflows/contract/requests/widening-nulls.ts';
 import { checkInventory } from './check-inventory.ts';
 import { type FileKind, parseConfigFile, readConfigFile, refuseConfigFile } from './config-file.ts';
 import { digestInventory } from './digest.ts';
@@ -11,6 +12,14 @@ const CLUSTERS_FILE: FileKind<typeof inventorySchema> = {
   what: 'clusters file',
   code: 'inventory.invalid',
   schema: inventorySchema,
+  listWidenings: (file) => [
+    ...inEachEntry(file, 'clusters', () =>
+      widenings(true, { protected: 'let runs overwrite the tables of this cluster' }),
+    ),
+    ...inEachEntry(file, 'storageRoots', () =>
+      widenings(true, { lockedFor: 'let backups expire while they are locked' }),
+    ),
+  ],
   secretFix:
     'Put it into an environment variable of the worker and name that in passwordEnv, passphraseEnv, urlEnv or headersEnv, or use keyFile.',
   example: `clusters:

@@ -1,14 +1,17 @@
 import type { z } from 'zod';
 import type { Problem } from '../../workflows/contract/failures.ts';
 import { toPath, toProblem, toProblems, type Written } from '../../workflows/contract/requests/problems.ts';
+import type { RefusedNull } from '../../workflows/contract/requests/widening-nulls.ts';
 import type { YamlSource } from './source.ts';
 
-/** Every issue with its place in the file, from the first line to the last. */
+/** Every issue and refused null with its place in the file, from the first line to the last. */
 export function toFileProblems(
-  issues: readonly z.core.$ZodIssue[],
+  { issues, nulls }: { issues: readonly z.core.$ZodIssue[]; nulls: RefusedNull[] },
   { source, ...rules }: { source: YamlSource } & Pick<Written, 'schema' | 'secretFix'>,
 ): Problem[] {
-  return toProblems(issues, { ...rules, ...inFile(source) }).toSorted((a, b) => lineOf(a) - lineOf(b));
+  const written = { ...rules, ...inFile(source) };
+  const ofNulls = nulls.map(({ path, message }) => ({ field: written.toField(path, 'key'), message }));
+  return [...toProblems(issues, written), ...ofNulls].toSorted((a, b) => lineOf(a) - lineOf(b));
 }
 
 /** A problem of one value, found by us rather than by the schema. */
@@ -19,7 +22,7 @@ export function toFileProblem(
   return toProblem(path, { message, ...inFile(source) });
 }
 
-function inFile(source: YamlSource): Pick<Written, 'input' | 'toField'> {
+function inFile(source: YamlSource): Required<Pick<Written, 'input' | 'toField'>> {
   return {
     input: source.value,
     toField: (path, part) => {

@@ -7,7 +7,10 @@ import {
   readConfigFile,
   refuseConfigFile,
 } from '../../../activities/inventory/config-file.ts';
+import { listCopyWidenings } from '../../../workflows/contract/backup/requests/copy-backups.ts';
+import { KEEP_WIDENINGS } from '../../../workflows/contract/backup/requests/fields.ts';
 import { type BackupObjective, REMIND_MS } from '../../../workflows/contract/backup/requests/watch-backups.ts';
+import { inEachEntry } from '../../../workflows/contract/requests/widening-nulls.ts';
 import { backupsSchema, type SetInput } from './backups-schema.ts';
 import { checkBackups } from './check-backups.ts';
 import { DEFAULT_WINDOW_MS, type Timing } from './timing.ts';
@@ -43,6 +46,7 @@ const BACKUPS_FILE: FileKind<typeof backupsSchema> = {
   what: 'backups file',
   code: 'backups.invalid',
   schema: backupsSchema,
+  listWidenings: (file) => inEachEntry(file, 'sets', ({ copies }) => [...KEEP_WIDENINGS, ...listCopyWidenings(copies)]),
   secretFix: 'Name the alert target here, and describe it in the clusters file.',
   example: `sets:
   nightly:

@@ -1,17 +1,19 @@
 import { z } from 'zod';
 import type { Problem } from '../failures.ts';
-import { isExclusion, TABLE_NAME } from '../names.ts';
+import { TABLE_NAME } from '../names.ts';
 import {
   cluster,
   compareMappers,
   findTableContradictions,
   flag,
+  isOneTable,
   oneOf,
   problem,
   someTables,
   wholeNumber,
 } from './fields.ts';
 import { defineRequest, type RequestOf } from './parse-request.ts';
+import { widenings } from './widening-nulls.ts';
 
 const requestSchema = z.strictObject({
   source: cluster('cluster that is right'),
@@ -48,6 +50,8 @@ export const COMPARE = defineRequest({
   noun: 'compare request',
   schema: requestSchema,
   example: { source: 'old', target: 'new', tables: ['shop:*'], level: 'cells' },
+  listWidenings: ({ repair, tables }) =>
+    widenings(repair === true && isOneTable(tables), { targetTable: 'repair the table of the same name' }),
   findContradictions,
   toRequest: (checked) => checked,
 });
@@ -55,10 +59,9 @@ export const COMPARE = defineRequest({
 export type CompareRequest = RequestOf<typeof COMPARE>;
 
 function findContradictions({ source, target, tables, targetTable }: z.output<typeof requestSchema>): Problem[] {
-  const isOne = tables.length === 1 && tables.every((table) => !table.includes('*') && !isExclusion(table));
   return [
     ...findTableContradictions(tables),
-    ...problem(targetTable !== undefined && !isOne, {
+    ...problem(targetTable !== undefined && !isOneTable(tables), {
       field: 'targetTable',
       message: `"${targetTable}" is one table, so "tables" must name just one`,
     }),

@@ -115,6 +115,12 @@ export function findRepeats(names: readonly string[]): { name: string; index: nu
   });
 }
 
+/** True for a list of exactly one table, which is named without a pattern. */
+export function isOneTable(tables: unknown): boolean {
+  const [table, ...others]: unknown[] = Array.isArray(tables) ? tables : [];
+  return others.length === 0 && typeof table === 'string' && !table.includes('*') && !isExclusion(table);
+}
+
 /** One table by two spellings counts as twice. */
 export function findTableContradictions(tables: readonly string[]): Problem[] {
   const names = tables.map(toCanonicalName);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { isOwnTable, isSystemTable } from '../names.ts';
+import { isOwnTable, isSystemTable, splitTableName } from '../names.ts';
 import { parseInstant, TIME_RULE } from '../parse-time.ts';
+import { toFields, type Unchecked, type Widening, widenings } from './widening-nulls.ts';
 
 /** Fields that the requests for runs on one cluster share, such as a backup or a restore. */
 
@@ -60,3 +61,12 @@ export const asSchema = z.strictObject(
   },
   { error: 'must be a group, such as {"suffix": "_restored"}' },
 );
+
+/** For a run that writes into existing tables. One part of `as` may be null if the other one gives the tables other names. */
+export function listNameWidenings({ as, tables }: Unchecked): Widening[] {
+  const { namespace, suffix } = toFields(as);
+  const ownNamespaces = [tables].flat().map((table) => typeof table === 'string' && splitTableName(table).namespace);
+  const isInPlace = suffix === undefined && (namespace === undefined || ownNamespaces.some((own) => own === namespace));
+  const effect = 'overwrite the tables under their own names';
+  return widenings(isInPlace, { as: effect, 'as.namespace': effect, 'as.suffix': effect });
+}

@@ -3,6 +3,7 @@ import type { Problem } from '../failures.ts';
 import { findExcess } from './limits.ts';
 import { limitProblems, toInvalidMessage, toPath, toProblems } from './problems.ts';
 import { withoutNulls } from './schema-fields.ts';
+import { findWideningNulls, toFields, type Unchecked, type Widening } from './widening-nulls.ts';
 
 /** What a user may ask for. */
 export interface RequestKind<Request> {
@@ -32,6 +33,8 @@ interface Spec<Schema extends z.ZodType, Request> {
   example: z.input<Schema>;
   /** What no single field can tell, from the raw input too, so that a wrong field elsewhere does not hide it. */
   findRawContradictions?: (input: Record<string, unknown>) => Problem[];
+  /** The fields that must not be null, since this input would overwrite or delete more without them. */
+  listWidenings?: (input: Unchecked) => Widening[];
   /** What only a checked input can tell. */
   findContradictions?: (checked: z.output<Schema>) => Problem[];
   toRequest: (checked: z.output<Schema>) => Request;
@@ -53,8 +56,9 @@ export function defineRequest<Schema extends z.ZodObject, Request>(
 export function defineShortRequest<Schema extends z.ZodObject>(
   schema: Schema,
   example: z.input<Schema>,
+  rules: Pick<Spec<Schema, unknown>, 'listWidenings'> = {},
 ): RequestKind<z.output<Schema>> {
-  return defineRequest({ noun: 'request', schema, example, toRequest: (checked) => checked });
+  return defineRequest({ noun: 'request', schema, example, ...rules, toRequest: (checked) => checked });
 }
 
 function parseInput<Schema extends z.ZodType, Request>(
@@ -67,11 +71,13 @@ function parseInput<Schema extends z.ZodType, Request>(
   const input = withoutNulls(written, schema);
   const parsed = schema.safeParse(input);
   if (!parsed.success && isEmpty(input)) return toEmptyInput(spec);
+  const nulls = findWideningNulls(written, spec.listWidenings?.(toFields(input)) ?? []);
   const problems = [
     ...(parsed.success
       ? (spec.findContradictions?.(parsed.data) ?? [])
       : toProblems(parsed.error.issues.map(inOurWords), { input, schema })),
-    ...(spec.findRawContradictions?.(Object(input) as Record<string, unknown>) ?? []),
+    ...(spec.findRawContradictions?.(toFields(input)) ?? []),
+    ...nulls.map(({ path, message }) => ({ field: toPath(path), message })),
   ];
   if (problems.length > 0 || !parsed.success) return refuse(problems, noun);
   return { request: spec.toRequest(parsed.data) };

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { cluster, flag, rootFolder } from './fields.ts';
 import { defineShortRequest } from './parse-request.ts';
+import { widenings } from './widening-nulls.ts';
 
 const runId = z.string({ error: 'must be the id of a run' }).min(1, { error: 'must be the id of a run' });
 
@@ -23,7 +24,11 @@ const cleanSchema = z.strictObject({
   force: flag.default(false).describe('Also if Temporal does not know the workflow of the run.'),
 });
 export type CleanRunInput = z.input<typeof cleanSchema>;
-export const CLEAN = defineShortRequest(cleanSchema, { runId: 'k3x9…', dryRun: true });
+export const CLEAN = defineShortRequest(
+  cleanSchema,
+  { runId: 'k3x9…', dryRun: true },
+  { listWidenings: () => widenings(true, { dryRun: 'really clean the run' }) },
+);
 
 export const LIFT = defineShortRequest(
   z.strictObject({

@@ -3,6 +3,7 @@ import { durationSchema } from '../../requests/duration.ts';
 import { cluster, findTableContradictions, flag, someBackupTables } from '../../requests/fields.ts';
 import { toCanonicalName } from '../../names.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
+import { widenings } from '../../requests/widening-nulls.ts';
 import { root, setName } from './fields.ts';
 
 const requestSchema = z.strictObject({
@@ -39,6 +40,7 @@ export const ARCHIVE = defineRequest({
     set: 'shop',
     window: '7d',
   },
+  listWidenings: () => widenings(true, { window: 'delete WALs after the default of 7 days' }),
   findContradictions: ({ tables }) => findTableContradictions(tables),
   toRequest: ({ window, tables, ...rest }) => ({ ...rest, tables: tables.map(toCanonicalName), windowMs: window }),
 });

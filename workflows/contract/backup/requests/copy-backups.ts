@@ -4,7 +4,8 @@ import { durationSchema } from '../../requests/duration.ts';
 import { cluster, copyLimits, flag, findRepeats, group, problem } from '../../requests/fields.ts';
 import { by } from '../../requests/operation-fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
-import { backupId, keepSchema, root, setName, toRetention } from './fields.ts';
+import { inGroup, toFields, type Unchecked, type Widening, widenings } from '../../requests/widening-nulls.ts';
+import { backupId, KEEP_WIDENINGS, keepSchema, root, setName, toRetention } from './fields.ts';
 
 const limitsSchema = z.strictObject(copyLimits, { error: 'must be a group, such as {"mappers": 4}' });
 
@@ -46,6 +47,16 @@ export const COPY_BACKUPS = defineRequest({
   noun: 'request to copy backups',
   schema: requestSchema,
   example: { cluster: 'old', root: 'backups', set: 'nightly', copies: [{ root: 'cold', after: '7d' }] },
+  listWidenings: ({ copies }) => [
+    ...widenings(
+      listCopies(copies).some(({ keep, move }) => keep !== undefined || move === true),
+      {
+        set: 'let backups of every set expire',
+        backup: 'let other backups expire too',
+      },
+    ),
+    ...listCopyWidenings(copies),
+  ],
   findContradictions: ({ root: from, copies }) => findRootProblems([from, ...copies.map((copy) => copy.root)]),
   toRequest: ({ copies, ...rest }) => ({
     ...rest,
@@ -55,6 +66,18 @@ export const COPY_BACKUPS = defineRequest({
 
 export type CopyBackupsRequest = RequestOf<typeof COPY_BACKUPS>;
 export type CopyRules = CopyBackupsRequest['copies'][number];
+
+/** The fields below `copies`. `backups.yaml` has the same ones. */
+export function listCopyWidenings(copies: unknown): Widening[] {
+  const effects = { after: 'move backups of any age', keep: 'move all backups' };
+  return listCopies(copies).flatMap(({ move }, index) =>
+    inGroup(['copies', index], [...widenings(move === true, effects), ...KEEP_WIDENINGS]),
+  );
+}
+
+function listCopies(copies: unknown): Unchecked[] {
+  return Array.isArray(copies) ? copies.map(toFields) : [];
+}
 
 function findRootProblems([from, ...into]: string[]): Problem[] {
   const repeated = findRepeats(into)[0]?.name;

@@ -3,7 +3,8 @@ import { durationSchema } from '../../requests/duration.ts';
 import { cluster, flag } from '../../requests/fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { by } from '../../requests/operation-fields.ts';
-import { keepSchema, root, setName, toRetention } from './fields.ts';
+import { widenings } from '../../requests/widening-nulls.ts';
+import { KEEP_WIDENINGS, keepSchema, root, setName, toRetention } from './fields.ts';
 
 const requestSchema = z.strictObject({
   cluster: cluster('cluster whose gateway does it,'),
@@ -35,6 +36,15 @@ export const EXPIRY = defineRequest({
     keep: { last: 7, daily: 14, weekly: 8, monthly: 12 },
     dryRun: true,
   },
+  // A dry run is refused too, since it must say what the same request would do.
+  listWidenings: () => [
+    ...widenings(true, {
+      set: 'delete backups of every set',
+      copiesOf: 'also delete backups that are not copies',
+      dryRun: 'really delete the backups',
+    }),
+    ...KEEP_WIDENINGS,
+  ],
   toRequest: ({ keep, grace, ...rest }) => ({ ...rest, keep: toRetention(keep), graceMs: grace }),
 });
 

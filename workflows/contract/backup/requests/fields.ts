@@ -3,6 +3,7 @@ import type { Problem } from '../../failures.ts';
 import { durationSchema } from '../../requests/duration.ts';
 import { named, problem, timezone, wholeNumber } from '../../requests/fields.ts';
 import { oneLine, setOf } from '../../requests/operation-fields.ts';
+import type { Widening } from '../../requests/widening-nulls.ts';
 import { BACKUP_ID } from '../records/backup-id.ts';
 
 /** Fields that the requests about backups share. `backups.yaml` takes the same ones. */
@@ -52,6 +53,12 @@ export const keepSchema = z
     error: 'keeps nothing; give at least one of last, daily, weekly, monthly, yearly and within, such as {"last": 7}',
     when: ({ issues }) => issues.length === 0,
   });
+
+/** Each rule of `keep` protects backups that the other rules may not. */
+export const KEEP_WIDENINGS: Widening[] = ['last', 'daily', 'weekly', 'monthly', 'yearly', 'within'].map((rule) => ({
+  path: ['keep', rule],
+  effect: 'delete the backups that only this rule keeps',
+}));
 
 /** How long backups stay. A backup stays when any rule holds it. */
 export type Retention = ReturnType<typeof toRetention>;

@@ -3,7 +3,8 @@ import { acceptWarnings, cluster, findTableContradictions, flag, group, tablePat
 import { toCanonicalName } from '../../names.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { exportCopy } from './export-tables.ts';
-import { asSchema, by } from '../../requests/operation-fields.ts';
+import { asSchema, by, listNameWidenings } from '../../requests/operation-fields.ts';
+import { widenings } from '../../requests/widening-nulls.ts';
 import { backupId, chainName, findEmptyChoice, root } from './fields.ts';
 
 const requestSchema = z.strictObject({
@@ -34,6 +35,13 @@ export const IMPORT = defineRequest({
     as: { namespace: 'imported' },
   },
   findRawContradictions: (input) => findEmptyChoice(input, 'chain'),
+  listWidenings: (input) =>
+    input['intoExisting'] === true
+      ? [
+          ...widenings(true, { upTo: 'apply all exports', tables: 'import into all tables' }),
+          ...listNameWidenings(input),
+        ]
+      : [],
   findContradictions: ({ tables }) => findTableContradictions(tables),
   toRequest: ({ tables, ...rest }) => ({ ...rest, tables: tables.map(toCanonicalName) }),
 });

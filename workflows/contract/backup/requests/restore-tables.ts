@@ -11,7 +11,8 @@ import {
 } from '../../requests/fields.ts';
 import { toCanonicalName } from '../../names.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
-import { asSchema, by, instant } from '../../requests/operation-fields.ts';
+import { asSchema, by, instant, listNameWidenings } from '../../requests/operation-fields.ts';
+import { type Unchecked, type Widening, widenings } from '../../requests/widening-nulls.ts';
 import { backupId, findEmptyChoice, findUselessChoices, root, setName, tags } from './fields.ts';
 
 const copySchema = z.strictObject(copyLimits, { error: 'must be a group, such as {"mappers": 4}' });
@@ -66,8 +67,23 @@ export const RESTORE = defineRequest({
     ...findUselessChoices(input, ['set', 'tags']),
     ...findEmptyChoice(input, 'backup'),
   ],
+  listWidenings: (input) => (input['overwrite'] === true ? listOverwriteWidenings(input) : []),
   findContradictions: ({ tables }) => findTableContradictions(tables),
   toRequest: ({ to, tables, ...rest }) => ({ ...rest, tables: tables.map(toCanonicalName), toMs: to }),
 });
 
 export type RestoreRequest = RequestOf<typeof RESTORE>;
+
+/** An ID excludes a set and tags, so the unused way to choose a backup can only be null. */
+function listOverwriteWidenings({ backup, set, tags: wanted, tables, as }: Unchecked): Widening[] {
+  const newest = 'overwrite the tables with the newest backup';
+  return [
+    ...widenings(set === undefined && wanted === undefined, { backup: newest }),
+    ...widenings(backup === undefined, { set: `${newest} of any set`, tags: `${newest}, whatever its tags` }),
+    ...widenings(true, {
+      tables: 'overwrite all tables',
+      to: 'overwrite the tables with a backup, without the later writes',
+    }),
+    ...listNameWidenings({ as, tables }),
+  ];
+}

@@ -4,6 +4,7 @@ import { cluster, named, oneOf } from '../../requests/fields.ts';
 import { defineShortRequest } from '../../requests/parse-request.ts';
 import { OPERATION_TYPES } from '../../workflow-types.ts';
 import { by, oneLine } from '../../requests/operation-fields.ts';
+import { widenings } from '../../requests/widening-nulls.ts';
 import { backupId, chainName, root, setName } from './fields.ts';
 
 const place = { cluster: cluster('cluster whose gateway reads the root,'), root };
@@ -24,6 +25,7 @@ export const KEEP = defineShortRequest(
     by: by.default(''),
   }),
   { ...BACKUP, reason: 'audit of 2026', by: 'ann' },
+  { listWidenings: () => widenings(true, { reason: 'let the backup expire again' }) },
 );
 
 export const INSTANTS = defineShortRequest(

@@ -10,8 +10,9 @@ import {
   group,
   problem,
 } from '../../requests/fields.ts';
-import { asSchema, by, instant, setOf, snapshotNames } from '../../requests/operation-fields.ts';
+import { asSchema, by, instant, listNameWidenings, setOf, snapshotNames } from '../../requests/operation-fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
+import { type Unchecked, type Widening, widenings } from '../../requests/widening-nulls.ts';
 
 const requestSchema = z.strictObject({
   cluster: cluster('cluster'),
@@ -36,6 +37,7 @@ export const SNAPSHOT_RESTORE = defineRequest({
   schema: requestSchema,
   example: { cluster: 'old', set: 'before-release', tables: ['shop:orders'], as: { suffix: '_before' } },
   findRawContradictions: findChoices,
+  listWidenings: (input) => (input['overwrite'] === true ? listOverwriteWidenings(input) : []),
   findContradictions: ({ tables }) => findTableContradictions(tables),
   toRequest: ({ until, tables, ...rest }) => ({ ...rest, tables: tables.map(toCanonicalName), untilMs: until }),
 });
@@ -55,4 +57,10 @@ function findChoices({ set, snapshots, ...others }: Record<string, unknown>): Pr
       message: 'has no effect together with "snapshots"; give only one of the two',
     })),
   ];
+}
+
+/** Without a set, `tables` and `until` can only be null. */
+function listOverwriteWidenings({ set, tables, as }: Unchecked): Widening[] {
+  const effects = { tables: 'overwrite all tables', until: 'overwrite the tables with the newest snapshots' };
+  return [...widenings(set !== undefined, effects), ...listNameWidenings({ as, tables })];
 }

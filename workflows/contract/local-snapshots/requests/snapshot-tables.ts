@@ -4,6 +4,7 @@ import { durationSchema } from '../../requests/duration.ts';
 import { cluster, findTableContradictions, problem, someBackupTables, wholeNumber } from '../../requests/fields.ts';
 import { by, setOf, snapshotNames } from '../../requests/operation-fields.ts';
 import { defineRequest, defineShortRequest, type RequestOf } from '../../requests/parse-request.ts';
+import { widenings } from '../../requests/widening-nulls.ts';
 
 const keepSchema = z
   .strictObject(
@@ -45,6 +46,10 @@ export const SNAPSHOT = defineRequest({
       field: 'set',
       message: 'is missing; "keep" deletes older snapshots, so say of which set, e.g. "hourly"',
     }),
+  listWidenings: () => {
+    const effect = 'delete the snapshots that only this rule keeps';
+    return widenings(true, { 'keep.last': effect, 'keep.within': effect });
+  },
   findContradictions: ({ tables }) => findTableContradictions(tables),
   toRequest: ({ tables, set, keep, ...rest }) => ({
     ...rest,

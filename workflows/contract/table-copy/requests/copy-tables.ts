@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Problem } from '../../failures.ts';
-import { isExclusion, isOwnTable, isSystemTable, TABLE_NAME, toCanonicalName } from '../../names.ts';
+import { isOwnTable, isSystemTable, TABLE_NAME, toCanonicalName } from '../../names.ts';
 import {
   acceptWarnings,
   cluster,
@@ -8,13 +8,15 @@ import {
   findTableContradictions,
   flag,
   group,
+  isOneTable,
   oneOf,
   problem,
   someTables,
   wholeNumber,
 } from '../../requests/fields.ts';
-import { asSchema, by, instant } from '../../requests/operation-fields.ts';
+import { asSchema, by, instant, listNameWidenings } from '../../requests/operation-fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
+import { toFields, type Unchecked, type Widening, widenings } from '../../requests/widening-nulls.ts';
 import { parseRowKey } from './row-key.ts';
 
 /** HBase's own limit, and what its shell takes for "all". */
@@ -83,6 +85,7 @@ export const COPY_TABLES = defineRequest({
   noun: 'copy request',
   schema: requestSchema,
   example: { source: 'old', target: 'new', tables: ['shop:*'], as: { suffix: '_copy' } },
+  listWidenings: (input) => (input['intoExisting'] === true ? listOverwriteWidenings(input) : []),
   findContradictions: (checked) => [
     ...findTableContradictions(checked.tables),
     ...findNameContradictions(checked),
@@ -109,12 +112,28 @@ function toNames(family: string): { name: string; as: string } {
   return { name, as };
 }
 
+/** A field that another one excludes can only be null. */
+function listOverwriteWidenings({ tables, targetTable, as, allCells }: Unchecked): Widening[] {
+  const hasNewNames = Object.keys(toFields(as)).length > 0;
+  return [
+    ...widenings(isOneTable(tables) && !hasNewNames, { targetTable: 'overwrite the table of the same name' }),
+    ...(targetTable === undefined ? listNameWidenings({ as, tables }) : []),
+    ...widenings(true, {
+      families: 'overwrite all column families',
+      startRow: 'overwrite from the first row on',
+      stopRow: 'overwrite up to the last row',
+      from: 'copy all older cells too',
+      to: 'copy all newer cells too',
+    }),
+    ...widenings(allCells !== true, { versions: 'copy all versions' }),
+  ];
+}
+
 function findNameContradictions({ source, target, tables, targetTable, as, families }: CheckedFields): Problem[] {
-  const isOne = tables.length === 1 && tables.every((table) => !table.includes('*') && !isExclusion(table));
   const isRenamed = targetTable !== undefined || as.namespace !== undefined || as.suffix !== undefined;
   const names = families.map(toNames);
   return [
-    ...problem(targetTable !== undefined && !isOne, {
+    ...problem(targetTable !== undefined && !isOneTable(tables), {
       field: 'targetTable',
       message: `"${targetTable}" is one table, so "tables" must name just one; "as" renames several`,
     }),

@@ -22,13 +22,6 @@ test.each(Object.entries(REQUESTS))('%s: answers any input with a request or wit
   );
 });
 
-test.each(Object.entries(REQUESTS))('%s: null is the same as a field that is left out', (_, kind) => {
-  for (const [field = ''] of listFields(kind.toJsonSchema()).filter((path) => path.length === 1)) {
-    const { [field]: _left, ...without } = kind.example as Record<string, unknown>;
-    expect(kind.parse({ ...without, [field]: null }), field).toEqual(kind.parse(without));
-  }
-});
-
 test('a time: is the same as a number and as text', () => {
   const parse = (until: unknown) => restoreSnapshot.parse({ ...restoreSnapshot.example, until });
   const parsed = [1_795_245_300_000, '1795245300000', '2026-11-21 15:15:00+0800'].map(parse);
