@@ -1,5 +1,6 @@
 import type { BackupSet, BackupsFile } from './backups-file.ts';
 import { listSkippedRuns, measureGaps } from './firings.ts';
+import { toRetentionText } from './format-retention.ts';
 import { toDurationText, type Timing } from './timing.ts';
 
 /** A run that is skipped matters when the next one is not soon. */
@@ -8,9 +9,13 @@ const SELDOM_MS = 6 * 3_600_000;
 /** What is legal but will surprise: each a sentence that names the set. */
 export function adviseOnBackups({ sets }: BackupsFile, nowMs: number): string[] {
   return sets.flatMap((set) =>
-    [...adviseOnTimes(set, nowMs), ...adviseOnObjective(set, nowMs), ...adviseOnKeep(set)].map(
-      (text) => `set ${set.name}: ${text}`,
-    ),
+    [
+      ...adviseOnTimes(set, nowMs),
+      ...adviseOnObjective(set, nowMs),
+      ...adviseOnKeep(set),
+      ...adviseOnWithin(set, nowMs),
+      ...(set.unitAdvice ?? []),
+    ].map((text) => `set ${set.name}: ${text}`),
   );
 }
 
@@ -62,4 +67,23 @@ function adviseOnKeep({ expiry, copying }: BackupSet): string[] {
     ...(grows.length > 0 ? [`copies in ${grows.join(', ')} never expire, since they have no "keep"`] : []),
     ...(moves ? ['"move" only marks what was copied: without "keep" nothing deletes it'] : []),
   ];
+}
+
+function adviseOnWithin({ schedule, expiry, copying }: BackupSet, nowMs: number): string[] {
+  const rules = [
+    { field: 'keep.within', withinMs: expiry?.keep.within ?? 0 },
+    ...(copying?.copies ?? []).map(({ keep }, index) => ({
+      field: `copies.${index}.keep.within`,
+      withinMs: keep?.within ?? 0,
+    })),
+  ].filter(({ withinMs }) => withinMs > 0);
+  if (rules.length === 0) return [];
+  const longestMs = measureGaps(schedule, nowMs)?.mostMs ?? 0;
+  return rules
+    .filter(({ withinMs }) => withinMs < longestMs)
+    .map(
+      ({ field, withinMs }) =>
+        `${field} is shorter than the time between two backups (${toRetentionText(withinMs)} < ` +
+        `${toRetentionText(longestMs)}), so it may keep only the newest one`,
+    );
 }

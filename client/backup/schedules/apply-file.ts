@@ -9,6 +9,7 @@ import { applySchedules, planSchedules, toForeignFailure } from './apply-schedul
 import { loadBackupsFile } from './backups-file.ts';
 import { toDesiredSchedules } from './desired-schedules.ts';
 import type { ScheduleDifference } from './diff-schedules.ts';
+import { formatRetention } from './format-retention.ts';
 import { tellStops } from './tell-stops.ts';
 
 export interface ApplyFlags {
@@ -37,7 +38,8 @@ export async function applyFile({
     prune: flags.prune === true,
   });
   if (difference.foreign.length > 0) throw toForeignFailure(difference.foreign);
-  for (const line of formatDifference(difference, context.nowMs())) output.line(line);
+  const shown = { nowMs: context.nowMs(), retention: formatRetention(file), isDryRun: flags.dryRun === true };
+  for (const line of formatDifference(difference, shown)) output.line(line);
   for (const warning of warnings) output.note(`warning: ${warning}`);
   const todo = countChanges(difference);
   const report = (isApplied: boolean, started: string[] = []) =>

@@ -10,7 +10,8 @@ import {
 import { listCopyWidenings } from '../../../workflows/contract/backup/requests/copy-backups.ts';
 import { KEEP_WIDENINGS } from '../../../workflows/contract/backup/requests/fields.ts';
 import { type BackupObjective, REMIND_MS } from '../../../workflows/contract/backup/requests/watch-backups.ts';
-import { inEachEntry } from '../../../workflows/contract/requests/widening-nulls.ts';
+import { inEachEntry, toFields } from '../../../workflows/contract/requests/widening-nulls.ts';
+import { adviseOnMonths } from '../../terminal/advise-on-months.ts';
 import { backupsSchema, type SetInput } from './backups-schema.ts';
 import { checkBackups } from './check-backups.ts';
 import { DEFAULT_WINDOW_MS, type Timing } from './timing.ts';
@@ -40,6 +41,8 @@ export interface BackupSet extends Pick<SetInput, 'cluster' | 'tables' | 'root' 
   objective?: Pick<BackupObjective, 'rpoMs' | 'provenMs' | 'copiedMs'>;
   /** Who is told, and how often it is looked. `to` are names of the clusters file (H32). */
   watch?: { to: string[]; remindMs: number; timing: Timing };
+  /** Warnings about how its durations are written, which their values no longer show. */
+  unitAdvice?: string[];
 }
 
 const BACKUPS_FILE: FileKind<typeof backupsSchema> = {
@@ -76,7 +79,11 @@ export function parseBackupsFile(text: string, { file, ...rest }: Surroundings &
   const { data, source } = parseConfigFile(BACKUPS_FILE, { file, text });
   const problems = checkBackups({ input: data, source, ...rest });
   if (problems.length > 0) throw refuseConfigFile(BACKUPS_FILE, { file, problems });
-  const sets = Object.entries(data.sets).map(([name, input]) => toBackupSet(name, input));
+  const written = toFields(toFields(source.value)['sets']);
+  const sets = Object.entries(data.sets).map(([name, input]) => {
+    const unitAdvice = adviseOnMonths(written[name]);
+    return { ...toBackupSet(name, input), ...(unitAdvice.length > 0 && { unitAdvice }) };
+  });
   return { file, taskQueue: data.taskQueue, sets };
 }
 

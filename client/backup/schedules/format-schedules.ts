@@ -4,13 +4,26 @@ import { listNextRuns } from './firings.ts';
 import type { LiveSchedule } from './live-schedules.ts';
 import { formatColumns } from '../../render/columns.ts';
 
+interface DifferenceOptions {
+  nowMs: number;
+  /** Lines by the ID of a schedule. A dry run has them for unchanged schedules too. */
+  retention: ReadonlyMap<string, string[]>;
+  isDryRun: boolean;
+}
+
 /** What `apply` does or would do, one line a schedule, and a line for each field that changes. */
-export function formatDifference({ changes }: ScheduleDifference, nowMs: number): string[] {
+export function formatDifference(
+  { changes }: ScheduleDifference,
+  { nowMs, retention, isDryRun }: DifferenceOptions,
+): string[] {
+  const listRetention = (change: ScheduleChange): string[] =>
+    'desired' in change || (isDryRun && change.action === 'unchanged') ? (retention.get(change.id) ?? []) : [];
   const heads = formatColumns(changes.map((change) => [change.action, change.id, toRemark(change)]));
   return changes.flatMap((change, index) => [
     heads[index] ?? '',
     ...(change.action === 'update' ? change.fields.map((field) => `    ${field}`) : []),
     ...formatNextRuns(change, nowMs),
+    ...listRetention(change).map((line) => `    ${line}`),
     ...('endsArchive' in change ? [`    ${toArchiveRemark(change)}`] : []),
   ]);
 }

@@ -3,6 +3,7 @@ import type { RestorePlan } from '../../../workflows/contract/backup/plans.ts';
 import type { Operations, BackupOperation } from '../../backup/backup-client.ts';
 import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
+import { adviseOnMonths } from '../../terminal/advise-on-months.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
 import { flag, text, splitList } from '../../terminal/flags.ts';
@@ -29,10 +30,11 @@ export async function start(type: BackupOperation, call: CommandCall<OperationFl
 /** What a file says, with options over it. @throws Failure `request.invalid` with every problem at once. */
 export async function readOperation<T extends BackupOperation>(
   type: T,
-  { flags: { input: file, cluster, root, set } }: CommandCall<OperationFlags>,
+  { flags: { input: file, cluster, root, set }, output }: CommandCall<OperationFlags>,
   more: Request,
 ): Promise<Operations[T]['input']> {
   const request = await readRequest(type, { file, options: { cluster, root, set, ...more } });
+  for (const warning of adviseOnMonths(request)) output.note(`warning: ${warning}`);
   return request as Operations[T]['input'];
 }
 

@@ -2,6 +2,7 @@ import type { FlagParametersForType } from '@stricli/core';
 import type { SnapshotRestorePlan } from '../../../workflows/contract/local-snapshots/plans.ts';
 import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
+import { adviseOnMonths } from '../../terminal/advise-on-months.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
 import { count, flag, splitList, text } from '../../terminal/flags.ts';
@@ -40,7 +41,9 @@ export const snapshotTakeCommand = defineCommand<RunFlags & { keepLast?: number;
     const { input: file, cluster, set, tables, keepLast, keepWithin } = call.flags;
     const keep = { last: keepLast, within: keepWithin };
     const options = { cluster, set, tables: splitList(tables), keep };
-    await startOperation('snapshotTables', call, await readRequest('snapshotTables', { file, options }));
+    const request = await readRequest('snapshotTables', { file, options });
+    for (const warning of adviseOnMonths(request)) call.output.note(`warning: ${warning}`);
+    await startOperation('snapshotTables', call, request);
   },
 });
 

@@ -47,6 +47,7 @@ test('apply: shows what it makes, makes it, and exits 0', async () => {
       'create  hbase-backup/nightly  0 3 * * * Europe/Berlin',
       '    next runs: 2026-11-21 03:00, 2026-11-22 03:00, 2026-11-23 03:00',
       'create  hbase-expiry/nightly  every 1d from 12h27m',
+      '    keeps in backups: last 7',
       'create  hbase-drill/nightly   every 7d',
       'applied: 3 to create',
       '',

@@ -1,0 +1,30 @@
+import { toFields } from '../../workflows/contract/requests/widening-nulls.ts';
+
+/** restic and Borg write months as `6m`, and restic also as `6m15d`. `6min` and `1h30m` can only be minutes. */
+const LEADING_M = /^\s*(\d+) ?m(?![a-z])/;
+/** Ten years. A larger number is meant as minutes. */
+const MOST_MONTHS = 120;
+/** The longest month, so that the advice never keeps less than was meant. */
+const DAYS_OF_MONTH = 31;
+
+/** One sentence for each retention of a request or a set, as it was written, that may be months read as minutes. */
+export function adviseOnMonths(written: unknown): string[] {
+  return listRetentions(written).flatMap(([field, value]) => {
+    const count = Number(typeof value === 'string' ? LEADING_M.exec(value)?.[1] : undefined);
+    if (!(count > 0 && count <= MOST_MONTHS)) return [];
+    const plural = count === 1 ? '' : 's';
+    return [
+      `in ${field}, "${count}m" means ${count} minute${plural}; write "${count * DAYS_OF_MONTH}d" for ${count} ` +
+        `month${plural}, or "${count}min" if you mean minutes`,
+    ];
+  });
+}
+
+function listRetentions(written: unknown): [field: string, value: unknown][] {
+  const { keep, copies } = toFields(written);
+  const ofCopies = (Array.isArray(copies) ? copies : []).map(toFields).flatMap((copy, index): [string, unknown][] => [
+    [`copies.${index}.after`, copy['after']],
+    [`copies.${index}.keep.within`, toFields(copy['keep'])['within']],
+  ]);
+  return [['keep.within', toFields(keep)['within']], ...ofCopies];
+}
