@@ -1,8 +1,8 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
+import { judgeBuffers } from './judge-buffers.ts';
 import { judgeOtherPeers } from './judge-other-peers.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
-import { isBefore } from '../../hbase/versions.ts';
 import { judgeLags } from '../../facts/judge-side.ts';
 
 /** Peers, queues, scopes and the settings of replication (H10, H25). */
@@ -59,29 +59,4 @@ function judgeBulkLoads({ source: { name, facts }, target }: PreflightFacts): Pr
         `${target.name} can fetch them (hbase.replication.conf.dir there) that peer ships nothing until the migration is cancelled.`,
     }),
   ];
-}
-
-const SOURCE_BUFFER_BYTES = 64 * 2 ** 20;
-const ALL_BUFFERS_BYTES = 256 * 2 ** 20;
-
-/** From 2.0 on each WAL group of a disabled peer fills a buffer and keeps it, out of one quota of the server (HB17). */
-function judgeBuffers({ name, facts }: SideFacts): PreflightFinding[] {
-  const { settings, peers } = facts;
-  const groups =
-    settings['hbase.wal.provider'] === 'multiwal' ? Number(settings['hbase.wal.regiongrouping.numgroups'] ?? 2) : 1;
-  const each = Number(settings['replication.source.size.capacity'] ?? SOURCE_BUFFER_BYTES);
-  const quota = Number(settings['replication.total.buffer.quota'] ?? ALL_BUFFERS_BYTES);
-  const disabled = peers.filter(({ enabled }) => !enabled);
-  const isFull = (disabled.length + 1) * groups * each >= quota;
-  return findingIf(!isBefore(facts.version, '2.0.0') && disabled.length > 0 && isFull, () =>
-    preflightFinding('peer.buffers', {
-      cluster: name,
-      message:
-        `${name} has ${disabled.length} disabled peers (${disabled
-          .slice(0, 3)
-          .map(({ id }) => id)
-          .join(', ')}): with one more, ` +
-        'they can fill the buffer that all peers share (replication.total.buffer.quota), and then no peer ships.',
-    }),
-  );
 }

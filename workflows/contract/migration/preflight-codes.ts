@@ -322,9 +322,9 @@ export const PREFLIGHT_CODES = {
     'Raise it when the lag grows: `tune --peer-bandwidth-mb`',
   ),
   'peer.buffers': row(
-    'warn',
+    'warn; info on HBase 1.5 and 1.6',
     'One more disabled peer can fill the buffer that all peers share. Then no peer ships',
-    'Let the other migrations enable their peers first, remove peers that are not needed, or raise the quota',
+    'Let other migrations finish their copies first, remove peers of your own that are not needed, or raise the quota. Never remove a peer whose name begins with `thb_`',
   ),
   'wal.not-found': row(
     'error',

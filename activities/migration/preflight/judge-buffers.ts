@@ -1,0 +1,56 @@
+import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
+import { findingIf, type SideFacts } from '../../facts/facts.ts';
+import type { PeerInfo } from '../../hbase/cluster.ts';
+import { shipsNowhere } from '../../hbase/peer-match.ts';
+import { isBefore } from '../../hbase/versions.ts';
+
+const SOURCE_BUFFER_BYTES = 64 * 2 ** 20;
+const ALL_BUFFERS_BYTES = 256 * 2 ** 20;
+const MOST_NAMED = 5;
+
+/**
+ * Each WAL group of a disabled peer can keep a buffer, out of one quota of the server (HB17). A holder does so only on
+ * HBase 1.5 and 1.6. No test has run on these lines, so the finding stops no run there.
+ */
+export function judgeBuffers({ name, facts: { version, settings, peers }, claims }: SideFacts): PreflightFinding[] {
+  const doHoldersBuffer = !isBefore(version, '1.5.0') && isBefore(version, '1.7.0');
+  if (isBefore(version, '2.0.0') && !doHoldersBuffer) return [];
+  const groups =
+    settings['hbase.wal.provider'] === 'multiwal' ? Number(settings['hbase.wal.regiongrouping.numgroups'] ?? 2) : 1;
+  const each = Number(settings['replication.source.size.capacity'] ?? SOURCE_BUFFER_BYTES);
+  const quota = Number(settings['replication.total.buffer.quota'] ?? ALL_BUFFERS_BYTES);
+  const disabled = peers.filter((peer) => !peer.enabled && (doHoldersBuffer || !isHolder(peer)));
+  const ours = disabled.filter(isOurs).map((peer) => `${peer.id} (${describeOwner(peer, claims)})`);
+  const isFull = (disabled.length + 1) * groups * each >= quota;
+  return findingIf(disabled.length > 0 && isFull, () =>
+    preflightFinding('peer.buffers', {
+      cluster: name,
+      level: doHoldersBuffer ? 'info' : 'warn',
+      message:
+        `${name} has ${disabled.length} disabled peers (${formatSome(disabled.map(({ id }) => id))}): with one more, ` +
+        'they can fill the buffer that all peers share (replication.total.buffer.quota), and then no peer ships.' +
+        (ours.length === 0 ? '' : ` These keep WALs for temporal-hbase, and must stay: ${formatSome(ours)}.`),
+    }),
+  );
+}
+
+function isOurs({ id }: PeerInfo): boolean {
+  return id.startsWith(OWN_PREFIX);
+}
+
+function isHolder(peer: PeerInfo): boolean {
+  return isOurs(peer) && shipsNowhere(peer);
+}
+
+/** The ID of a peer continues with the ID of its run, and that of an archive's run begins with `hold_`. */
+function describeOwner({ id }: PeerInfo, claims: SideFacts['claims']): string {
+  const [runId] = id.slice(OWN_PREFIX.length).split('_');
+  if (runId === 'hold') return 'a WAL archive';
+  return claims.find((claim) => claim.runId === runId)?.workflowId ?? `run ${runId}`;
+}
+
+function formatSome(texts: string[]): string {
+  const more = texts.length > MOST_NAMED ? ` and ${texts.length - MOST_NAMED} more` : '';
+  return `${texts.slice(0, MOST_NAMED).join(', ')}${more}`;
+}
