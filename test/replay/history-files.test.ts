@@ -2,11 +2,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { RELEASES } from '../support/releases.ts';
+import { CONTINUED_RELEASES } from '../support/releases.ts';
 import { addHistory, findChanges, HISTORIES, listFolder } from './history-files.ts';
 
-/** Runs of 0.1.0 cannot continue on a later version, so its histories are not kept. */
-const REPLAYED_RELEASES = Object.keys(RELEASES).filter((version) => version !== '0.1.0');
 const HISTORY = { events: [{ eventType: 'EVENT_TYPE_WORKFLOW_EXECUTION_STARTED' }] };
 
 function createFolder(release?: string): string {
@@ -17,7 +15,7 @@ function createFolder(release?: string): string {
 }
 
 describe('checksums', () => {
-  test.each(REPLAYED_RELEASES)('the histories of %s are as they were released', (version) => {
+  test.each(CONTINUED_RELEASES)('the histories of %s are as they were released', (version) => {
     expect(findChanges(join(HISTORIES, version))).toEqual([]);
   });
 

@@ -70,6 +70,13 @@ export function addHistory(folder: string, name: string, history: HistoryJson): 
   if (checksums.size > 0) appendFileSync(join(folder, CHECKSUMS), `${toChecksum(bytes)}  ${file}\n`);
 }
 
+/** Gives the folder its list of checksums. A list that exists is kept, since `addHistory` keeps it complete. */
+export function addChecksums(folder: string): void {
+  if (readChecksums(folder).size > 0) return;
+  const lines = listFolder(folder).map((file) => `${toChecksum(readFileSync(join(folder, file)))}  ${file}\n`);
+  writeFileSync(join(folder, CHECKSUMS), lines.join(''));
+}
+
 /** Drops what names the recording machine, which a replay does not need. The private queue of a worker has its name too. */
 function withoutTraces(key: string, value: unknown): unknown {
   if (key === 'identity' || key === 'stackTrace') return undefined;
@@ -84,7 +91,7 @@ function withoutTraces(key: string, value: unknown): unknown {
 /** How the files of a folder differ from its list of checksums. */
 export function findChanges(folder: string): string[] {
   const checksums = readChecksums(folder);
-  if (checksums.size === 0) return [`${CHECKSUMS} is missing; make it in ${folder}: sha256sum *.json* > ${CHECKSUMS}`];
+  if (checksums.size === 0) return [`${CHECKSUMS} is missing in ${folder}; npm run release makes it`];
   const files = listFolder(folder);
   const missing = [...checksums.keys()].filter((file) => !files.includes(file)).map((file) => `${file} is missing`);
   const others = files.flatMap((file) => {

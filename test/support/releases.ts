@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The commit of each released version. The first two both say 0.1.0 in their package.json. */
+/** The commit of each released version. `npm run release` adds one. The first two both say 0.1.0 in their package.json. */
 export const RELEASES = {
   '0.1.0': '884a1a63076975dcf7a13e75c3e970649df1967d',
   '0.2.0': '5ad7265714e526b860349f95e0ed7f4e62fc0df7',
@@ -11,6 +11,9 @@ export const RELEASES = {
 } as const;
 
 export type Release = keyof typeof RELEASES;
+
+/** The releases whose running workflows continue on today's workers. Those of 0.1.0 cannot. */
+export const CONTINUED_RELEASES = (Object.keys(RELEASES) as Release[]).filter((version) => version !== '0.1.0');
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -24,7 +27,9 @@ export function checkOutRelease(version: Release): string {
   mkdirSync(path.dirname(folder), { recursive: true });
   const scratch = mkdtempSync(`${folder}-`);
   try {
-    const archive = execFileSync('git', ['archive', RELEASES[version]], { cwd: ROOT, maxBuffer: 2 ** 30 });
+    // In the unpacked copy of a release, ROOT is a folder below the clone, and Git would pack only that folder.
+    const cwd = execFileSync('git', ['rev-parse', '--show-toplevel'], { cwd: ROOT, encoding: 'utf8' }).trim();
+    const archive = execFileSync('git', ['archive', RELEASES[version]], { cwd, maxBuffer: 2 ** 30 });
     execFileSync('tar', ['-x', '-C', scratch], { input: archive });
     renameSync(scratch, folder);
   } catch (error) {

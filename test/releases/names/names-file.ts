@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { sha256 } from '../stored-data.ts';
 
 const FILE = new URL('../public-names.txt', import.meta.url);
 
@@ -45,4 +46,8 @@ export function compareNames(sections: Sections, current: readonly string[]): { 
     removed: [...new Set(promised).difference(new Set(current))],
     added: [...new Set(current).difference(new Set([...sections.values()].flat()))],
   };
+}
+
+export function toNamesSeal(names: readonly string[]): string {
+  return sha256(names.toSorted().join('\n'));
 }

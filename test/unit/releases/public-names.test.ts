@@ -1,17 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
 import { listPublicNames } from '../../releases/names/list-public-names.ts';
-import { compareNames, OVERRULED, readSections, UNRELEASED } from '../../releases/names/names-file.ts';
-import { sha256 } from '../../releases/stored-data.ts';
+import { compareNames, readSections, toNamesSeal, UNRELEASED } from '../../releases/names/names-file.ts';
+import { readSeals } from '../../releases/seals.ts';
 import { RELEASES } from '../../support/releases.ts';
-
-/** Of the names of each release, so that deleting a line of the list cannot hide a removal. A new release adds one. */
-const SEALS = {
-  '0.1.0': 'eda008082956e2249d5c3ca4c4d39626af6972b562a89c529ec5bbcb3285aa88',
-  [OVERRULED]: '912e9a3f6db2c7830f90389efd0908be8517013bd815bce726c803d7a80e31cc',
-  '0.2.0': '62088359bffecc97f6304a924ff2befc2cf5d6b7a46174862130aba27255498b',
-  '0.3.0': 'd822516e0e4f814142d86bcd3c5925b3564ec395a5b13df4ec614135edfc6fea',
-};
 
 const sections = readSections();
 let current: string[];
@@ -29,9 +21,9 @@ test('every public name is in the list', () => {
 
 test('the names of every release are listed, and unchanged', () => {
   const released = [...sections].filter(([title]) => title !== UNRELEASED);
-  const seals = released.map(([title, names]) => [title, sha256(names.toSorted().join('\n'))]);
-  expect(Object.fromEntries(seals)).toEqual(SEALS);
-  expect(Object.keys(SEALS)).toEqual(expect.arrayContaining(Object.keys(RELEASES)));
+  const sealed = Object.entries(readSeals()).map(([title, { names }]) => [title, names]);
+  expect(released.map(([title, names]) => [title, toNamesSeal(names)])).toEqual(sealed);
+  expect(Object.keys(readSeals())).toEqual(expect.arrayContaining(Object.keys(RELEASES)));
 });
 
 test.each([

@@ -6,18 +6,12 @@ import { judgeSet } from '../../../workflows/contract/backup/judge-set.ts';
 import type * as workflows from '../../../workflows/index.ts';
 import { readValues } from '../../model/model-fixture.ts';
 import { loadStored } from '../../releases/load-stored.ts';
+import { readSeals } from '../../releases/seals.ts';
 import { CHECKSUMS, listChecksums, readStored, sha256, STORED_FOLDER } from '../../releases/stored-data.ts';
 import { createBackupStory, PLACE } from '../../schedules/harness/backup-story.ts';
 import { type Release, RELEASES } from '../../support/releases.ts';
 
 type Workflows = typeof workflows;
-
-/** Of each release's file of checksums, so that writing the data again cannot go unnoticed. */
-const SEALS: Record<Release, string> = {
-  '0.1.0': '04d47c81c0d41ed98afe03b7d7bfff2b7689fc1334efa23f2cc820d4490653e8',
-  '0.2.0': '6fa253e9b9d987f9ff1d86c023b1ca9eeb4aa9aaad7ed8587346478e09866037',
-  '0.3.0': 'c04fe414f7720f1a122ee99254963d83618e731517937c11d206efdc3ca17fa4',
-};
 
 /** Today's workflows and steps over what the release has left, from the moment at which it stopped. */
 async function open(version: Release) {
@@ -49,7 +43,7 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
     const folder = path.join(STORED_FOLDER, version);
     const checksums = readFileSync(path.join(folder, CHECKSUMS), 'utf8');
     expect(listChecksums(folder)).toBe(checksums);
-    expect(sha256(checksums)).toBe(SEALS[version]);
+    expect(sha256(checksums)).toBe(readSeals()[version]?.stored);
   });
 
   test('is listed, shown and audited with every value that the release itself gave', async () => {

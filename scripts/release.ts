@@ -1,0 +1,82 @@
+/**
+ * Makes a release of a commit: everything that later code is judged against is written by that commit's code, and sealed.
+ *
+ *   npm run release -- <commit>
+ *
+ * The version is that of the commit's package.json. Each step skips what exists, so run it again after a failure. It commits
+ * nothing.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { readSections, toNamesSeal } from '../test/releases/names/names-file.ts';
+import { addSeals } from '../test/releases/seals.ts';
+import { CHECKSUMS, sha256, STORED_FOLDER } from '../test/releases/stored-data.ts';
+import { RELEASES } from '../test/support/releases.ts';
+import { type NewRelease, toNextVersion, withDatedChangelog, withRelease, withVersion } from './release/edits.ts';
+import { ROOT } from './testing/suites.ts';
+
+const runGit = (...args: string[]): string =>
+  execFileSync('git', args, { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
+
+function refuse(message: string): never {
+  console.error(`release: ${message}`);
+  process.exit(2);
+}
+
+function readRelease(name: string): NewRelease {
+  const [commit = '', date = ''] = findInHistory(name);
+  const { version } = JSON.parse(runGit('show', `${commit}:package.json`)) as { version: string };
+  const released = (RELEASES as Record<string, string>)[version];
+  if (released !== undefined && released !== commit)
+    refuse(`the package.json of ${name} says ${version}, which was released as ${released}. A release never changes.`);
+  return { version, commit, date };
+}
+
+/** A clone of this branch must have the commit, since the tests unpack it. */
+function findInHistory(name: string): string[] {
+  try {
+    const commit = runGit('rev-parse', '--verify', '--end-of-options', `${name}^{commit}`);
+    runGit('merge-base', '--is-ancestor', commit, 'HEAD');
+    return [commit, runGit('log', '-1', '--format=%cs', commit)];
+  } catch (error) {
+    return refuse(`"${name}" is not a commit in the history of this branch. ${(error as Error).message.trim()}`);
+  }
+}
+
+function edit(file: string, change: (text: string) => string): void {
+  writeFileSync(path.join(ROOT, file), change(readFileSync(path.join(ROOT, file), 'utf8')));
+}
+
+/** A new process, since this one has loaded `RELEASES` before the entry was added. */
+function runScript(file: string, ...args: string[]): void {
+  console.log(`release: node ${[file, ...args].join(' ')}`);
+  execFileSync(process.execPath, [file, ...args], { cwd: ROOT, stdio: 'inherit' });
+}
+
+function sealNamesAndStoredData({ version }: NewRelease): void {
+  if (!readSections().has(version)) runScript('test/releases/update-public-names.ts', version);
+  const checksums = path.join(STORED_FOLDER, version, CHECKSUMS);
+  if (!existsSync(checksums)) {
+    // The checksums are written last, so this is what an interrupted run has left.
+    rmSync(path.dirname(checksums), { recursive: true, force: true });
+    runScript('test/releases/write-stored.ts', version);
+  }
+  addSeals(version, { names: toNamesSeal(readSections().get(version) ?? []), stored: sha256(readFileSync(checksums)) });
+}
+
+function beginNextVersion(release: NewRelease): void {
+  const { version } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8')) as { version: string };
+  const next = version === release.version ? toNextVersion(version) : version;
+  edit('CHANGELOG.md', (text) => withDatedChangelog(text, release, next));
+  for (const file of ['package-lock.json', 'package.json']) edit(file, (text) => withVersion(text, next));
+}
+
+const [name, ...more] = process.argv.slice(2);
+if (name === undefined || more.length > 0) refuse('name one commit: npm run release -- <commit>');
+const release = readRelease(name);
+edit('test/support/releases.ts', (text) => withRelease(text, release));
+sealNamesAndStoredData(release);
+runScript('scripts/release/seal-histories.ts', release.version);
+beginNextVersion(release);
+console.log(`release: ${release.version} is ${release.commit}. Run npm test, and commit the changes.`);

@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { HISTORIES } from '../../test/replay/history-files.ts';
+import { checkOutRelease, type Release } from '../../test/support/releases.ts';
+import { ROOT } from '../testing/suites.ts';
+
+/** Lends a copy of a release's sources in which these folders are today's. The copy finds today's packages. */
+export function withReleaseCopy<T>(version: Release, todaysFolders: string[], use: (copy: string) => T): T {
+  const release = checkOutRelease(version);
+  const copy = mkdtempSync(`${release}-copy-`);
+  try {
+    cpSync(release, copy, { recursive: true });
+    for (const folder of todaysFolders) {
+      rmSync(path.join(copy, folder), { recursive: true, force: true });
+      cpSync(path.join(ROOT, folder), path.join(copy, folder), { recursive: true });
+    }
+    return use(copy);
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+/** Plays the stories in `cwd` whose names begin with one of the prefixes, and of which the version has no history yet. */
+export function recordStories(cwd: string, { version, prefixes }: { version: string; prefixes: string }): number {
+  const env = { HISTORIES_FOLDER: path.join(HISTORIES, version), HISTORIES_ONLY: prefixes };
+  return runVitest(cwd, ['--project', 'record-histories'], env);
+}
+
+/** @returns the exit code. */
+export function runVitest(cwd: string, args: string[], env: Record<string, string> = {}): number {
+  const vitest = path.join(ROOT, 'node_modules/vitest/vitest.mjs');
+  const options = { cwd, stdio: 'inherit', env: { ...process.env, ...env } } as const;
+  const { status, error } = spawnSync(process.execPath, [vitest, 'run', ...args], options);
+  if (error !== undefined) throw error;
+  return status ?? 1;
+}

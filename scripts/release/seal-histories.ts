@@ -1,0 +1,32 @@
+/**
+ * The part of `scripts/release.ts` that gives a release a history of each of its stories. The histories that exist were recorded
+ * by earlier commits of the version, so the release's own code has to replay them before they get their checksums.
+ */
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { addChecksums, HISTORIES, listFolder, toStoryName } from '../../test/replay/history-files.ts';
+import { checkOutRelease, type Release } from '../../test/support/releases.ts';
+import { recordStories, runVitest, withReleaseCopy } from './release-copy.ts';
+
+const RELATIVE = 'test/replay/histories';
+const version = process.argv[2] as Release;
+const folder = path.join(HISTORIES, version);
+
+/** In every commit each story has a history of some version, and each history has a story. */
+function hasEveryStory(): boolean {
+  const released = path.join(checkOutRelease(version), RELATIVE);
+  const stories = readdirSync(released).flatMap((one) => listFolder(path.join(released, one)).map(toStoryName));
+  return new Set(stories).isSubsetOf(new Set(listFolder(folder).map(toStoryName)));
+}
+
+if (!hasEveryStory() && withReleaseCopy(version, [], (copy) => recordStories(copy, { version, prefixes: '' })) !== 0) {
+  console.error('release: some stories have failed. The others are recorded, so the next run plays only those.');
+  process.exit(1);
+}
+const replay = (copy: string): number =>
+  runVitest(copy, ['--project', 'replay', 'replay.test', '-t', `${version}/.* gives the same commands`]);
+if (withReleaseCopy(version, [`${RELATIVE}/${version}`], replay) !== 0) {
+  console.error(`release: the code of ${version} does not replay these histories. Delete them, and run it again.`);
+  process.exit(1);
+}
+addChecksums(folder);

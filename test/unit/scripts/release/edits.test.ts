@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { toNextVersion, withDatedChangelog, withRelease, withVersion } from '../../../../scripts/release/edits.ts';
+
+const RELEASE = { version: '7.9.1', commit: 'abc', date: '2027-01-02' };
+const read = (file: string) => readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8');
+
+test('the entry becomes the last one of RELEASES, and is added once', () => {
+  const added = withRelease(read('test/support/releases.ts'), RELEASE);
+  expect(added).toMatch(/RELEASES = \{[^}]*',\n {2}'7\.9\.1': 'abc',\n\}/);
+  expect(withRelease(added, RELEASE)).toBe(added);
+});
+
+test('the changelog gets the date and one section for the next version', () => {
+  const next = toNextVersion(RELEASE.version);
+  const dated = withDatedChangelog('# Log\n\n## [7.9.1] - unreleased\n\n- a\n', RELEASE, next);
+  expect(dated).toBe('# Log\n\n## [7.10.0] - unreleased\n\n## [7.9.1] - 2027-01-02\n\n- a\n');
+  expect(withDatedChangelog(dated, RELEASE, next)).toBe(dated);
+  expect(() => withDatedChangelog('# Log\n', RELEASE, next)).toThrow('has no section');
+});
+
+test.each([
+  ['package.json', 1],
+  ['package-lock.json', 2],
+])('in %s only the version changes, in %i lines', (file, count) => {
+  const lines = read(file).split('\n');
+  const changed = withVersion(read(file), '7.10.0')
+    .split('\n')
+    .filter((line, at) => line !== lines[at]);
+  expect(changed.map((line) => line.trim())).toEqual(Array.from({ length: count }, () => '"version": "7.10.0",'));
+});
