@@ -1,4 +1,4 @@
-import { formatCompare, formatCompareLine, formatCompareReport } from '../render/compare.ts';
+import { drawCompare, formatCompareReport } from '../render/compare.ts';
 import { requireWorker } from '../temporal/require-worker.ts';
 import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
 import { confirm } from '../terminal/confirm.ts';
@@ -74,15 +74,13 @@ async function compare(call: CommandCall<CompareFlags>): Promise<number> {
   const client = new ClusterClient(toClientOptions(connected, output));
   const workflowId = request === undefined ? (known ?? '') : await client.startCompare(request);
   if (request !== undefined) output.note(`started ${workflowId}`);
-  const { followRun } = await import('../runs/follow-run.ts');
-  await followRun(
-    { connected, workflowId, context, output },
-    {
-      ask: () => client.readCompare(workflowId),
-      format: (view) => ({ full: formatCompare(view), line: formatCompareLine(view) }),
-      comeBack: `temporal-hbase compare ${toShellWord(workflowId)}`,
-    },
-  );
+  const { followStatus } = await import('../runs/follow-status.ts');
+  const watch = { connected, workflowId, context, output };
+  await followStatus(watch, {
+    ask: () => client.readCompare(workflowId),
+    draw: drawCompare,
+    comeBack: `temporal-hbase compare ${toShellWord(workflowId)}`,
+  });
   return tell(call, await client.waitForCompare(workflowId));
 }
 

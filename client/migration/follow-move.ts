@@ -1,13 +1,9 @@
 import { Failure } from '../../workflows/contract/failure.ts';
-import { type FailureCode, FAILURES } from '../../workflows/contract/failures.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
-import { toShellWord } from '../../workflows/contract/shell-words.ts';
-import { formatStatus, formatStatusLine } from '../render/migration/migration-status.ts';
+import type { Notice } from '../../workflows/contract/notice.ts';
 import { toCommands } from '../render/migration/to-commands.ts';
-import { createPainter } from '../render/painter.ts';
-import { ENDED, pollUntilFound, type WatchedRun } from '../runs/watch-run.ts';
-import { isAttended } from './read-unattended.ts';
-import { readAnyView, requireFollowable, requireSuccess } from './watch-migration.ts';
+import type { WatchedRun } from '../runs/follow-run.ts';
+import { followMigration, isAttended, readAnyView } from './watch-migration.ts';
 
 interface FollowedMove extends WatchedRun {
   isThere: (status: MigrationStatus) => boolean;
@@ -26,31 +22,20 @@ export async function followMove(
   move: FollowedMove,
   send: (before?: MigrationStatus) => Promise<string>,
 ): Promise<MigrationStatus> {
-  const { workflowId, isThere, isShown, refusal, context, output } = move;
+  const { workflowId, isThere, isShown, refusal, output } = move;
   const first = await readAnyView(move);
   const before = isAttended(first) ? first.status : undefined;
   const known = new Set(before?.notices.map(({ at, message }) => at + message));
+  // The clocks of this host and of the server may differ, so the time decides only if no worker has answered.
+  const isNew = ({ at, message }: Notice): boolean =>
+    before === undefined ? Date.parse(at) >= first.nowMs : !known.has(at + message);
   output.note(toCommands(await send(before), { workflowId }));
-  const painter = createPainter(context, output);
-  const look = async (): Promise<MigrationStatus | undefined> => {
-    const view = await readAnyView(move);
-    requireFollowable(view, workflowId);
-    if (!isAttended(view)) return undefined;
-    const { status } = view;
-    const refused = status.notices.find(
-      ({ at, message }) => !known.has(at + message) && message.startsWith(`${refusal}: `),
-    );
-    if (refused !== undefined) throw toRefusal(refused.message);
-    if (isShown) painter.paint({ full: formatStatus(view), line: formatStatusLine(view) });
-    return ENDED.has(status.phase) || isThere(status) ? status : undefined;
+  const until = (status: MigrationStatus): boolean => {
+    const refused = status.notices.find((notice) => isNew(notice) && notice.message.startsWith(`${refusal}: `));
+    if (refused === undefined) return isThere(status);
+    // Workers before 0.4.0 give the words only.
+    const { code, message } = refused.failure ?? { code: 'message.refused', message: refused.message };
+    throw new Failure(code, message);
   };
-  const comeBack = `temporal-hbase status ${toShellWord(workflowId)} --watch`;
-  const status = await pollUntilFound(move, { look, comeBack }).finally(() => painter.finish());
-  requireSuccess(status);
-  return status;
-}
-
-function toRefusal(notice: string): Failure {
-  const [, code = '', message = notice] = /^[^:]+: ([\w.-]+): (.*)$/s.exec(notice) ?? [];
-  return new Failure(code in FAILURES ? (code as FailureCode) : 'message.refused', message);
+  return (await followMigration(move, { until, isQuiet: !isShown })).status;
 }

@@ -16,7 +16,6 @@ import {
   MOVE_MESSAGES,
   type StartCutover,
 } from '../../workflows/contract/migration/moves.ts';
-import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { MigrateTablesInput } from '../../workflows/contract/migration/requests/migrate-tables.ts';
 import type { ReplicateTablesInput } from '../../workflows/contract/migration/requests/replicate-tables.ts';
@@ -94,7 +93,7 @@ export class MigrationClient extends ClusterClient {
 
   /** The status as of now, also of a migration that has ended. Needs a worker. */
   readStatus(workflowId: string): Promise<MigrationStatus> {
-    return this.handle(workflowId).query<MigrationStatus>(STATUS_QUERY);
+    return this.queryStatus(workflowId);
   }
 
   /**

@@ -1,7 +1,9 @@
-import { type Client, ServiceError, WorkflowNotFoundError } from '@temporalio/client';
-import pLimit from 'p-limit';
+import type { Client } from '@temporalio/client';
+import { inParallel } from '../../activities/in-parallel.ts';
 import type { BootstrapStatus } from '../../workflows/contract/migration/status.ts';
 import type { PendingStep } from '../temporal/read-pending.ts';
+import { askBriefly, queryWorkflow } from '../temporal/read-workflow.ts';
+import { toReportedFailure } from '../temporal/reported-failure.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 
 const ASKED_AT_ONCE = 8;
@@ -10,23 +12,26 @@ const TELLS_BYTES: ReadonlySet<string> = new Set(['exportSnapshot', 'transferSta
 
 /** Asks the child workflows that copy a table for phase and bytes, unless the heartbeat of their step has them. */
 export async function readChildStatuses(client: Client, pending: readonly PendingStep[]): Promise<BootstrapStatus[]> {
-  const limit = pLimit(ASKED_AT_ONCE);
   const ids = pending
     .filter(({ step, progress, workflowId, table }) => {
       const isChild = table !== undefined && workflowId.endsWith(`/${table}`);
       return isChild && !(TELLS_BYTES.has(step) && progress?.unit === 'bytes');
     })
     .map(({ workflowId }) => workflowId);
-  const answers = await Promise.all(ids.map((id) => limit(() => readChildStatus(client, id))));
+  // All children share one deadline: the worker may be lost after it has answered for their parent.
+  const answers = await askBriefly(client, () =>
+    inParallel({ items: [...new Set(ids)], limit: ASKED_AT_ONCE }, (id) => readChildStatus(client, id)),
+  );
   return answers.flatMap((answer) => answer ?? []);
 }
 
-/** undefined: it ended meanwhile, or no one answers for it; its row then shows what the run itself knows. */
+/** undefined: it has ended or begun again meanwhile, or no one answers for it; its row then shows what the run itself knows. */
 async function readChildStatus(client: Client, workflowId: string): Promise<BootstrapStatus | undefined> {
   try {
-    return await client.workflow.getHandle(workflowId).query<BootstrapStatus>(STATUS_QUERY);
+    return await queryWorkflow<BootstrapStatus>(client, workflowId, STATUS_QUERY);
   } catch (error) {
-    if (error instanceof WorkflowNotFoundError || error instanceof ServiceError) return undefined;
+    const { code } = toReportedFailure(error);
+    if (code === 'workflow.not-found' || code === 'temporal.unreachable') return undefined;
     throw error;
   }
 }

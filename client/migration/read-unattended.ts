@@ -17,10 +17,6 @@ export interface AttendedMigration extends StatusView {
 
 export type MigrationView = AttendedMigration | UnattendedMigration;
 
-export function isAttended(view: MigrationView): view is AttendedMigration {
-  return 'status' in view;
-}
-
 /** Reads it without asking any worker. A run that has ended has its report in its history. */
 export async function readUnattendedMigration(client: Client, wanted: Unanswered): Promise<MigrationView> {
   const { view, memo } = await readUnattended(client, wanted);

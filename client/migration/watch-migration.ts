@@ -4,68 +4,66 @@ import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { MigrationClient } from './migration-client.ts';
 import { progressOf } from '../temporal/read-pending.ts';
 import { readStatus } from '../temporal/read-status.ts';
-import { formatStatus, formatStatusLine, type StatusView } from '../render/migration/migration-status.ts';
+import { drawStatus, formatStatus } from '../render/migration/migration-status.ts';
 import { formatUnattendedMigration, formatUnattendedMigrationLine } from './format-unattended.ts';
-import { createPainter } from '../render/painter.ts';
 import { formatEnd } from '../render/unattended.ts';
-import { requireReplayable, toStuckFailure } from '../temporal/read-unattended.ts';
+import { toStuckFailure } from '../temporal/read-unattended.ts';
 import { toReportedFailure } from '../temporal/reported-failure.ts';
-import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
-import { ENDED, lookPatiently, pollUntilFound, type WatchedRun } from '../runs/watch-run.ts';
+import { ENDED, isCutOff, isOpen } from '../temporal/workflow-states.ts';
+import { type Following, followRun, isAttended, type WatchedRun } from '../runs/follow-run.ts';
 import { forecastCopy } from '../render/migration/forecast-copy.ts';
 import { joinTables } from './join-tables.ts';
 import { readChildStatuses } from './read-child-statuses.ts';
-import { type AttendedMigration, isAttended, type MigrationView, readUnattendedMigration } from './read-unattended.ts';
+import {
+  type AttendedMigration,
+  type MigrationView,
+  readUnattendedMigration,
+  type UnattendedMigration,
+} from './read-unattended.ts';
 
 export { isAttended };
+
+type MigrationFollowing = Following<AttendedMigration, UnattendedMigration>;
+
+interface FollowOptions extends Pick<MigrationFollowing, 'isQuiet' | 'comeBack'> {
+  /** Sees every status, and ends the following before the run's own end. It may throw. */
+  until?: ((status: MigrationStatus, view: AttendedMigration) => boolean | Promise<boolean>) | undefined;
+}
+
+/** Follows a run like `followMigration`, and prints its last status as the document. */
+export async function watchMigration(watch: WatchedRun & Pick<FollowOptions, 'until'>): Promise<void> {
+  watch.output.document(toDocument(await followMigration(watch, { until: watch.until })));
+}
 
 /**
  * Follows a run to its end, or `until` its status is so, also while no worker lives.
  *
  * @throws Failure when it ends without success, or when the workers cannot replay it.
  */
-export async function watchMigration(
-  watch: WatchedRun & { until?: (status: MigrationStatus) => boolean },
-): Promise<void> {
-  const { context, output, workflowId } = watch;
-  const painter = createPainter(context, output);
-  let last: string[] = [];
-  const look = async (): Promise<AttendedMigration | undefined> => {
-    const view = await readAnyView(watch);
-    requireFollowable(view, watch.workflowId);
-    if (!isAttended(view)) {
-      const full = [...last, ...formatUnattendedMigration(view)];
-      painter.paint({ full, line: formatUnattendedMigrationLine(view) });
-      return undefined;
-    }
-    const isEnded = ENDED.has(view.status.phase) || watch.until?.(view.status) === true;
-    last = formatStatus(isEnded ? withoutFailure(view) : view);
-    painter.paint({ full: last, line: formatStatusLine(view) });
-    return isEnded ? view : undefined;
-  };
-  const ended = await pollUntilFound(watch, {
-    look,
-    comeBack: `temporal-hbase status ${toShellWord(workflowId)} --watch`,
+export async function followMigration(
+  watch: WatchedRun,
+  { until, ...options }: FollowOptions,
+): Promise<AttendedMigration> {
+  const view = await followRun(watch, {
+    ...toFollowing(watch),
+    ...options,
+    until: (seen) => isAttended(seen) && !isCutOff(seen.workflow) && (until?.(seen.status, seen) ?? false),
   });
-  painter.finish();
-  requireSuccess(ended.status);
-  output.document(toDocument(ended));
-}
-
-/** No later look would show this run at its end. */
-export function requireFollowable(view: MigrationView, workflowId: string): void {
-  const hasEndedSilently = isAttended(view) ? isCutOff(view.workflow) : !isOpen(view.workflow);
-  if (hasEndedSilently) {
-    const how = `${workflowId} has ended without a report; Temporal shows it as ${view.workflow}`;
+  if (!isAttended(view) || (!isOpen(view.workflow) && !ENDED.has(view.status.phase))) {
+    const how = `${watch.workflowId} has ended without a report; Temporal shows it as ${view.workflow}`;
     throw new Failure('run.leaks', `${how}. \`temporal-hbase leaks\` lists what it left`);
   }
-  if (!isAttended(view)) requireReplayable(view);
+  requireSuccess(view.status);
+  return view;
 }
 
-/** The failure is printed once, as an error below the last view. */
-function withoutFailure(view: StatusView): StatusView {
-  const { failure: _told, ...status } = view.status;
-  return { ...view, status };
+function toFollowing(watch: WatchedRun): MigrationFollowing {
+  return {
+    read: () => readAnyView(watch),
+    draw: drawStatus,
+    drawUnattended: (view) => ({ full: formatUnattendedMigration(view), line: formatUnattendedMigrationLine(view) }),
+    comeBack: `temporal-hbase status ${toShellWord(watch.workflowId)} --watch`,
+  };
 }
 
 /** The status, or what is known of it when no worker answers. */
@@ -91,11 +89,6 @@ async function readView({ connected, workflowId, context }: Omit<WatchedRun, 'ou
   return { ...view, workflow, status: { ...status, tables, ...(heldWals && { heldWals }) } };
 }
 
-/** Retries until the worker answers: the demo starts its own worker and kills it. */
-export function readViewPatiently(watch: WatchedRun): Promise<StatusView> {
-  return lookPatiently(watch, () => readView(watch));
-}
-
 /** What `status` prints. */
 export function formatView(view: MigrationView): string[] {
   if (!isAttended(view)) return formatUnattendedMigration(view);
@@ -117,7 +110,7 @@ export function toDocument(view: MigrationView): object {
 }
 
 /** A run that did not succeed is reported like any other failure, with its exit code. */
-export function requireSuccess({ phase, workflowId, failure }: MigrationStatus): void {
+function requireSuccess({ phase, workflowId, failure }: MigrationStatus): void {
   if (!ENDED.has(phase) || phase === 'done') return;
   if (failure !== undefined) throw new Failure(failure.code, failure.message);
   throw new Failure('cancelled', `${workflowId} was cancelled`);
@@ -137,15 +130,13 @@ const MOST_SILENT = 3;
  */
 export async function awaitChecks(watch: WatchedRun): Promise<boolean> {
   let [looks, silent] = [0, 0];
-  const look = async () => {
+  const until = (view: MigrationView): boolean => {
     looks += 1;
-    const view = await readAnyView(watch);
     silent = isAttended(view) ? 0 : silent + 1;
     const isChecking = isAttended(view) ? CHECKING.has(view.status.phase) : silent < MOST_SILENT;
-    return isChecking && looks < MOST_LOOKS ? undefined : view;
+    return !isChecking || looks >= MOST_LOOKS;
   };
-  const comeBack = `temporal-hbase status ${toShellWord(watch.workflowId)} --watch`;
-  const view = await pollUntilFound(watch, { look, comeBack });
+  const view = await followRun(watch, { ...toFollowing(watch), until, isQuiet: true });
   if (!isAttended(view)) return false;
   if (ENDED.has(view.status.phase)) requireSuccess(view.status);
   return !CHECKING.has(view.status.phase);

@@ -7,6 +7,8 @@ import type {
 } from '../../workflows/contract/comparing/compare-tables.ts';
 import { formatBytes, formatSince } from '../../workflows/contract/quantities.ts';
 import { formatColumns } from './columns.ts';
+import type { PendingStep } from '../temporal/read-pending.ts';
+import { type Picture, toState } from './picture.ts';
 import { describePhase } from './progress.ts';
 
 interface CompareView {
@@ -16,8 +18,13 @@ interface CompareView {
   now: string[];
 }
 
+export function drawCompare(view: CompareView & { pending: PendingStep[] }): Picture {
+  const state = toState(view.status, view.pending);
+  return { full: formatCompare(view), line: formatCompareLine(view), state, notes: [] };
+}
+
 /** A compare that goes on, for a terminal. */
-export function formatCompare({ status, nowMs, now }: CompareView): string[] {
+function formatCompare({ status, nowMs, now }: CompareView): string[] {
   const { workflowId, source, target, tables, unread, blockers, failure } = status;
   const toRow = ({ table, phase: state, since: at, sizeBytes }: ComparingTable): string[] => [
     `  ${table}`,
@@ -36,8 +43,8 @@ export function formatCompare({ status, nowMs, now }: CompareView): string[] {
   ];
 }
 
-/** One line per change, for a pipe. */
-export function formatCompareLine({ status: { phase, tables }, now }: CompareView): string {
+/** One line, for a pipe. */
+function formatCompareLine({ status: { phase, tables }, now }: CompareView): string {
   const done = tables.filter(({ phase: state }) => state !== 'waiting' && state !== 'comparing').length;
   return [`compare ${phase}`, `${done} of ${tables.length} tables`, ...now.slice(0, 2)].join('; ');
 }

@@ -3,6 +3,8 @@ import type { OperationPhase, OperationStatus, OperationTable } from '../../work
 import { formatColumns } from './columns.ts';
 import { formatBytes, formatSince } from '../../workflows/contract/quantities.ts';
 import type { Blocker } from '../../workflows/contract/findings.ts';
+import type { PendingStep } from '../temporal/read-pending.ts';
+import { formatNotice, type Picture, toState } from './picture.ts';
 import { describePhase } from './progress.ts';
 
 export interface OperationView {
@@ -10,6 +12,12 @@ export interface OperationView {
   nowMs: number;
   /** What the running steps say they do. */
   now: string[];
+}
+
+export function drawOperation(view: OperationView & { pending: PendingStep[] }): Picture {
+  const { status, pending } = view;
+  const notes = status.notices.map(formatNotice);
+  return { full: formatOperation(view), line: formatOperationLine(view), state: toState(status, pending), notes };
 }
 
 /** Everything about one operation, for a terminal. */
@@ -20,7 +28,7 @@ export function formatOperation({ status, nowMs, now }: OperationView): string[]
     `  ${operation} of ${cluster}${target === undefined ? '' : ` to ${target}`}${suffix('root', root)}${suffix('set', set)}${suffix('backup', backupId)}${suffix('run', runId)}`,
     ...formatColumns(status.tables.map((table) => toRow(table, nowMs))),
     ...now.map((line) => `  now: ${line}`),
-    ...status.notices.slice(-3).map(({ at, message }) => `  note ${at}: ${message}`),
+    ...status.notices.slice(-3).map(formatNotice),
     ...status.residues.map(({ cluster: on, what, command }) => `  kept on ${on}: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  LEFT BEHIND: ${leak}`),
     ...(status.blockers ?? []).map((blocker) => `  ${formatWait(blocker)}`),
@@ -35,7 +43,7 @@ const PHASE_WORDS: Partial<Record<OperationPhase, string>> = {
   completing: 'cleaning up',
 };
 
-/** One line per change, for a pipe. */
+/** One line, for a pipe. */
 export function formatOperationLine({ status, now }: OperationView): string {
   const { operation, phase, tables } = status;
   const copied = tables.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0);

@@ -1,18 +1,23 @@
 import { clearScreenDown, moveCursor } from 'node:readline';
 import type { AppContext } from '../terminal/context.ts';
 import type { Output } from '../terminal/output.ts';
+import type { Picture } from './picture.ts';
+
+/** A log gets a line about progress at most so often. */
+const PROGRESS_EVERY_MS = 30_000;
 
 export interface Painter {
-  paint(view: { full: string[]; line: string }): void;
-  /** Leaves the last picture standing. */
+  paint(picture: Picture): void;
+  /** Leaves the last picture on a terminal, and prints it into a log. */
   finish(): void;
 }
 
-/** A live view on a terminal; one line per change on a pipe. Both go to stderr when stdout must hold a document. */
-export function createPainter({ process, isTerminal }: AppContext, output: Output): Painter {
-  return isTerminal && !output.isJson
-    ? createLivePainter(process.stdout as NodeJS.WriteStream, output)
-    : createLinePainter(output);
+/** A live view on a terminal, and a log in a pipe. The log goes to stderr when stdout must hold a document. */
+export function createPainter(context: AppContext, output: Output, { isQuiet = false } = {}): Painter {
+  if (isQuiet) return createQuietPainter(output);
+  if (output.isJson) return createLogPainter(context, (line) => output.note(line));
+  if (!context.isTerminal) return createLogPainter(context, (line) => output.line(line));
+  return createLivePainter(context.process.stdout as NodeJS.WriteStream, output);
 }
 
 function createLivePainter(stream: NodeJS.WriteStream, output: Output): Painter {
@@ -33,16 +38,37 @@ function createLivePainter(stream: NodeJS.WriteStream, output: Output): Painter 
   };
 }
 
-/** Durations tick with every look: a line is new when it differs with its figures left out. */
-function createLinePainter(output: Output): Painter {
-  let last = '';
+/** Prints each note once, a line for each change of the state, progress now and then, and at the end the last picture. */
+function createLogPainter(context: AppContext, print: (line: string) => void): Painter {
+  let last: Picture | undefined;
+  let printed = { shape: '', atMs: 0 };
   return {
-    paint({ line }) {
-      const shape = line.replace(/[\d.]+ (?:ms|s|min|h|d)\b/g, '');
-      if (shape === last) return;
-      last = shape;
-      if (output.isJson) output.note(line);
-      else output.line(line);
+    paint(picture) {
+      const known = new Set(last?.notes);
+      for (const note of picture.notes) if (!known.has(note)) print(note);
+      // Durations tick with every look, and are no progress.
+      const line = { shape: picture.line.replace(/(?:[\d.]+ (?:ms|s|min|h|d)\b ?)+/g, ''), atMs: context.nowMs() };
+      const isProgressDue = line.shape !== printed.shape && line.atMs - printed.atMs >= PROGRESS_EVERY_MS;
+      if (picture.state !== last?.state || isProgressDue) {
+        print(picture.line);
+        printed = line;
+      }
+      last = picture;
+    },
+    finish() {
+      const known = new Set([last?.line, ...(last?.notes ?? [])]);
+      for (const line of last?.full ?? []) if (!known.has(line)) print(line);
+    },
+  };
+}
+
+/** A command that waits without a view must still say why nothing happens. */
+function createQuietPainter(output: Output): Painter {
+  let lastState = '';
+  return {
+    paint({ line, state, isUnattended }) {
+      if (isUnattended === true && state !== lastState) output.note(line);
+      lastState = state;
     },
     finish: () => undefined,
   };

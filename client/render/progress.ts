@@ -1,6 +1,7 @@
 import type { Blocker } from '../../workflows/contract/findings.ts';
 import type { StepProgress } from '../../workflows/contract/progress.ts';
 import { formatSince } from '../../workflows/contract/quantities.ts';
+import { ENDED } from '../temporal/workflow-states.ts';
 
 type Work = Pick<StepProgress, 'step' | 'table' | 'phase'>;
 
@@ -22,12 +23,10 @@ export function hasOwnWords({ step, phase }: Work): boolean {
   return phase.replaceAll(' ', '') !== step.toLowerCase();
 }
 
-const LAST_PHASES: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
-
 /** `copying for 2 min 5 s`, or `failed 2 min 5 s ago`. */
 export function describePhase({ phase, since }: { phase: string; since: string }, nowMs: number): string {
   const duration = formatSince(since, nowMs);
-  return LAST_PHASES.has(phase) ? `${phase} ${duration} ago` : `${phase} for ${duration}`;
+  return ENDED.has(phase) ? `${phase} ${duration} ago` : `${phase} for ${duration}`;
 }
 
 /** `waiting for 2 min 5 s (disk): the disk is 91 % full`. */

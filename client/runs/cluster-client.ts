@@ -9,6 +9,7 @@ import type { RunOverview } from '../../workflows/contract/both/run-overview.ts'
 import type { StartedType } from '../../workflows/contract/run-labels.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { newId } from '../temporal/new-id.ts';
+import { queryWorkflow } from '../temporal/read-workflow.ts';
 import { startRun } from '../temporal/start-run.ts';
 import type { Output } from '../terminal/output.ts';
 
@@ -76,11 +77,15 @@ export class ClusterClient {
 
   /** How far it is. Needs a worker. */
   readCompare(workflowId: string): Promise<CompareStatus> {
-    return this.handle(workflowId).query<CompareStatus>(STATUS_QUERY);
+    return this.queryStatus(workflowId);
   }
 
   protected handle(workflowId: string): WorkflowHandle {
     return this.client.workflow.getHandle(workflowId);
+  }
+
+  protected queryStatus<Status>(workflowId: string): Promise<Status> {
+    return queryWorkflow(this.client, workflowId, STATUS_QUERY);
   }
 
   /** Runs a workflow of seconds, and resolves with what it answers. */

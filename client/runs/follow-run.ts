@@ -1,83 +1,140 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createPainter, type Painter } from '../render/painter.ts';
-import { formatTrying, isTryingAgain } from '../render/pending.ts';
-import { formatUnattended, formatUnattendedLine } from '../render/unattended.ts';
-import { progressOf } from '../temporal/read-pending.ts';
-import { readStatus } from '../temporal/read-status.ts';
-import { readUnattended, requireReplayable } from '../temporal/read-unattended.ts';
-import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
-import { ENDED, pollUntilFound, type WatchedRun } from './watch-run.ts';
-import { describeWork, hasOwnWords } from '../render/progress.ts';
+import type { Picture } from '../render/picture.ts';
+import type { ConnectedClient } from '../temporal/connect.ts';
+import { requireReplayable, type UnattendedRun } from '../temporal/read-unattended.ts';
+import { toReportedFailure } from '../temporal/reported-failure.ts';
+import { ENDED, isOpen } from '../temporal/workflow-states.ts';
+import type { AppContext } from '../terminal/context.ts';
+import type { Output } from '../terminal/output.ts';
 
-interface EndingStatus {
-  phase: string;
-  failure?: unknown;
+const POLL_MS = 1_000;
+const MAX_MISSES = 12;
+
+export interface WatchedRun {
+  connected: ConnectedClient;
+  workflowId: string;
+  context: AppContext;
+  output: Output;
 }
 
-export interface RunView<Status> {
-  status: Status;
-  nowMs: number;
-  /** What the running steps say they do. */
-  now: string[];
+/** A run for which a worker has answered. */
+interface AttendedRun {
+  status: { phase: string; failure?: unknown };
+  /** Temporal's own word for its state, e.g. `RUNNING`. */
+  workflow: string;
 }
 
-interface Follow<Status> {
-  ask(): Promise<Status>;
-  format(view: RunView<Status>): { full: string[]; line: string };
-  /** The command that shows it again. */
-  comeBack: string;
+/** How one kind of run is read and drawn, and how long it is followed. */
+export interface Following<Attended, Unattended> {
+  read(): Promise<Attended | Unattended>;
+  draw(view: Attended): Picture;
+  drawUnattended(view: Unattended): Pick<Picture, 'full' | 'line'>;
+  /** Sees every view, and ends the following before the run's own end. It may throw. */
+  until?(view: Attended | Unattended): boolean | Promise<boolean>;
+  /** Paints nothing. It only reports, on stderr, that no worker answers. */
+  isQuiet?: boolean;
+  /** The command that shows the run again after Ctrl-C; absent for a run that ends with this process. */
+  comeBack?: string | undefined;
 }
 
 /**
- * Paints a run until its end, also while no worker lives.
+ * Looks at a run every second and paints it, also while no worker lives. Every command follows a run with this function.
+ * Ctrl-C ends the following only, also while a look waits for an answer.
  *
- * @throws Failure `workflow.stuck` when it has not ended, and the workers cannot replay it.
+ * @returns the last view.
+ * @throws Failure `workflow.stuck` when the workers cannot replay the run.
+ * @throws Interruption after Ctrl-C: the end of the run is not known, so this is no success.
  */
-export async function followRun<Status extends EndingStatus>(
+export async function followRun<Attended extends AttendedRun, Unattended extends UnattendedRun>(
   watch: WatchedRun,
-  followed: Follow<Status>,
-): Promise<void> {
-  const painter = createPainter(watch.context, watch.output);
-  const look = async (): Promise<true | undefined> => ((await paint(watch, followed, painter)) ? true : undefined);
-  await pollUntilFound(watch, { look, comeBack: followed.comeBack });
-  painter.finish();
+  following: Following<Attended, Unattended>,
+): Promise<Attended | Unattended> {
+  const { workflowId, context, output } = watch;
+  const painter = createPainter(context, output, following);
+  const last = await paintUntilEnd(watch, following, painter).finally(() => painter.finish());
+  if (last !== undefined) return last;
+  if (following.comeBack !== undefined) {
+    output.note(`left ${workflowId} running; come back with: ${following.comeBack}`);
+    output.document({ workflowId, left: 'running' });
+  }
+  throw context.interrupted.reason as Error;
 }
 
-/** Whether it has ended. */
-async function paint<Status extends EndingStatus>(
+/** undefined after Ctrl-C. */
+async function paintUntilEnd<Attended extends AttendedRun, Unattended extends UnattendedRun>(
   watch: WatchedRun,
-  { ask, format }: Follow<Status>,
+  following: Following<Attended, Unattended>,
   painter: Painter,
-): Promise<boolean> {
-  try {
-    const view = await readView(watch, ask);
-    const hasEnded = ENDED.has(view.status.phase);
-    // The failure is told below the last picture, like any other one.
-    const shown = hasEnded ? { ...view, status: { ...view.status, failure: undefined } } : view;
-    painter.paint({ full: format(shown).full, line: format(view).line });
-    return hasEnded || isCutOff(view.workflow);
-  } catch (error) {
-    const { connected, workflowId, context } = watch;
-    // It throws too when it is Temporal that does not answer.
-    const { view } = await readUnattended(connected.client, { workflowId, nowMs: context.nowMs(), error });
-    if (!isOpen(view.workflow)) {
-      // Its history has the result, also if no worker can replay it.
-      const line = `${workflowId}: has ended; Temporal shows it as ${view.workflow}`;
-      painter.paint({ full: [line], line });
-      return true;
+): Promise<Attended | Unattended | undefined> {
+  const { interrupted } = watch.context;
+  const draw = createDrawing(watch.workflowId, following);
+  while (!interrupted.aborted) {
+    try {
+      // A signal for each look: the client never takes its listeners away.
+      const signal = AbortSignal.any([interrupted]);
+      const read = () => readPatiently(watch, () => following.read());
+      const view = await watch.connected.client.withAbortSignal(signal, read);
+      if (!isAttended(view)) requireReplayable(view);
+      const isThere = (await following.until?.(view)) === true;
+      painter.paint(draw(view));
+      if (isThere || hasEnded(view)) return view;
+      await sleep(POLL_MS, undefined, { signal });
+    } catch (error) {
+      if (!interrupted.aborted) throw error;
     }
-    requireReplayable(view);
-    painter.paint({ full: formatUnattended(view), line: formatUnattendedLine(view) });
-    return false;
+  }
+  return undefined;
+}
+
+/** A busy server may miss a look; only one that stays away ends the following. */
+async function readPatiently<View>({ context, output }: WatchedRun, read: () => Promise<View>): Promise<View> {
+  for (let misses = 1; ; misses += 1) {
+    try {
+      return await read();
+    } catch (error) {
+      const { code } = toReportedFailure(error);
+      if (code !== 'temporal.unreachable' || misses === MAX_MISSES || context.interrupted.aborted) throw error;
+      output.note(`no answer from Temporal or the worker, trying again (${misses} of ${MAX_MISSES})`);
+      await sleep(POLL_MS);
+    }
   }
 }
 
-async function readView<Status>(
-  { connected: { client }, workflowId, context }: WatchedRun,
-  ask: () => Promise<Status>,
-): Promise<RunView<Status> & { workflow: string }> {
-  const { status, pending, workflow } = await readStatus(client, { workflowId, ask });
-  const nowMs = context.nowMs();
-  const now = progressOf(pending).filter(hasOwnWords).map(describeWork);
-  const trying = pending.filter(isTryingAgain).map((step) => formatTrying(step, nowMs));
-  return { status, now: [...now, ...trying], nowMs, workflow };
+/** While no worker answers, what Temporal knows is shown below the last status. */
+function createDrawing<Attended extends AttendedRun, Unattended extends UnattendedRun>(
+  workflowId: string,
+  following: Following<Attended, Unattended>,
+): (view: Attended | Unattended) => Picture {
+  let last: Pick<Picture, 'full' | 'notes'> = { full: [], notes: [] };
+  return (view) => {
+    // The failure is printed once, as an error below the last picture.
+    const picture = isAttended(view) ? following.draw(withoutFailure(view)) : undefined;
+    last = picture ?? last;
+    if (hasEnded(view) && !hasLastPhase(view)) {
+      // The last status would show work and advice that do not apply any more.
+      const line = `${workflowId}: has ended; Temporal shows it as ${view.workflow}`;
+      return { full: [line], line, state: line, notes: last.notes };
+    }
+    if (picture !== undefined) return picture;
+    const { full, line } = following.drawUnattended(view as Unattended);
+    const state = (view as Unattended).stuck === undefined ? 'unattended' : 'stuck';
+    return { full: [...last.full, ...full], line, state, notes: last.notes, isUnattended: true };
+  };
+}
+
+export function isAttended<Attended extends AttendedRun>(view: Attended | UnattendedRun): view is Attended {
+  return 'status' in view;
+}
+
+function hasLastPhase(view: AttendedRun | UnattendedRun): boolean {
+  return isAttended(view) && ENDED.has(view.status.phase);
+}
+
+function hasEnded(view: AttendedRun | UnattendedRun): boolean {
+  return hasLastPhase(view) || !isOpen(view.workflow);
+}
+
+function withoutFailure<Attended extends AttendedRun>(view: Attended): Attended {
+  return hasLastPhase(view) ? { ...view, status: { ...view.status, failure: undefined } } : view;
 }

@@ -15,6 +15,7 @@ import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
 import { lookAgain } from '../temporal/look-again.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
+import { askBriefly, describeIfOpen, queryWorkflow } from '../temporal/read-workflow.ts';
 import { CREATE_ATTRIBUTES, isUnknownAttribute } from '../temporal/search-attributes.ts';
 
 export interface RunFilter {
@@ -48,21 +49,34 @@ export interface RunList {
 }
 
 const ASKED_AT_ONCE = 8;
-const ANSWER_MS = 10_000;
 /** Runs of these kinds take seconds, and have no status. */
 const SHORT_KINDS: ReadonlySet<RunKind> = new Set(['lookup', 'maintenance', 'watch']);
 
 /** Without a filter it lists migrations and replications, and needs no worker. */
 export async function listRuns(connected: ConnectedClient, filter: RunFilter, nowMs: number): Promise<RunList> {
-  const found = await lookAgain({ what: 'the list of runs' }, () => readRuns(connected, filter));
+  const found = withoutContinued(await lookAgain({ what: 'the list of runs' }, () => readRuns(connected, filter)));
   const taskQueues = found.filter(({ closeTime }) => closeTime === undefined).map(({ taskQueue }) => taskQueue);
   const silent = await findSilentQueues(connected.client, { taskQueues, nowMs });
   const runs = found.map((run): ListedRun => {
     return run.closeTime === undefined && silent.has(run.taskQueue) ? { ...run, noWorker: true } : run;
   });
   if (filter.waiting !== true) return { runs, silent };
-  const asked = await inParallel({ items: runs, limit: ASKED_AT_ONCE }, (run) => withBlockers(connected, run));
-  return { runs: asked.filter(({ noWorker, waitsFor = [] }) => noWorker ?? waitsFor.some(needsPerson)), silent };
+  const asked = await inParallel({ items: runs, limit: ASKED_AT_ONCE }, (run) => findWaiting(connected, run));
+  return { runs: asked.filter((run) => run !== undefined), silent };
+}
+
+/** A list lags behind, so it may still have a run as open when the next run of its workflow has begun. */
+function withoutContinued(runs: ListedRun[]): ListedRun[] {
+  const oldestFirst = runs.toSorted((a, b) => a.startTime.getTime() - b.startTime.getTime());
+  const newest = new Map(oldestFirst.map((run) => [run.workflowId, run]));
+  return runs.filter((run) => run.closeTime !== undefined || newest.get(run.workflowId) === run);
+}
+
+/** undefined for a run that needs no one, also if it has ended since it was listed. */
+async function findWaiting(connected: ConnectedClient, listed: ListedRun): Promise<ListedRun | undefined> {
+  const run = await withBlockers(connected, listed);
+  if (run.noWorker !== true && run.waitsFor?.some(needsPerson) !== true) return undefined;
+  return (await describeIfOpen(connected.client, run.workflowId)) === undefined ? undefined : run;
 }
 
 async function readRuns({ client, target }: ConnectedClient, filter: RunFilter): Promise<ListedRun[]> {
@@ -121,9 +135,8 @@ const toCodes = (blockers: readonly Pick<Blocker, 'code'>[]): string[] => [
 /** A memo has only the first blockers of a migration, and other runs write none. */
 async function withBlockers({ client }: ConnectedClient, run: ListedRun): Promise<ListedRun> {
   if (run.noWorker || SHORT_KINDS.has(run.kind)) return run;
-  const ask = () =>
-    client.workflow.getHandle(run.workflowId).query<{ phase: string; blockers?: Blocker[] }>(STATUS_QUERY);
-  const [answer] = await Promise.allSettled([client.withDeadline(Date.now() + ANSWER_MS, ask)]);
+  const ask = () => queryWorkflow<{ phase: string; blockers?: Blocker[] }>(client, run.workflowId, STATUS_QUERY);
+  const [answer] = await Promise.allSettled([askBriefly(client, ask)]);
   // A run that its worker cannot continue needs a person too; `status` says why.
   if (answer.status === 'rejected') return { ...run, waitsFor: [...(run.waitsFor ?? []), 'no-answer'] };
   return { ...run, phase: answer.value.phase, waitsFor: toCodes(answer.value.blockers ?? []) };

@@ -8,7 +8,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { MIGRATION_NAME } from '../../workflows/contract/names.ts';
 import type { OperationPreview, OperationType } from '../../workflows/contract/operation.ts';
 import type { OperationStatus } from '../../workflows/contract/operation-status.ts';
-import { STATUS_QUERY, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
+import { WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { newId } from '../temporal/new-id.ts';
 import { startRun } from '../temporal/start-run.ts';
 import { ClusterClient } from './cluster-client.ts';
@@ -110,6 +110,6 @@ export class OperationClient<
 
   /** The status as of now, also of an operation that has ended. Needs a worker. */
   readOperation(workflowId: string): Promise<OperationStatus> {
-    return this.handle(workflowId).query<OperationStatus>(STATUS_QUERY);
+    return this.queryStatus(workflowId);
   }
 }

@@ -5,6 +5,7 @@ import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import type { ReportedRun } from '../render/html-report.ts';
 import type { RunStatus } from '../render/report/run-sections.ts';
 import { readStatus } from '../temporal/read-status.ts';
+import { queryWorkflow } from '../temporal/read-workflow.ts';
 
 /** `workflow` is Temporal's own word for the state of the run, which alone knows of a termination. */
 export async function readReport(client: Client, workflowId: string): Promise<ReportedRun & { workflow: string }> {
@@ -25,7 +26,7 @@ export async function readRequestCurves(client: Client, workflowId: string): Pro
 
 async function queryIfKnown<Answer>(client: Client, workflowId: string, query: string): Promise<Answer | undefined> {
   try {
-    return await client.workflow.getHandle(workflowId).query<Answer>(query);
+    return await queryWorkflow<Answer>(client, workflowId, query);
   } catch (error) {
     if (error instanceof QueryNotRegisteredError) return undefined;
     throw error;

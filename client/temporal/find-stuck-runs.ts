@@ -2,10 +2,10 @@ import type { Client } from '@temporalio/client';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import { readFailingTask } from './read-stuck-task.ts';
+import { askBriefly, queryWorkflow } from './read-workflow.ts';
 import { toReportedFailure } from './reported-failure.ts';
 
 const ASKED_AT_ONCE = 8;
-const ANSWER_MS = 10_000;
 
 /** Those of these running workflows that no worker can continue, so that a cancel would not reach them. */
 export async function findStuckRuns(client: Client, workflowIds: readonly string[]): Promise<Set<string>> {
@@ -16,7 +16,7 @@ export async function findStuckRuns(client: Client, workflowIds: readonly string
 /** A run that waits has no task that could fail, so a query has to show whether the workers can replay it. */
 async function isStuck(client: Client, workflowId: string): Promise<boolean> {
   try {
-    await client.withDeadline(Date.now() + ANSWER_MS, () => client.workflow.getHandle(workflowId).query(STATUS_QUERY));
+    await askBriefly(client, () => queryWorkflow(client, workflowId, STATUS_QUERY));
     return false;
   } catch (error) {
     const { code } = toReportedFailure(error);

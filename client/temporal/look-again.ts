@@ -13,6 +13,8 @@ interface Look {
   what: string;
   /** Between one look and the next. */
   pausesMs?: readonly number[];
+  /** For a query: its deadline passes when no worker answers, which another look does not change. */
+  isDeadlineFinal?: boolean;
 }
 
 /**
@@ -21,12 +23,13 @@ interface Look {
  *
  * @throws Failure `temporal.unreachable` saying what could not be read and why, when it stays so.
  */
-export async function lookAgain<T>({ what, pausesMs = PAUSES_MS }: Look, look: () => Promise<T>): Promise<T> {
+export async function lookAgain<T>(options: Look, look: () => Promise<T>): Promise<T> {
+  const { what, pausesMs = PAUSES_MS, isDeadlineFinal = false } = options;
   for (let looks = 1; ; looks += 1) {
     try {
       return await look();
     } catch (error) {
-      const why = findPassingReason(error);
+      const why = findPassingReason(error, isDeadlineFinal);
       if (why === undefined) throw error;
       const pauseMs = pausesMs[looks - 1];
       if (pauseMs === undefined) {
@@ -39,8 +42,8 @@ export async function lookAgain<T>({ what, pausesMs = PAUSES_MS }: Look, look: (
 }
 
 /** undefined for an error that another look would not change. */
-function findPassingReason(error: unknown): string | undefined {
+function findPassingReason(error: unknown, isDeadlineFinal: boolean): string | undefined {
   const { code, message } = toStatus(error);
   const isNotReady = code === FAILED_PRECONDITION && /not ready|not scheduled/i.test(message);
-  return isNotReady || code === DEADLINE_EXCEEDED ? message : undefined;
+  return isNotReady || (code === DEADLINE_EXCEEDED && !isDeadlineFinal) ? message : undefined;
 }

@@ -3,8 +3,8 @@ import type { temporal } from '@temporalio/proto';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
 import type { StepProgress } from '../../workflows/contract/progress.ts';
-import { lookAgain } from './look-again.ts';
 import { readFirst, toIsoTime } from './raw-values.ts';
+import { describeIfOpen, describeWorkflow } from './read-workflow.ts';
 
 type Raw = temporal.api.workflow.v1.IPendingActivityInfo;
 type RunDescription = temporal.api.workflowservice.v1.IDescribeWorkflowExecutionResponse;
@@ -31,27 +31,20 @@ export interface PendingStep {
 /** A namespace of Temporal has a budget of requests for everybody, and a wave has many tables. */
 const ASKED_AT_ONCE = 8;
 
-/** What runs now of a run and of its children. Needs no worker. */
-export async function readPending(client: Client, workflowId: string): Promise<PendingStep[]> {
-  return (await describeRun(client, workflowId)).pending;
-}
-
-/** The same, with Temporal's own word for the state of the run, e.g. `RUNNING`. */
+/** Temporal's description of a run, and the steps that run now in it and in its children. Needs no worker. */
 export async function describeRun(
   client: Client,
   workflowId: string,
-): Promise<{ workflow: string; pending: PendingStep[] }> {
-  const { raw, status } = await describe(client, workflowId);
+): Promise<{ described: WorkflowExecutionDescription; pending: PendingStep[] }> {
+  const described = await describeWorkflow(client, workflowId);
+  const { raw } = described;
   const children = (raw.pendingChildren ?? []).flatMap(({ workflowId: id }) => (id ? [id] : []));
-  const ofChildren = await inParallel({ items: children, limit: ASKED_AT_ONCE }, async (id) =>
-    readSteps(client, { workflowId: id, raw: (await describe(client, id)).raw }),
-  );
+  const ofChildren = await inParallel({ items: children, limit: ASKED_AT_ONCE }, async (id) => {
+    const child = await describeIfOpen(client, id);
+    return child === undefined ? [] : readSteps(client, { workflowId: id, raw: child.raw });
+  });
   const own = await readSteps(client, { workflowId, raw });
-  return { workflow: status.name, pending: [...own, ...ofChildren.flat()].map((one) => withTable(one, workflowId)) };
-}
-
-function describe(client: Client, workflowId: string): Promise<WorkflowExecutionDescription> {
-  return lookAgain({ what: workflowId }, () => client.workflow.getHandle(workflowId).describe());
+  return { described, pending: [...own, ...ofChildren.flat()].map((one) => withTable(one, workflowId)) };
 }
 
 function readSteps(

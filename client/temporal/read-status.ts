@@ -1,20 +1,19 @@
 import type { Client } from '@temporalio/client';
 import { describeRun, type PendingStep } from './read-pending.ts';
-
-/** A worker that lives answers at once; without one the server would wait for half a minute. */
-const ANSWER_MS = 10_000;
+import { askBriefly } from './read-workflow.ts';
+import { ENDED, isCutOff, isOpen } from './workflow-states.ts';
 
 /** What a run says of itself when it is asked, which of its steps run now, and Temporal's own word for its state. */
-export async function readStatus<Status>(
+export async function readStatus<Status extends { phase: string } | undefined>(
   client: Client,
   { workflowId, ask }: { workflowId: string; ask: () => Promise<Status> },
 ): Promise<{ status: Status; pending: PendingStep[]; workflow: string }> {
   // Both end before an error is thrown: a call left behind would retry on a closed connection.
-  const [status, run] = await Promise.allSettled([
-    client.withDeadline(Date.now() + ANSWER_MS, ask),
-    describeRun(client, workflowId),
-  ]);
+  const [status, run] = await Promise.allSettled([askBriefly(client, ask), describeRun(client, workflowId)]);
   if (status.status === 'rejected') throw status.reason;
   if (run.status === 'rejected') throw run.reason;
-  return { status: status.value, ...run.value };
+  const { described, pending } = run.value;
+  const workflow = described.status.name;
+  const hasEndedMeanwhile = !isOpen(workflow) && !isCutOff(workflow) && !ENDED.has(status.value?.phase ?? '');
+  return { status: hasEndedMeanwhile ? await askBriefly(client, ask) : status.value, pending, workflow };
 }

@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { temporal } from '@temporalio/proto';
 import { toIsoTime } from './raw-values.ts';
+import { describeWorkflow } from './read-workflow.ts';
 
 /** Why a worker that lives cannot continue a run: its workflow task fails again and again, or its replay for a query. */
 export interface StuckTask {
@@ -23,7 +24,8 @@ export async function readStuckTask(
   if (attempt < 2) return undefined;
   const { history } = await client.connection.workflowService.getWorkflowExecutionHistoryReverse({
     namespace: client.options.namespace,
-    execution: { workflowId },
+    // The newest run may be another one by now.
+    execution: { workflowId, runId: raw.workflowExecutionInfo?.execution?.runId },
     maximumPageSize: LOOKED_AT,
   });
   const last = (history?.events ?? []).find(
@@ -37,6 +39,6 @@ export async function readStuckTask(
 
 /** The same, for a caller that has no description of the run yet. */
 export async function readFailingTask(client: Client, workflowId: string): Promise<StuckTask | undefined> {
-  const { raw } = await client.workflow.getHandle(workflowId).describe();
+  const { raw } = await describeWorkflow(client, workflowId);
   return readStuckTask(client, { workflowId, raw });
 }

@@ -1,8 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { lookAgain } from './look-again.ts';
 import { readLastPoll } from './read-last-poll.ts';
-import { type PendingStep, readPending } from './read-pending.ts';
+import { describeRun, type PendingStep } from './read-pending.ts';
 import { readStuckTask, type StuckTask } from './read-stuck-task.ts';
 import { toReportedFailure } from './reported-failure.ts';
 import { isOpen } from './workflow-states.ts';
@@ -41,10 +40,8 @@ export async function readUnattended(
 ): Promise<{ view: UnattendedRun; memo: Record<string, unknown> | undefined }> {
   const { code, message } = toReportedFailure(error);
   if (code !== 'temporal.unreachable' && code !== 'workflow.stuck') throw error;
-  const { status, taskQueue, memo, raw } = await lookAgain({ what: workflowId }, () =>
-    client.workflow.getHandle(workflowId).describe(),
-  );
-  const pending = await readPending(client, workflowId);
+  const { described, pending } = await describeRun(client, workflowId);
+  const { status, taskQueue, memo, raw } = described;
   const polledAt = await readLastPoll(client, taskQueue);
   const ofQuery = code === 'workflow.stuck' ? { message } : undefined;
   const stuck = isOpen(status.name) ? ((await readStuckTask(client, { workflowId, raw })) ?? ofQuery) : undefined;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readPending, type PendingStep } from '../../client/temporal/read-pending.ts';
+import { describeRun, type PendingStep } from '../../client/temporal/read-pending.ts';
 import { isTryingAgain } from '../../client/render/pending.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { IN_PROCESS } from './in-process.ts';
@@ -24,7 +24,7 @@ test("pending: a step of a table's child that fails again and again is shown wit
   await env.withMigration(stubs, async (handle) => {
     const seen: { found?: PendingStep } = {};
     const again = async (): Promise<boolean> => {
-      const all = await readPending(env.temporal.client, handle.workflowId);
+      const { pending: all } = await describeRun(env.temporal.client, handle.workflowId);
       seen.found = all.find(({ step, lastFailure }) => step === 'restoreTable' && lastFailure !== undefined);
       return (seen.found?.attempt ?? 0) > 1;
     };
@@ -56,7 +56,7 @@ test('a worker that is replaced: its steps are taken over, and nobody is told of
   const first = await start();
   await first.runUntil(until(handle, ({ phase }) => phase === 'awaiting-approval'));
   const findWatch = async () =>
-    (await readPending(env.temporal.client, handle.workflowId)).find(({ step }) => step === 'watchClusters');
+    (await describeRun(env.temporal.client, handle.workflowId)).pending.find(({ step }) => step === 'watchClusters');
   // As the SDK and the server call it: the workflows know it by this name.
   expect((await findWatch())?.lastFailure?.code).toBe('WorkerShutdown');
   const second = await start();

@@ -1,5 +1,6 @@
 import { CancelledFailure } from '@temporalio/workflow';
 import type { Blocker } from '../contract/findings.ts';
+import type { Notice } from '../contract/notice.ts';
 import { toIso } from '../contract/quantities.ts';
 import { logLine } from './log-line.ts';
 import { isCancelled, rethrowable, toCause } from './workflow-failure.ts';
@@ -12,7 +13,7 @@ interface KeptStatus {
   since: string;
   asOf: string;
   tables: { table: string; phase: string; since: string }[];
-  notices: { at: string; message: string }[];
+  notices: Notice[];
   durationsMs: Partial<Record<string, number>>;
   blockers?: Blocker[];
   runId?: string;
@@ -91,9 +92,10 @@ export class LiveStatus<S extends KeptStatus> {
   }
 
   /** Something a person must be able to see afterwards. */
-  notice(message: string): void {
+  notice(message: string, failure?: Notice['failure']): void {
     logLine(this.#status, message);
-    const notices = [...this.#status.notices, { at: toIso(Date.now()), message }].slice(-MOST_NOTICES);
+    const notice = { at: toIso(Date.now()), message, ...(failure && { failure }) };
+    const notices = [...this.#status.notices, notice].slice(-MOST_NOTICES);
     this.#change({ notices });
   }
 

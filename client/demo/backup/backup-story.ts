@@ -8,6 +8,7 @@ import { BackupClient } from '../../backup/backup-client.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import { newId } from '../../temporal/new-id.ts';
 import type { SchedulePart } from '../../../workflows/contract/backup/schedule-parts.ts';
+import { readSchedule } from '../../backup/schedules/live-schedules.ts';
 import { selectSchedules, triggerSchedule } from '../../backup/schedules/operate-schedules.ts';
 import type { DemoOptions } from '../demo-sandbox.ts';
 import { DEMO_SET } from './demo-backups.ts';
@@ -99,10 +100,10 @@ async function fireSchedule<T>(client: Client, part: SchedulePart): Promise<T> {
     },
     { what: `${part} of ${DEMO_SET} to be idle`, timeoutMs: FIRE_TIMEOUT_MS, pollMs: POLL_MS },
   );
-  const handle = client.schedule.getHandle(id);
   const workflowId = await waitUntil(
     async () => {
-      const newest = (await handle.describe()).info.recentActions.at(-1)?.action.workflow.workflowId;
+      const newest = (await readSchedule(client, id))?.description.info.recentActions.at(-1)?.action.workflow
+        .workflowId;
       return newest === last ? undefined : newest;
     },
     { what: `${id} to fire`, timeoutMs: FIRE_TIMEOUT_MS, pollMs: POLL_MS },
@@ -114,7 +115,7 @@ async function fireSchedule<T>(client: Client, part: SchedulePart): Promise<T> {
 export async function pauseSchedules(client: Client, why: string): Promise<void> {
   for (const { id } of await selectSchedules(client, { set: DEMO_SET })) {
     await client.schedule.getHandle(id).pause(why);
-    const isIdle = async () => (await client.schedule.getHandle(id).describe()).info.runningActions.length === 0;
+    const isIdle = async () => (await readSchedule(client, id))?.description.info.runningActions.length === 0;
     const wait = { what: `no run of ${id}`, timeoutMs: FIRE_TIMEOUT_MS, pollMs: POLL_MS };
     await waitUntil(async () => ((await isIdle()) ? true : undefined), wait);
   }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { RequestCurve } from '../../../workflows/contract/migration/request-curve.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -9,8 +8,8 @@ import { MigrationClient } from '../../migration/migration-client.ts';
 import type { Output } from '../../terminal/output.ts';
 import type { StatusView } from '../../render/migration/migration-status.ts';
 import { readRequestCurves } from '../../runs/read-report.ts';
-import { ENDED } from '../../runs/watch-run.ts';
-import { readViewPatiently } from '../../migration/watch-migration.ts';
+import { followMigration } from '../../migration/watch-migration.ts';
+import { toReportedFailure } from '../../temporal/reported-failure.ts';
 import type { DemoWave } from './demo-tables.ts';
 import { createWaveNews } from './wave-news.ts';
 
@@ -27,8 +26,8 @@ export interface WaveRun {
 
 export type ReportedWave = MigrationReport & { requestCurves: RequestCurve[] };
 
-const POLL_MS = 250;
 const MOST_ATTEMPTS = 3;
+const COPY_STEPS: ReadonlySet<string> = new Set(['exportSnapshot', 'restoreTable']);
 
 /** Starts a wave and follows it to its end. A wave with a way back is rolled back. */
 export async function runWave(run: WaveRun): Promise<ReportedWave> {
@@ -37,11 +36,11 @@ export async function runWave(run: WaveRun): Promise<ReportedWave> {
   const { workflowId } = await client.startMigration(wave.request);
   output.note(`${wave.title}: ${toUiLink(connected.target, workflowId)}`);
   const move = { client, workflowId, source: wave.request.source };
-  const { phase, source } = await followMove(run, { ...move, verb: 'Cut over', killsWorker: wave.killsWorker });
+  const { phase, source } = await accompanyMove(run, { ...move, verb: 'Cut over', killsWorker: wave.killsWorker });
   if (phase === 'way-back') {
     output.note(`rolling back: ${source} has kept every write since the cutover`);
     await client.rollBack(workflowId, 'demo');
-    const back = await followMove(run, { ...move, source, verb: 'Roll back', killsWorker: false });
+    const back = await accompanyMove(run, { ...move, source, verb: 'Roll back', killsWorker: false });
     if (back.phase === 'way-back') await client.completeMigration(workflowId, 'demo');
   }
   const report = await client.waitForMigration(workflowId);
@@ -58,38 +57,44 @@ interface Move {
 }
 
 /** Shows the run, kills the worker when asked to, and gets the approval. It returns at the end, or with the next way back. */
-async function followMove(run: WaveRun, move: Move): Promise<MigrationStatus> {
+async function accompanyMove(run: WaveRun, move: Move): Promise<MigrationStatus> {
   const { connected, context, output } = run;
   const readNews = createWaveNews();
-  const pending = { kill: move.killsWorker, attempt: 0 };
-  for (;;) {
-    context.interrupted.throwIfAborted();
-    const view = await readViewPatiently({ connected, workflowId: move.workflowId, context, output });
-    const { status } = view;
+  const approve = createApprover(run, move);
+  let isKillDue = move.killsWorker;
+  const until = async (status: MigrationStatus, view: StatusView): Promise<boolean> => {
     for (const line of readNews(status)) output.note(`  ${line}`);
-    if (ENDED.has(status.phase) || (status.phase === 'way-back' && status.source !== move.source)) return status;
-    if (pending.kill && isCopying(view)) {
-      pending.kill = false;
-      output.note('  killing the worker in the middle of the copy (kill -9), and starting another one');
+    const moment = isKillDue ? findKillMoment(view) : undefined;
+    if (moment !== undefined) {
+      isKillDue = false;
+      output.note(`  killing the worker ${moment} (kill -9), and starting another one`);
       await run.replaceWorker();
-    } else if (isApprovalDue(status, pending.attempt)) {
-      if (await approve(run, move, view)) pending.attempt = status.cutovers.length + 1;
-    }
-    await sleep(POLL_MS);
-  }
+    } else if (isApprovalDue(status)) await approve(status);
+    return status.phase === 'way-back' && status.source !== move.source;
+  };
+  const watch = { connected, workflowId: move.workflowId, context, output };
+  return (await followMigration(watch, { until, isQuiet: true, comeBack: undefined })).status;
+}
+
+/** A copy may pass between two looks. The worker is then killed later, since the demo proves nothing without a kill. */
+function findKillMoment({ status, pending }: Pick<StatusView, 'status' | 'pending'>): string | undefined {
+  if (['catching-up', 'verifying', 'awaiting-approval'].includes(status.phase)) return 'after the copy';
+  const isCopying = pending.some(({ step, state }) => state === 'started' && COPY_STEPS.has(step));
+  return isCopying ? 'in the middle of the copy' : undefined;
 }
 
 /**
- * On a busy machine a cutover may not fit its time. It is undone then, and needs another approval.
+ * A status offers no approval while it has one. It asks again when that has lapsed, or when a cutover has not fit its time
+ * on a busy machine and was undone.
  *
- * @param approved number of the last attempt that was approved, from 1.
- * @throws Failure `cutover.failed` after three attempts.
+ * @throws Failure `cutover.failed` after three cutovers.
  */
-export function isApprovalDue(
-  { phase, canCutOver, cutovers }: Pick<MigrationStatus, 'phase' | 'canCutOver'> & { cutovers: readonly unknown[] },
-  approved: number,
-): boolean {
-  if (phase !== 'awaiting-approval' || !canCutOver || cutovers.length < approved) return false;
+export function isApprovalDue({
+  phase,
+  canCutOver,
+  cutovers,
+}: Pick<MigrationStatus, 'phase' | 'canCutOver'> & { cutovers: readonly unknown[] }): boolean {
+  if (phase !== 'awaiting-approval' || !canCutOver) return false;
   if (cutovers.length < MOST_ATTEMPTS) return true;
   throw new Failure(
     'cutover.failed',
@@ -97,20 +102,21 @@ export function isApprovalDue(
   );
 }
 
-function isCopying({ status, progress }: StatusView): boolean {
-  return (
-    status.phase === 'copying' && progress.some(({ step }) => step === 'exportSnapshot' || step === 'restoreTable')
-  );
-}
-
-/** True when the approval was sent. */
-async function approve(run: WaveRun, { client, verb }: Move, { status }: StatusView): Promise<boolean> {
-  const { output } = run;
-  if (status.evidenceDigest === undefined) return false;
-  const question = `${verb} ${run.wave.tables.join(' and ')} now?`;
-  if (!(await confirm(run.context, { question, isAgreed: run.yes })))
-    throw new Failure('gate.rejected', 'you did not approve the cutover');
-  const answer = await client.approveCutover(status.workflowId, { by: 'demo', digest: status.evidenceDigest });
-  output.note(`  ${answer}`);
-  return true;
+/** The gate may close between a look and the approval, for example for a new proof. The next look then asks again. */
+function createApprover(run: WaveRun, { client, verb }: Move): (status: MigrationStatus) => Promise<void> {
+  let refusals = 0;
+  return async ({ workflowId, evidenceDigest: digest }) => {
+    if (digest === undefined) return;
+    const question = `${verb} ${run.wave.tables.join(' and ')} now?`;
+    if (!(await confirm(run.context, { question, isAgreed: run.yes })))
+      throw new Failure('gate.rejected', 'you did not approve the cutover');
+    try {
+      run.output.note(`  ${await client.approveCutover(workflowId, { by: 'demo', digest })}`);
+    } catch (error) {
+      const { code, message } = toReportedFailure(error);
+      refusals += 1;
+      if (code !== 'message.refused' || refusals === MOST_ATTEMPTS) throw error;
+      run.output.note(`  the approval was refused: ${message}`);
+    }
+  };
 }

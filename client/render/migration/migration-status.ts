@@ -12,6 +12,7 @@ import { forecastCopy, sumBytes } from './forecast-copy.ts';
 import { toCommands } from './to-commands.ts';
 import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
+import { formatNotice, type Picture, toState } from '../picture.ts';
 import type { Blocker } from '../../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
@@ -24,6 +25,12 @@ export interface StatusView {
   /** Steps that run or wait for their next try, of the run and of its children. */
   pending: PendingStep[];
   nowMs: number;
+}
+
+export function drawStatus(view: StatusView): Picture {
+  const { status, pending } = view;
+  const state = toState(status, pending);
+  return { full: formatStatus(view), line: formatStatusLine(view), state, notes: formatNotes(status) };
 }
 
 /** The whole status as lines. Pure: what `status`, `status --watch` and the demo paint. */
@@ -42,12 +49,12 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     ...formatApproval(status),
     ...status.residues.map(({ what, command }) => `  left on purpose: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
-    ...status.notices.slice(-3).map(({ at, message }) => `  note ${at}: ${toCommands(message, status)}`),
+    ...formatNotes(status).slice(-3),
     ...formatFailed(status.failure),
   ];
 }
 
-/** One line per change, for pipes and logs: the state and its reason. */
+/** One line, for pipes and logs: the state and its reason. */
 export function formatStatusLine({ status, progress, pending, nowMs }: StatusView): string {
   const reasons = status.blockers.map(({ code, since }) => `${code} (for ${formatSince(since, nowMs)})`);
   const bytes = sumBytes(status.tables);
@@ -68,6 +75,10 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
   ]
     .filter(Boolean)
     .join('; ');
+}
+
+function formatNotes(status: MigrationStatus): string[] {
+  return status.notices.map(({ at, message }) => formatNotice({ at, message: toCommands(message, status) }));
 }
 
 function formatWayBack(status: MigrationStatus): string[] {

@@ -1,4 +1,4 @@
-import { type Client, ScheduleNotFoundError } from '@temporalio/client';
+import { type Client, ScheduleNotFoundError, ServiceError } from '@temporalio/client';
 import { defaultDataConverter } from '@temporalio/common';
 import { msToTs } from '../../model/temporal/sdk-internals.ts';
 import type { temporal } from '@temporalio/proto';
@@ -12,7 +12,7 @@ export interface Sent {
 }
 
 export interface FakeTemporal {
-  /** Answer of a workflow or an update, by name; an error is thrown. */
+  /** Answer of a workflow, a query or an update, by name; a function is called with the workflow's id, an error is thrown. */
   answers?: Record<string, unknown>;
   /** How workflows that others started have ended, by id. */
   results?: Record<string, unknown>;
@@ -23,6 +23,8 @@ export interface FakeTemporal {
   types?: Record<string, string>;
   /** As Temporal describes them, by id. */
   described?: Record<string, temporal.api.workflowservice.v1.IDescribeWorkflowExecutionResponse>;
+  /** Temporal's word for the state of a workflow, each time that it is described; an error is thrown. @default RUNNING */
+  getState?: (workflowId: string) => string | Error;
   list?: { workflowId: string; status: string; startTime: string }[];
 }
 
@@ -40,11 +42,13 @@ export function connectFake({
   described = {},
   results = {},
   polledAt = {},
+  getState = () => 'RUNNING',
 }: FakeTemporal = {}) {
   const sent: Sent[] = [];
   const answer = async (call: Sent): Promise<unknown> => {
     sent.push(call);
-    const value = answers[call.name];
+    const given = answers[call.name];
+    const value: unknown = typeof given === 'function' ? given(call.workflowId) : given;
     if (value instanceof Error) throw value;
     return value;
   };
@@ -58,7 +62,11 @@ export function connectFake({
       if (result instanceof Error) throw result;
       return result;
     },
-    describe: async () => ({ type: types[workflowId], status: { name: 'RUNNING' }, raw: described[workflowId] ?? {} }),
+    describe: async () => {
+      const name = getState(workflowId);
+      if (name instanceof Error) throw name;
+      return { type: types[workflowId], taskQueue: 'hbase', status: { name }, raw: described[workflowId] ?? {} };
+    },
   });
   const client = {
     withDeadline: (_: number, call: () => Promise<unknown>) => call(),
@@ -99,4 +107,14 @@ export function connectFake({
     [Symbol.asyncDispose]: async () => void (isClosed = true),
   };
   return { connected, sent, isClosed: () => isClosed };
+}
+
+/** Answers these values one after the other, and then the last one for ever. */
+export function inTurn<T>(...values: [T, ...T[]]): () => T {
+  return () => (values.length > 1 ? (values.shift() as T) : values[0]);
+}
+
+/** A refusal of the server, as the SDK throws it. */
+export function toServiceError(code: number, message: string): ServiceError {
+  return new ServiceError('Failed to query Workflow', { cause: Object.assign(new Error(message), { code }) });
 }

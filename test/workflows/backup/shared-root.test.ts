@@ -4,7 +4,7 @@ import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts
 import type { CatalogueSummary } from '../../../workflows/contract/backup/catalogue.ts';
 import type { ExpiryReport } from '../../../workflows/contract/backup/expiry.ts';
 import { isTryingAgain } from '../../../client/render/pending.ts';
-import { readPending } from '../../../client/temporal/read-pending.ts';
+import { describeRun } from '../../../client/temporal/read-pending.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { COPY_ROOT } from '../../model/model-deps.ts';
 import { cliOn } from '../command-line.ts';
@@ -140,7 +140,7 @@ describe.concurrent('two in one root', () => {
       const [unwanted, ...waiting] = await Promise.all([1, 2, 3].map(() => site.launch('backUpTables', BACKUP)));
       for (const one of [unwanted!, ...waiting]) await seeWaits(one, `temporal-hbase clean ${runId}`);
       // For the command line it waits, and nothing has failed. The first attempt looks for some seconds.
-      const readLease = async () => (await readPending(env.temporal.client, unwanted!.workflowId))[0]!;
+      const readLease = async () => (await describeRun(env.temporal.client, unwanted!.workflowId)).pending[0]!;
       await waitUntil('its slot is free', async () => (await readLease()).lastFailure?.code === 'root.busy');
       expect(await readLease()).not.toSatisfy(isTryingAgain);
       await unwanted!.cancel();

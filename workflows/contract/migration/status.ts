@@ -1,3 +1,4 @@
+import type { Notice } from '../notice.ts';
 import type { ComparedRows } from '../comparing/compare-tables.ts';
 import type { FailureCode } from '../failures.ts';
 import type { Blocker, Finding } from '../findings.ts';
@@ -182,7 +183,7 @@ export interface MigrationStatus {
   /** A rollback, or the cutover of a standing replication, that someone has asked for and that is not past its mark. */
   requested?: { move: MoveKind; by: string; at: string; predictedPauseMs?: number };
   /** Refused signals and other things a person must be able to see afterwards, newest last, at most 20. */
-  notices: { at: string; message: string }[];
+  notices: Notice[];
   /** Named things left on purpose, with the command that removes each. */
   residues: { cluster: string; what: string; command: string }[];
   /** What the run has created and could not remove; `clean` removes it. Absent until the run has checked that. */

@@ -21,7 +21,7 @@ export function answerFailoverQuestions(run: Run): void {
       } catch (error) {
         if (isCancelled(error)) throw error;
         const { code, message } = toCause(error);
-        tracker.notice(`${FAILOVER_REFUSED}: ${code}: ${message}`);
+        tracker.notice(`${FAILOVER_REFUSED}: ${code}: ${message}`, { code, message });
       }
       requests.moves.failoverAsked = undefined;
     }

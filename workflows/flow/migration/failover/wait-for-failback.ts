@@ -28,7 +28,7 @@ export async function waitForFailback(run: Run): Promise<Run | undefined> {
       );
     } catch (error) {
       const { code, message } = toCause(error);
-      tracker.notice(`${FAILBACK_REFUSED}: ${code}: ${message}`);
+      tracker.notice(`${FAILBACK_REFUSED}: ${code}: ${message}`, { code, message });
       requests.moves.failback = undefined;
     }
   }

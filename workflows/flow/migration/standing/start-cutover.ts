@@ -21,7 +21,7 @@ export async function checkCutover(run: Run): Promise<boolean> {
   } catch (error) {
     if (endsTheRun(error)) throw error;
     const { code, message } = toCause(error);
-    tracker.notice(`${CUTOVER_REFUSED}: ${code}: ${message}`);
+    tracker.notice(`${CUTOVER_REFUSED}: ${code}: ${message}`, { code, message });
     requests.endMove();
     return false;
   }

@@ -1,15 +1,45 @@
 import { expect, test } from 'vitest';
-import { isApprovalDue } from '../../../../../client/demo/migration/run-wave.ts';
+import { DEMO_WAVES } from '../../../../../client/demo/migration/demo-tables.ts';
+import { isApprovalDue, runWave, type WaveRun } from '../../../../../client/demo/migration/run-wave.ts';
+import { Failure } from '../../../../../workflows/contract/failure.ts';
+import { status } from '../../../workflows/flow/status-fixture.ts';
+import { connectFake, inTurn } from '../../fake-temporal.ts';
 
-const after = (length: number) =>
-  ({ phase: 'awaiting-approval', canCutOver: true, cutovers: Array.from({ length }) }) as const;
+const gate = status({ phase: 'awaiting-approval', canCutOver: true, evidenceDigest: 'e1' });
+const done = status({ phase: 'done' });
 
-test('the demo: approves each attempt once, also after one that was undone, and gives up after three', () => {
-  expect([isApprovalDue(after(0), 0), isApprovalDue(after(0), 1), isApprovalDue(after(1), 1)]).toEqual([
-    true,
-    false,
-    true,
-  ]);
-  expect(isApprovalDue({ ...after(1), phase: 'cutting-over' }, 1)).toBe(false);
-  expect(() => isApprovalDue(after(3), 3)).toThrow('3 cutovers were undone');
+async function play(answers: Record<string, unknown>, { killsWorker = false } = {}) {
+  const { connected, sent } = connectFake({ answers });
+  const context = { process: {}, isTerminal: false, interrupted: new AbortController().signal, nowMs: Date.now };
+  let kills = 0;
+  const replaceWorker = async () => void (kills += 1);
+  const wave = { ...DEMO_WAVES[0]!, killsWorker };
+  await runWave({ wave, connected, context, output: { note() {} }, yes: true, replaceWorker } as unknown as WaveRun);
+  return { kills, approvals: sent.filter(({ name }) => name === 'approveCutover').length };
+}
+
+test.concurrent('the demo: approves again when its approval has lapsed without a cutover', async () => {
+  expect(await play({ status: inTurn(gate, { ...gate, canCutOver: false }, gate, done) })).toMatchObject({
+    approvals: 2,
+  });
+});
+
+test.concurrent('the demo: approves again when the gate has closed between its look and its approval', async () => {
+  const approveCutover = inTurn<unknown>(new Failure('message.refused', 'the digest is out of date'), 'approved');
+  expect(await play({ status: inTurn(gate, gate, done), approveCutover })).toMatchObject({ approvals: 2 });
+});
+
+test.concurrent('the demo: ends with the third refusal', async () => {
+  const approveCutover = new Failure('message.refused', 'never');
+  await expect(play({ status: gate, approveCutover })).rejects.toThrow('never');
+});
+
+test.concurrent('the demo: kills the worker once, also when the copy has passed between two looks', async () => {
+  const looks = inTurn(status({ phase: 'preparing' }), gate, gate, done);
+  expect(await play({ status: looks }, { killsWorker: true })).toEqual({ kills: 1, approvals: 1 });
+});
+
+test('the demo: gives up after three cutovers that were undone', () => {
+  expect(isApprovalDue({ ...gate, cutovers: [1, 2] })).toBe(true);
+  expect(() => isApprovalDue({ ...gate, cutovers: [1, 2, 3] })).toThrow('3 cutovers were undone');
 });

@@ -1,0 +1,32 @@
+import type { Blocker } from '../../workflows/contract/findings.ts';
+import type { Notice } from '../../workflows/contract/notice.ts';
+import type { PendingStep } from '../temporal/read-pending.ts';
+import { isTryingAgain } from './pending.ts';
+
+/** One look at a run, for a terminal and for a log. */
+export interface Picture {
+  /** The whole status. */
+  full: string[];
+  /** The same in short. */
+  line: string;
+  /** Never shown. A log gets `line` at once when this changes; every other change is progress. */
+  state: string;
+  /** All notes of the run, of which `full` has the newest. */
+  notes: string[];
+  isUnattended?: true;
+}
+
+interface RunState {
+  phase: string;
+  blockers?: readonly Blocker[];
+}
+
+/** The phase, what the run waits for, and which steps fail. */
+export function toState({ phase, blockers = [] }: RunState, pending: readonly PendingStep[]): string {
+  const causes = [...blockers.map(({ code }) => code), ...pending.filter(isTryingAgain).map(({ step }) => step)];
+  return [phase, ...new Set(causes.toSorted())].join(' ');
+}
+
+export function formatNotice({ at, message }: Notice): string {
+  return `  note ${at}: ${message}`;
+}

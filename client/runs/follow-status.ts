@@ -1,0 +1,49 @@
+import { formatTrying, isTryingAgain } from '../render/pending.ts';
+import { describeWork, hasOwnWords } from '../render/progress.ts';
+import { formatUnattended, formatUnattendedLine } from '../render/unattended.ts';
+import { type PendingStep, progressOf } from '../temporal/read-pending.ts';
+import { readStatus } from '../temporal/read-status.ts';
+import { readUnattended, type UnattendedRun } from '../temporal/read-unattended.ts';
+import { type Following, followRun, type WatchedRun } from './follow-run.ts';
+
+interface RunView<Status> {
+  status: Status;
+  workflow: string;
+  pending: PendingStep[];
+  nowMs: number;
+  /** What the running steps say they do. */
+  now: string[];
+}
+
+type StatusFollowing<Status> = Pick<Following<RunView<Status>, UnattendedRun>, 'draw' | 'isQuiet' | 'comeBack'> & {
+  ask: () => Promise<Status>;
+};
+
+/** Follows an operation or a compare to its end. Its history then has the report, or the failure. */
+export async function followStatus<Status extends { phase: string }>(
+  watch: WatchedRun,
+  { ask, ...following }: StatusFollowing<Status>,
+): Promise<void> {
+  await followRun<RunView<Status>, UnattendedRun>(watch, {
+    ...following,
+    read: () => readRunView(watch, ask),
+    drawUnattended: (view) => ({ full: formatUnattended(view), line: formatUnattendedLine(view) }),
+  });
+}
+
+/** The status, or what Temporal knows of the run when no worker answers. */
+async function readRunView<Status extends { phase: string }>(
+  { connected: { client }, workflowId, context }: WatchedRun,
+  ask: () => Promise<Status>,
+): Promise<RunView<Status> | UnattendedRun> {
+  try {
+    const { status, pending, workflow } = await readStatus(client, { workflowId, ask });
+    const nowMs = context.nowMs();
+    const now = progressOf(pending).filter(hasOwnWords).map(describeWork);
+    const trying = pending.filter(isTryingAgain).map((step) => formatTrying(step, nowMs));
+    return { status, workflow, pending, nowMs, now: [...now, ...trying] };
+  } catch (error) {
+    // It throws too when it is Temporal that does not answer.
+    return (await readUnattended(client, { workflowId, nowMs: context.nowMs(), error })).view;
+  }
+}

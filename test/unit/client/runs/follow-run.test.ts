@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest';
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import { CUTOVER_REFUSED } from '../../../../workflows/contract/migration/moves.ts';
+import { Interruption } from '../../../../client/terminal/context.ts';
+import { status } from '../../workflows/flow/status-fixture.ts';
+import { connectFake, inTurn, toServiceError } from '../fake-temporal.ts';
+import { runCli } from '../run-cli.ts';
+import { runWith } from '../run-with.ts';
+
+const REQUEST = ['--source', 'old', '--target', 'new', '--tables', 'orders'];
+const failure = { code: 'verify.mismatch', message: 'rows differ' } as const;
+const migration = { answers: { status: { ...status({ phase: 'failed' }), failure } } };
+const operation = { operation: 'backup', phase: 'failed', cluster: 'old', root: 'r' };
+const backup = {
+  answers: { status: { ...operation, tables: [], notices: [], residues: [], failure } },
+  results: { w: new Failure(failure.code, failure.message) },
+};
+
+test.each([
+  [['migrate', ...REQUEST, '--wait'], migration],
+  [['status', 'w', '--watch'], migration],
+  [['backup', 'follow', 'w'], backup],
+])('%j at a terminal: a failure is told once', async (args, fake) => {
+  const { connected } = connectFake(fake);
+  const { stdout, stderr, exitCode } = await runCli(args, { connected, answer: 'y' });
+  expect(exitCode).toBe(10);
+  expect(`${stdout}${stderr}`.match(/rows differ/g)).toHaveLength(1);
+});
+
+test.each([
+  ['SIGINT', 130],
+  ['SIGTERM', 143],
+] as const)('%s while watching: leaves the run, and is no success for a shell', async (signal, expected) => {
+  const interrupted = AbortSignal.abort(new Interruption(signal));
+  for (const args of [
+    ['compare', 'w'],
+    ['migrate', ...REQUEST, '--wait'],
+    ['status', 'w', '--watch'],
+    ['backup', 'follow', 'w'],
+  ]) {
+    const { exitCode, stderr, document } = await runCli([...args, '--json'], {
+      connected: connectFake().connected,
+      interrupted,
+    });
+    expect(exitCode).toBe(expected);
+    expect(stderr).toContain('running; come back with: temporal-hbase');
+    expect(document()).toMatchObject({ left: 'running' });
+  }
+});
+
+const NO_ANSWER = toServiceError(4, 'context deadline exceeded');
+const notes = ['one', 'two', 'three', 'four', 'five'].map((word) => ({
+  at: '2026-11-20T10:01:00.000Z',
+  message: `remark ${word}`,
+}));
+const restore = { ...operation, operation: 'restore', workflowId: 'w', since: notes[0]!.at, tables: [], residues: [] };
+
+test.concurrent.each([
+  [['backup', 'follow', 'w'], restore, '  restore of old, root r'],
+  [['status', 'w', '--watch'], status(), '  old → new'],
+  [['status', 'w', '--watch', '--json'], status(), '  old → new'],
+])('%j into a pipe: each note once, and the last picture whole', async (args, first, secondLine) => {
+  const looks = inTurn(
+    { ...first, phase: 'planning', notices: notes.slice(0, 1) },
+    { ...first, phase: 'done', notices: notes },
+  );
+  const { stdout, stderr } = await runWith(args, { answers: { status: looks } });
+  const log = args.includes('--json') ? stderr : stdout;
+  expect(log.match(/remark \w+/g)).toEqual(notes.map(({ message }) => message));
+  expect(log.split('\n').slice(-3)).toEqual([expect.stringMatching(/^w: done .* ago$/), secondLine, '']);
+});
+
+test.concurrent.each([[[]], [['--wait']]])('cutover %j: says so while no worker answers', async (flags) => {
+  const looks = inTurn<unknown>(status({ phase: 'replicating' }), NO_ANSWER, status({ phase: 'awaiting-approval' }));
+  const answers = { status: looks, startCutover: 'asked' };
+  const { stdout, stderr, exitCode } = await runWith(['cutover', 'w', ...flags], { answers });
+  expect(exitCode).toBe(0);
+  expect(flags.length === 0 ? stderr : stdout).toContain('no worker answers');
+});
+
+const refusal = (at: string, more: object = {}) => ({ at, message: `${CUTOVER_REFUSED}: in other words`, ...more });
+
+test.each([
+  ['its failure', { failure }, 'error verify.mismatch: rows differ'],
+  ['no failure, as from an older worker', {}, `error message.refused: ${CUTOVER_REFUSED}: in other words`],
+])('cutover: a refusal with %s ends the command, whatever its words are', async (_, more, expected) => {
+  const before = status({ phase: 'replicating' });
+  const looks = inTurn(before, { ...before, notices: [refusal('2026-11-20T10:05:01.000Z', more)] });
+  const { stderr } = await runWith(['cutover', 'w'], { answers: { status: looks, startCutover: 'asked' } });
+  expect(stderr).toContain(expected);
+});
+
+test('cutover: the refusal of yesterday is not taken for the answer when the first look had no worker', async () => {
+  const later = status({ phase: 'verifying', notices: [refusal('2026-11-19T10:00:00.000Z')] });
+  const answers = { status: inTurn<unknown>(NO_ANSWER, later), startCutover: 'asked' };
+  expect((await runWith(['cutover', 'w'], { answers })).exitCode).toBe(0);
+});

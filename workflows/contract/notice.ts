@@ -1,0 +1,10 @@
+import type { FailureCode } from './failures.ts';
+
+/** Something that a person must be able to see afterwards. */
+export interface Notice {
+  /** ISO time. */
+  at: string;
+  message: string;
+  /** Why a cutover, a failover or a failback was refused after its message had been accepted. */
+  failure?: { code: FailureCode; message: string };
+}
