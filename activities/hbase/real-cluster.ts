@@ -169,7 +169,7 @@ function createRowVerbs(call: Call): RowVerbs {
     readRow: (table, row) => call('readRow', { table, row }),
     readVersions: (table, row) => call('readVersions', { table, row }),
     writeVersions: (table, change) => call('writeVersions', { table, ...change }),
-    putSentinels: (table, value) => call('putSentinels', { table, value }),
+    putSentinels: (table, value, name) => call('putSentinels', { table, value, name }),
     digestRange: (range) => call('digestRange', range),
     digestRows: (request) => call('digestRows', request),
     listTouchedRows: (request) => call('listTouchedRows', request),

@@ -11,8 +11,8 @@ export interface RowVerbs {
   readVersions(table: TableName, row: string): Promise<StoredCell[]>;
   /** Puts and deletes single versions of one row, at once. */
   writeVersions(table: TableName, change: { row: string; puts: StoredCell[]; deletes: StoredCell[] }): Promise<void>;
-  /** Puts one row into each region and returns the row keys. */
-  putSentinels(table: TableName, value: string): Promise<string[]>;
+  /** Puts one row into each region and returns the row keys. Each `name` has rows of its own. */
+  putSentinels(table: TableName, value: string, name?: string): Promise<string[]>;
   /** Rows of at most `limit`, digested; start inclusive, stop exclusive, '' is open. */
   digestRange(range: DigestRange): Promise<RangeDigest>;
   /** Per-row digests of a small range, for finding which rows differ. A row that is absent has no entry. */

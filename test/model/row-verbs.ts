@@ -64,7 +64,7 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
       for (const cell of puts) write(cell, 'put');
       for (const cell of deletes) write(cell, 'delete');
     },
-    putSentinels: async (table, value) => putSentinels(state, table, value),
+    putSentinels: async (table, value, name) => putSentinels(state, table, value, name),
     digestRange: async (range) => digestRange(state, range),
     digestRows: async (request) => digestRows(state, request),
     listTouchedRows: async (request) => listTouchedRows(state, request),
@@ -119,11 +119,11 @@ function keepNewest(newestFirst: CellData[]): CellData[] {
   return [...byColumn.values()];
 }
 
-function putSentinels(state: ClusterState, name: string, value: string): string[] {
+function putSentinels(state: ClusterState, name: string, value: string, rowName = ''): string[] {
   const table = requireTable(state, name);
   const family = [...table.families.keys()][0]!;
   return table.regions.map(({ startKey }) => {
-    const row = `${startKey}00`;
+    const row = `${startKey}00${Buffer.from(rowName).toString('hex')}`;
     mutate(state, name, { row, family, qualifier: '73', type: 'put', value });
     return row;
   });

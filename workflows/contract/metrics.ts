@@ -112,7 +112,7 @@ export const METRICS = {
   heldWalBytes: spec(
     ['temporal_hbase_migration_held_wal_bytes', 'gauge', 'bytes'],
     PAIR,
-    'WALs that wait to be shipped, while a migration catches up',
+    'WALs that wait to be shipped, of the run that has measured last',
   ),
   heldWalAge: spec(
     ['temporal_hbase_migration_held_wal_age_seconds', 'gauge', 'seconds'],
@@ -122,7 +122,22 @@ export const METRICS = {
   lag: spec(
     ['temporal_hbase_migration_lag_seconds', 'gauge', 'seconds'],
     PAIR,
-    'Time from a write on the source until it is visible on the target, once a migration has caught up',
+    'Time from a write on the source until it is visible on the target, of the run that has measured last',
+  ),
+  currentLag: spec(
+    ['temporal_hbase_migration_current_lag_seconds', 'gauge', 'seconds'],
+    MIGRATION,
+    'Time from a write on the source until it is visible on the target',
+  ),
+  retainedWalBytes: spec(
+    ['temporal_hbase_migration_retained_wal_bytes', 'gauge', 'bytes'],
+    [...MIGRATION, 'side'],
+    'WALs that the `source` and the `target` keep for this run',
+  ),
+  arrivedUntil: spec(
+    ['temporal_hbase_migration_arrived_timestamp_seconds', 'gauge', 'unix seconds'],
+    MIGRATION,
+    'Of a standing replication: a failover keeps every write before this time; 0 when it is not known',
   ),
   phase: spec(
     ['temporal_hbase_migration_phase', 'gauge', 'count'],

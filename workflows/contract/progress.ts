@@ -14,6 +14,8 @@ export interface StepProgress {
   leftMs?: number;
   heldWals?: HeldWals;
   backlog?: ReplicationBacklog;
+  /** Of a standing replication: ISO time on the source before which every acknowledged write has arrived on the target. */
+  arrivedUntil?: string;
   /** What the next attempt of the same step continues from; nothing else reads it. */
   checkpoint?: unknown;
   at: string;
@@ -44,4 +46,12 @@ export interface HeldWals {
   asOf: string;
   /** The same for the target, which also keeps WALs until they are compared. */
   target?: HeldWals;
+}
+
+/** The watch reads every few seconds, but sends a heartbeat only once a minute. */
+const CURRENT_MS = 150_000;
+
+/** A figure that is not current is not shown. */
+export function isCurrent<T extends { asOf: string }>(figure: T | undefined, nowMs: number): figure is T {
+  return figure !== undefined && nowMs - Date.parse(figure.asOf) <= CURRENT_MS;
 }

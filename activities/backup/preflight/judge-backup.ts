@@ -3,6 +3,7 @@ import type { OperationCluster, RootRef } from '../../../workflows/contract/oper
 import type { PlannedBackupTable } from '../../../workflows/contract/backup/plans.ts';
 import type { BackupRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { findingIf, isHBaseBackupOn, type SizedTable } from '../../facts/facts.ts';
 import { countMostTables } from '../../facts/plan-size.ts';
@@ -65,7 +66,7 @@ export function judgeRoot({ request, root, place, state }: JudgedRoot): BackupFi
     ...findingIf((state.freeBytes ?? Infinity) < FULL_BYTES, () =>
       backupFinding('root.full', {
         ...about,
-        message: `${root.uri} has ${state.freeBytes} bytes left.`,
+        message: `${root.uri} has ${formatBytes(state.freeBytes ?? 0)} left.`,
         fix: 'Free space, or expire backups: `temporal-hbase backup expire`.',
       }),
     ),

@@ -1,5 +1,6 @@
 import type { PeerId, RunId } from '../../../workflows/contract/names.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { judgeDiskUse, toWalSpace } from '../../hbase/disk-use.ts';
 import { ownName } from '../../names/own-names.ts';
@@ -52,7 +53,7 @@ export async function spareDisk(cluster: HBaseCluster, world: StepWorld): Promis
   const facts = await cluster.readFacts();
   const { percent, isWarning, holds } = judgeDiskUse({ ...toWalSpace(facts), needBytes: facts.walBytes });
   const { name } = cluster;
-  const message = `The disk of ${name} is ${percent} % full, with ${facts.walBytes} bytes of WALs.`;
+  const message = `The disk of ${name} is ${percent} % full, with ${formatBytes(facts.walBytes)} of WALs.`;
   if (holds.length === 0) return isWarning ? message : undefined;
   await releaseHolders({ cluster, world });
   throw new Failure('disk.limit', `${message} No WALs are kept for archives until there is room.`, { cluster: name });

@@ -92,7 +92,7 @@ module TemporalHBase
     # The key stands in its region whatever the split points are: the start key and a little more.
     def put_sentinels(request)
       value = Hex.decode(request.fetch('value'))
-      write_each_region(request, 'sentinel', value).map { |row, _| Hex.encode(row) }
+      write_each_region(request, request['name'] || 'sentinel', value).map { |row, _| Hex.encode(row) }
     end
 
     # A region server stamps a put that names no time, so the stored cell tells its clock.

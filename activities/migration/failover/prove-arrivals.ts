@@ -1,17 +1,17 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { PeerInfo } from '../../hbase/replication-verbs.ts';
 import { toFreeMarker } from '../../replication/marker-takers.ts';
 import { type StepContext, withProgress } from '../../step/context.ts';
-import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
+import { openSide, type RunSide } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
 import { isShippedInOrder } from '../draining/judge-drained.ts';
 import { measureDrain } from '../draining/measure-drain.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../draining/sentinels.ts';
-import { keepArrival } from './arrivals.ts';
+import type { RunWatch } from '../run-watch/watch-looks.ts';
+import { keepArrival, readArrivals } from './arrivals.ts';
 
 const EVERY_MS = 15_000;
 /** A roll makes a file on every server, and many small WALs force flushes. */
@@ -28,15 +28,15 @@ interface Pair {
 }
 
 /** Runs beside the watch of a standing replication. While a cluster fails, the times on the target just become older. */
-export async function keepProvingArrivals(
-  { run, peerIds, arrival }: WatchRunInput,
-  { world, pause }: { world: StepWorld; pause: (ms: number) => Promise<void> },
-): Promise<never> {
+export async function keepProvingArrivals(watch: RunWatch, pause: (ms: number) => Promise<void>): Promise<never> {
+  const { input, world } = watch;
+  const { run, peerIds, arrival } = input;
   const { ctx, deps } = world;
   for (let rolledMs = ctx.nowMs(); ; await pause(EVERY_MS)) {
     try {
       const pair = { source: await deps.cluster(run.source), target: await openSide(run, world, 'target'), ctx };
       const proven = await proveByProbes(pair, { peerIds, planned: arrival?.markerTable });
+      watch.arrivedUntilMs = await readOldestArrivalMs(pair.target, peerIds);
       const others = peerIds.filter((id) => id !== proven);
       if (others.length === 0 || ctx.nowMs() - rolledMs < ROLL_EVERY_MS) continue;
       rolledMs = ctx.nowMs();
@@ -47,6 +47,12 @@ export async function keepProvingArrivals(
       ctx.log(`the time up to which ${run.target} has all writes was not renewed: ${error.message}`);
     }
   }
+}
+
+async function readOldestArrivalMs(target: RunSide, peerIds: readonly PeerId[]): Promise<number | undefined> {
+  const arrivals = await readArrivals(target);
+  const timesMs = peerIds.flatMap((id) => arrivals.get(id) ?? []);
+  return timesMs.length > 0 && timesMs.length === peerIds.length ? Math.min(...timesMs) : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import type { HeldWals } from '../../../workflows/contract/progress.ts';
+import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import type { WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import type { DiskSpace } from '../../hbase/fact-verbs.ts';
@@ -72,7 +73,7 @@ export function judgeDisk({ place, heldWals, waveBytes, seen, limitPercent }: Di
     ...(seen.includes(warningKey) ? [WARNING_PERCENT] : []),
   ]);
   const forecast = diskFullAt === undefined ? '' : `, and will be full at ${diskFullAt} at this rate`;
-  const message = `The disk of the ${place.side} ${place.cluster} is ${percent} % full${forecast}; this run's peers keep ${bytes} bytes of WALs there.`;
+  const message = `The disk of the ${place.side} ${place.cluster} is ${percent} % full${forecast}; this run's peers keep ${formatBytes(bytes)} of WALs there.`;
   const toEvent = (kind: 'disk-warning' | 'disk-hold' | 'disk-limit', key: string): WatchEvent => ({
     key,
     kind,

@@ -1,11 +1,12 @@
 import type { PeerId } from '../../../workflows/contract/names.ts';
-import type { HeldWals } from '../../../workflows/contract/progress.ts';
+import type { HeldWals, ReplicationBacklog } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { TableLineage } from '../../facts/table-lineage.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster, PeerInfo, PeerQueues } from '../../hbase/cluster.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
+import { measureBacklog } from '../../replication/measure-backlog.ts';
 import { readNotedPeers } from '../../replication/retired-peers.ts';
 import { keepDiskGuards } from './disk-guards.ts';
 import { addSample, judgeDisk, toHeldWals, type WalSample } from './held-wals.ts';
@@ -48,6 +49,13 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch {
   heldWals?: HeldWals;
   /** WALs held on the target, which may be looked at first. */
   targetWals?: HeldWals;
+  /** Absent while no peer ships. */
+  backlog?: ReplicationBacklog | undefined;
+  lag?: { lagMs: number; atMs: number } | undefined;
+  /** The time before which a standing replication has shipped every write. */
+  arrivedUntilMs?: number | undefined;
+  /** The metrics of the two clusters have values of this watch. */
+  hasSetPair?: boolean;
   writes?: WritesWatch;
   /** What the tables of a way back were at the last look. */
   lineages: Partial<Record<Side, TableLineage[]>>;
@@ -113,6 +121,10 @@ function open({ world, run }: RunWatch, side: Side): Promise<HBaseCluster> {
   return world.deps.cluster(run[side]);
 }
 
+export function listShippingPeers({ peers, input }: RunWatch): PeerInfo[] {
+  return peers.filter(({ id, enabled }) => enabled && input.peerIds.includes(id));
+}
+
 /** The source holds WALs for our peers. */
 async function lookAtSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   const { world, input, run } = watch;
@@ -122,7 +134,9 @@ async function lookAtSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   const nowMs = world.ctx.nowMs();
   const shipped = queues.filter(([id]) => input.peerIds.includes(id));
   trackRefs(watch, shipped);
-  const enabled = shipped.filter(([id]) => watch.peers.some((peer) => peer.id === id && peer.enabled));
+  const enabled = shipped.filter(([id]) => listShippingPeers(watch).some((peer) => peer.id === id));
+  const waiting = enabled.map(([, ofPeer]) => ofPeer);
+  watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs);
   watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs });
   const stuck = judgeStuck(watch.nextWals, { nowMs, target: run.target });
   return [...events, ...judgeStuckRefs(watch.refs, nowMs), ...stuck];

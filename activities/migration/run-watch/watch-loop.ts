@@ -1,9 +1,12 @@
 import { waitUntil } from '../../step/wait-until.ts';
 import { METRICS } from '../../../workflows/contract/metrics.ts';
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import { isCurrent } from '../../../workflows/contract/progress.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { keepProvingArrivals } from '../failover/prove-arrivals.ts';
+import { keepProbingLag } from './probe-lag.ts';
+import { showFigures, withdrawFigures } from './show-figures.ts';
 import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
 import { findResolved, judgeSight, LOOK_KINDS, type Sight, startSight, toBlind } from './watch-sight.ts';
@@ -63,13 +66,16 @@ interface WatchLoop {
 async function watchOn(state: WatchLoop): Promise<WatchEvent> {
   const nowMs = state.world.ctx.nowMs();
   const sights = LOOK_KINDS.map((kind) => startSight(kind, nowMs));
+  const { input, watch } = state;
+  const pause = (ms: number): Promise<void> => sleepOn(state, ms);
   const loops = [...sights.map((sight) => keepLooking(state, sight)), watchSights(state, sights)];
-  const { input, world } = state;
-  if (input.arrival) loops.push(keepProvingArrivals(input, { world, pause: (ms) => sleepOn(state, ms) }));
+  loops.push(keepProbingLag(watch, pause));
+  if (input.arrival) loops.push(keepProvingArrivals(watch, pause));
   try {
     return await Promise.race(loops);
   } finally {
     state.isOver = true;
+    withdrawFigures(watch);
   }
 }
 
@@ -80,7 +86,7 @@ async function keepLooking(state: WatchLoop, sight: Sight): Promise<WatchEvent> 
     const event = toAnswer(hasSeen ? findNew(state, sight) : []);
     if (event !== undefined) return event;
     if (sight.kind === 'peers' && hasSeen && mayHaveMissedEnabling(state)) return NOTHING_NEW;
-    if (sight.kind === 'disk' && hasSeen && !state.isOver) report(state);
+    if (sight.kind === 'disk' && hasSeen && !state.isOver) showFigures(state.watch);
     await sleepOn(state, hasSeen ? everyMs : Math.min(everyMs, SOON_MS));
   }
 }
@@ -100,13 +106,14 @@ function toAnswer(events: WatchEvent[]): WatchEvent | undefined {
   return first !== undefined && events.length > 1 ? { ...first, events } : first;
 }
 
-/** Also reports a check that hangs. */
+/** Also reports a check that hangs, and takes back the figures that such a check does not renew. */
 async function watchSights(state: WatchLoop, sights: readonly Sight[]): Promise<WatchEvent> {
   for (;;) {
     const blind = sights.flatMap((sight) => judgeSight(sight, state.world.ctx.nowMs()));
     const [event] = listUnseen(state, blind);
     if (event !== undefined) return event;
     await sleepOn(state, POLL_MS);
+    if (!isCurrent(state.watch.heldWals, state.world.ctx.nowMs())) showFigures(state.watch);
   }
 }
 
@@ -145,7 +152,7 @@ async function tryLook(looking: WatchLoop, sight: Sight): Promise<boolean> {
     sight.events = await LOOKS[sight.kind].look(watch);
     sight.failures = 0;
     sight.seenAtMs = ctx.nowMs();
-    if (sight.kind === 'disk') recordDisk(looking);
+    if (sight.kind === 'disk') recordLook(looking);
     return true;
   } catch (error) {
     ctx.signal.throwIfAborted();
@@ -164,16 +171,7 @@ function listUnseen({ input: { seen } }: WatchLoop, events: readonly WatchEvent[
   return events.filter(({ key }) => !seen.includes(key));
 }
 
-function report({ watch: { heldWals }, world: { ctx } }: WatchLoop): void {
-  ctx.progress({ phase: 'watching', heldWals });
-}
-
-/** Reports the metrics of every successful look, also if nothing has changed. */
-function recordDisk({ watch: { heldWals }, input: { run }, world: { deps, ctx } }: WatchLoop): void {
-  if (heldWals === undefined) return;
+function recordLook({ input: { run }, world: { deps, ctx } }: WatchLoop): void {
   const labels = { source: run.source, target: run.target, migration: run.workflowId };
-  const fullAtMs = heldWals.diskFullAt === undefined ? 0 : Date.parse(heldWals.diskFullAt);
-  if (heldWals.freeBytes !== null) deps.metrics?.record(METRICS.diskFree, heldWals.freeBytes, labels);
-  deps.metrics?.record(METRICS.diskFullAt, fullAtMs / 1_000, labels);
   deps.metrics?.record(METRICS.lookedAt, ctx.nowMs() / 1_000, labels);
 }

@@ -45,6 +45,9 @@ export function defineFenceVerbTests(open: () => HBaseCluster): void {
       await cluster.createTable({ table, families: [{ name: 'a' }], splitKeys: SPLITS });
       const rows = await cluster.putSentinels(table, 'abcd');
       expect(rows.map((row) => row.slice(0, 2))).toEqual(['00', ...SPLITS]);
+      const named = await cluster.putSentinels(table, '01', 'lag');
+      expect(named.map((row) => row.slice(0, 2))).toEqual(['00', ...SPLITS]);
+      for (const row of named) expect(await cluster.readRow(table, row)).toMatchObject([{ value: '01' }]);
       for (const row of rows) expect(await cluster.readRow(table, row)).toMatchObject([{ value: 'abcd' }]);
       const { liveServers } = await cluster.readFacts();
       const clocks = await cluster.readClocks(table);

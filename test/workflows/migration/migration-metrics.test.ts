@@ -46,8 +46,13 @@ test('metrics: the endpoint shows where a migration is, what it waits for since 
     expect(await read(METRICS.diskFullAt)).toBe(0);
     expect(await read(METRICS.lookedAt)).toBeGreaterThan(1.7e9);
     expect(await read(METRICS.statusAt)).toBeGreaterThanOrEqual(since);
+    const isKnown = async (metric: MetricSpec) => Number.isFinite(await read(metric));
+    const ofWatch = [METRICS.currentLag, METRICS.retainedWalBytes, METRICS.diskFree];
+    for (const metric of ofWatch) await waitUntil(`${metric.name} is known`, () => isKnown(metric), 30_000);
     await approve(handle);
     await handle.result();
+    for (const metric of ofWatch)
+      await waitUntil(`${metric.name} is NaN`, async () => Number.isNaN(await read(metric)), 90_000);
     await shows(METRICS.blockedSince, 0, { kind: 'approval' });
     await shows(METRICS.blockers, 0, { kind: 'approval' });
     await shows(METRICS.phase, 1, { phase: 'done' });

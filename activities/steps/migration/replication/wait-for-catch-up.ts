@@ -1,13 +1,14 @@
 import type { PeerId, TableName } from '../../../../workflows/contract/names.ts';
 import type { ReplicationBacklog } from '../../../../workflows/contract/progress.ts';
-import { METRICS } from '../../../../workflows/contract/metrics.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { HBaseCluster, PeerQueues } from '../../../hbase/cluster.ts';
 import { measureDrain } from '../../../migration/draining/measure-drain.ts';
 import { watchClosedTargets } from '../../../migration/draining/closed-targets.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../../../migration/draining/sentinels.ts';
+import { recordForPair } from '../../../migration/run-watch/show-figures.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
+import { measureBacklog } from '../../../replication/measure-backlog.ts';
 import { requirePeer } from '../../../replication/peers.ts';
 import { createShippedCheck } from '../../../replication/shipped.ts';
 import { type MissingPart, waitUntil } from '../../../step/wait-until.ts';
@@ -57,7 +58,7 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
     const shipped = { done: mostWals - backlog.wals, total: mostWals, unit: 'wals' } as const;
     const missing = (await describeClosedTarget(peers)) ?? describePhase(queues);
     const left: MissingPart = { missing, ...shipped, backlog };
-    recordBacklog(run, backlog, deps);
+    recordForPair({ run, world }, backlog);
     if (!areClosedWalsShipped(queues)) return left;
     const markerTable = await toFreeMarker(source, planned);
     const carriesMarker = peers.some(({ tables }) => tables.some(({ table }) => table === markerTable));
@@ -67,18 +68,9 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
         ? await measureDrain({ ctx, source, target, peerIds, timeLimitMs: DRAIN_LIMIT_MS })
         : await probe({ source, target, markerTable }, world);
     if (probeLagMs === undefined) return left;
-    deps.metrics?.record(METRICS.lag, probeLagMs / 1_000, toPair(run));
+    recordForPair({ run, world }, { ...backlog, probeLagMs });
     return { found: { ...backlog, probeLagMs, asOf: new Date(ctx.nowMs()).toISOString() } };
   });
-}
-
-function recordBacklog(run: RunRef, { bytes, oldestMs }: ReplicationBacklog, { metrics }: StepWorld['deps']): void {
-  metrics?.record(METRICS.heldWalBytes, bytes, toPair(run));
-  metrics?.record(METRICS.heldWalAge, oldestMs / 1_000, toPair(run));
-}
-
-function toPair({ source, target }: RunRef): { source: string; target: string } {
-  return { source, target };
 }
 
 interface Probe {
@@ -106,19 +98,4 @@ async function probe({ source, target, markerTable }: Probe, { ctx }: StepWorld)
 function describePhase(peers: PeerQueues[]): string {
   const refs = peers.reduce((sum, { hfileRefs }) => sum + hfileRefs, 0);
   return refs === 0 ? 'catching up' : `catching up, ${refs} bulk-loaded files wait to be fetched`;
-}
-
-/** What is held for the peers, each WAL once. Display only: the WAL being written always counts (HB10). */
-export function measureBacklog(peers: PeerQueues[], nowMs: number): ReplicationBacklog {
-  const wals = new Map(
-    peers.flatMap(({ queues }) => queues.flatMap((queue) => queue.wals)).map((wal) => [wal.name, wal.startedMs]),
-  );
-  const oldest = Math.min(...wals.values());
-  return {
-    wals: wals.size,
-    // The peers of one run hold the same WALs, so the largest figure is nearest to what is on disk.
-    bytes: Math.max(0, ...peers.map(({ bytes }) => bytes)),
-    oldestMs: Number.isFinite(oldest) ? Math.max(0, nowMs - oldest) : 0,
-    asOf: new Date(nowMs).toISOString(),
-  };
 }

@@ -3,7 +3,7 @@ import type { PeerInfo, PeerQueues } from '../../../../activities/hbase/cluster.
 import { findPeerDifference } from '../../../../activities/replication/peers.ts';
 import { listMissingQueues } from '../../../../activities/replication/hold-wals.ts';
 import { createShippedCheck } from '../../../../activities/replication/shipped.ts';
-import { measureBacklog } from '../../../../activities/steps/migration/replication/wait-for-catch-up.ts';
+import { measureBacklog } from '../../../../activities/replication/measure-backlog.ts';
 
 const wal = (name: string, startedMs: number, group = 'g') => ({ name, startedMs, group });
 

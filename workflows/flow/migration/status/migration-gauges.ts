@@ -5,6 +5,7 @@ import { waveTables } from './readiness.ts';
 
 type Migration = LabelsOf<typeof METRICS.statusAt>;
 
+const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
 const OUTCOMES = ['cut-over', 'unfenced', 'under-way'] as const;
 
 /** Shows the status of one migration as metrics of the worker that has it. */
@@ -37,7 +38,9 @@ export function createMigrationGauges(): MigrationGauges {
     take: (status) => {
       // On a way back the clusters change places, and the series of the other direction must not look like a run that hangs.
       if (last?.runId !== undefined && last.source !== status.source) record({ ...last, phase: 'done', blockers: [] });
-      record((last = status));
+      last = status;
+      // A run that has ended waits for nothing, whatever its last status lists.
+      record(ENDED.has(status.phase) ? { ...status, blockers: [] } : status);
     },
   };
 }

@@ -80,7 +80,8 @@ describe('watchRun', () => {
     await fixture.replicate();
     const seen = new Map<string, number[]>();
     const record = ({ name }: MetricSpec, value: number, labels: Record<string, string>): void => {
-      expect(labels).toEqual({ source: 'old', target: 'new', migration: fixture.run.workflowId });
+      if (name.includes('_disk_') || name === METRICS.lookedAt.name)
+        expect(labels).toEqual({ source: 'old', target: 'new', migration: fixture.run.workflowId });
       seen.set(name, [...(seen.get(name) ?? []), value]);
     };
     const { deps } = fixture.stepWorld;

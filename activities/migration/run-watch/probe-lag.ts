@@ -1,0 +1,70 @@
+/**
+ * Measures the lag beside the watch, for display. The probe rows are separate from the sentinels of the drain, so neither
+ * overwrites the other. A round costs each region server one put and a few gets.
+ */
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { toFreeMarker } from '../../replication/marker-takers.ts';
+import { readPlan } from '../compare/read-plan.ts';
+import { toHex } from '../draining/sentinels.ts';
+import { listShippingPeers, type RunWatch } from './watch-looks.ts';
+
+type Pause = (ms: number) => Promise<void>;
+
+const ROW_NAME = 'lag';
+const EVERY_MS = 30_000;
+/** The watch has read the peers anyway, so waiting for one that ships costs the cluster nothing. */
+const IDLE_MS = 1_000;
+const LEAST_POLL_MS = 100;
+/** The pause between two reads of the target is this share of the time waited, which is also the error of the lag. */
+const POLL_SHARE = 0.25;
+
+export async function keepProbingLag(watch: RunWatch, pause: Pause): Promise<never> {
+  const { ctx, deps } = watch.world;
+  for (let plan: MigrationPlan | undefined; ;) {
+    const startedMs = ctx.nowMs();
+    const isShipping = listShippingPeers(watch).length > 0;
+    try {
+      if (isShipping) plan ??= await readPlan(watch.input.run, deps);
+      const lagMs = isShipping ? await probe(watch, plan?.markerTable, pause) : undefined;
+      watch.lag = lagMs === undefined ? undefined : { lagMs, atMs: ctx.nowMs() };
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof Failure)) throw error;
+      watch.lag = undefined;
+      ctx.log(`the lag of ${watch.run.target} was not measured: ${error.message}`);
+    }
+    await pause(Math.max(IDLE_MS, isShipping ? startedMs + EVERY_MS - ctx.nowMs() : 0));
+  }
+}
+
+/**
+ * A probe row holds the time at which it was written. If it does not arrive within its round, the lag is the age of the
+ * newest one that has arrived from the slowest server. So a long lag is known at once to a watch that has just started.
+ *
+ * @returns undefined if no probe row has ever arrived from some server, or if there is no marker table to write to.
+ */
+async function probe(watch: RunWatch, planned: TableName | undefined, pause: Pause): Promise<number | undefined> {
+  const {
+    run,
+    world: { deps, ctx },
+  } = watch;
+  const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
+  const markerTable = await toFreeMarker(source, planned);
+  const isShipped = listShippingPeers(watch).some(({ tables }) => tables.some(({ table }) => table === markerTable));
+  if (markerTable === undefined || !isShipped) return undefined;
+  const writtenMs = ctx.nowMs();
+  const readWrittenMs = async (row: string): Promise<number> => {
+    const [cell] = (await target.readRow(markerTable, row)) ?? [];
+    return cell === undefined ? 0 : Number(Buffer.from(cell.value, 'hex').toString());
+  };
+  for (let missing = await source.putSentinels(markerTable, toHex(String(writtenMs)), ROW_NAME); ;) {
+    const arrivedMs = await Promise.all(missing.map(readWrittenMs));
+    missing = missing.filter((_, at) => (arrivedMs[at] ?? 0) < writtenMs);
+    const waitedMs = ctx.nowMs() - writtenMs;
+    if (missing.length === 0) return waitedMs;
+    if (waitedMs >= EVERY_MS) return arrivedMs.includes(0) ? undefined : ctx.nowMs() - Math.min(...arrivedMs);
+    await pause(Math.min(EVERY_MS - waitedMs, Math.max(LEAST_POLL_MS, POLL_SHARE * waitedMs)));
+  }
+}

@@ -1,0 +1,68 @@
+/** The watch shows lag and held WALs by its heartbeat and as metrics. Neither adds an event to the history (H35). */
+import { METRICS } from '../../../workflows/contract/metrics.ts';
+import { isCurrent, type StepProgress } from '../../../workflows/contract/progress.ts';
+import { toIso } from '../../../workflows/contract/quantities.ts';
+import type { RunWatch } from './watch-looks.ts';
+
+type Figures = Pick<StepProgress, 'heldWals' | 'backlog' | 'arrivedUntil'>;
+
+/** A round of the probe takes up to 30 s. An older lag means that a cluster does not answer it. */
+const LAG_LASTS_MS = 75_000;
+
+export function showFigures(watch: RunWatch): void {
+  const figures = toFigures(watch);
+  watch.world.ctx.progress({ phase: 'watching', ...figures });
+  recordForRun(watch, figures);
+  shareWithPair(watch, figures.backlog);
+}
+
+/** A gauge cannot be removed, and the run may end or continue on another worker. So a watch takes its values back. */
+export function withdrawFigures(watch: RunWatch): void {
+  recordForRun(watch, {});
+  shareWithPair(watch, undefined);
+}
+
+/** A run that ships nothing must not keep overwriting the values of another run. */
+function shareWithPair(watch: RunWatch, backlog: Figures['backlog']): void {
+  if (backlog !== undefined || watch.hasSetPair === true)
+    recordForPair(watch, backlog ?? { bytes: 0, oldestMs: 0, probeLagMs: 0 });
+  watch.hasSetPair = backlog !== undefined;
+}
+
+function toFigures({ heldWals, backlog, lag, arrivedUntilMs, world }: RunWatch): Figures {
+  const nowMs = world.ctx.nowMs();
+  const probe = lag !== undefined && nowMs - lag.atMs <= LAG_LASTS_MS ? { probeLagMs: lag.lagMs } : {};
+  return {
+    ...(isCurrent(heldWals, nowMs) && { heldWals }),
+    ...(isCurrent(backlog, nowMs) && { backlog: { ...backlog, ...probe } }),
+    ...(arrivedUntilMs !== undefined && { arrivedUntil: toIso(arrivedUntilMs) }),
+  };
+}
+
+/** An unknown amount is NaN, which no comparison of Prometheus selects and `max` passes over. An unknown time is 0. */
+function recordForRun({ input: { run }, world }: RunWatch, { heldWals, backlog, arrivedUntil }: Figures): void {
+  const { metrics } = world.deps;
+  const labels = { source: run.source, target: run.target, migration: run.workflowId };
+  const onTarget = isCurrent(heldWals?.target, world.ctx.nowMs()) ? heldWals.target : undefined;
+  metrics?.record(METRICS.currentLag, (backlog?.probeLagMs ?? Number.NaN) / 1_000, labels);
+  metrics?.record(METRICS.retainedWalBytes, heldWals?.bytes ?? Number.NaN, { ...labels, side: 'source' });
+  metrics?.record(METRICS.retainedWalBytes, onTarget?.bytes ?? Number.NaN, { ...labels, side: 'target' });
+  metrics?.record(METRICS.arrivedUntil, toSeconds(arrivedUntil), labels);
+  metrics?.record(METRICS.diskFree, heldWals?.freeBytes ?? Number.NaN, labels);
+  metrics?.record(METRICS.diskFullAt, toSeconds(heldWals?.diskFullAt), labels);
+}
+
+/** All runs between two clusters share these released series. */
+export function recordForPair(
+  { run: { source, target }, world }: Pick<RunWatch, 'run' | 'world'>,
+  { bytes, oldestMs, probeLagMs }: Pick<NonNullable<Figures['backlog']>, 'bytes' | 'oldestMs' | 'probeLagMs'>,
+): void {
+  const { metrics } = world.deps;
+  metrics?.record(METRICS.heldWalBytes, bytes, { source, target });
+  metrics?.record(METRICS.heldWalAge, oldestMs / 1_000, { source, target });
+  if (probeLagMs !== undefined) metrics?.record(METRICS.lag, probeLagMs / 1_000, { source, target });
+}
+
+function toSeconds(iso: string | undefined): number {
+  return iso === undefined ? 0 : Date.parse(iso) / 1_000;
+}

@@ -1,0 +1,128 @@
+import { expect, test } from 'vitest';
+import { watchUntilChange } from '../../../../../activities/migration/run-watch/watch-loop.ts';
+import { putSentinels } from '../../../../../activities/migration/draining/sentinels.ts';
+import { METRICS } from '../../../../../workflows/contract/metrics.ts';
+import { createStepsFixture, MARKER, PEER_ID, TABLE } from '../../steps/steps-fixture.ts';
+
+async function prepare({ isStanding = false } = {}) {
+  const calls: string[] = [];
+  const refused = new Set<string>();
+  const fixture = await createStepsFixture({
+    decide: ({ verb }) => (calls.push(verb), { kind: refused.has(verb) ? 'refused' : 'none' }),
+  });
+  await fixture.replicate();
+  const gauges = new Map<string, number>();
+  const record = ({ name }, value, { side = '' }) => void gauges.set(name + side, value);
+  const world = { ...fixture.stepWorld, deps: { ...fixture.deps, metrics: { record } } };
+  const watch = (seen: string[] = []) => {
+    const arrival = isStanding ? { arrival: { markerTable: MARKER } } : {};
+    const input = { run: fixture.run, peerIds: [PEER_ID], tables: [fixture.table], accepted: [], seen, ...arrival };
+    return watchUntilChange({ ...input, sinceMs: fixture.clock.nowMs() }, world);
+  };
+  const read = ({ name }, side = '') => gauges.get(name + side);
+  return { ...fixture, calls, refused, watch, read, getLast: () => fixture.progress.at(-1) };
+}
+
+/** A sink refuses the writes of a READONLY table, and they stop the queue (HB16). */
+async function stopQueue({ new: target, settle, write }, readOnly = true) {
+  await settle(target.cluster.alterTable(TABLE, { readOnly }));
+  for (const row of ['01', 'f1']) write(row, 'aa');
+}
+
+test('the lag is current after ten minutes, and costs two puts for each server in a minute', async () => {
+  const { watch, clock, getLast, read, calls } = await prepare();
+  void watch();
+  await clock.runFor(600_000);
+  const { backlog } = getLast();
+  expect(clock.nowMs() - Date.parse(backlog.asOf)).toBeLessThan(5_000);
+  expect(backlog.probeLagMs).toBeLessThan(5_000);
+  expect(read(METRICS.currentLag)).toBe(backlog.probeLagMs / 1_000);
+  expect(read(METRICS.retainedWalBytes, 'source')).toBe(getLast().heldWals.bytes);
+  expect(calls.filter((verb) => verb === 'putSentinels').length).toSatisfy((puts) => puts > 15 && puts <= 21);
+});
+
+test('the lag grows while the target takes nothing, and falls when it has caught up', async () => {
+  const fixture = await prepare();
+  const { watch, clock, read } = fixture;
+  void watch();
+  await clock.runFor(40_000);
+  await stopQueue(fixture);
+  await clock.runFor(300_000);
+  expect(read(METRICS.currentLag)).toSatisfy((seconds) => seconds > 260 && seconds < 340);
+  await stopQueue(fixture, false);
+  await clock.runFor(120_000);
+  expect(read(METRICS.currentLag)).toBeLessThan(5);
+});
+
+test('a watch that starts behind a stopped queue knows the whole lag', async () => {
+  const fixture = await prepare();
+  const { watch, clock, read, settle, old } = fixture;
+  const first = watch();
+  await clock.runFor(40_000);
+  await stopQueue(fixture);
+  await clock.runFor(200_000);
+  old.mutate(TABLE, { row: '01', family: 'd', qualifier: '61', type: 'put', value: '61', skipWal: true });
+  void watch([(await settle(first)).key]);
+  await clock.runFor(40_000);
+  expect(read(METRICS.currentLag)).toBeGreaterThan(240);
+});
+
+test('a probe leaves the sentinels of a drain as they are', async () => {
+  const { watch, clock, settle, old, new: target } = await prepare();
+  const sentinels = new Map();
+  await settle(putSentinels({ source: old.cluster, markerTable: MARKER }, { sentinels, value: 'drain' }));
+  void watch();
+  await clock.runFor(40_000);
+  for (const [row, [value]] of sentinels)
+    expect(await settle(target.cluster.readRow(MARKER, row))).toMatchObject([{ value }]);
+});
+
+test('while the peer is disabled, as on a way back, held WALs are shown, there is no lag, and nothing is written', async () => {
+  const { watch, clock, settle, old, getLast, read, calls } = await prepare();
+  await settle(old.cluster.disablePeer(PEER_ID));
+  void watch();
+  await clock.runFor(120_000);
+  expect(getLast().backlog).toBeUndefined();
+  expect(read(METRICS.retainedWalBytes, 'source')).toBeGreaterThanOrEqual(0);
+  expect(read(METRICS.currentLag)).toBeNaN();
+  expect(calls).not.toContain('putSentinels');
+});
+
+test('a lag that cannot be measured any more is absent', async () => {
+  const { watch, clock, refused, getLast, read } = await prepare();
+  void watch();
+  await clock.runFor(10_000);
+  expect(read(METRICS.currentLag)).toBeGreaterThanOrEqual(0);
+  refused.add('readRow');
+  await clock.runFor(40_000);
+  expect(getLast().backlog).not.toHaveProperty('probeLagMs');
+  expect(read(METRICS.currentLag)).toBeNaN();
+});
+
+test('held WALs that cannot be read any more are absent', async () => {
+  const { watch, clock, refused, getLast, read } = await prepare();
+  const keepWatching = async (seen: string[]) => keepWatching([...seen, (await watch(seen)).key]);
+  void keepWatching([]);
+  await clock.runFor(10_000);
+  refused.add('readSpace');
+  await clock.runFor(200_000);
+  expect(getLast()).toEqual({ phase: 'watching' });
+  expect(read(METRICS.retainedWalBytes, 'source')).toBeNaN();
+});
+
+test('a standing replication shows up to when a failover is safe, and no value outlives the watch', async () => {
+  const { watch, clock, settle, old, getLast, read } = await prepare({ isStanding: true });
+  const watching = watch();
+  await clock.runFor(120_000);
+  expect(clock.nowMs() - Date.parse(getLast().arrivedUntil)).toBeLessThan(30_000);
+  expect(read(METRICS.arrivedUntil)).toBe(Date.parse(getLast().arrivedUntil) / 1_000);
+  await settle(old.cluster.removePeer(PEER_ID));
+  await settle(watching);
+  await clock.runFor(60_000);
+  expect([read(METRICS.currentLag), read(METRICS.retainedWalBytes, 'source'), read(METRICS.diskFree)]).toEqual([
+    NaN,
+    NaN,
+    NaN,
+  ]);
+  expect([read(METRICS.arrivedUntil), read(METRICS.diskFullAt), read(METRICS.lag)]).toEqual([0, 0, 0]);
+});
