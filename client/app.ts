@@ -18,9 +18,9 @@ import {
   resumeCommand,
   retryCommand,
   switchedCommand,
-  tuneCommand,
   withoutCommand,
 } from './commands/migration/messages.ts';
+import { tuneCommand } from './commands/migration/tune.ts';
 import { cleanCommand, leaksCommand } from './commands/leaks.ts';
 import { migrateCommand } from './commands/migration/migrate.ts';
 import { adviseCommand } from './commands/migration/advise.ts';

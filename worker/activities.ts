@@ -6,6 +6,7 @@ import { recordRequests } from '../activities/steps/migration/run/record-request
 import { readProvenTimes } from '../activities/steps/migration/failover/read-proven-times.ts';
 import { stopOldPeers } from '../activities/steps/migration/failover/stop-old-peers.ts';
 import { planCutover } from '../activities/steps/migration/plan/plan-cutover.ts';
+import { planCutoverChange } from '../activities/steps/migration/plan/plan-cutover-change.ts';
 import { findWayBack } from '../activities/steps/migration/way-back/find-way-back.ts';
 import { handOverProofs } from '../activities/steps/migration/way-back/hand-over-proofs.ts';
 import { openToSink } from '../activities/steps/migration/way-back/open-to-sink.ts';
@@ -189,6 +190,7 @@ const STEPS = {
   replanTable,
   adoptCopy,
   planCutover,
+  planCutoverChange,
   planWayBack,
   findWayBack,
   watchWayBack,

@@ -2,6 +2,7 @@ import {
   isExclusion,
   isHBaseTable,
   isOwnTable,
+  isPhoenixCatalogue,
   matchesTable,
   type TableName,
   withoutMark,
@@ -52,8 +53,6 @@ export async function listOtherPhoenixTables(
   });
   return found.flat();
 }
-
-export const isPhoenixCatalogue = (table: TableName): boolean => /^SYSTEM[.:]CATALOG$/.test(table);
 
 /** What `check` shows of a cluster that has Phoenix. */
 export async function readPhoenixFacts(cluster: HBaseCluster): Promise<ClusterFact[]> {

@@ -29,6 +29,13 @@ export async function digestUse(known: KnownInventory, use: InventoryUse): Promi
   return [...new Set(parts)].toSorted().join(PARTS);
 }
 
+/** What `digestUse` has answered, with these commands in place of the former ones. */
+export function withCommands({ commands }: Inventory, digest: string, names: InventoryUse['commands']): string {
+  const others = digest.split(PARTS).filter((part) => !part.startsWith('command '));
+  const parts = toNames(names).map((name) => toPart('command', name, digestCommand(commands.get(name))));
+  return [...new Set([...others, ...parts])].toSorted().join(PARTS);
+}
+
 /** Its HBase, its run records, and the jobs on its gateways: not how they are reached. */
 export function digestCluster(
   { gateways, sudoUser, workDir }: ClusterConfig,

@@ -3,6 +3,7 @@ import type { SettledNotes } from '../../workflows/contract/notes.ts';
 import type { TableDescription } from '../hbase/table-verbs.ts';
 import type { MissingPart } from '../step/wait-until.ts';
 import type { HBaseCluster, PeerInfo } from '../hbase/cluster.ts';
+import { readDecisions } from '../migration/fencing/decisions.ts';
 import { isPlaceholder } from '../restoring/placeholder.ts';
 import type { LiftedFence, NoteValues } from '../run-record/note-values.ts';
 import { alterAsOwn, type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
@@ -12,8 +13,20 @@ import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/
 import { closeWals, readWalFolders } from '../replication/close-wals.ts';
 import { listMarkerTakers } from '../replication/marker-takers.ts';
 
+/** The copy of a table that was left out has missed writes, also when the run has cut over. */
+export async function settleTargetTables(settling: Settling): Promise<SettledNotes> {
+  const { outcome, notes, sourceRecord } = settling;
+  const mayBeLeftOut = outcome === 'completed' && notes.length > 0;
+  const { leftOut = [] } = mayBeLeftOut ? await readDecisions(sourceRecord, await sourceRecord.readMarks()) : {};
+  return settleEach<'target-table'>(settling, (note) =>
+    leftOut.includes(note.subject)
+      ? lookAtTargetTable(note, { ...settling, outcome: 'undone', dropTargetTables: false })
+      : lookAtTargetTable(note, settling),
+  );
+}
+
 /** Completed: the table is what the run was for. Undone: dropped only on demand, and only if this run created it. */
-export const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ value }, settling) => {
+const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ value }, settling) => {
   const { cluster, outcome, dropTargetTables } = settling;
   if (value.isPlaceholder === true) return lookAtPlaceholder(value.table, settling);
   if (outcome === 'completed') return lookAtQuotas(value, cluster);

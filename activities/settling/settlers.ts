@@ -11,8 +11,8 @@ import {
   lookAtNamespace,
   lookAtPurgeHold,
   lookAtScratch,
-  lookAtTargetTable,
   settleMarkerTables,
+  settleTargetTables,
 } from './settle-tables.ts';
 import { type Look, settleEach, settleJobs, type Settling } from './settling.ts';
 
@@ -45,7 +45,7 @@ export const SETTLERS: Record<NoteKind, (settling: Settling) => Promise<SettledN
   snapshot: (settling) => settleEach<'snapshot'>(settling, lookAtSnapshot),
   staging: (settling) => settleEach<'staging'>(settling, lookAtStaging),
   'imported-snapshot': (settling) => settleEach<'imported-snapshot'>(settling, lookAtImportedSnapshot),
-  'target-table': (settling) => settleEach<'target-table'>(settling, lookAtTargetTable),
+  'target-table': settleTargetTables,
   'purge-hold': (settling) => settleEach<'purge-hold'>(settling, lookAtPurgeHold),
   fence: (settling) => settleEach<'fence'>(settling, lookAtFence),
   guard: (settling) => settleEach<'guard'>(settling, lookAtGuard),

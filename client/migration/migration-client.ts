@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { WorkflowExecutionAlreadyStartedError, WorkflowIdConflictPolicy } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
+import type { ChangeCutover } from '../../workflows/contract/migration/cutover-change.ts';
 import {
   MESSAGES,
   type Approval,
@@ -128,7 +129,7 @@ export class MigrationClient extends ClusterClient {
     return this.#update(workflowId, MESSAGES.retryTable, repair === true ? { table, repair } : { table });
   }
 
-  /** Leaves tables that cannot continue on the source. @throws `message.refused` for a healthy table, or for all of them. */
+  /** Leaves tables on the source. @throws `message.refused` for a table that is being copied, or for all of them. */
   cutOverWithout(workflowId: string, without: CutOverWithout): Promise<string> {
     return this.#update(workflowId, MESSAGES.cutOverWithout, without);
   }
@@ -136,6 +137,14 @@ export class MigrationClient extends ClusterClient {
   /** Running copies continue with the new limits; files that exist are not copied again. */
   changeCopyLimits(workflowId: string, change: ChangeCopyLimits): Promise<string> {
     return this.#update(workflowId, MESSAGES.changeCopyLimits, change);
+  }
+
+  /**
+   * Gives the cutover another bound, fence or switch command, and voids an approval. It answers before the settings are checked:
+   * then the blocker `cutover-change` goes, and `changedCutover` of the status has them, or a notice has the failure.
+   */
+  changeCutover(workflowId: string, change: ChangeCutover): Promise<string> {
+    return this.#update(workflowId, MOVE_MESSAGES.changeCutover, change);
   }
 
   /** Confirms that the clients write to the target, when no command switches them. */

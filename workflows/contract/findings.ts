@@ -58,7 +58,7 @@ export interface Blocker extends Pick<Finding, 'code' | 'message' | 'table' | 'f
 }
 
 /** These blockers end by themselves. */
-const PASSING_BLOCKERS: ReadonlySet<string> = new Set(['lag', 'cancelling', 'quiet-hours', 'grace']);
+const PASSING_BLOCKERS: ReadonlySet<string> = new Set(['lag', 'cancelling', 'quiet-hours', 'grace', 'cutover-change']);
 
 export const needsPerson = (blockerCode: string): boolean => !PASSING_BLOCKERS.has(blockerCode);
 

@@ -24,6 +24,8 @@ export const MIGRATION_NAME = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,99}$/;
 /** Everything this product creates on a cluster starts with this, so that a leak audit can find it. */
 export const OWN_PREFIX = 'thb_';
 
+export const isPhoenixCatalogue = (table: TableName): boolean => /^SYSTEM[.:]CATALOG$/.test(table);
+
 /** Splits `ns:t` into its parts; a bare name is in `default`. */
 export function splitTableName(table: TableName): { namespace: string; qualifier: string } {
   const colon = table.indexOf(':');

@@ -2,7 +2,13 @@ import { ApplicationFailure, defineSignal, defineUpdate, setHandler } from '@tem
 import type { FailureCode } from '../contract/failures.ts';
 
 /** `accept` does what the message asks for, and answers its sender. */
-export type MessageVerdict = { accept(): string } | { refused: string };
+export type MessageVerdict = Acceptance | { refused: string };
+
+interface Acceptance {
+  accept(): string;
+  /** A further reason to refuse a signal. It may ask for a patch, which a validator must not. */
+  refuseSignal?(): string | undefined;
+}
 
 interface MessageTaker {
   description: string;
@@ -25,8 +31,9 @@ export function takeMessage(name: string, { description, judge, refuseUpdate, no
   };
   const onSignal = (body: unknown): void => {
     const judged = judge(body);
-    if ('accept' in judged) judged.accept();
-    else notice(`${name} was refused: ${judged.refused}`);
+    const refused = 'accept' in judged ? judged.refuseSignal?.() : judged.refused;
+    if (refused !== undefined) notice(`${name} was refused: ${refused}`);
+    else if ('accept' in judged) judged.accept();
   };
   setHandler(defineSignal<[unknown]>(name), onSignal, { description });
   setHandler(defineUpdate<string, [unknown]>(name), (body) => requireAccepted(body).accept(), {

@@ -1,12 +1,11 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import type { BackedUpTable, BackupRecord, DrillResult } from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
-import type { TableName } from '../../../workflows/contract/names.ts';
+import { isPhoenixCatalogue, type TableName } from '../../../workflows/contract/names.ts';
 import type { PeeredFacts, Surroundings, TableDescription } from '../../hbase/cluster.ts';
 import { findingIf } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
-import { isPhoenixCatalogue } from '../../facts/phoenix.ts';
 import type { SchemaDoubts } from '../../facts/table-classes.ts';
 import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';

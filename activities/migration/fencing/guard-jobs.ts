@@ -63,7 +63,9 @@ export async function ensureWarm(guards: GuardJobs, place: GuardPlace): Promise<
   if (newest !== undefined && !used.has(newest.key)) {
     const state = await jobs.poll(newest.key, 0);
     if (state.phase === 'absent') return await jobs.ensure(toSpec(guards, newest));
-    if (isUnderWay(state) && !isOld(state, world.ctx.nowMs())) return state;
+    // A guard that was started for an application's fence has read no table, and would give writes back slowly.
+    const hasReadTables = newest.tables.length > 0 || guards.tables.length === 0;
+    if (isUnderWay(state) && hasReadTables && !isOld(state, world.ctx.nowMs())) return state;
   }
   const generation = Math.max(newest?.generation ?? 0, ...(await listGenerations(guards, place))) + 1;
   const apartFrom = place === 'second' ? newestOf(notes, 'first')?.key : undefined;

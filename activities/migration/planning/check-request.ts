@@ -89,19 +89,32 @@ function findProtected({ source, target, cutover }: MigrationRequest, { clusters
 }
 
 function findUnknownNames({ copy, cutover, alerts }: MigrationRequest, inventory: Inventory): Problem[] {
-  const { storageRoots, commands, file } = inventory;
-  const check = (field: string, name: string | undefined, known: Map<string, unknown>): Problem[] =>
-    name === undefined || known.has(name)
-      ? []
-      : [{ field, message: `"${name}" is not in ${file}; known names: ${[...known.keys()].join(', ') || 'none'}` }];
+  const { storageRoots, file } = inventory;
   const noStaging = copy.via === 'staging' && copy.staging === undefined;
   return [
     ...(noStaging ? [{ field: 'copy.staging', message: `is missing; name a storage root of ${file}` }] : []),
-    ...check('copy.staging', copy.staging, storageRoots),
-    ...check('cutover.fenceCommand', cutover.fenceCommand, commands),
-    ...check('cutover.switchClients', cutover.switchClients, commands),
-    ...(alerts?.to ?? []).flatMap((name) => check('alerts.to', name, inventory.alerts)),
+    ...findUnknown('copy.staging', copy.staging, { known: storageRoots, file }),
+    ...findUnknownCommands(cutover, inventory),
+    ...(alerts?.to ?? []).flatMap((name) => findUnknown('alerts.to', name, { known: inventory.alerts, file })),
   ];
+}
+
+export function findUnknownCommands(cutover: MigrationRequest['cutover'], { commands, file }: Inventory): Problem[] {
+  return [
+    ...findUnknown('cutover.fenceCommand', cutover.fenceCommand, { known: commands, file }),
+    ...findUnknown('cutover.switchClients', cutover.switchClients, { known: commands, file }),
+  ];
+}
+
+function findUnknown(
+  field: string,
+  name: string | undefined,
+  { known, file }: { known: Map<string, unknown>; file: string },
+): Problem[] {
+  return problem(name !== undefined && !known.has(name), {
+    field,
+    message: `"${name}" is not in ${file}; known names: ${[...known.keys()].join(', ') || 'none'}`,
+  });
 }
 
 /** The entries of the clusters file that every worker of the run must agree on. */

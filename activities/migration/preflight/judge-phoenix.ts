@@ -1,8 +1,8 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import type { TableName } from '../../../workflows/contract/names.ts';
+import { isPhoenixCatalogue, type TableName } from '../../../workflows/contract/names.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
-import { isOfPhoenix, isPhoenixCatalogue, isPhoenixClass, PHOENIX_STATISTICS } from '../../facts/phoenix.ts';
+import { isOfPhoenix, isPhoenixClass, PHOENIX_STATISTICS } from '../../facts/phoenix.ts';
 import { parseVersion } from '../../hbase/versions.ts';
 
 /**

@@ -1,12 +1,10 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { COPY_LIMITS } from '../../../workflows/contract/copy.ts';
-import type { ChangeCopyLimits } from '../../../workflows/contract/migration/messages.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { confirm, isAsked } from '../../terminal/confirm.ts';
 import type { MigrationClient } from '../../migration/migration-client.ts';
 import { formatEvidence } from '../../render/migration/migration-status.ts';
 import { findShowCommand } from '../../runs/shown-by.ts';
-import { count, flag, neededText, text, splitList } from '../../terminal/flags.ts';
+import { flag, neededText, text, splitList } from '../../terminal/flags.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { type Call, defineMessage, NOT_APPROVED, NOT_CANCELLED, type Sending } from './define-message.ts';
 
@@ -150,49 +148,11 @@ export const switchedCommand = defineMessage({
 });
 
 export const withoutCommand = defineMessage<{ tables: string }>({
-  brief: 'Continue without the tables that are in quarantine',
+  brief: 'Continue without some tables; they stay on the source, and a later migration takes over their copies',
   examples: ['temporal-hbase without migrate-dc-exit-1 --tables shop:items'],
   flags: {
     tables: neededText('Tables to leave behind, comma-separated', 'tables'),
   },
   send: (client, { workflowId, by, flags }) =>
     client.cutOverWithout(workflowId, { by, tables: splitList(flags.tables) }),
-});
-
-type Limits = Omit<ChangeCopyLimits, 'by'>;
-
-export const tuneCommand = defineMessage<Limits>({
-  brief: 'Copy or replicate faster or slower from now on; running copies continue with the new limits',
-  examples: [
-    'temporal-hbase tune migrate-dc-exit-1 --bandwidth-mb 20',
-    'temporal-hbase tune migrate-dc-exit-1 --mappers 16 --parallel-tables 8 --bandwidth-mb 0',
-    'temporal-hbase tune migrate-dc-exit-1 --peer-bandwidth-mb 5',
-  ],
-  flags: {
-    mappers: count('Mappers of each copy job (default: as it is)', COPY_LIMITS.mappers),
-    bandwidthMb: count('MB/s of each mapper, 0 for no limit (default: as it is)', COPY_LIMITS.bandwidthMb),
-    parallelTables: count('Tables copied at the same time (default: as it is)', COPY_LIMITS.parallelTables),
-    totalBandwidthMb: count(
-      'MB/s of all copies together, 0 for no limit (default: as it is)',
-      COPY_LIMITS.totalBandwidthMb,
-    ),
-    peerBandwidthMb: count(
-      'MB/s that each region server replicates, 0 for no limit (default: as it is)',
-      COPY_LIMITS.peerBandwidthMb,
-    ),
-    compareMappers: count(
-      'Mappers that read each cluster for compares, from the next table on (default: as it is)',
-      COPY_LIMITS.compareMappers,
-    ),
-  },
-  async send(client, { workflowId, by, flags }) {
-    const change = Object.fromEntries(Object.keys(COPY_LIMITS).map((name) => [name, flags[name as keyof Limits]]));
-    if (Object.values(change).every((value) => value === undefined)) {
-      const options = Object.keys(COPY_LIMITS).map(
-        (name) => `--${name.replace(/[A-Z]/g, (c) => `-${c.toLowerCase()}`)}`,
-      );
-      throw new Failure('request.invalid', `give at least one of ${options.join(', ')}`);
-    }
-    return client.changeCopyLimits(workflowId, { by, ...change });
-  },
 });

@@ -1,3 +1,4 @@
+import { describeCutoverChange } from '../../../workflows/contract/migration/describe-cutover-change.ts';
 import { describeFailover } from '../../../workflows/contract/migration/describe-failover.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 import { formatFailed } from '../failed.ts';
@@ -40,6 +41,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
     ...formatWayBack(status),
     ...formatFailover(status),
+    ...(status.changedCutover ? [`  ${describeCutoverChange(status.changedCutover)}`] : []),
     ...formatCopyForecast(status, progress),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
     ...progress.map((step) => `  now: ${formatProgress(step)}`),
@@ -112,7 +114,8 @@ function formatTable(table: TableStatus, nowMs: number): string[] {
   const copied = bytes === undefined ? '' : `${formatBytes(bytes.copiedBytes)} of ${formatBytes(bytes.sizeBytes)}`;
   const remark =
     table.failure === undefined ? formatVerdict(table.verification) : `${table.failure.code}: ${table.failure.message}`;
-  return [table.table, table.phase, formatSince(table.since, nowMs), copied, remark];
+  const phase = table.leftOutBy === undefined ? table.phase : `left out by ${table.leftOutBy}`;
+  return [table.table, phase, formatSince(table.since, nowMs), copied, remark];
 }
 
 function formatVerdict(verdict: VerificationVerdict | undefined): string {
@@ -161,7 +164,8 @@ function formatApproval({ workflowId, canCutOver, evidenceDigest }: MigrationSta
 }
 
 /** What an approval is about: the wave with its proofs. */
-export function formatEvidence({ source, target, tables, evidenceDigest, requested }: MigrationStatus): string[] {
+export function formatEvidence(status: MigrationStatus): string[] {
+  const { source, target, tables, evidenceDigest, requested, changedCutover } = status;
   const wave = tables.filter(({ leftOutBy }) => leftOutBy === undefined);
   const left = tables.filter(({ leftOutBy }) => leftOutBy !== undefined);
   return [
@@ -170,6 +174,7 @@ export function formatEvidence({ source, target, tables, evidenceDigest, request
       (line) => `  ${line}`,
     ),
     ...left.map(({ table, leftOutBy }) => `  without ${table}, left out by ${leftOutBy}`),
+    ...(changedCutover ? [describeCutoverChange(changedCutover)] : []),
     ...(requested?.predictedPauseMs === undefined
       ? []
       : [`predicted write pause ${formatDuration(requested.predictedPauseMs)}`]),

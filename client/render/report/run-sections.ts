@@ -1,4 +1,5 @@
 import type { CompareStatus } from '../../../workflows/contract/comparing/compare-tables.ts';
+import { describeCutoverChange } from '../../../workflows/contract/migration/describe-cutover-change.ts';
 import type { FailoverStatus } from '../../../workflows/contract/migration/failover.ts';
 import type {
   CutoverAttempt,
@@ -42,6 +43,7 @@ export function toSections(status: RunStatus): ReportSection[] {
     { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
     { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
     toTablesSection(status),
+    toChangesSection(status),
     ...listMoves(status).flatMap(toMoveSections),
     {
       title: 'Left on purpose',
@@ -66,6 +68,14 @@ function describeProof({ verification, leftOutBy }: TableStatus): string {
   if (verification === undefined) return '';
   const { result, rowsSource, cells, finishedAt, digest } = verification;
   return `${result}, ${rowsSource} rows, ${cells} cells, at ${finishedAt}, digest ${digest.slice(0, 12)}`;
+}
+
+/** The settings with which each attempt has run, and those in force now. */
+function toChangesSection(status: RunStatus): ReportSection {
+  const ofAttempts = listMoves(status).flatMap(({ cutovers }) => cutovers.flatMap((one) => one.changedCutover ?? []));
+  const inForce = 'changedCutover' in status && status.changedCutover ? [status.changedCutover] : [];
+  const rows = new Map([...ofAttempts, ...inForce].map((changed) => [changed.at, describeCutoverChange(changed)]));
+  return { title: 'Changed settings', head: [], rows: [...rows] };
 }
 
 function toMoveSections({ source, target, cutovers, failover }: FinishedMove): ReportSection[] {

@@ -1,4 +1,5 @@
 import { BACKUP_STORIES } from './backup-stories.ts';
+import { CHANGE_STORIES } from './change-stories.ts';
 import { MIGRATION_STORIES } from './migration-stories.ts';
 import { MOVE_STORIES } from './move-stories.ts';
 import { ROOT_COPY_STORIES } from './root-copy-stories.ts';
@@ -12,6 +13,7 @@ export const STORIES = [
   MIGRATION_STORIES,
   WAIT_STORIES,
   MOVE_STORIES,
+  CHANGE_STORIES,
   BACKUP_STORIES,
   SNAPSHOT_STORIES,
   SMALL_STORIES,

@@ -1,5 +1,6 @@
 import type { StepResult, RunRef } from '../run.ts';
 import type { PeerId, TableName } from '../names.ts';
+import type { ChangedCutover, Decisions } from './cutover-change.ts';
 import type { MigrationRequest } from './plan.ts';
 
 export interface AttemptMark extends Mark {
@@ -17,6 +18,8 @@ export interface RunMarks {
   peerIds: PeerId[];
   /** Workflow IDs of those copies that were asked about and have not ended. */
   copying?: string[];
+  /** The settings with which an attempt has cut over, if an operator had changed them. */
+  changedCutover?: ChangedCutover | undefined;
   /** The run has ended: its record goes last. */
   isGone: boolean;
   /** Nothing was noted on either cluster: there is nothing to undo but the claims. */
@@ -44,6 +47,8 @@ export interface FenceInput {
 export interface FenceTablesInput extends FenceInput {
   /** The workflow proves an application's fence by `proveQuiet`. Runs of 0.2.0 leave that to `fenceTables`. */
   provesQuietLater?: true;
+  /** Absent if the attempt follows the plan. */
+  decisions?: Decisions | undefined;
 }
 
 export interface FenceResult {

@@ -25,7 +25,7 @@ export interface RetryTable {
   repair?: boolean;
 }
 
-/** Tables that cannot continue, and stay on the source. `by` is shown in the report. */
+/** Tables that stay on the source, and take writes there. `by` is shown in the report. */
 export interface CutOverWithout {
   by: string;
   tables: string[];

@@ -1,5 +1,6 @@
 import type { TableName } from '../names.ts';
 import type { RunRef, StepResult } from '../run.ts';
+import type { ChangeCutover } from './cutover-change.ts';
 import type { Remark } from './messages.ts';
 import type { MigrationPlan } from './plan.ts';
 import type { MigrationRequest } from './requests/migrate-tables.ts';
@@ -21,7 +22,7 @@ export interface FailBack extends StartCutover {
 }
 
 /**
- * The messages that move clients, beside those that every migration takes.
+ * The messages that move clients or say how, beside those that migrations of every release take.
  * WARNING: these names are in recorded histories and in users' scripts; never rename one.
  */
 export const MOVE_MESSAGES = {
@@ -30,6 +31,7 @@ export const MOVE_MESSAGES = {
   completeMigration: 'completeMigration',
   failOver: 'failOver',
   failBack: 'failBack',
+  changeCutover: 'changeCutover',
 } as const;
 
 export type MoveMessageName = keyof typeof MOVE_MESSAGES;
@@ -40,12 +42,15 @@ export interface MoveMessageBodies {
   completeMigration: Remark;
   failOver: FailOver;
   failBack: FailBack;
+  changeCutover: ChangeCutover;
 }
 
 /** What operators have asked of the clients' place, and the run has not finished. */
 export interface PendingMoves {
   /** The settings of `startCutover`, until a step has checked them. */
   unchecked?: CutoverInput | undefined;
+  /** The last `changeCutover`, until a step has checked it. */
+  cutoverChange?: ChangeCutover | undefined;
   /** Who has cancelled the move that `status.requested` shows. */
   withdrawnBy?: string | undefined;
   /** Who has closed the way back. */
@@ -72,6 +77,10 @@ export interface HandedOverProofs {
 export interface MoveSteps {
   /** Checks the settings for the cutover of a standing replication, and answers the request with them. Writes nothing. */
   planCutover(input: { run: RunRef; settings: CutoverInput; tables: TableName[] }): Promise<MigrationRequest>;
+  /** Checks a `changeCutover`, and answers the parts of the plan that it changes. Writes nothing. */
+  planCutoverChange(
+    input: Pick<MigrationPlan, 'request' | 'wayBack'> & { run: RunRef; settings: Omit<ChangeCutover, 'by'> },
+  ): Promise<Pick<MigrationRequest, 'cutover'> & Pick<MigrationPlan, 'inventoryDigest'>>;
   /** Runs the preflight in the other direction, and creates the record of the way back. A dry run gets no plan. */
   planWayBack(input: {
     run: RunRef;

@@ -3,6 +3,7 @@ import type { ComparedRows } from '../comparing/compare-tables.ts';
 import type { FailureCode } from '../failures.ts';
 import type { Blocker, Finding } from '../findings.ts';
 import type { ReplicationBacklog, HeldWals } from '../progress.ts';
+import type { ChangedCutover } from './cutover-change.ts';
 import type { FailoverStatus } from './failover.ts';
 
 /** WARNING: phase names are in recorded histories and in users' scripts; never rename one. */
@@ -98,6 +99,8 @@ export interface CutoverAttempt {
   epoch: number;
   /** Who approved it, as given in the approval. */
   approvedBy: string;
+  /** The settings of this attempt, if they are not those of the request. */
+  changedCutover?: ChangedCutover;
   /** Forecast of the write pause in ms, made before the fence. */
   predictedPauseMs?: number;
   /** ISO time of the first fence submitted, workflow clock: the start of `writePauseMs`. Absent when nothing was fenced. */
@@ -172,6 +175,8 @@ export interface MigrationStatus {
   backlog?: ReplicationBacklog;
   /** Disk space that the migration uses on the source, and in `target` on the target. */
   heldWals?: HeldWals;
+  /** The settings of the cutover that are in force, from the first `changeCutover` on. */
+  changedCutover?: ChangedCutover;
   /** Every cutover attempt, oldest first. */
   cutovers: CutoverAttempt[];
   /** From the mark on, with `cutover.rollbackWindow`. */

@@ -2,7 +2,8 @@ import { CancellationScope, condition } from '@temporalio/workflow';
 import { isDryRun } from '../dry-run.ts';
 import { ignoreEndOfRun } from '../workflow-failure.ts';
 
-export type TaskName = 'watch' | 'quiet-hours' | 'peer-bandwidth' | 'warm-guard' | 'failover' | 'record-requests';
+export type TaskName =
+  'watch' | 'quiet-hours' | 'peer-bandwidth' | 'warm-guard' | 'failover' | 'record-requests' | 'cutover-change';
 
 /** The loops that run beside the phases. They keep nothing of their own, so a new run starts them again from the run's state. */
 export class BackgroundTasks {

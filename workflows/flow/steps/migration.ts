@@ -101,6 +101,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   exportUnshipped: { timeout: 'job' },
   planFailback: { timeout: 'attempt' },
   planCutover: { timeout: 'attempt' },
+  planCutoverChange: { timeout: 'attempt' },
   planWayBack: { timeout: 'change', creates: 'anything', dryRun: () => ({}) },
   findWayBack: { timeout: 'quick', dryRun: () => ({}) },
   watchWayBack: { timeout: 'change', creates: ['wal-holder'], dryRun: changed },

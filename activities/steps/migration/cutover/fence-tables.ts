@@ -6,6 +6,7 @@ import type { FenceNote } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { keepDecisions } from '../../../migration/fencing/decisions.ts';
 import { callFenceCommand, readQuietStartMs, waitUntilQuiet } from '../../../migration/fencing/fence-application.ts';
 import {
   fenceTable,
@@ -40,6 +41,7 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
   // What a table waits for after that may be the attempt's own fence, whose regions still reopen.
   const isFree = input.fence === 'command' || (await wasFenced(record, input));
   if (!isFree) await requireFree(cluster, namesOf(input), world.ctx);
+  if (input.decisions) await keepDecisions(record, input.epoch, input.decisions);
   await noteFences(record, input);
   if (input.fence !== 'command') {
     const { rootDir } = (await readPlan(input.run, world.deps)).source;

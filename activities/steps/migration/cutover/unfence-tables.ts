@@ -35,12 +35,15 @@ interface Parts {
   world: StepWorld;
 }
 
-async function unfence(input: FenceInput, { cluster, record, world }: Parts) {
+async function unfence(asked: FenceInput, { cluster, record, world }: Parts) {
+  const noted = await readOldValues(record);
+  // A workflow that was reset may have forgotten that an operator has changed the fence.
+  const [first] = noted.values();
+  const input = first?.fence === undefined ? asked : { ...asked, fence: first.fence, command: first.command };
   if (input.fence === 'command') {
     await callFenceCommand(input, 'unfence', world);
     return { changed: true, regions: 0 };
   }
-  const noted = await readOldValues(record);
   const { fence } = input;
   const opened = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, ({ table, readOnlyBefore }) => {
     const one: TableFence = { ctx: world.ctx, cluster, table, fence };

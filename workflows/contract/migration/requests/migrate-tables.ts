@@ -213,7 +213,9 @@ export function findContradictions({ cutover, copy, tables }: CheckedRequest): P
   ];
 }
 
-export function findCutoverContradictions(cutover: CheckedRequest['cutover']): Problem[] {
+export function findCutoverContradictions(
+  cutover: Omit<CheckedRequest['cutover'], 'approvalExpires' | 'maxWritePause'>,
+): Problem[] {
   return [
     ...problem(cutover.fence === 'command' && cutover.fenceCommand === undefined, {
       field: 'cutover.fenceCommand',

@@ -32,7 +32,8 @@ export interface Attempt {
 export function openAttempt(run: Run, approvedBy: string): Attempt {
   const { tracker, state } = run;
   const epoch = (state.epoch += 1);
-  tracker.setCutover(epoch, { approvedBy });
+  const { changedCutover } = tracker.status;
+  tracker.setCutover(epoch, { approvedBy, ...(changedCutover && { changedCutover }) });
   return {
     epoch,
     fence: toFenceInput(run),

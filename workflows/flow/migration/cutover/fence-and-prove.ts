@@ -1,5 +1,6 @@
 /** Everything that writers wait for before the mark. Steps that do not need each other run side by side. */
 import type { CompareInsideFenceInput } from '../../../contract/migration/compare.ts';
+import type { Decisions } from '../../../contract/migration/cutover-change.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { runSideBySide } from '../../bounded.ts';
@@ -43,12 +44,19 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
 /** @returns for an application's fence, from when on it has to be proven. */
 async function fence(run: Run, { attempt, leftMs }: Pause): Promise<number | undefined> {
   const summary = `fence ${listLive(run).join(', ')}`;
+  const input = { ...attempt.fence, provesQuietLater: true, decisions: findDecisions(run) } as const;
   const { fencedForMs, provenAtMs, quietSinceMs } = await attempt.time('fence', () =>
-    step('fenceTables', { ...attempt.fence, provesQuietLater: true }, { summary, withinMs: leftMs() }),
+    step('fenceTables', input, { summary, withinMs: leftMs() }),
   );
   attempt.beganPause(fencedForMs);
   run.tracker.setCutover(attempt.epoch, { fencedAt: toIso(provenAtMs) });
   return quietSinceMs;
+}
+
+function findDecisions({ tracker }: Run): Decisions | undefined {
+  const { changedCutover, tables } = tracker.status;
+  const leftOut = tables.filter(({ leftOutBy }) => leftOutBy !== undefined).map(({ table }) => table);
+  return changedCutover === undefined && leftOut.length === 0 ? undefined : { changedCutover, leftOut };
 }
 
 async function drain(run: Run, { attempt, leftMs }: Pause, suffix = ''): Promise<void> {

@@ -1,5 +1,6 @@
 /** The gate is open while every table is proven and the run would accept an approval. */
 import { CancellationScope, condition } from '@temporalio/workflow';
+import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { formatDuration, toIso } from '../../../contract/quantities.ts';
@@ -28,6 +29,7 @@ export interface Evidence {
 
 export async function sealEvidence(run: Run): Promise<Evidence> {
   const text = toEvidenceText(run);
+  run.requests.isEvidenceOutdated = false;
   const { digest } = await retryOnResume(run.tracker, { what: 'seal the evidence' }, () =>
     step('sealEvidence', { evidence: JSON.parse(text) as object }, { summary: 'digest of what an approver sees' }),
   );
@@ -36,7 +38,7 @@ export async function sealEvidence(run: Run): Promise<Evidence> {
 
 /** The evidence has no times, or its digest would be stale before an operator has pasted it (H36). */
 export function toEvidenceText({ plan, tracker }: Run): string {
-  const { tables, cutovers } = tracker.status;
+  const { tables, cutovers, changedCutover } = tracker.status;
   const schemas = new Map(plan.tables.map(({ table, schemaDigest }) => [table, schemaDigest]));
   return JSON.stringify({
     plan: plan.digest,
@@ -49,6 +51,8 @@ export function toEvidenceText({ plan, tracker }: Run): string {
     leftOut: tables.flatMap(({ table, leftOutBy }) => (leftOutBy === undefined ? [] : [{ table, leftOutBy }])),
     // An approval that is sent again after its attempt has failed must not start the next attempt.
     failedAttempts: cutovers.filter(({ outcome }) => outcome !== undefined).length,
+    // Its time stays the same, and tells two changes with the same values apart.
+    changedCutover,
   });
 }
 
@@ -68,7 +72,10 @@ export async function waitForApproval(run: Run, digest: string): Promise<Approva
     requests.approval ??= { by: 'automatic', digest };
   else noteWait(toPlannedApproval(run), () => (requests.approval = { by: '', digest }));
   const isDecided = (): boolean =>
-    isApproved(run, digest) || !isProven(tracker.status) || listPeersToChange(run).length > 0;
+    isApproved(run, digest) ||
+    requests.isEvidenceOutdated ||
+    !isProven(tracker.status) ||
+    listPeersToChange(run).length > 0;
   while (!isDecided()) {
     if (Date.now() >= expiresMs) return expire(run);
     history.stopIfLong();
@@ -79,7 +86,8 @@ export async function waitForApproval(run: Run, digest: string): Promise<Approva
     if (!isDecided() && Date.now() < expiresMs) await renewAtOpenGate(run, digest);
   }
   closeGate(run);
-  return isProven(tracker.status) && isApproved(run, digest) ? requests.approval : undefined;
+  const isValid = isProven(tracker.status) && !requests.isEvidenceOutdated && isApproved(run, digest);
+  return isValid ? requests.approval : undefined;
 }
 
 /** The digest stays the same as long as all tables stay equal. */
@@ -91,13 +99,12 @@ async function renewAtOpenGate(run: Run, digest: string): Promise<void> {
       'tables are compared whole again after writes without WAL; an approval counts, and waits for its end';
     tracker.block({ code: 'approval', message, fix: APPROVE });
   }
-  // A renewal can take hours, and the gate must close as soon as one table differs.
+  // A renewal can take hours, and the gate must close as soon as one table differs, or an operator changes the wave.
+  const isValid = (): boolean => isProven(tracker.status) && !run.requests.isEvidenceOutdated;
   const watching = new CancellationScope();
-  void watching
-    .run(() => condition(() => !isProven(tracker.status)).then(() => closeGate(run)))
-    .catch(ignoreCancellation);
+  void watching.run(() => condition(() => !isValid()).then(() => closeGate(run))).catch(ignoreCancellation);
   await renewProofs(run, { areAllWhole }).finally(() => watching.cancel());
-  if (isProven(tracker.status) && (areAllWhole || !tracker.status.canCutOver)) openGate(run, digest);
+  if (isValid() && (areAllWhole || !tracker.status.canCutOver)) openGate(run, digest);
 }
 
 /** @returns when the wait for an approval expires. */
@@ -134,7 +141,9 @@ function expire(run: Run): undefined {
 function isApproved(run: Run, digest: string): boolean {
   const waitsForQuietEnd = run.plan.request.cutover.approval === 'automatic' && isQuiet(run);
   return (
-    run.requests.approval?.digest === digest && !run.tracker.isBlockedBy('paused', 'rejected') && !waitsForQuietEnd
+    run.requests.approval?.digest === digest &&
+    !run.tracker.isBlockedBy('paused', 'rejected', CHANGING_CUTOVER) &&
+    !waitsForQuietEnd
   );
 }
 

@@ -9,6 +9,7 @@ import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
 import { listPossibleCopies } from '../copy/forgotten-copies.ts';
 import { getWave, isClaimed, type Run, getPlannedTable } from '../run.ts';
+import { takeChangedCutover } from './change-cutover.ts';
 import { toFenceInput } from './cutover-attempt.ts';
 
 /** If an attempt has cut over, the run takes the state that it had at that mark. */
@@ -81,11 +82,12 @@ async function decideOpenAttempts({ ref }: Run, { marks, guarded }: RunMarks): P
   return undefined;
 }
 
-function adoptCutover(run: Run, { marks, fenced, peerIds }: RunMarks, epoch: number): void {
+function adoptCutover(run: Run, { marks, fenced, peerIds, changedCutover }: RunMarks, epoch: number): void {
   const { tracker, state, requests } = run;
   // The record on the target has the tables and their times, and the failover reads them again.
   if (epoch === FAILOVER_EPOCH) return requests.confirmFailover({ tables: [], digest: '' }, 'an earlier decision');
   state.epoch = epoch;
+  if (changedCutover !== undefined) takeChangedCutover(run, changedCutover);
   state.peers = peerIds.map(
     (id) => state.peers.find((peer) => peer.id === id) ?? { id, tables: [], state: 'shipping' },
   );
@@ -96,7 +98,7 @@ function adoptCutover(run: Run, { marks, fenced, peerIds }: RunMarks, epoch: num
   for (const { table, leftOutBy = 'an earlier decision' } of leftOut) tracker.setTable(table, { leftOutBy });
   if (hasRemovedPeers(run)) for (const { table } of getWave(run)) tracker.setTable(table, { phase: 'cut-over' });
   tracker.update({ blockers: [], canCutOver: false, paused: false });
-  tracker.setCutover(epoch, { outcome: 'cut-over' });
+  tracker.setCutover(epoch, { outcome: 'cut-over', ...(changedCutover && { changedCutover }) });
   tracker.enter('cutting-over');
   const at = marks.find((mark) => mark.epoch === epoch)?.at;
   tracker.notice(`attempt ${epoch} had set its mark${at === undefined ? '' : ` at ${at}`}: this run only goes forward`);

@@ -1,3 +1,4 @@
+import { patched } from '@temporalio/workflow';
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MessageVerdict } from '../../take-message.ts';
 import type { Body } from './message-bodies.ts';
@@ -16,15 +17,18 @@ interface Spec<B> {
   body: Body<B>;
   refuse: (requests: OperatorRequests, body: B) => string | undefined;
   accept: (requests: OperatorRequests, body: B) => string;
+  /** As `refuseSignal` of a verdict. */
+  refuseSignal?: (requests: OperatorRequests, body: B) => string | undefined;
 }
 
-export const defineRule = <B>({ description, body, refuse, accept }: Spec<B>): MessageRule => ({
+export const defineRule = <B>({ description, body, refuse, accept, refuseSignal }: Spec<B>): MessageRule => ({
   description: `${description}\nJSON: ${body.example}`,
   judge: (requests, raw) => {
     const parsed = body.read(raw);
     if (parsed === undefined) return { refused: `the body must be ${body.example}` };
     const refused = refuse(requests, parsed);
-    return refused === undefined ? { accept: () => accept(requests, parsed) } : { refused };
+    if (refused !== undefined) return { refused };
+    return { accept: () => accept(requests, parsed), refuseSignal: () => refuseSignal?.(requests, parsed) };
   },
 });
 
@@ -34,4 +38,11 @@ export const refuseAtEnd = (requests: OperatorRequests): string | undefined =>
   requests.isEndingOrEnded
     ? `the migration is ${requests.tracker.status.phase}`
     : requests.cancel && 'it is already being cancelled';
+export const refuseStanding = ({ tracker }: OperatorRequests): string | undefined =>
+  tracker.status.standing && tracker.status.requested === undefined
+    ? 'no one has asked this replication for a cutover; send startCutover first'
+    : undefined;
+/** A signal that a worker of 0.3.0 or earlier has refused or ignored is in the history, and a replay must not obey it. */
+export const refuseAsReleased = (): string | undefined =>
+  patched('change-wave') ? undefined : 'a worker of an earlier release has got it; send it again';
 export const who = ({ by }: Remark): string => by ?? 'someone';

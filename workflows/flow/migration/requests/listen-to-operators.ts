@@ -28,6 +28,7 @@ export function listenToOperators(requests: OperatorRequests): void {
 function withMilestone(verdict: MessageVerdict, { tracker }: OperatorRequests): MessageVerdict {
   if ('refused' in verdict) return verdict;
   return {
+    ...verdict,
     accept: () => {
       const answer = verdict.accept();
       tracker.recordMilestone('message');

@@ -1,4 +1,5 @@
 import { COPY_LIMITS } from '../../../contract/copy.ts';
+import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
 import type {
   Approval,
   CancelMigration,
@@ -55,6 +56,10 @@ export const readBody = {
   startCutover: body<StartCutover>(
     { by: 'your name', cutover: { maxWritePause: '30s', rollbackWindow: '48h' } },
     (raw) => mayHaveText(raw, 'by'),
+  ),
+  changeCutover: body<ChangeCutover>(
+    { by: 'your name', maxWritePause: '2m' },
+    (raw) => mayHaveText(raw, 'by') && Object.entries(raw).some(([name, value]) => name !== 'by' && value !== null),
   ),
   failOver: body<FailOver>({ by: 'your name' }, (raw) =>
     ['by', 'digest', 'switchClients'].every((name) => mayHaveText(raw, name)),

@@ -1,3 +1,4 @@
+import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type {
   Approval,
   CancelMigration,
@@ -9,16 +10,20 @@ import type {
   Resume,
   RetryTable,
 } from '../../../contract/migration/messages.ts';
+import { isPhoenixCatalogue } from '../../../contract/names.ts';
 import { toCopyId } from '../copy/forgotten-copies.ts';
-import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
+import {
+  defineRule,
+  type MessageRule,
+  refuseAsReleased,
+  refuseAtEnd,
+  refusePastMark,
+  refuseStanding,
+  who,
+} from './define-rule.ts';
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
 import { readBody } from './message-bodies.ts';
 import { isFencing, isProven, stuckTables, waveTables } from '../status/readiness.ts';
-
-const refuseStanding = ({ tracker }: OperatorRequests): string | undefined =>
-  tracker.status.standing && tracker.status.requested === undefined
-    ? 'no one has asked this replication for a cutover; send startCutover first'
-    : undefined;
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -71,10 +76,11 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     },
   }),
   cutOverWithout: defineRule<CutOverWithout>({
-    description: 'Cut over without the tables that cannot continue; they stay on the source.',
+    description: 'Cut over without these tables; they stay on the source, and take writes there.',
     body: readBody.cutOverWithout,
     refuse: (requests, { tables }) =>
       refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseLeavingOut(requests, tables),
+    refuseSignal: (requests, { tables }) => (listHealthy(requests, tables).length > 0 ? refuseAsReleased() : undefined),
     accept: (requests, { by, tables }) => {
       requests.leaveOut(by, tables);
       return `cutting over without ${tables.join(', ')}`;
@@ -133,6 +139,7 @@ function refuseApproval(requests: OperatorRequests, approval: Approval): string 
   const unasked = refuseStanding(requests);
   if (unasked !== undefined) return unasked;
   if (requests.moves.withdrawnBy !== undefined) return 'it is being cancelled';
+  if (requests.tracker.isBlockedBy(CHANGING_CUTOVER)) return 'too early: new settings of the cutover are being checked';
   if (isSameApproval(requests, approval)) return requests.cancel && 'it is being cancelled';
   if (status.approvers?.includes(by) === false)
     return `${by} may not approve; only ${status.approvers.join(' or ')} may`;
@@ -231,15 +238,28 @@ function refuseRepair({ tracker }: OperatorRequests, { table, repair }: RetryTab
 }
 
 function refuseLeavingOut(requests: OperatorRequests, tables: string[]): string | undefined {
-  const stuck = new Set(stuckTables(requests.tracker.status));
-  const healthy = tables.filter((table) => !stuck.has(table));
-  const { workflowId } = requests.tracker.status;
-  const copying = healthy.find((table) => requests.tracker.getTable(table)?.phase === 'copying');
-  const giveUp =
-    copying === undefined ? '' : `. To give up its copy, cancel the workflow ${toCopyId(workflowId, copying)}`;
-  if (healthy.length > 0) return `only tables that cannot continue may be left out, not ${healthy.join(', ')}${giveUp}`;
-  const left = waveTables(requests.tracker.status).filter(({ table }) => !tables.includes(table));
+  const { status } = requests.tracker;
+  const refusals = listHealthy(requests, tables).flatMap((table) => refuseHealthy(requests, table) ?? []);
+  if (refusals.length > 0) return refusals.join('; ');
+  const left = waveTables(status).filter(({ table }) => !tables.includes(table));
   if (left.length === 0) return 'no table would be left; cancel instead';
-  const { phase } = requests.tracker.status;
+  const { phase } = status;
   return RETRY_PHASES.has(phase) || phase === 'way-back' ? undefined : `not while the phase is ${phase}`;
+}
+
+function listHealthy({ tracker }: OperatorRequests, tables: string[]): string[] {
+  const stuck = new Set(stuckTables(tracker.status));
+  return tables.filter((table) => !stuck.has(table));
+}
+
+function refuseHealthy({ tracker }: OperatorRequests, table: string): string | undefined {
+  const { workflowId, tables } = tracker.status;
+  const row = tracker.getTable(table);
+  if (row === undefined) return `${table} is not in this migration`;
+  if (row.leftOutBy !== undefined) return `${table} was left out by ${row.leftOutBy}`;
+  if (tables.some((one) => isPhoenixCatalogue(one.table)))
+    return `${table} is in one wave with Phoenix's catalogue, which only works together with its tables and indexes`;
+  return row.phase === 'copying'
+    ? `${table} is being copied. Wait for its copy; or to give it up, cancel the workflow ${toCopyId(workflowId, table)}`
+    : undefined;
 }

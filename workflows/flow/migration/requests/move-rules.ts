@@ -1,6 +1,16 @@
+import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
-import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
+import { isFencing } from '../status/readiness.ts';
+import {
+  defineRule,
+  type MessageRule,
+  refuseAsReleased,
+  refuseAtEnd,
+  refusePastMark,
+  refuseStanding,
+  who,
+} from './define-rule.ts';
 import { failBackRule, failOverRule } from './failover-rules.ts';
 import { readBody } from './message-bodies.ts';
 import type { OperatorRequests } from './operator-requests.ts';
@@ -45,7 +55,25 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
   }),
   failOver: failOverRule,
   failBack: failBackRule,
+  changeCutover: defineRule<ChangeCutover>({
+    description:
+      'Give the cutover another "maxWritePause", "fence", "fenceCommand" or "switchClients". It needs a new approval then.',
+    body: readBody.changeCutover,
+    refuse: (requests) =>
+      refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseStanding(requests) ?? refuseChange(requests),
+    refuseSignal: refuseAsReleased,
+    accept: (requests, change) => {
+      requests.beginCutoverChange(change, who(change));
+      return 'the new settings are being checked; a notice in the status says whether they are in force';
+    },
+  }),
 };
+
+function refuseChange({ tracker, moves }: OperatorRequests): string | undefined {
+  if (isFencing(tracker.status)) return 'too late: the cutover is running; if this attempt fails, send it again';
+  if (moves.withdrawnBy !== undefined) return `the ${tracker.status.requested?.move} is being cancelled`;
+  return moves.cutoverChange && `the change by ${who(moves.cutoverChange)} is being checked; send this one after it`;
+}
 
 function refuseCutover(requests: OperatorRequests, { by: _by, ...settings }: StartCutover): string | undefined {
   const { standing, wayBack, phase } = requests.tracker.status;

@@ -1,4 +1,6 @@
+import type { FailureCode } from '../../../contract/failures.ts';
 import type { Blocker } from '../../../contract/findings.ts';
+import { CHANGE_REFUSED, type ChangeCutover, CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type { FailoverStatus } from '../../../contract/migration/failover.ts';
 import type {
   Approval,
@@ -11,6 +13,7 @@ import type { PendingMoves } from '../../../contract/migration/moves.ts';
 import type { PendingRequests } from '../../../contract/migration/run-state.ts';
 import type { MoveKind } from '../../../contract/migration/status.ts';
 import { toIso } from '../../../contract/quantities.ts';
+import { stuckTables } from '../status/readiness.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** On the command line this is `cancel --give-up`. */
@@ -44,6 +47,8 @@ export class OperatorRequests {
   givenUp: Error | undefined;
   clientsSwitchedBy: string | undefined;
   moves: PendingMoves = {};
+  /** An operator has changed the wave or its settings since the evidence was sealed. */
+  isEvidenceOutdated = false;
   /** Stops the rollback or the cutover that `status.requested` shows. It is set only while that move runs. */
   stopMove: (() => void) | undefined;
   /** The run may have been reset past its mark. Use this only in messages, never for a decision. */
@@ -149,12 +154,30 @@ export class OperatorRequests {
   }
 
   leaveOut(by: string, tables: readonly string[]): void {
+    const stuck = stuckTables(this.tracker.status);
     for (const table of tables) {
       this.tracker.setTable(table, { leftOutBy: by });
       this.tracker.unblockTable(table);
     }
     const how = this.tracker.status.standing ? 'replicates' : 'cuts over';
     this.tracker.notice(`${by} ${how} without ${tables.join(', ')}`);
+    // A table that cannot continue has closed the gate already.
+    if (tables.some((table) => !stuck.includes(table))) this.#outdateEvidence('the wave has changed');
+  }
+
+  beginCutoverChange(change: ChangeCutover, by: string): void {
+    this.moves.cutoverChange = change;
+    this.tracker.block({ code: CHANGING_CUTOVER, message: `the settings that ${by} has sent are being checked` });
+    this.#dropApproval(`${by} is changing the cutover`);
+  }
+
+  /** Does nothing if no change is being checked. @param failure says why the change is not in force. */
+  endCutoverChange(failure?: { code: FailureCode; message: string }): void {
+    if (this.moves.cutoverChange === undefined) return;
+    this.moves.cutoverChange = undefined;
+    this.tracker.unblock(CHANGING_CUTOVER);
+    if (failure !== undefined) this.tracker.notice(`${CHANGE_REFUSED}: ${failure.code}: ${failure.message}`, failure);
+    this.#outdateEvidence('the cutover has changed');
   }
 
   retry({ table, repair }: RetryTable): void {
@@ -180,6 +203,7 @@ export class OperatorRequests {
   /** Stops the work before the mark, and undoes none of it. */
   confirmFailover(failover: FailoverStatus, by: string): void {
     this.tracker.update({ failover: { ...failover, confirmed: { by, at: toIso(Date.now()) } } });
+    this.endCutoverChange({ code: 'message.refused', message: 'The replication fails over.' });
     this.stopWork();
   }
 
@@ -193,6 +217,9 @@ export class OperatorRequests {
   endMove(): void {
     if (this.isPastNoReturn && this.moves.withdrawnBy !== undefined)
       this.tracker.notice('cancel was refused: the mark was set first, the clients move now');
+    this.endCutoverChange({ code: 'message.refused', message: 'The move that it was meant for has ended.' });
+    // The next `startCutover` of a replication brings its own settings.
+    if (this.tracker.status.standing && !this.isPastNoReturn) this.tracker.update({ changedCutover: undefined });
     this.moves = { ...this.moves, unchecked: undefined, withdrawnBy: undefined };
     this.tracker.update({ requested: undefined });
   }
@@ -201,6 +228,8 @@ export class OperatorRequests {
   forgetRun(): void {
     this.retries.length = 0;
     this.repairs.clear();
+    this.moves.cutoverChange = undefined;
+    this.tracker.update({ changedCutover: undefined });
     Object.assign(this, { approval: undefined, copyLimits: {}, clientsSwitchedBy: undefined });
   }
 
@@ -245,6 +274,17 @@ export class OperatorRequests {
     this.tracker.unblock('cancelling');
     this.tracker.enter('cutting-over');
     this.tracker.notice('cancel was refused: the mark was set first, the migration only goes forward now');
+  }
+
+  #outdateEvidence(why: string): void {
+    this.isEvidenceOutdated = true;
+    this.#dropApproval(why);
+  }
+
+  #dropApproval(why: string): void {
+    const by = this.approval?.by ?? 'automatic';
+    if (by !== 'automatic') this.tracker.notice(`the approval by ${by} is no longer valid: ${why}; approve again`);
+    this.approval = undefined;
   }
 
   #stop(): void {

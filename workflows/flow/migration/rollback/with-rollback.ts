@@ -1,4 +1,5 @@
 import { listenToCopies } from '../copy/copy-by-child.ts';
+import { followCutoverChanges } from '../cutover/change-cutover.ts';
 import { HistoryIsLong } from '../history-limit.ts';
 import { followPeerBandwidth } from '../peers/peer-bandwidth.ts';
 import type { Run } from '../run.ts';
@@ -32,6 +33,7 @@ export async function withRollback(run: Run, phases: () => Promise<void>): Promi
 async function runWithBackgroundTasks(run: Run, phases: () => Promise<void>): Promise<void> {
   const { background, tracker } = run;
   followPeerBandwidth(run);
+  followCutoverChanges(run);
   let continues = false;
   try {
     await phases();

@@ -1,3 +1,4 @@
+import { describeCutoverChange } from '../../../contract/migration/describe-cutover-change.ts';
 import { describeFailover } from '../../../contract/migration/describe-failover.ts';
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
@@ -17,6 +18,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
     wayBack,
     failover,
     approval,
+    cutoverChange,
     blockers,
     cutover,
     backlog,
@@ -76,6 +78,10 @@ function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationSt
   const until = approvalExpiresAt === undefined ? '' : ` (until ${shortTime(approvalExpiresAt)})`;
   const body = `{"by": "your name", "digest": ${JSON.stringify(evidenceDigest)}}`;
   return `**To approve**${until}, send the update or signal \`approveCutover\` with:\n\n\`${body}\``;
+}
+
+function cutoverChange({ changedCutover }: MigrationStatus): string {
+  return changedCutover === undefined ? '' : toMarkdownText(describeCutoverChange(changedCutover), 300);
 }
 
 function cutover({ cutovers }: MigrationStatus): string {

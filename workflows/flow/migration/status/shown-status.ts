@@ -1,10 +1,11 @@
 import type { Blocker } from '../../../contract/findings.ts';
+import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { waveTables } from './readiness.ts';
 
 /** While one of these blockers exists, an approval is refused although the gate is open. */
-const HOLDS_APPROVALS: ReadonlySet<string> = new Set(['rejected', 'paused', 'quiet-hours']);
+const HOLDS_APPROVALS: ReadonlySet<string> = new Set(['rejected', 'paused', 'quiet-hours', CHANGING_CUTOVER]);
 
 /** The only blockers whose advice still applies after a cancel. */
 const OUTLASTS_CANCEL: ReadonlySet<string> = new Set(['cancelling', 'held']);

@@ -99,6 +99,21 @@ describe('messages', () => {
     expect(stderr).toContain('give at least one of --mappers, ');
   });
 
+  test('tune with a wrong pause: says the rule, and sends no limit either', async () => {
+    const { exitCode, stderr, sent } = await runWith(['tune', 'w', '--max-write-pause', '2', '--mappers', '3']);
+    expect([exitCode, sent]).toEqual([2, []]);
+    expect(stderr).toMatch(/maxWritePause.*must be a duration from "1s" to "1h"/);
+  });
+
+  test('tune with settings that the run has dropped: fails, and sends no limit', async () => {
+    const answers = { status: atGate, changeCutover: 'being checked' };
+    const args = ['tune', 'w', '--max-write-pause', '2m', '--mappers', '3', '--by', 'ann'];
+    const { exitCode, stderr, sent } = await runWith(args, { answers });
+    expect([exitCode, stderr]).toEqual([11, expect.stringContaining('the settings are not in force')]);
+    const updates = sent.filter(({ what }) => what === 'update');
+    expect(updates).toMatchObject([{ name: 'changeCutover', body: { by: 'ann', maxWritePause: '2m' } }]);
+  });
+
   test('a refusal and an answer: name the command to send first, not the message', async () => {
     const refused = ApplicationFailure.create({ type: 'message.refused', message: 'paused; send resume first' });
     const answers = {

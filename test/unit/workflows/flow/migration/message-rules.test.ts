@@ -140,15 +140,30 @@ test('retryTable: a copied table waits until the others are copied, or its peer 
   expect(send(inbox, 'retryTable', { table: 'shop:a' })).toContain('once the other tables are copied');
 });
 
-test('cutOverWithout: never leaves out a healthy table, nor all of them', () => {
+test('cutOverWithout: leaves out a table that differs, but not all of them', () => {
   const inbox = inboxAtGate();
-  expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a'] })).toContain('not shop:a');
   inbox.tracker.setTable('shop:a', { phase: 'mismatch', verification: verdict('shop:a', { result: 'different' }) });
   inbox.tracker.block({ code: 'verification', table: 'shop:a', message: '2 rows differ' });
   expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a'] })).toBeUndefined();
   expect(inbox.tracker.status.blockers).toEqual([]);
   inbox.tracker.setTable('shop:b', { phase: 'mismatch' });
   expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:b'] })).toContain('no table would be left');
+});
+
+test('cutOverWithout: leaves out a healthy table once, and names every table that it cannot leave out', () => {
+  const inbox = inboxAtGate();
+  send(inbox, 'approveCutover', approval);
+  expect(send(inbox, 'cutOverWithout', { by: 'bob', tables: ['shop:a'] })).toBeUndefined();
+  expect([inbox.approval, inbox.isEvidenceOutdated]).toEqual([undefined, true]);
+  expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a', 'shop:z'] })).toBe(
+    'shop:a was left out by bob; shop:z is not in this migration',
+  );
+});
+
+test("cutOverWithout: never takes a healthy table from Phoenix's catalogue", () => {
+  const inbox = inboxAtGate();
+  inbox.tracker.update({ tables: [...inbox.tracker.status.tables, tableStatus('SYSTEM.CATALOG')] });
+  expect(send(inbox, 'cutOverWithout', { by: 'ann', tables: ['shop:a'] })).toContain("Phoenix's catalogue");
 });
 
 test('cancelMigration: stops the work once, and is refused past the mark', () => {

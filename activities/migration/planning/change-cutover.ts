@@ -1,0 +1,50 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { Problem } from '../../../workflows/contract/failures.ts';
+import type { MigrationRequest } from '../../../workflows/contract/migration/plan.ts';
+import { CUTOVER_CHANGE, parseCutoverChange } from '../../../workflows/contract/migration/requests/change-cutover.ts';
+import { findCutoverContradictions } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import { problem } from '../../../workflows/contract/requests/fields.ts';
+import { toInvalidMessage } from '../../../workflows/contract/requests/problems.ts';
+import type { Inventory } from '../../inventory/inventory.ts';
+import { findUnknownCommands } from './check-request.ts';
+
+type Cutover = MigrationRequest['cutover'];
+
+/**
+ * The settings of the request's cutover after a `changeCutover`.
+ *
+ * @throws Failure `request.invalid` with all problems at once.
+ */
+export function withCutoverChange(request: MigrationRequest, settings: object, inventory: Inventory): Cutover {
+  const before = request.cutover;
+  const change = parseCutoverChange(settings);
+  const fence = change.fence ?? before.fence;
+  const isByCommand = fence === 'command';
+  const cutover: Cutover = {
+    ...before,
+    maxWritePauseMs: change.maxWritePauseMs ?? before.maxWritePauseMs,
+    fence,
+    fenceCommand: isByCommand ? (change.fenceCommand ?? before.fenceCommand) : undefined,
+    readOnlyAfterMark: isByCommand ? before.readOnlyAfterMark : undefined,
+    switchClients: change.switchClients ?? before.switchClients,
+  };
+  const problems = [
+    ...findCutoverContradictions(cutover),
+    ...problem(!isByCommand && change.fenceCommand !== undefined, {
+      field: 'fenceCommand',
+      message: `"${change.fenceCommand}" has no effect with "fence": "${fence}"; leave it out or set "fence": "command"`,
+    }),
+    ...findUnknownCommands(cutover, inventory),
+    ...findDistantFence({ ...request, cutover }, inventory),
+  ].map((one) => ({ ...one, field: one.field.replace(/^cutover\./, '') }));
+  if (problems.length === 0) return cutover;
+  throw new Failure('request.invalid', toInvalidMessage(problems, CUTOVER_CHANGE.noun), {}, { problems });
+}
+
+function findDistantFence({ source, cutover: { fenceCommand } }: MigrationRequest, { commands }: Inventory): Problem[] {
+  const runOn = commands.get(fenceCommand ?? '')?.runOn ?? source;
+  return problem(runOn !== source, {
+    field: 'fenceCommand',
+    message: `"${fenceCommand}" runs on ${runOn}; it must run on ${source}, where the fence guard calls it`,
+  });
+}

@@ -1,0 +1,102 @@
+import { COPY_LIMITS } from '../../../workflows/contract/copy.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import {
+  CHANGE_REFUSED,
+  type ChangeCutover,
+  CHANGING_CUTOVER,
+} from '../../../workflows/contract/migration/cutover-change.ts';
+import { describeCutoverChange } from '../../../workflows/contract/migration/describe-cutover-change.ts';
+import type { ChangeCopyLimits } from '../../../workflows/contract/migration/messages.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import type { MigrationClient } from '../../migration/migration-client.ts';
+import { count, text } from '../../terminal/flags.ts';
+import { defineMessage, type Sending } from './define-message.ts';
+
+type Limits = Omit<ChangeCopyLimits, 'by'>;
+type Settings = Omit<ChangeCutover, 'by'>;
+
+const LIMITS = Object.keys(COPY_LIMITS) as (keyof Limits)[];
+const SETTINGS = ['maxWritePause', 'fence', 'fenceCommand', 'switchClients'] as const;
+
+export const tuneCommand = defineMessage<Limits & Settings>({
+  brief: 'Change a running migration: how fast it copies and replicates, or its write pause, fence and switch command',
+  examples: [
+    'temporal-hbase tune migrate-dc-exit-1 --bandwidth-mb 20',
+    'temporal-hbase tune migrate-dc-exit-1 --mappers 16 --parallel-tables 8 --bandwidth-mb 0',
+    'temporal-hbase tune migrate-dc-exit-1 --peer-bandwidth-mb 5',
+    'temporal-hbase tune migrate-dc-exit-1 --max-write-pause 2m',
+    'temporal-hbase tune migrate-dc-exit-1 --fence command --fence-command stop-writers --switch-clients switch-dns',
+  ],
+  flags: {
+    mappers: count('Mappers of each copy job (default: as it is)', COPY_LIMITS.mappers),
+    bandwidthMb: count('MB/s of each mapper, 0 for no limit (default: as it is)', COPY_LIMITS.bandwidthMb),
+    parallelTables: count('Tables copied at the same time (default: as it is)', COPY_LIMITS.parallelTables),
+    totalBandwidthMb: count(
+      'MB/s of all copies together, 0 for no limit (default: as it is)',
+      COPY_LIMITS.totalBandwidthMb,
+    ),
+    peerBandwidthMb: count(
+      'MB/s that each region server replicates, 0 for no limit (default: as it is)',
+      COPY_LIMITS.peerBandwidthMb,
+    ),
+    compareMappers: count(
+      'Mappers that read each cluster for compares, from the next table on (default: as it is)',
+      COPY_LIMITS.compareMappers,
+    ),
+    maxWritePause: text('Longest allowed write pause (default: as it is)', '2m'),
+    fence: {
+      kind: 'enum',
+      values: ['readonly', 'disable', 'command'],
+      brief: 'How writes are stopped (default: as it is)',
+      optional: true,
+    },
+    fenceCommand: text('Command of the clusters file that fences the application (default: as it is)', 'name'),
+    switchClients: text('Command of the clusters file that switches the clients (default: as it is)', 'name'),
+  },
+  async send(client, sending) {
+    const { workflowId, by, flags } = sending;
+    const [limits, settings] = [pickGiven(flags, LIMITS), pickGiven(flags, SETTINGS)];
+    if (limits === undefined && settings === undefined) {
+      const options = [...LIMITS, ...SETTINGS].map((name) => name.replace(/[A-Z]/g, (c) => `-${c.toLowerCase()}`));
+      throw new Failure('request.invalid', `give at least one of --${options.join(', --')}`);
+    }
+    // The settings come first, so that nothing changes if they are refused.
+    const answers = settings === undefined ? [] : await changeCutover(client, settings, sending);
+    return limits === undefined ? answers : [await client.changeCopyLimits(workflowId, { by, ...limits }), ...answers];
+  },
+});
+
+/** @returns undefined if none of these options is given. */
+function pickGiven<Flags, Name extends keyof Flags>(
+  flags: Flags,
+  names: readonly Name[],
+): Pick<Flags, Name> | undefined {
+  const given = names.filter((name) => flags[name] !== undefined).map((name) => [name, flags[name]]);
+  return given.length === 0 ? undefined : (Object.fromEntries(given) as Pick<Flags, Name>);
+}
+
+const isChecked = ({ blockers }: MigrationStatus): boolean => !blockers.some(({ code }) => code === CHANGING_CUTOVER);
+
+/** Returns when the settings are in force. @throws Failure with which the run has refused them. */
+async function changeCutover(
+  client: MigrationClient,
+  settings: Settings,
+  { workflowId, by, call }: Sending<object>,
+): Promise<string[]> {
+  const { parseCutoverChange } = await import('../../../workflows/contract/migration/requests/change-cutover.ts');
+  parseCutoverChange(settings);
+  const { followMove } = await import('../../migration/follow-move.ts');
+  let formerAt: string | undefined;
+  const { changedCutover, phase } = await followMove(
+    { ...call, workflowId, isThere: isChecked, isShown: false, refusal: CHANGE_REFUSED },
+    (before) => {
+      formerAt = before?.changedCutover?.at;
+      return client.changeCutover(workflowId, { by, ...settings });
+    },
+  );
+  if (changedCutover === undefined || changedCutover.at === formerAt)
+    throw new Failure('message.refused', `the settings are not in force: ${workflowId} is ${phase} now`);
+  const next = `the cutover needs an approval of the new digest: temporal-hbase status ${toShellWord(workflowId)} --watch`;
+  return [describeCutoverChange(changedCutover), next];
+}

@@ -1,0 +1,11 @@
+import { formatDuration } from '../quantities.ts';
+import type { ChangedCutover } from './cutover-change.ts';
+
+/** One line for the status, the Web UI and the report. */
+export function describeCutoverChange(changed: ChangedCutover): string {
+  const { by, maxWritePauseMs, fence, fenceCommand, switchClients = 'a person' } = changed;
+  return (
+    `${by} changed the cutover: write pause at most ${formatDuration(maxWritePauseMs)}, ` +
+    `fence ${fence === 'command' ? `by ${fenceCommand}` : fence}, clients switched by ${switchClients}`
+  );
+}

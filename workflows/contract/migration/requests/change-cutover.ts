@@ -1,0 +1,26 @@
+import { z } from 'zod';
+import { Failure } from '../../failure.ts';
+import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
+import { cutoverSchema } from './migrate-tables.ts';
+
+const { maxWritePause, fence, fenceCommand, switchClients } = cutoverSchema.shape;
+
+export const CUTOVER_CHANGE = defineRequest({
+  noun: 'change of the cutover',
+  // These fields have no defaults here, since an omitted one keeps the value that the run has.
+  schema: z.strictObject({
+    maxWritePause: maxWritePause.unwrap().optional(),
+    fence: fence.unwrap().optional(),
+    fenceCommand,
+    switchClients,
+  }),
+  example: { maxWritePause: '2m' },
+  toRequest: ({ maxWritePause: maxWritePauseMs, ...names }) => ({ ...names, maxWritePauseMs }),
+});
+
+/** @throws Failure `request.invalid` with all problems at once. */
+export function parseCutoverChange(settings: object): RequestOf<typeof CUTOVER_CHANGE> {
+  const parsed = CUTOVER_CHANGE.parse(settings);
+  if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
+  return parsed.request;
+}

@@ -1,0 +1,60 @@
+import { condition } from '@temporalio/workflow';
+import type { ChangeCutover, ChangedCutover } from '../../../contract/migration/cutover-change.ts';
+import { describeCutoverChange } from '../../../contract/migration/describe-cutover-change.ts';
+import { toIso } from '../../../contract/quantities.ts';
+import { isDryRun } from '../../dry-run.ts';
+import { step } from '../../step-proxies.ts';
+import { isStopped, toCause } from '../../workflow-failure.ts';
+import { who } from '../requests/define-rule.ts';
+import { isClaimed, type Run } from '../run.ts';
+
+/** Takes each `changeCutover` into the plan. It runs beside the phases, since a copy or a compare can take days. */
+export function followCutoverChanges(run: Run): void {
+  const { requests } = run;
+  if (isDryRun()) return;
+  // The record must get the plan that its digest covers, and the settings of `startCutover` must not replace newer ones.
+  const isDue = (): boolean =>
+    requests.moves.cutoverChange !== undefined && isClaimed(run) && requests.moves.unchecked === undefined;
+  run.background.start('cutover-change', async () => {
+    for (;;) {
+      await condition(isDue);
+      const { cutoverChange } = requests.moves;
+      if (cutoverChange !== undefined) await checkAndTake(run, cutoverChange);
+    }
+  });
+}
+
+async function checkAndTake(run: Run, change: ChangeCutover): Promise<void> {
+  const { plan, ref, tracker, requests } = run;
+  const { by: _by, ...settings } = change;
+  // An operator may cancel the move for which the change was meant.
+  const isWanted = (): boolean => requests.moves.cutoverChange === change;
+  try {
+    const input = { run: ref, request: plan.request, settings, wayBack: plan.wayBack };
+    const { cutover, inventoryDigest } = await step('planCutoverChange', input, { summary: 'check the new settings' });
+    // The gate starts another one when it opens again, with the new fence.
+    await run.background.stop('warm-guard');
+    if (!isWanted()) return;
+    const { maxWritePauseMs, fence, fenceCommand, readOnlyAfterMark, switchClients } = cutover;
+    const inForce = { maxWritePauseMs, fence, fenceCommand, readOnlyAfterMark, switchClients };
+    const changed = { by: who(change), at: toIso(Date.now()), ...inForce };
+    takeChangedCutover(run, changed);
+    plan.inventoryDigest = inventoryDigest;
+    ref.inventoryDigest = inventoryDigest;
+    tracker.notice(describeCutoverChange(changed));
+    requests.endCutoverChange();
+  } catch (error) {
+    if (isStopped(error)) throw error;
+    const { code, message } = toCause(error);
+    if (isWanted()) requests.endCutoverChange({ code, message });
+  }
+  tracker.recordMilestone('message');
+}
+
+/** Every phase reads the settings in force from the plan, whose digest stays that of the run record. */
+export function takeChangedCutover({ plan, tracker }: Run, changed: ChangedCutover): void {
+  const { maxWritePauseMs, fence, fenceCommand, readOnlyAfterMark, switchClients } = changed;
+  const cutover = { ...plan.request.cutover, maxWritePauseMs, fence, fenceCommand, readOnlyAfterMark, switchClients };
+  plan.request = { ...plan.request, cutover };
+  tracker.update({ changedCutover: changed });
+}
