@@ -20,6 +20,7 @@ final class WalReading implements Closeable {
   private long position;
   private long count;
   private boolean hasHeader = true;
+  private boolean hasNothingNew;
 
   /** @param from what `position` was; 0 for the first entry. */
   WalReading(Configuration conf, Path wal, long from) {
@@ -34,7 +35,7 @@ final class WalReading implements Closeable {
     for (int look = 1;; look++) {
       try {
         if (entries == null) open();
-        if (!hasHeader || !entries.next()) return false;
+        if (!hasHeader || hasNothingNew || !entries.next()) return false;
         position = stream.getPos();
         count += 1;
         return true;
@@ -77,10 +78,18 @@ final class WalReading implements Closeable {
     Path found = WalPlaces.find(wal, conf);
     stream = new WatchedStream(found.getFileSystem(conf), found);
     try {
-      entries = new WalEntries(stream, found, position, conf);
+      hasNothingNew = position > 0 && endsByPosition();
+      entries = new WalEntries(stream, found, hasNothingNew ? 0 : position, conf);
     } catch (EOFException end) {
       if (position > 0) throw new IOException(found + " is shorter than it was", end);
       hasHeader = false;
     }
+  }
+
+  /** A replica of an open WAL can be shorter than the one that was read before, and a recovery cuts all to the shortest (HB160). */
+  private boolean endsByPosition() throws IOException {
+    stream.open();
+    stream.seek(position);
+    return stream.isAtEnd();
   }
 }
