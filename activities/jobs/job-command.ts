@@ -37,7 +37,8 @@ export function toJobCommand(
   if (job.kind === 'program') {
     const program = typeof job.program === 'string' ? programs[job.program] : job.program.path;
     const [command, ...rest] = job.args;
-    const args = command === 'distcp' ? [command, ...addJobTag(rest, job.key)] : job.args;
+    const args =
+      command === 'distcp' ? [command, ...addJobTag([...toOptions(BUCKET_STREAM), ...rest], job.key)] : job.args;
     return { argv: [program, ...args], input: '', shared: false };
   }
   if (isAgentJob(job)) {
@@ -46,11 +47,10 @@ export function toJobCommand(
   }
   if (job.runIn === 'shared') return toSharedCommand(job, { cluster, scripts });
   if (isCountedTool(job)) {
-    const input = toToolInput(job, toSettings(job.settings, cluster));
+    const input = toToolInput(job, toToolSettings(job.settings, cluster));
     return { argv: [programs.hbase, ...JRUBY, `${FROM_JOB}/${scripts.agent}`], input, shared: false };
   }
-  const all = { ...toCopyDefaults(job), ...Object.fromEntries(toSettings(job.settings, cluster)) };
-  const settings = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
+  const settings = toOptions({ ...toCopyDefaults(job), ...toToolSettings(job.settings, cluster) });
   return { argv: [programs.hbase, job.className, ...settings, ...job.args], input: '', shared: false };
 }
 
@@ -66,6 +66,20 @@ export function isAgentJob(job: JobSpec): job is AgentJob {
 function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
   if (job.kind !== 'mapper') return job.settings;
   return { ...job.work, settings: Object.fromEntries(toSettings(job.settings, cluster)) };
+}
+
+/**
+ * The default S3 stream of Hadoop 3.4.3 reads ahead until the heap is full (HB159). `core.rb` has the same setting for the agent
+ * and our mappers. It is no part of the job, whose claim an older release may have made, and options of the clusters file win.
+ */
+const BUCKET_STREAM = { 'fs.s3a.input.stream.type': 'classic' };
+
+function toToolSettings(own: Record<string, string>, cluster: ClusterConfig): Record<string, string> {
+  return { ...BUCKET_STREAM, ...Object.fromEntries(toSettings(own, cluster)) };
+}
+
+function toOptions(settings: Record<string, string>): string[] {
+  return Object.entries(settings).map(([name, value]) => `-D${name}=${value}`);
 }
 
 const EXPORT_BUFFER = 'snapshot.export.buffer.size';
@@ -87,7 +101,7 @@ function toSharedCommand(
   job: ToolJob,
   { cluster, scripts }: { cluster: ClusterConfig; scripts: JobScripts },
 ): JobCommand {
-  const input = toToolInput(job, toSettings({ ...SMALL_BUFFER, ...job.settings }, cluster));
+  const input = toToolInput(job, toToolSettings({ ...SMALL_BUFFER, ...job.settings }, cluster));
   return {
     argv: [cluster.programs.hbase, ...JRUBY, `${FROM_RUNNER}/${scripts.runner}`, String(scripts.runnerIdleSeconds)],
     input,
@@ -95,11 +109,11 @@ function toSharedCommand(
   };
 }
 
-function toToolInput(job: ToolJob, settings: [string, string][]): string {
+function toToolInput(job: ToolJob, settings: Record<string, string>): string {
   const lines = [
     ['limit', String(toSeconds(job.timeLimitMs))],
     ['class', job.className],
-    ...settings.map((setting) => ['setting', ...setting]),
+    ...Object.entries(settings).map((setting) => ['setting', ...setting]),
     ...job.args.map((argument) => ['arg', argument]),
   ];
   return lines.map((words) => words.map(encodeURIComponent).join(' ')).join('\n');

@@ -47,6 +47,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   cdh6: e2e('profiles/cdh6*'),
   emr: e2e('profiles/emr'),
   bucket: e2e('profiles/bucket*'),
+  'large-backup': e2e('backup/large-in-bucket'),
   'secure-ha': e2e('profiles/secure-ha'),
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),

@@ -247,11 +247,21 @@ module TemporalHBase
       # A dead server's WAL whose lease is not recovered would be tried for five minutes.
       conf.setInt('hbase.hlog.open.timeout', 10_000)
       STORE_LIMITS.each { |name, value| conf.setInt(name, value) }
+      stop_reading_ahead(conf)
       default_fs = conf.get('fs.defaultFS')
       root = conf.get('hbase.rootdir')
       # Without a root in the configuration it is a path alone, below the folder for temporary files (HB88).
       conf.set('fs.defaultFS', root) if root.index('://') && (default_fs.nil? || default_fs.index('file:') == 0)
       conf
+    end
+
+    # The stream `analytics` fills the heap (HB159), also where the site has chosen it for one bucket. `job-command.ts` has the
+    # same setting for HBase's tools.
+    def stop_reading_ahead(conf)
+      conf.set('fs.s3a.input.stream.type', 'classic')
+      conf.getValByRegex('^fs\.s3a\.bucket\..+\.input\.stream\.type$').each do |name, type|
+        conf.set(name, 'classic') if type.strip.downcase == 'analytics'
+      end
     end
   end
 end

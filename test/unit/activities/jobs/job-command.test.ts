@@ -23,11 +23,22 @@ const tool = (overrides: {
   ...overrides,
 });
 
+const CLASSIC = '-Dfs.s3a.input.stream.type=classic';
 const TAG = `-Dmapreduce.job.tags=${toJobTag('r/s/t/1')}`;
 
 test('tool: queue and options of the clusters file come first, the job own settings win', () => {
   const { argv, shared } = toJobCommand(tool({ settings: { c: '3' }, args: ['-x', 'y z'] }), { cluster, scripts });
-  expect(argv).toEqual(['hbase', 'x.Tool', '-Dmapreduce.job.queuename=batch', TAG, '-Da.b=1=2', '-Dc=3', '-x', 'y z']);
+  expect(argv).toEqual([
+    'hbase',
+    'x.Tool',
+    CLASSIC,
+    '-Dmapreduce.job.queuename=batch',
+    TAG,
+    '-Da.b=1=2',
+    '-Dc=3',
+    '-x',
+    'y z',
+  ]);
   expect(shared).toBe(false);
 });
 
@@ -74,5 +85,27 @@ test('DistCp gets the tag of its job before its own options, and keeps the tags 
   const args = ['distcp', '-Dmapreduce.job.tags=team', '-update', 'from', 'to'];
   const job: JobSpec = { key: 'r/s/t/1', timeLimitMs: 1, kind: 'program', program: 'hadoop', args };
   const tags = `-Dmapreduce.job.tags=team,${toJobTag('r/s/t/1')}`;
-  expect(toJobCommand(job, { cluster, scripts }).argv).toEqual(['hadoop', 'distcp', tags, '-update', 'from', 'to']);
+  expect(toJobCommand(job, { cluster, scripts }).argv).toEqual([
+    'hadoop',
+    'distcp',
+    tags,
+    CLASSIC,
+    '-update',
+    'from',
+    'to',
+  ]);
+});
+
+test.each([
+  ['an export in its own JVM', { className: 'x.ExportSnapshot', runIn: 'own' }],
+  ['an export in the shared runner', { className: 'x.ExportSnapshot', runIn: 'shared' }],
+  ['WALPlayer', { className: 'org.apache.hadoop.hbase.mapreduce.WALPlayer', runIn: 'own' }],
+])('%s reads S3 without reading ahead, unless the clusters file names a stream', (_, kind) => {
+  const listStreams = (options: string[]) => {
+    const own = clusterOn([], { mapReduce: { options } });
+    const { argv, input } = toJobCommand({ ...tool({}), ...kind } as JobSpec, { cluster: own, scripts });
+    return [...argv, input].join('\n').match(/(?<=fs\.s3a\.input\.stream\.type[= ])\w+/g);
+  };
+  expect(listStreams([])).toEqual(['classic']);
+  expect(listStreams(['-Dfs.s3a.input.stream.type=prefetch'])).toEqual(['prefetch']);
 });
