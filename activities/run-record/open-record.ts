@@ -91,10 +91,12 @@ interface KeptPlace {
   name: string;
 }
 
-async function readKept(store: ClaimStore, { runId, name }: KeptPlace): Promise<{ value: unknown } | undefined> {
+async function readKept(store: ClaimStore, { runId, name }: KeptPlace): ReturnType<RunRecord['readKept']> {
   const path = store.paths.seen(runId, name);
   const text = await store.files.read(path);
-  return text === undefined ? undefined : { value: requireSound(store, path, parseNote(text)).value };
+  if (text === undefined) return undefined;
+  const { value, at } = requireSound(store, path, parseNote(text));
+  return { value, at };
 }
 
 async function keepFirst<V>(store: ClaimStore, place: KeptPlace, see: () => Promise<V>): Promise<V> {

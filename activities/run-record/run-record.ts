@@ -44,7 +44,7 @@ export interface RunRecord {
   notePath(kind: RecordNoteKind, subject: string): string;
   /** Something seen that a later look is measured by. The first one stays and is answered; nothing to settle. */
   keepFirst<V>(name: string, seen: () => Promise<V>): Promise<V>;
-  readKept(name: string): Promise<{ value: unknown } | undefined>;
+  readKept(name: string): Promise<Pick<RunNote, 'value' | 'at'> | undefined>;
   /** The path for a job that leaves it without a worker. */
   keptPath(name: string): string;
   /** The folder for the listings of a table's store files, which goes with the record. */

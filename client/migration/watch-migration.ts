@@ -12,6 +12,7 @@ import { toReportedFailure } from '../temporal/reported-failure.ts';
 import { ENDED, isCutOff, isOpen } from '../temporal/workflow-states.ts';
 import { type Following, followRun, isAttended, type WatchedRun } from '../runs/follow-run.ts';
 import { forecastCopy } from '../render/migration/forecast-copy.ts';
+import { formatPause } from '../render/migration/pause-forecast.ts';
 import { joinTables } from './join-tables.ts';
 import { readChildStatuses } from './read-child-statuses.ts';
 import {
@@ -139,5 +140,6 @@ export async function awaitChecks(watch: WatchedRun): Promise<boolean> {
   const view = await followRun(watch, { ...toFollowing(watch), until, isQuiet: true });
   if (!isAttended(view)) return false;
   if (ENDED.has(view.status.phase)) requireSuccess(view.status);
+  for (const line of formatPause(view.status)) watch.output.note(line);
   return !CHECKING.has(view.status.phase);
 }

@@ -227,7 +227,7 @@ export const FAILURES = {
   ),
   'cutover.too-slow': row(
     [false, 'user', 12],
-    'Writes are back on the source. Raise maxWritePause, or cut over fewer tables at once.',
+    'The source takes writes, and the copy is kept. Raise the bound with `tune --max-write-pause`, or leave tables for a later wave with `without`. Then approve again.',
   ),
   'cutover.failed': row([false, 'operator', 12], 'Writes are back on the source; fix the cause and approve again.'),
   'cutover.unfenced-by-guard': row(

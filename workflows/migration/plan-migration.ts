@@ -30,7 +30,9 @@ async function previewRun(
   const { workflowId } = workflowInfo();
   try {
     const preview = { ...asked, workflowId, isPreview: true };
-    const { busiestServer, ...plan } = await step('planMigration', preview, { summary: 'look at both clusters' });
+    const { busiestServer, waves, ...plan } = await step('planMigration', preview, {
+      summary: 'look at both clusters',
+    });
     const steps = await describeRecipe(async (fail) => {
       const run = createDryRun(plan, fail);
       const alerts = new Alerts(run.tracker);
@@ -41,7 +43,7 @@ async function previewRun(
         await alerts.close({ continues: false });
       }
     });
-    return { plan, steps, ...(busiestServer && { busiestServer }) };
+    return { plan, steps, ...(busiestServer && { busiestServer }), ...(waves && { waves }) };
   } catch (error) {
     throw toEndOfWorkflow(error);
   }

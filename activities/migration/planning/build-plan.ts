@@ -5,6 +5,7 @@ import type {
   PlannedTable,
   PlannedWayBack,
 } from '../../../workflows/contract/migration/plan.ts';
+import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { RunId } from '../../../workflows/contract/names.ts';
 import { toSharedUri } from '../../hbase/nameservices.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
@@ -57,6 +58,12 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     inventoryDigest: parts.inventoryDigest,
   };
   return { ...plan, digest: digestOf(plan) };
+}
+
+/** The forecast needs the planned tables, and the digest has to cover the forecast. */
+export function withPauseForecast({ digest: _digest, ...plan }: MigrationPlan, forecast: PauseForecast): MigrationPlan {
+  const unsealed = { ...plan, pauseForecast: forecast };
+  return { ...unsealed, digest: digestOf(unsealed) };
 }
 
 /**

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 import { isOfPhoenix } from '../../facts/phoenix.ts';
 import { hasForeignDigit, judgeCloneName } from '../../names/clone-limits.ts';
-import { predictRenameMs } from '../draining/forecast.ts';
+import { predictRenameMs } from '../forecast/cutover-costs.ts';
 import { countReplicas } from './judge-tables.ts';
 
 /** Judges the tables that get another name on the target. */

@@ -10,6 +10,7 @@ import type {
 } from '../../../workflows/contract/migration/status.ts';
 import type { PendingStep } from '../../temporal/read-pending.ts';
 import { forecastCopy, sumBytes } from './forecast-copy.ts';
+import { formatPause } from './pause-forecast.ts';
 import { toCommands } from './to-commands.ts';
 import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
@@ -48,6 +49,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
     ...formatReplication(status),
     ...status.blockers.map((blocker) => `  ${formatBlocker(blocker, status.workflowId, nowMs)}`),
+    ...formatPause(status).map((line) => `  ${line}`),
     ...formatApproval(status),
     ...status.residues.map(({ what, command }) => `  left on purpose: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
@@ -175,8 +177,8 @@ export function formatEvidence(status: MigrationStatus): string[] {
     ),
     ...left.map(({ table, leftOutBy }) => `  without ${table}, left out by ${leftOutBy}`),
     ...(changedCutover ? [describeCutoverChange(changedCutover)] : []),
-    ...(requested?.predictedPauseMs === undefined
-      ? []
+    ...(requested?.predictedPauseMs === undefined || status.pauseForecast !== undefined
+      ? formatPause(status)
       : [`predicted write pause ${formatDuration(requested.predictedPauseMs)}`]),
     `digest ${evidenceDigest}`,
   ];

@@ -1,10 +1,13 @@
 import type { BusiestServer, MigrationPlan, PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import { formatSteps } from '../steps.ts';
+import { formatPlannedPause } from './pause-forecast.ts';
 import { findBlocking, formatFinding } from '../../../workflows/contract/findings.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 
 /** The signed-off document: what runs where, how it is undone, and how the step sees that it was done already. */
-export function formatPlan({ plan, steps, busiestServer }: PlanReport): string[] {
+export function formatPlan({ steps, ...report }: PlanReport): string[] {
+  const { plan, busiestServer } = report;
+  const pause = formatPlannedPause(report).map((line) => `  ${line}`);
   const unaccepted = findUnaccepted(plan);
   const tables = plan.tables.map(
     ({ table, regions, sizeBytes, targetBefore }) =>
@@ -15,6 +18,7 @@ export function formatPlan({ plan, steps, busiestServer }: PlanReport): string[]
     `  ${plan.source.name} (${plan.source.version}) → ${plan.target.name} (${plan.target.version})`,
     ...tables,
     ...(plan.findings.length === 0 ? [] : ['findings', ...plan.findings.map((one) => `  ${formatFinding(one)}`)]),
+    ...(pause.length === 0 ? [] : ['write pause', ...pause]),
     ...(busiestServer === undefined ? [] : formatFence(busiestServer)),
     'steps',
     ...formatSteps(steps),

@@ -217,9 +217,9 @@ test.each([
 ])('while the pause is predicted: %s keeps the fence from going up', async (_what, how, why) => {
   let [isPredicting, release] = [false, (): void => undefined];
   const spoken = new Promise<void>((resolve) => (release = resolve));
-  const predictCutover = async () => {
-    isPredicting = true;
-    await spoken;
+  const predictCutover = async ({ isPreview }) => {
+    isPredicting = !isPreview;
+    if (isPredicting) await spoken;
     return { fits: true, predictedPauseMs: 1_000, predictedUnfenceMs: 500, guardDeadlineMs: 20_000, reason: 'fits' };
   };
   const stubs = createStubSteps(['shop:a'], { predictCutover });

@@ -43,14 +43,15 @@ test('migrateTables: an approved wave goes over and reports its proof', async ()
     'enablePeer',
     'waitForCatchUp',
     'compareTable',
-    'sealEvidence',
     'predictCutover',
+    'sealEvidence',
   ];
   const fence = ['followWals', 'startFenceGuard', 'fenceTables', 'proveDrained', 'compareInsideFence', 'setMark'];
   const end = ['openTarget', 'switchClients', 'stopFenceGuard', 'settle peer source', 'auditLeaks', 'closeRun'];
   const seen = [...inOrder, ...fence, ...end].map((name) => names.indexOf(name));
   expect(seen).toEqual([...seen].sort((a, b) => a - b));
   expect(seen).not.toContain(-1);
+  expect(names.slice(names.indexOf('sealEvidence'), names.indexOf('startFenceGuard'))).toContain('predictCutover');
   expect(names.slice(names.indexOf('proveDrained'), names.indexOf('setMark'))).toContain('waitForClocks');
 });
 

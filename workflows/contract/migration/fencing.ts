@@ -32,6 +32,8 @@ export interface CutoverForecast {
   predictedUnfenceMs: number;
   /** Time from the guard's readiness to its unfence. */
   guardDeadlineMs: number;
+  /** A `maxWritePause` that would fit. Absent if the forecast fits, and if replication is too far behind to tell. */
+  neededBoundMs?: number;
   reason: string;
 }
 

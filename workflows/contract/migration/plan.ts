@@ -1,6 +1,7 @@
 import type { ClusterName, FamilyName, PeerId, RunId, SnapshotName, TableName } from '../names.ts';
 import type { RunRef } from '../run.ts';
 import type { MigrationRequest } from './requests/migrate-tables.ts';
+import type { PauseForecast, ProposedWave } from './pause-forecast.ts';
 import type { Finding } from '../findings.ts';
 import type { PlannedStep } from '../planned-step.ts';
 
@@ -103,6 +104,8 @@ export interface MigrationPlan {
   target: PlannedCluster;
   tables: PlannedTable[];
   findings: Finding[];
+  /** Absent for a standing replication, for a way back, and in plans of releases before 0.4.0. */
+  pauseForecast?: PauseForecast;
   /** Set if this run is the way back of another one: its source is that run's target, and nothing is copied (H65). */
   wayBack?: PlannedWayBack;
   /** Digest of the clusters file without secrets; a worker whose file differs refuses the step. */
@@ -166,6 +169,8 @@ export interface PlanReport {
   steps: PlannedStep[];
   /** Absent for a standing replication, and if the fence reopens no region. */
   busiestServer?: BusiestServer;
+  /** Smaller waves that would fit `maxWritePause`. Absent if the whole wave fits, and if dividing it helps no table. */
+  waves?: ProposedWave[];
 }
 
 /** The source's server with the most regions of the wave. The fence takes as long as this server needs to reopen them. */

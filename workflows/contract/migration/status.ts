@@ -5,6 +5,7 @@ import type { Blocker, Finding } from '../findings.ts';
 import type { ReplicationBacklog, HeldWals } from '../progress.ts';
 import type { ChangedCutover } from './cutover-change.ts';
 import type { FailoverStatus } from './failover.ts';
+import type { PauseForecast } from './pause-forecast.ts';
 
 /** WARNING: phase names are in recorded histories and in users' scripts; never rename one. */
 export type MigrationPhase =
@@ -177,6 +178,8 @@ export interface MigrationStatus {
   heldWals?: HeldWals;
   /** The settings of the cutover that are in force, from the first `changeCutover` on. */
   changedCutover?: ChangedCutover;
+  /** The newest forecast of the write pause: that of the plan, of the gate, or of the last attempt. */
+  pauseForecast?: PauseForecast;
   /** Every cutover attempt, oldest first. */
   cutovers: CutoverAttempt[];
   /** From the mark on, with `cutover.rollbackWindow`. */

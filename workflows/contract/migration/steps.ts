@@ -52,7 +52,7 @@ import type {
 export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
-  planMigration(input: PlanMigrationInput): Promise<MigrationPlan & Pick<PlanReport, 'busiestServer'>>;
+  planMigration(input: PlanMigrationInput): Promise<MigrationPlan & Pick<PlanReport, 'busiestServer' | 'waves'>>;
 
   // --- the run record
   /** Opens the record on both clusters and claims every table, before the first other write. */
@@ -155,6 +155,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     windowCompareMs: number;
     /** The WALs that the compare inside the fence will read, and what the last ones cost. */
     window: WindowCost;
+    /** No fence follows. Nothing is flushed, and the WALs do not count, since an approval renews the proofs first. */
+    isPreview?: true;
   }): Promise<CutoverForecast>;
   checkClientSwitch(input: { run: RunRef; command: string; tables?: TableName[] }): Promise<StepResult>;
   /** Loaded and connected on the source's gateways, bound to nothing; called again, it is kept or replaced. */

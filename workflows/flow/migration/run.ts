@@ -53,6 +53,7 @@ export function createRun({ continued, ...start }: RunStart): Run {
   const { runId, source, target, findings } = plan;
   const tables = continued ? tracker.status.tables : plan.tables.map(toWaitingTable);
   tracker.update({ runId, source: source.name, target: target.name, findings, tables });
+  if (continued === undefined && plan.pauseForecast !== undefined) tracker.showForecast(plan.pauseForecast);
   return {
     ...start,
     state: continued?.state ?? toFirstState(plan),

@@ -11,6 +11,7 @@ export function startNextMove({ tracker, requests }: Run): void {
     failover: undefined,
     evidenceDigest: undefined,
     approvalExpiresAt: undefined,
+    pauseForecast: undefined,
     backlog: undefined,
     heldWals: undefined,
     leaks: undefined,

@@ -6,7 +6,7 @@ import { bringBack } from '../../../restoring/bring-back.ts';
 import { ensureNamespace } from '../../../restoring/ensure-namespace.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
-import { keepReopenMs } from '../../../migration/draining/reopen-times.ts';
+import { keepReopenMs } from '../../../migration/forecast/reopen-times.ts';
 
 /**
  * Makes the table on the target what the snapshot says, whatever an earlier attempt left behind: only the last change

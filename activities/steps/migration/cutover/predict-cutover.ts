@@ -2,19 +2,20 @@ import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { Steps } from '../../../../workflows/contract/both/steps.ts';
 import type { CutoverForecast } from '../../../../workflows/contract/migration/fencing.ts';
-import { type PlannedTable, isRenamed } from '../../../../workflows/contract/migration/plan.ts';
-import { inParallel } from '../../../in-parallel.ts';
+import { isRenamed } from '../../../../workflows/contract/migration/plan.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
-import { toFixState } from '../../../hbase/versions.ts';
 import { BULK_LOAD_LOOKBACK_MS } from '../../../migration/draining/bulk-loads.ts';
 import { predictWindowMs } from '../../../migration/proof-window/predict-window.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
-import { predictCosts, toForecast } from '../../../migration/draining/forecast.ts';
-import { readReopenMs } from '../../../migration/draining/reopen-times.ts';
+import { predictCosts, type Rehearsed } from '../../../migration/forecast/cutover-costs.ts';
+import { toForecast } from '../../../migration/forecast/forecast.ts';
+import { NO_REOPENING, readReopening } from '../../../migration/forecast/read-reopening.ts';
+import { readReopenTimes } from '../../../migration/forecast/reopen-times.ts';
+import { flushBeforeReopening } from '../../../migration/fencing/flush-before-reopening.ts';
 import { readNewestClockMs, readOldestClockMs } from '../../../facts/read-clocks.ts';
 import { requireFreeName } from '../../../migration/fencing/rename-table.ts';
 
@@ -30,46 +31,27 @@ const REHEARSAL_ATTRIBUTE = 'thb_rehearsal';
 export const predictCutover = defineActivity({
   name: 'predictCutover',
   on: ({ run }) => run.source,
-  plan: () => ({
-    command:
-      'Admin.flushRegion of full regions; Admin.rollWALWriter on every live server, then list its queues until all is shipped',
+  plan: ({ isPreview }) => ({
+    command: `${isPreview ? '' : 'Admin.flushRegion of full regions; '}Admin.rollWALWriter on every live server, then list its queues until all is shipped`,
     undo: 'none needed: no write is refused',
     doneWhen: 'fence, drain, compare and unfence fit the bound',
   }),
   run: async (input, world) => {
-    const { maxWritePauseMs } = input.request.cutover;
+    const { run, tables, request, isPreview } = input;
+    const { maxWritePauseMs, fence } = request.cutover;
+    const { cluster: source, record } = await openSide(run, world);
     const clonedMs = await readClones(input, world);
-    await flushBeforeFence(input, world);
-    const measured = await rehearse(input, world);
-    if ('tooSlow' in measured) return toHopeless(maxWritePauseMs, measured.tooSlow);
-    const windowCompareMs = Math.max(input.windowCompareMs, await predictWindowMs(input, world));
-    const { cluster: source, record } = await openSide(input.run, world);
-    const { settings, version } = await source.readFacts();
-    const ownSettings =
-      toFixState(version, [READS_OWN_SETTINGS]) === 'fixed' ? await readOwn(source, input) : undefined;
-    const reopenedMs = await readReopenMs(
-      record,
-      input.tables.map(({ table }) => table),
-    );
-    const known = { ...input, settings, ownSettings, reopenedMs, clonedMs, windowCompareMs };
-    return toForecast(predictCosts(known, measured), maxWritePauseMs);
+    const reopening = fence === 'command' ? NO_REOPENING : await readReopening(source, { tables, record });
+    if (!isPreview && fence !== 'command') await flushBeforeReopening(source, listWritable(input), world.ctx);
+    const rehearsed = await rehearse(input, world);
+    if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
+    const windowCompareMs = isPreview ? 0 : Math.max(input.windowCompareMs, await predictWindowMs(input, world));
+    return toForecast(predictCosts({ ...input, reopening, clonedMs, windowCompareMs }, rehearsed), maxWritePauseMs);
   },
 });
 
-/** Writers fill the regions again meanwhile, so a longer flush gains nothing. */
-const FLUSH_LIMIT_MS = 20_000;
-
-/** The fence closes each region, and clients wait while the region flushes (HB156). An open region takes writes during a flush. */
-async function flushBeforeFence({ run, tables, request }: PredictInput, { ctx, deps }: StepWorld): Promise<void> {
-  if (request.cutover.fence === 'command') return;
-  const writable = tables.filter(({ readOnlyBefore }) => !readOnlyBefore).map(({ table }) => table);
-  try {
-    await (await deps.cluster(run.source)).flushFullRegions(writable, FLUSH_LIMIT_MS);
-  } catch (error) {
-    ctx.signal.throwIfAborted();
-    if (!(error instanceof Failure)) throw error;
-    ctx.log(`${run.source}: the flush before the fence has failed, so the fence may take longer: ${error.message}`);
-  }
+function listWritable({ tables }: PredictInput): TableName[] {
+  return tables.filter(({ readOnlyBefore }) => !readOnlyBefore).map(({ table }) => table);
 }
 
 /** After the mark it would be too late to find that someone has taken a new name. */
@@ -77,24 +59,14 @@ async function readClones({ run, tables }: PredictInput, world: StepWorld): Prom
   const { cluster, record } = await openSide(run, world, 'target');
   const renamed = tables.filter(isRenamed);
   for (const table of renamed) await requireFreeName(cluster, table);
-  return readReopenMs(
+  const times = await readReopenTimes(
     record,
     renamed.map(({ table }) => table),
   );
+  return new Map(times.map(({ table, durationMs }) => [table, durationMs]));
 }
 
-/** From here on masters ask a table first how to reopen its regions (HB92). */
-const READS_OWN_SETTINGS = '2.6.3';
-
-async function readOwn(
-  source: HBaseCluster,
-  { tables }: PredictInput,
-): Promise<Map<TableName, Record<string, string>>> {
-  const read = async ({ table }: PlannedTable) => [table, (await source.readTable(table))?.attributes ?? {}] as const;
-  return new Map(await inParallel({ items: tables, limit: 8 }, read));
-}
-
-type Rehearsal = { reopenMs: number; drainMs: number; clocksMs: number } | { tooSlow: string };
+type Rehearsal = Rehearsed | { tooSlow: string };
 
 async function rehearse({ run, tables, request, peerIds }: PredictInput, { ctx, deps }: StepWorld): Promise<Rehearsal> {
   const [source, target, plan] = await Promise.all([
@@ -130,7 +102,7 @@ interface ReopenProbe {
   nowMs: () => number;
 }
 
-async function measureReopen({ source, markerTable, nowMs }: ReopenProbe): Promise<number> {
+export async function measureReopen({ source, markerTable, nowMs }: ReopenProbe): Promise<number> {
   const startedMs = nowMs();
   await source.alterTable(markerTable, { attributes: { [REHEARSAL_ATTRIBUTE]: String(startedMs) } });
   return nowMs() - startedMs;

@@ -4,7 +4,8 @@ import type {
   PlanMigrationInput,
 } from '../../../../workflows/contract/migration/plan.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { findBusiestServer } from '../../../migration/planning/find-busiest-server.ts';
+import { forecastPlan } from '../../../migration/forecast/forecast-plan.ts';
+import { withPauseForecast } from '../../../migration/planning/build-plan.ts';
 import { planByFacts, readRequestFacts } from '../../../migration/planning/plan-request.ts';
 import { defineActivity, type StepOutput, type StepWorld } from '../../../step/define-step.ts';
 import { checkRequest } from '../../../migration/planning/check-request.ts';
@@ -30,9 +31,12 @@ async function plan(
   const facts = await readRequestFacts(request, world);
   // A step of the run before the reset may have claimed them meanwhile.
   const late = await findBegun(request, firstRunId, world);
-  const planned = late ?? (await planByFacts({ facts, workflowId, firstRunId, isPreview }, world));
-  if (isPreview !== true || isStanding === true) return planned;
-  return { ...planned, busiestServer: await findBusiestServer(await world.deps.cluster(request.source), facts) };
+  if (late !== undefined) return late;
+  const planned = await planByFacts({ facts, workflowId, firstRunId, isPreview }, world);
+  if (isStanding === true) return planned;
+  const source = await world.deps.cluster(request.source);
+  const { pauseForecast, ...advice } = await forecastPlan(source, { tables: planned.tables, facts });
+  return { ...withPauseForecast(planned, pauseForecast), ...(isPreview === true && advice) };
 }
 
 /**

@@ -3,7 +3,8 @@ import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster, TableDescription } from '../../../hbase/cluster.ts';
-import { keepReopenMs } from '../../../migration/draining/reopen-times.ts';
+import { flushBeforeReopening } from '../../../migration/fencing/flush-before-reopening.ts';
+import { keepReopenMs } from '../../../migration/forecast/reopen-times.ts';
 import { formatReplicate } from '../../../replication/scope-command.ts';
 
 const REPLICATED = 1;
@@ -31,6 +32,8 @@ export const setReplicationScope = defineStep({
     for (const name of lacking.filter((one) => !(one in noted.scopes)))
       await record.note('scope', `${table} ${name}`, { table, scopes: { [name]: scopes[name] ?? 0 } });
     const proofs = provenBy === undefined ? undefined : (await deps.runs(cluster.name)).of(provenBy);
+    // The fence follows a flush too, so the time of this change is a measurement of the fence.
+    if (!description.readOnly) await flushBeforeReopening(cluster, [table], ctx);
     await changeOwnDescriptor({ cluster, table, record: proofs }, async () => {
       const startedMs = ctx.nowMs();
       await cluster.alterTable(table, { scopes: Object.fromEntries(lacking.map((name) => [name, REPLICATED])) });

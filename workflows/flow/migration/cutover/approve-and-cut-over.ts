@@ -15,6 +15,7 @@ import { dropUnusedWayBack, prepareWayBack } from '../way-back/prepare-way-back.
 import { cutOver } from './cut-over.ts';
 import { closeGate, EXPIRED, type Evidence, sealEvidence, toEvidenceText, waitForApproval } from './gate.ts';
 import { hasCutOverBefore, requireNotCutOver } from './marks.ts';
+import { predictPauseForGate } from './predict-pause.ts';
 
 /**
  * Waits until every table is proven and an operator approves, and then tries to cut over. An attempt that fails gives writes
@@ -61,6 +62,7 @@ async function waitUntilProven(run: Run): Promise<Evidence> {
       continue;
     }
     await checkClustersNow(run);
+    await predictPauseForGate(run);
     if (!isReady()) continue;
     if (!tracker.isBlockedBy(EXPIRED)) return sealEvidence(run);
     await run.background.stop('warm-guard');

@@ -1,16 +1,14 @@
 import { formatDuration } from '../../../contract/quantities.ts';
 import { CancellationScope } from '@temporalio/workflow';
-import type { TableName } from '../../../contract/names.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
 import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
 import { openAttempt, type Attempt } from './cutover-attempt.ts';
 import { hasCutOver } from './marks.ts';
-import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
-import { provenTables } from '../status/readiness.ts';
+import { predictPause } from './predict-pause.ts';
 import { fenceAndProve, followWals } from './fence-and-prove.ts';
 import { runSideBySide } from '../../bounded.ts';
-import { getWave, type Run, getLiveWave } from '../run.ts';
+import { getWave, type Run } from '../run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { failWith, isCancelled, isTimedOut, toCause } from '../../workflow-failure.ts';
@@ -94,22 +92,6 @@ async function predictShortest(run: Run, { findLapse, proveAgain }: ApprovalChec
   }
 }
 
-export function predictPause(run: Run): Promise<CutoverForecast> {
-  const { request } = run.plan;
-  return step(
-    'predictCutover',
-    {
-      run: run.ref,
-      tables: getLiveWave(run),
-      cells: countCells(run),
-      request,
-      peerIds: getPeerIds(run),
-      ...run.proofs.getCost(provenTables(run.tracker.status)),
-    },
-    { summary: `predict the write pause; it may take ${formatDuration(request.cutover.maxWritePauseMs)}` },
-  );
-}
-
 /** Starts the guard, stops writes, proves that all data has arrived and sets the mark, all within the bound. */
 async function fenceToMark(run: Run, attempt: Attempt, { forecast, followed }: Prepared): Promise<void> {
   const {
@@ -144,12 +126,6 @@ async function fenceToMark(run: Run, attempt: Attempt, { forecast, followed }: P
 
 /** Each step ends at the bound and says what it waited for. After this extra time, a step that hangs is cancelled. */
 const LAST_RESORT_MS = 2_000;
-
-function countCells({ tracker }: Run): Record<TableName, number> {
-  return Object.fromEntries(
-    tracker.status.tables.flatMap(({ table, verification }) => (verification ? [[table, verification.cells]] : [])),
-  );
-}
 
 /** POINT OF NO RETURN. The workflow and the guard both try to create the mark, and the first of them decides. */
 async function setCutOverMark({ ref }: Run, attempt: Attempt): Promise<void> {

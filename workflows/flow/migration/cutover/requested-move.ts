@@ -1,7 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow';
 import { NOTE_KINDS } from '../../../contract/notes.ts';
 import { describeOpenWork } from '../../open-work.ts';
-import { endsTheRun, failWith, isCancelled, isStopped, toCause } from '../../workflow-failure.ts';
+import { failWith, isCancelled, isStopped } from '../../workflow-failure.ts';
 import type { Phase } from '../define-phase.ts';
 import { restartWatch, startWatch } from '../monitor/watch.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
@@ -9,9 +9,9 @@ import { waitForOpenSteps } from '../rollback/open-steps.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { dropUnusedWayBack } from '../way-back/prepare-way-back.ts';
-import { predictPause } from './cut-over.ts';
 import { closeGate, EXPIRED } from './gate.ts';
 import { hasCutOverBefore } from './marks.ts';
+import { previewPause } from './predict-pause.ts';
 
 /** A rollback, and the cutover of a standing replication. A cancel takes back only the move, and the run continues. */
 
@@ -47,7 +47,7 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   const { tracker, requests, background } = run;
   requests.approval = undefined;
   closeGate(run);
-  tracker.update({ approvalExpiresAt: undefined, evidenceDigest: undefined });
+  tracker.update({ approvalExpiresAt: undefined, evidenceDigest: undefined, pauseForecast: undefined });
   for (const code of ['lag', 'rejected', EXPIRED]) tracker.unblock(code);
   await background.stop('watch');
   const hanging = await waitForOpenSteps(tracker, NOTE_KINDS);
@@ -61,17 +61,12 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   return false;
 }
 
-/** The gate of such a move shows the pause before anyone approves. The attempt predicts it again. */
+/** Such a move also shows the forecast beside the name of the operator who asked for it. */
 export async function showPredictedPause(run: Run): Promise<void> {
   const { tracker } = run;
   if (tracker.status.requested?.predictedPauseMs !== undefined || !isProven(tracker.status)) return;
-  try {
-    const { predictedPauseMs, fits, reason } = await predictPause(run);
-    const { requested } = tracker.status;
-    if (requested !== undefined) tracker.update({ requested: { ...requested, predictedPauseMs } });
-    if (!fits) tracker.notice(`the write pause may be too long: ${reason}`);
-  } catch (error) {
-    if (endsTheRun(error)) throw error;
-    tracker.notice(`the write pause could not be predicted: ${toCause(error).message}`);
-  }
+  const forecast = await previewPause(run);
+  const { requested } = tracker.status;
+  if (forecast !== undefined && requested !== undefined)
+    tracker.update({ requested: { ...requested, predictedPauseMs: forecast.predictedPauseMs } });
 }

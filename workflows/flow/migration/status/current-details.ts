@@ -1,5 +1,6 @@
 import { describeCutoverChange } from '../../../contract/migration/describe-cutover-change.ts';
 import { describeFailover } from '../../../contract/migration/describe-failover.ts';
+import { describePause } from '../../../contract/migration/describe-pause.ts';
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
@@ -19,6 +20,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
     failover,
     approval,
     cutoverChange,
+    pause,
     blockers,
     cutover,
     backlog,
@@ -82,6 +84,12 @@ function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationSt
 
 function cutoverChange({ changedCutover }: MigrationStatus): string {
   return changedCutover === undefined ? '' : toMarkdownText(describeCutoverChange(changedCutover), 300);
+}
+
+function pause(status: MigrationStatus): string {
+  const { message, fix } = describePause(status) ?? {};
+  if (message === undefined) return '';
+  return `**Forecast** ${toMarkdownText(message, 160)}${fix === undefined ? '' : ` → ${toMarkdownText(fix, 160)}`}`;
 }
 
 function cutover({ cutovers }: MigrationStatus): string {

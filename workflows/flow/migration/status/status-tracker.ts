@@ -1,4 +1,5 @@
 import type { Blocker } from '../../../contract/findings.ts';
+import type { PauseForecast } from '../../../contract/migration/pause-forecast.ts';
 import type {
   CutoverAttempt,
   MigrationPhase,
@@ -78,6 +79,11 @@ export class MigrationStatusTracker extends LiveStatus<MigrationStatus> {
     // After a `resume` the blocker is gone, and the other work continues too.
     else if (this.isBlockedAt('held', work.table)) this.block({ code: 'held', ...other });
     this.recordMilestone('wait');
+  }
+
+  showForecast(pauseForecast: PauseForecast): void {
+    this.update({ pauseForecast });
+    if (!pauseForecast.fits) this.notice(`the write pause may be too long: ${pauseForecast.reason}`);
   }
 
   /** Adds or changes the attempt with this number. */

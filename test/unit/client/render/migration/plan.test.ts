@@ -64,3 +64,21 @@ test('formatPlan: names the server that decides how long the fence takes, and on
     /balanced first: 14.*threads \(3\)/s,
   );
 });
+
+test('formatPlan: a pause that does not fit comes with the bound that would, and with waves that fit', () => {
+  const pauseForecast = { fits: false, predictedPauseMs: 41_000, maxWritePauseMs: 30_000, neededBoundMs: 120_000 };
+  const waves = [
+    { tables: ['a', 'b'], fits: true, predictedPauseMs: 9_000 },
+    { tables: ['c'], fits: false, predictedPauseMs: 33_000, neededBoundMs: 85_000 },
+  ];
+  const text = formatPlan({ plan: { ...plan, pauseForecast: { ...pauseForecast, reason: 'why' } }, steps: [], waves });
+  expect(text.slice(text.indexOf('write pause') + 1, text.indexOf('steps'))).toEqual([
+    expect.stringMatching(/predicted write pause 41\.0 s.*does not fit maxWritePause \(30\.0 s\)/),
+    '  why',
+    expect.stringContaining('this is an estimate'),
+    '  one wave fits with --max-write-pause 2m',
+    '  or migrate 2 waves, one after another:',
+    '    pause 9.0 s: --tables a,b',
+    '    pause 33.0 s: --tables c --max-write-pause 85s',
+  ]);
+});

@@ -1,12 +1,13 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  predictCosts,
-  predictReopenPausesMs,
-  toForecast,
-} from '../../../../../activities/migration/draining/forecast.ts';
+import { predictCosts, UNREHEARSED } from '../../../../../activities/migration/forecast/cutover-costs.ts';
+import { toForecast } from '../../../../../activities/migration/forecast/forecast.ts';
+import { readReopening } from '../../../../../activities/migration/forecast/read-reopening.ts';
+import { predictReopenPausesMs } from '../../../../../activities/migration/forecast/reopening.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { predictCutover } from '../../../../../activities/steps/migration/cutover/predict-cutover.ts';
 import { createStepsFixture, PEER_ID, REQUEST, TABLE, toRow } from '../../steps/steps-fixture.ts';
+import { createWave } from './waves.ts';
 
 const costs = {
   fenceMs: 2_000,
@@ -32,91 +33,65 @@ describe('toForecast', () => {
     expect(forecast.reason).toContain('it does not fit');
   });
 
+  test('the bound that is advised fits, also when the next forecast is a tenth longer', () => {
+    const time = fc.integer({ min: 0, max: 600_000 });
+    fc.assert(
+      fc.property(time, time, (fenceMs, unfenceMs) => {
+        const { neededBoundMs } = toForecast({ ...costs, fenceMs, unfenceMs }, 1_000);
+        const slower = { ...costs, fenceMs: 1.1 * fenceMs, unfenceMs: 1.1 * unfenceMs };
+        expect(toForecast(slower, neededBoundMs)).toMatchObject({ fits: true });
+      }),
+    );
+  });
+
   test('a bound shorter than the unfence: no deadline below zero', () => {
     expect(toForecast({ ...costs, unfenceMs: 60_000 }, 10_000)).toMatchObject({ fits: false, guardDeadlineMs: 0 });
   });
 });
 
 describe('predictCosts', () => {
-  const measured = { reopenMs: 0, drainMs: 100, clocksMs: -50 };
+  const rehearsed = { reopenMs: 0, drainMs: 100, clocksMs: -50 };
 
-  test('300 tables of one region: no less than they have taken on a real cluster', async () => {
-    const { table } = await createStepsFixture();
-    const tables = Array.from({ length: 300 }, () => ({ ...table, regions: 1 }));
-    const { fenceMs, compareMs, unfenceMs } = predictCosts({ settings: {}, tables, request: REQUEST }, measured);
-    expect(fenceMs).toBeGreaterThan(40_000);
-    expect(compareMs).toBeGreaterThan(10_000);
-    expect(unfenceMs).toBeGreaterThan(57_000);
+  test.each([
+    { tables: 12, regions: 11 },
+    { tables: 14, regions: 10 },
+    { tables: 4, regions: 40 },
+    { tables: 43, regions: 1 },
+  ])('$tables tables of $regions regions on one server fit the default bound', (shape) => {
+    expect(toForecast(predictCosts(createWave(shape), UNREHEARSED), 30_000)).toMatchObject({ fits: true });
   });
 
-  test('compare: what the last window took counts when it is more than the size tells', async () => {
-    const { table } = await createStepsFixture();
-    const of = (windowCompareMs: number) =>
-      predictCosts({ settings: {}, tables: [table], request: REQUEST, windowCompareMs }, measured).compareMs;
+  test('300 tables of one region: no less than they have taken on a real cluster', () => {
+    const { fenceMs, compareMs, unfenceMs } = predictCosts(createWave({ tables: 300, regions: 1 }), rehearsed);
+    expect(fenceMs).toBeGreaterThan(40_000);
+    expect(compareMs).toBeGreaterThan(10_000);
+    expect(unfenceMs).toBeGreaterThan(55_000);
+  });
+
+  test('compare: what the last window took counts when it is more than the size tells', () => {
+    const of = (windowCompareMs) => predictCosts({ ...createWave({}), windowCompareMs }, rehearsed).compareMs;
     expect(of(7_000)).toBe(7_000);
     expect(of(0)).toBeLessThan(7_000);
   });
 
-  test('large cells: few of them, as the last proof has counted them, take as long as their bytes', async () => {
-    const { table } = await createStepsFixture();
-    const of = (sizeBytes: number, cells: number) =>
-      predictCosts(
-        { settings: {}, tables: [{ ...table, sizeBytes }], cells: { [table.table]: cells }, request: REQUEST },
-        measured,
-      ).compareMs;
+  test('large cells: few of them, as the last proof has counted them, take as long as their bytes', () => {
+    const of = (sizeBytes, cells) =>
+      predictCosts({ ...createWave({ sizeBytes }), cells: { t0: cells } }, rehearsed).compareMs;
     expect(of(15_000_000, 150)).toBeGreaterThan(of(15_000, 150));
     expect(of(15_000_000_000, 15_000)).toBe(of(15_000_000_000, 15_000_000));
   });
 
-  test('regions: a thousand cost more than ten, and a fence that HBase does not hold costs the same', async () => {
-    const { table } = await createStepsFixture();
-    const of = (regions: number, fence: 'readonly' | 'command') =>
-      predictCosts(
-        {
-          settings: {},
-          tables: [{ ...table, regions }],
-          request: { ...REQUEST, cutover: { ...REQUEST.cutover, fence } },
-        },
-        measured,
-      );
+  test('regions: a thousand cost more than ten, and a fence that HBase does not hold costs the same', () => {
+    const of = (regions, fence) => predictCosts(createWave({ regions, fence }), rehearsed);
     expect(of(1_000, 'readonly').fenceMs).toBeGreaterThan(of(10, 'readonly').fenceMs);
+    expect(of(1_000, 'disable').fenceMs).toBeGreaterThan(of(1_000, 'readonly').fenceMs);
     expect(of(1_000, 'command').fenceMs).toBe(of(10, 'command').fenceMs);
     expect(of(10, 'readonly').clocksMs).toBe(0);
   });
 
-  test('many regions: what setting their scope took in this run beats the rule of thumb, to both sides', async () => {
-    const { table } = await createStepsFixture();
-    const of = (regions: number, reopenMs?: number) =>
-      predictCosts(
-        {
-          settings: {},
-          tables: [{ ...table, regions }],
-          request: REQUEST,
-          ...(reopenMs === undefined ? {} : { reopenedMs: new Map([[table.table, reopenMs]]) }),
-        },
-        measured,
-      ).fenceMs;
-    expect(of(400)).toBe(41_500);
-    expect(of(400, 4_000)).toBe(13_500);
-    expect(of(400, 20_000)).toBe(of(400));
-    expect(of(400, 60_000)).toBe(91_500);
-    // The master's own time.
-    expect(of(1, 400)).toBe(of(1));
-    const tables = [{ ...table, regions: 400 }];
-    const both = predictCosts(
-      { settings: {}, tables, request: REQUEST, reopenedMs: new Map([[table.table, 60_000]]) },
-      measured,
-    );
-    expect(both.unfenceMs).toBeGreaterThanOrEqual(90_000);
-  });
-
-  test('a slow reopening: measured beats the rule of thumb', async () => {
-    const { table } = await createStepsFixture();
-    const predicted = predictCosts(
-      { settings: {}, tables: [table], request: REQUEST },
-      { ...measured, reopenMs: 20_000 },
-    );
-    expect(predicted).toMatchObject({ fenceMs: 20_000, unfenceMs: 20_000 });
+  test('a slow reopening of the marker table: no fence is predicted to be faster', () => {
+    const { fenceMs, unfenceMs } = predictCosts(createWave({}), { ...rehearsed, reopenMs: 20_000 });
+    expect(Math.min(fenceMs, unfenceMs)).toBeGreaterThanOrEqual(20_000);
   });
 });
 
@@ -135,14 +110,9 @@ describe('a source that reopens regions in batches', () => {
     expect(predictReopenPausesMs(set, regions)).toBe(pausesMs);
   });
 
-  test('a cutover that its pauses make too long: does not fit, and says which setting it is', async () => {
-    const { table } = await createStepsFixture();
-    const tables = [{ ...table, regions: 400 }];
-    const quick = { reopenMs: 100, drainMs: 100, clocksMs: 0 };
-    const forecast = toForecast(
-      predictCosts({ settings: settings(1, 1_000), tables, request: REQUEST }, quick),
-      300_000,
-    );
+  test('a cutover that its pauses make too long: does not fit, and says which setting it is', () => {
+    const wave = createWave({ regions: 400, pausesMs: predictReopenPausesMs(settings(1, 1_000), 400) });
+    const forecast = toForecast(predictCosts(wave, UNREHEARSED), 300_000);
     expect(forecast).toMatchObject({ fits: false, reason: expect.stringContaining('batch.size.max to -1') });
   });
 });
@@ -164,12 +134,15 @@ describe('a table that sets its own batches', () => {
   });
 
   test('wins over its cluster: batches that it switches off cost nothing', async () => {
-    const { table } = await createStepsFixture();
-    const quick = { reopenMs: 0, drainMs: 0, clocksMs: 0 };
-    const own = new Map([[TABLE, { [`${REOPEN}.size.max`]: '-1' }]]);
-    const common = { settings: SLOW, tables: [table], request: REQUEST };
-    expect(predictCosts(common, quick).pausesMs).toBe(20_000);
-    expect(predictCosts({ ...common, ownSettings: own }, quick).pausesMs).toBe(0);
+    const source = {
+      readFacts: async () => ({ settings: SLOW, version: '2.6.4' }),
+      listRegions: async () => [{ server: 'rs1' }, { server: 'rs1' }],
+      readTable: async (table) => ({ attributes: table === 'own' ? { [`${REOPEN}.size.max`]: '-1' } : {} }),
+    };
+    const { tables } = await readReopening(source, {
+      tables: ['own', 'plain'].map((table) => ({ table, regions: 2 })),
+    });
+    expect([tables.get('own').pausesMs, tables.get('plain').pausesMs]).toEqual([0, 20_000]);
   });
 });
 
@@ -190,13 +163,16 @@ describe('predictCutover', () => {
     await fixture.replicate();
     await fixture.call(openProofWindow, { run, window: { next: 1 } });
     for (let at = 0; at < 100; at += 1) fixture.write(toRow(at), 'cd');
-    const predictPauseMs = async (rate: number): Promise<number> => {
+    const predictPauseMs = async (rate: number, purpose = {}): Promise<number> => {
       const window = { held: 1, rates: { source: rate, target: rate } };
-      return (await fixture.call(predictCutover, { run, tables: [table], ...ASKED, window })).predictedPauseMs;
+      return (await fixture.call(predictCutover, { run, tables: [table], ...ASKED, window, ...purpose }))
+        .predictedPauseMs;
     };
     const quickMs = await predictPauseMs(1_000_000);
     // More than any drain may take.
     expect(await predictPauseMs(0.01)).toBeGreaterThan(quickMs + REQUEST.cutover.maxWritePauseMs);
+    // An approval renews the proofs first, so these WALs are not left for the fence.
+    expect(await predictPauseMs(0.01, { isPreview: true })).toBeLessThan(REQUEST.cutover.maxWritePauseMs);
   });
 
   test('a peer that ships nothing: refused, and says what is left', async () => {

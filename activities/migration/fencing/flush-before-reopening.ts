@@ -1,0 +1,22 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import type { StepContext } from '../../step/context.ts';
+
+/** Writers fill the regions again meanwhile, so a longer flush gains nothing. */
+const FLUSH_LIMIT_MS = 20_000;
+
+/** Clients wait while a region that closes flushes (HB156). An open region takes writes during a flush. */
+export async function flushBeforeReopening(
+  cluster: HBaseCluster,
+  tables: TableName[],
+  ctx: StepContext,
+): Promise<void> {
+  try {
+    await cluster.flushFullRegions(tables, FLUSH_LIMIT_MS);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure)) throw error;
+    ctx.log(`${cluster.name}: a flush has failed, so regions may take longer to reopen: ${error.message}`);
+  }
+}

@@ -1,0 +1,109 @@
+import { isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
+import { isRenamed, type MigrationRequest, type PlannedTable } from '../../../workflows/contract/migration/plan.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { countWithReplicas } from '../../../workflows/contract/reopen-turns.ts';
+import type { Reopening } from './read-reopening.ts';
+import { predictReopeningMs, toPausesMs } from './reopening.ts';
+
+/** What one cutover is expected to cost, in milliseconds. */
+export interface CutoverCosts {
+  fenceMs: number;
+  drainMs: number;
+  /** How far the target's clocks are behind. */
+  clocksMs: number;
+  compareMs: number;
+  openMs: number;
+  /** Tables get their new names. Absent if none has one. */
+  renameMs?: number;
+  unfenceMs: number;
+  /** The part of the fence, and again of the unfence, in which the master only waits. */
+  pausesMs: number;
+}
+
+export interface ForecastInput {
+  tables: readonly PlannedTable[];
+  request: MigrationRequest;
+  reopening: Reopening;
+  /** What the clone of a table took on the target, in this run. */
+  clonedMs?: ReadonlyMap<TableName, number>;
+  /** Cells of those tables that were counted. */
+  cells?: Record<TableName, number>;
+  /** What the last window of the slowest table took just before. */
+  windowCompareMs?: number;
+}
+
+/** What a rehearsal has measured just now. */
+export interface Rehearsed {
+  /** The change of the marker table, which has one empty region on each server. No fence is faster. */
+  reopenMs: number;
+  drainMs: number;
+  clocksMs: number;
+}
+
+/** A plan has no rehearsal. It assumes that replication keeps up, and HBase then ships the last write up to a second late. */
+export const UNREHEARSED: Rehearsed = { reopenMs: 0, drainMs: 1_500, clocksMs: 0 };
+
+/** The command of an application, which nothing can rehearse. */
+const COMMAND_MS = 2_000;
+/** Both sides, one after the other, at half the measured speed of a warm agent. */
+const COMPARED_CELLS_PER_SECOND = 40_000;
+const COMPARED_BYTES_PER_SECOND = 50 * 1024 ** 2;
+const BYTES_PER_CELL = 100;
+/** The round trips that each further table needs, however small it is (HB158). */
+const COMPARE_MS_PER_TABLE = 40;
+/** A window compare of a table that is too large to be compared whole. */
+const WINDOW_COMPARE_MS = 1_000;
+/** The proof of an application's fence, which runs beside the drain. */
+const QUIET_MS = 1_500;
+const OPEN_MS = 500;
+/** Fixed and per-region cost of a disable, a snapshot and a clone. */
+const RENAME_COSTS = [4_000, 200] as const;
+/** `disable` closes the regions once more after READONLY, and its undo opens them. Either is half a reopening. */
+const REOPENINGS_OF_DISABLE = 1.5;
+
+export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): CutoverCosts {
+  const { tables, request, windowCompareMs = 0 } = input;
+  const { fenceMs, pausesMs } = predictFence(input, rehearsed);
+  // A master may take only one snapshot at a time (HB40).
+  const renames = tables
+    .filter(isRenamed)
+    .map((planned) => predictRenameMs(planned, input.clonedMs?.get(planned.table)));
+  return {
+    fenceMs,
+    drainMs: request.cutover.fence === 'command' ? Math.max(rehearsed.drainMs, QUIET_MS) : rehearsed.drainMs,
+    clocksMs: Math.max(rehearsed.clocksMs, 0),
+    compareMs: Math.max(predictCompareMs(input), windowCompareMs),
+    openMs: OPEN_MS,
+    ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
+    unfenceMs: fenceMs,
+    pausesMs,
+  };
+}
+
+/** The undo of a fence is the same change, and takes as long. */
+function predictFence(
+  { tables, request, reopening }: ForecastInput,
+  { reopenMs }: Rehearsed,
+): Pick<CutoverCosts, 'fenceMs' | 'pausesMs'> {
+  const { fence } = request.cutover;
+  if (fence === 'command') return { fenceMs: COMMAND_MS, pausesMs: 0 };
+  const reopened = tables.flatMap(({ table }) => reopening.tables.get(table) ?? []);
+  const readOnlyMs = Math.max(predictReopeningMs(reopened, reopening.slowdown), reopenMs);
+  return { fenceMs: readOnlyMs * (fence === 'disable' ? REOPENINGS_OF_DISABLE : 1), pausesMs: toPausesMs(reopened) };
+}
+
+/** The first clone of the table was its rehearsal. Closing the regions and taking the snapshot count as much again. */
+export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'>, clonedMs = 0): number {
+  return Math.max(RENAME_COSTS[0] + RENAME_COSTS[1] * countWithReplicas(table), 2 * clonedMs);
+}
+
+function predictCompareMs({ tables, cells = {}, request: { verify } }: ForecastInput): number {
+  const counted = tables.map((table) => ({ table, cells: cells[table.table] ?? table.sizeBytes / BYTES_PER_CELL }));
+  const whole = counted.filter((one) => isComparedWhole(one, verify.fullInsideFenceCells));
+  const seconds = whole.map((one) =>
+    Math.max(one.cells / COMPARED_CELLS_PER_SECOND, one.table.sizeBytes / COMPARED_BYTES_PER_SECOND),
+  );
+  const wholeMs = Math.round(seconds.reduce((sum, each) => sum + each, 0) * 1_000);
+  const furtherTablesMs = COMPARE_MS_PER_TABLE * Math.max(0, tables.length - 1);
+  return wholeMs + furtherTablesMs + (whole.length < tables.length ? WINDOW_COMPARE_MS : 0);
+}

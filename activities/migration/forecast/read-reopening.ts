@@ -1,0 +1,55 @@
+import type { PlannedTable } from '../../../workflows/contract/migration/plan.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { countWithReplicas } from '../../../workflows/contract/reopen-turns.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { toFixState } from '../../hbase/versions.ts';
+import { inParallel } from '../../in-parallel.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
+import { groupOverlapping, readReopenTimes } from './reopen-times.ts';
+import { measureSlowdown, predictReopenPausesMs, type ReopenedTable } from './reopening.ts';
+
+/** What the source says about the regions that a fence would reopen. */
+export interface Reopening {
+  tables: ReadonlyMap<TableName, ReopenedTable>;
+  slowdown: number;
+}
+
+/** The fence of an application reopens no region. */
+export const NO_REOPENING: Reopening = { tables: new Map(), slowdown: 1 };
+
+type WaveTable = Pick<PlannedTable, 'table' | 'regions' | 'replicas'>;
+
+const TABLES_AT_ONCE = 8;
+/** From this version on, masters ask a table first how to reopen its regions (HB92). */
+const READS_OWN_SETTINGS = '2.6.3';
+
+/** @param record has the times of the scope changes. A run that is only planned has no record. */
+export async function readReopening(
+  source: HBaseCluster,
+  { tables, record }: { tables: readonly WaveTable[]; record?: RunRecord },
+): Promise<Reopening> {
+  const { settings, version } = await source.readFacts();
+  const hasOwnSettings = toFixState(version, [READS_OWN_SETTINGS]) === 'fixed';
+  const placed = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async (planned) => {
+    const servers = (await source.listRegions(planned.table)).map(({ server = '' }) => server);
+    const own = hasOwnSettings ? (await source.readTable(planned.table))?.attributes : undefined;
+    const toReopened = (primaries: number): ReopenedTable => {
+      const regions = countWithReplicas({ ...planned, regions: primaries });
+      return { regions, shares: toShares(servers), pausesMs: predictReopenPausesMs({ ...settings, ...own }, regions) };
+    };
+    // Regions may have split since their scope was set.
+    return { table: planned.table, now: toReopened(servers.length), asPlanned: toReopened(planned.regions) };
+  });
+  const asPlanned = new Map(placed.map((one) => [one.table, one.asPlanned]));
+  const times = record === undefined ? [] : await readReopenTimes(record, [...asPlanned.keys()]);
+  const changes = groupOverlapping(times).map((group) => ({
+    tables: group.flatMap(({ table }) => asPlanned.get(table) ?? []),
+    durationMs: Math.max(...group.map(({ durationMs }) => durationMs)),
+  }));
+  return { tables: new Map(placed.map(({ table, now }) => [table, now])), slowdown: measureSlowdown(changes) };
+}
+
+function toShares(servers: readonly string[]): Map<string, number> {
+  const groups = Map.groupBy(servers, (server) => server);
+  return new Map([...groups].map(([server, { length }]) => [server, length / servers.length]));
+}

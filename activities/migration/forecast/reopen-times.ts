@@ -1,0 +1,46 @@
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { digestOf } from '../../digest.ts';
+import { inParallel } from '../../in-parallel.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
+
+export interface ReopenTime {
+  table: TableName;
+  durationMs: number;
+  endedMs: number;
+}
+
+/**
+ * The change of the scope reopens each region of a table, as the fence will: what it took tells what the fence takes. The record
+ * on the target has the time of the clone instead, which a table with another name needs once more.
+ */
+export async function keepReopenMs(record: RunRecord, table: TableName, reopenMs: number): Promise<void> {
+  await record.keepFirst(toName(table), () => Promise.resolve(reopenMs));
+}
+
+/** These times, for the tables whose scope the run has changed. */
+export async function readReopenTimes(record: RunRecord, tables: readonly TableName[]): Promise<ReopenTime[]> {
+  const kept = await inParallel({ items: tables, limit: 8 }, async (table) => {
+    const found = await record.readKept(toName(table));
+    return found === undefined ? [] : [{ table, durationMs: Number(found.value), endedMs: Date.parse(found.at) }];
+  });
+  return kept.flat();
+}
+
+/**
+ * Groups the changes that ran at the same time, and so shared the master and the servers. A change is noted a moment after its
+ * end, so a second one has to begin in the first half of a change to count as running beside it.
+ */
+export function groupOverlapping(times: readonly ReopenTime[]): ReopenTime[][] {
+  const toStartMs = ({ endedMs, durationMs }: ReopenTime): number => endedMs - durationMs;
+  const groups: ReopenTime[][] = [];
+  for (const time of times.toSorted((a, b) => toStartMs(a) - toStartMs(b))) {
+    const group = groups.at(-1);
+    if (group?.some(({ endedMs, durationMs }) => toStartMs(time) < endedMs - durationMs / 2)) group.push(time);
+    else groups.push([time]);
+  }
+  return groups;
+}
+
+function toName(table: TableName): string {
+  return `reopened-${digestOf(table).slice(0, 16)}`;
+}

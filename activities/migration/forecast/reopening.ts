@@ -1,0 +1,96 @@
+/**
+ * How long the source needs to change the descriptors of some tables and to reopen their regions. Setting the scopes, the
+ * fence and its undo are all this change, so the first one is a measurement of the other two.
+ */
+import { TABLES_AT_ONCE } from '../../fences/fence-one-table.ts';
+
+export interface ReopenedTable {
+  /** Replicas count as regions. */
+  regions: number;
+  /** The part of its regions that each server has, from 0 to 1. */
+  shares: ReadonlyMap<string, number>;
+  /** How long the master only waits between batches of its regions. */
+  pausesMs: number;
+}
+
+/** Tables that this run has changed at the same time, and how long the slowest one took. */
+export interface TimedChange {
+  tables: readonly ReopenedTable[];
+  durationMs: number;
+}
+
+/** The master collects its orders before it sends them, for the closing, the assignment and the opening (HB159). */
+const DISPATCH_MS = 600;
+/** Each table has a procedure of the master, a descriptor file and round trips of its own (HB158). */
+const MASTER_MS_PER_TABLE = 60;
+/** The master writes each step of each region to its procedure store and to `hbase:meta`, on whichever server the region is. */
+const MASTER_MS_PER_REGION = 4;
+/** Servers work side by side, so only the busiest one counts (HB156). */
+const SERVER_MS_PER_REGION = 40;
+
+/** A fence also probes each region, and may meet a busier moment than the measurement did. */
+const MARGIN = 1.35;
+/** A change of few regions that took longer than this has waited for a lock, which says nothing about the cluster's speed. */
+const FEW_REGIONS = 50;
+const SLOWEST_MS_PER_REGION = 400;
+
+/** @param slowdown is what `measureSlowdown` has answered. */
+export function predictReopeningMs(tables: readonly ReopenedTable[], slowdown: number): number {
+  const dispatchMs = Math.ceil(tables.length / TABLES_AT_ONCE) * DISPATCH_MS;
+  return Math.round(toPausesMs(tables) + MARGIN * (dispatchMs + slowdown * toWorkMs(tables)));
+}
+
+/** How many times as long as the rule these changes took. It is 1 without a measurement, and below 1 on a faster cluster. */
+export function measureSlowdown(changes: readonly TimedChange[]): number {
+  if (changes.length === 0) return 1;
+  const regions = countRegions(changes.flatMap(({ tables }) => tables));
+  const mostMs = regions < FEW_REGIONS ? SLOWEST_MS_PER_REGION * regions : Number.POSITIVE_INFINITY;
+  const workedMs = sum(changes.map(({ tables, durationMs }) => durationMs - toPausesMs(tables) - DISPATCH_MS));
+  return Math.min(Math.max(0, workedMs), mostMs) / sum(changes.map(({ tables }) => toWorkMs(tables)));
+}
+
+function toWorkMs(tables: readonly ReopenedTable[]): number {
+  const masterMs = MASTER_MS_PER_TABLE * tables.length + MASTER_MS_PER_REGION * countRegions(tables);
+  return masterMs + SERVER_MS_PER_REGION * Math.max(0, ...countByServer(tables).values());
+}
+
+/** The regions of these tables on each server. */
+export function countByServer(tables: readonly Pick<ReopenedTable, 'regions' | 'shares'>[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { regions, shares } of tables)
+    for (const [server, share] of shares) counts.set(server, (counts.get(server) ?? 0) + regions * share);
+  return counts;
+}
+
+/** One table waits beside the others. */
+export function toPausesMs(tables: readonly ReopenedTable[]): number {
+  return Math.max(0, ...tables.map(({ pausesMs }) => pausesMs));
+}
+
+const REOPEN = 'hbase.reopen.table.regions.progressive.batch';
+export const REOPEN_BATCH_SIZE: string = `${REOPEN}.size.max`;
+
+/**
+ * How long the master only waits while it reopens all regions of a table: it takes 1, 2, 4… regions, up to the largest
+ * batch, and pauses between the batches. Off by default (HBASE-28215, HB92).
+ */
+export function predictReopenPausesMs(settings: Record<string, string>, regions: number): number {
+  const most = Number(settings[REOPEN_BATCH_SIZE] ?? -1);
+  const pauseMs = Number(settings[`${REOPEN}.backoff.ms`] ?? 0);
+  if (most === -1 || pauseMs <= 0) return 0;
+  let pauses = 0;
+  let size = 1;
+  for (let left = regions - size; left > 0; left -= size) {
+    size = Math.min(2 * size, Math.max(1, most));
+    pauses += 1;
+  }
+  return pauses * pauseMs;
+}
+
+function countRegions(tables: readonly ReopenedTable[]): number {
+  return sum(tables.map(({ regions }) => regions));
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}

@@ -1,0 +1,36 @@
+import { describePause } from '../../../workflows/contract/migration/describe-pause.ts';
+import {
+  describeForecast,
+  formatBound,
+  type ProposedWave,
+} from '../../../workflows/contract/migration/pause-forecast.ts';
+import type { PlanReport } from '../../../workflows/contract/migration/plan.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import { toCommands } from './to-commands.ts';
+
+/** The forecast of a running migration, with commands as its advice. */
+export function formatPause(status: MigrationStatus): string[] {
+  const { message, fix } = describePause(status) ?? {};
+  if (message === undefined) return [];
+  return [fix === undefined ? message : `${message} → ${toCommands(fix, status)}`];
+}
+
+/** The forecast of a plan, with the options that would make it fit. */
+export function formatPlannedPause({ plan: { pauseForecast }, waves = [] }: Omit<PlanReport, 'steps'>): string[] {
+  if (pauseForecast === undefined) return [];
+  const { neededBoundMs, reason } = pauseForecast;
+  return [
+    describeForecast(pauseForecast),
+    reason,
+    'this is an estimate: the run measures the clusters, and shows its forecast before the approval',
+    ...(neededBoundMs === undefined ? [] : [`one wave fits with --max-write-pause ${formatBound(neededBoundMs)}`]),
+    ...(waves.length === 0 ? [] : [`or migrate ${waves.length} waves, one after another:`, ...waves.map(formatWave)]),
+  ];
+}
+
+function formatWave({ tables, predictedPauseMs, neededBoundMs }: ProposedWave): string {
+  const bound = neededBoundMs === undefined ? '' : ` --max-write-pause ${formatBound(neededBoundMs)}`;
+  return `  pause ${formatDuration(predictedPauseMs)}: --tables ${toShellWord(tables.join(','))}${bound}`;
+}

@@ -1,0 +1,51 @@
+import type { TableName } from '../names.ts';
+import { formatDuration } from '../quantities.ts';
+import type { CutoverForecast } from './fencing.ts';
+import type { MigrationRequest } from './requests/migrate-tables.ts';
+
+type CutoverSettings = Pick<MigrationRequest['cutover'], 'fence' | 'maxWritePauseMs'>;
+
+/** The write pause that a wave is expected to need, and the settings for which it was predicted. */
+export interface PauseForecast
+  extends CutoverSettings, Pick<CutoverForecast, 'fits' | 'predictedPauseMs' | 'neededBoundMs' | 'reason'> {
+  /** The number of tables that the fence stops. */
+  tables: number;
+  /** False until the run has rehearsed the cutover. The forecast then comes from the numbers of tables and regions alone. */
+  isMeasured: boolean;
+}
+
+/** A part of a wave that is too large for its bound. Only a wave that cannot be divided further does not fit. */
+export interface ProposedWave extends Pick<CutoverForecast, 'fits' | 'predictedPauseMs' | 'neededBoundMs'> {
+  tables: TableName[];
+}
+
+export interface PredictedWave extends Pick<PauseForecast, 'tables' | 'isMeasured'> {
+  cutover: CutoverSettings;
+}
+
+export function toPauseForecast(forecast: CutoverForecast, { cutover, ...wave }: PredictedWave): PauseForecast {
+  const { predictedUnfenceMs: _unfenceMs, guardDeadlineMs: _deadlineMs, ...shown } = forecast;
+  return { ...shown, fence: cutover.fence, maxWritePauseMs: cutover.maxWritePauseMs, ...wave };
+}
+
+/** A forecast stops being true when a table is left out, or when the fence or its bound is changed. */
+export function isForecastOf(forecast: PauseForecast | undefined, wave: PredictedWave): boolean {
+  return (
+    forecast?.tables === wave.tables &&
+    forecast.isMeasured === wave.isMeasured &&
+    forecast.fence === wave.cutover.fence &&
+    forecast.maxWritePauseMs === wave.cutover.maxWritePauseMs
+  );
+}
+
+export function describeForecast({ fits, predictedPauseMs, maxWritePauseMs }: PauseForecast): string {
+  const [pause, bound] = [formatDuration(predictedPauseMs), formatDuration(maxWritePauseMs)];
+  return fits
+    ? `predicted write pause ${pause}, within maxWritePause (${bound})`
+    : `predicted write pause ${pause}; with the time to give writes back, it does not fit maxWritePause (${bound})`;
+}
+
+/** A bound as a request writes it, for example `45s`. */
+export function formatBound(boundMs: number): string {
+  return boundMs % 60_000 === 0 ? `${boundMs / 60_000}m` : `${Math.ceil(boundMs / 1_000)}s`;
+}

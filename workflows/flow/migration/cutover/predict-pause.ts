@@ -1,0 +1,71 @@
+/** The forecast of the write pause. The gate shows it before anyone approves, and each attempt predicts it again. */
+import { patched } from '@temporalio/workflow';
+import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
+import { isForecastOf, type PredictedWave, toPauseForecast } from '../../../contract/migration/pause-forecast.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { formatDuration } from '../../../contract/quantities.ts';
+import { step } from '../../step-proxies.ts';
+import { endsTheRun, toCause } from '../../workflow-failure.ts';
+import { getPeerIds } from '../peers/peers.ts';
+import { getLiveWave, type Run } from '../run.ts';
+import { isProven, provenTables } from '../status/readiness.ts';
+
+/** Rehearses the cutover without a fence, and shows the result in the status. */
+export async function predictPause(run: Run, purpose: { isPreview?: true } = {}): Promise<CutoverForecast> {
+  const { tracker } = run;
+  const { request } = run.plan;
+  const wave = toMeasuredWave(run);
+  const forecast = await step(
+    'predictCutover',
+    {
+      run: run.ref,
+      tables: getLiveWave(run),
+      cells: countCells(run),
+      request,
+      peerIds: getPeerIds(run),
+      ...run.proofs.getCost(provenTables(tracker.status)),
+      ...purpose,
+    },
+    { summary: `predict the write pause; its limit is ${formatDuration(request.cutover.maxWritePauseMs)}` },
+  );
+  const pauseForecast = toPauseForecast(forecast, wave);
+  // An attempt that does not fit reports that itself.
+  if (purpose.isPreview) tracker.showForecast(pauseForecast);
+  else tracker.update({ pauseForecast });
+  return forecast;
+}
+
+/** An approver sees the forecast for the wave and the settings that the approval is about. */
+export async function predictPauseForGate(run: Run): Promise<void> {
+  const { tracker, plan, state } = run;
+  if (plan.request.cutover.approval === 'automatic' && state.epoch === 0) return;
+  // An operator may change the wave or its settings during a rehearsal.
+  while (isProven(tracker.status) && !isForecastOf(tracker.status.pauseForecast, toMeasuredWave(run))) {
+    tracker.update({ pauseForecast: undefined });
+    // WARNING: this name is in recorded histories; never rename it.
+    if (!patched('forecast-at-gate') || (await previewPause(run)) === undefined) return;
+  }
+}
+
+/** The gate opens without a forecast too, since the attempt makes its own. */
+export async function previewPause(run: Run): Promise<CutoverForecast | undefined> {
+  const { tracker } = run;
+  try {
+    return await predictPause(run, { isPreview: true });
+  } catch (error) {
+    if (endsTheRun(error)) throw error;
+    tracker.update({ pauseForecast: undefined });
+    tracker.notice(`the write pause could not be predicted: ${toCause(error).message}`);
+    return undefined;
+  }
+}
+
+function toMeasuredWave(run: Run): PredictedWave {
+  return { cutover: { ...run.plan.request.cutover }, tables: getLiveWave(run).length, isMeasured: true };
+}
+
+function countCells({ tracker }: Run): Record<TableName, number> {
+  return Object.fromEntries(
+    tracker.status.tables.flatMap(({ table, verification }) => (verification ? [[table, verification.cells]] : [])),
+  );
+}
