@@ -3,6 +3,8 @@ import { BACKUP_PARTS, runBackupBench } from './backup/backup-bench.ts';
 import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { formatResult } from './figures.ts';
+import { FORECAST_PARTS, runForecastBench } from './forecast/forecast-bench.ts';
+import { formatForecastBench } from './forecast/forecast-figures.ts';
 import { formatHistoryBench, HISTORY_PARTS, runHistoryBench } from './history/history-bench.ts';
 import { PAUSE_PARTS, runPauseBench } from './pause/pause-bench.ts';
 import { formatPauseBench } from './pause/pause-figures.ts';
@@ -47,6 +49,15 @@ const BENCHES = {
         cutovers,
         note,
         keep: (result) => keep({ result, table: formatPauseBench(result) }),
+      }),
+  },
+  forecast: {
+    parts: FORECAST_PARTS,
+    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+      runForecastBench({
+        parts: FORECAST_PARTS.filter(isAsked),
+        note,
+        keep: (result) => keep({ result, table: formatForecastBench(result) }),
       }),
   },
   backup: {
