@@ -36,7 +36,7 @@ export const demoCommand = defineCommand<DemoFlags>({
     yes: flag('Agree to cutovers and restores without asking'),
     keep: flag('Leave everything running at the end'),
     kerberos: flag('Both clusters secured by Kerberos, with tickets that end meanwhile'),
-    rollback: flag('Roll the second wave back, with every write since its cutover'),
+    rollback: flag('Roll the migration back, with every write since its cutover'),
     report: text('Folder of the report (default: report)', 'folder'),
   },
   arguments: [{ placeholder: 'which', brief: '`migration` (the default), `backup` or `ways`', optional: true }],

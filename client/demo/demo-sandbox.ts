@@ -43,11 +43,11 @@ export interface DemoSandbox {
   sandboxMs: number;
 }
 
-/** The sandbox repeats its lines every five seconds. Those of a download stay, since the bytes in them change. */
+/** The sandbox repeats its lines every five seconds. They differ in their seconds, and those of a download in their bytes. */
 export function withoutRepeats(print: (line: string) => void): (line: string) => void {
   const printed = new Set<string>();
   return (line) => {
-    const message = line.replace(/ \(\d+ s\)$/, '');
+    const message = line.replace(/ \(\d+ s\)$|(?<=fetching with Maven):.*/, '');
     if (!printed.has(message)) print(line);
     printed.add(message);
   };

@@ -18,13 +18,13 @@ export interface DemoResult {
   /** Both are there only with `--kerberos`: tickets of the gateways that have ended during the demo. */
   kerberos?: true;
   ticketsExpired?: number;
-  /** These three are there only with `--rollback`. The writer of the second wave is on the old cluster again. */
+  /** These three are there only with `--rollback`. The writer is on the old cluster again. */
   rolledBack?: boolean;
   /** The longest such pause of a table on its way back to the old cluster. */
   rollbackPauseMs?: number;
   /** Writes of that writer, to either cluster, that the old cluster lacks. */
   lostWritesAfterRollback?: number;
-  /** Duration of each phase, both waves together. */
+  /** Duration of each phase. */
   durationsMs: Partial<Record<MigrationPhase | 'sandbox' | 'total', number>>;
 }
 

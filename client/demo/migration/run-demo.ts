@@ -11,7 +11,7 @@ import {
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
-import { DEMO_TABLES, DEMO_WAVES, withWayBack } from './demo-tables.ts';
+import { DEMO_TABLES, toDemoRequest, WRITES_PER_SECOND } from './demo-tables.ts';
 import { formatDemoResult, type JudgedWriter, toDemoResult, toReportPage } from './demo-result.ts';
 import {
   createWorkerSlot,
@@ -19,44 +19,38 @@ import {
   type DemoSandbox,
   type FinishedDemo,
   withDemoSandbox,
+  withoutRepeats,
 } from '../demo-sandbox.ts';
-import { type ReportedWave, runWave } from './run-wave.ts';
-import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { runWave } from './run-wave.ts';
 import { countExpiredTickets } from '../../../sandbox/kerberos/start-realm.ts';
 
-/** Two waves of tables from one real cluster to another, under a live writer, with a worker killed in the middle. */
+/** Three tables from one real cluster to another, under a live writer, with a worker killed in the middle. */
 export function runDemo(options: DemoOptions): Promise<FinishedDemo> {
-  return withDemoSandbox(options, (sandbox) => runWaves(options, sandbox));
+  return withDemoSandbox(options, (sandbox) => migrate(options, sandbox));
 }
 
-async function runWaves(
+async function migrate(
   options: DemoOptions,
   { description, startedMs, sandboxMs }: DemoSandbox,
 ): Promise<FinishedDemo> {
   const { output, context } = options;
-  const { old } = description.clusters;
-  output.note('loading three tables and starting a writer for each wave');
-  const [, connected, firstWorker] = await Promise.all([
-    loadTables(old, [...DEMO_TABLES]),
+  output.note('loading three tables, and starting a writer and a worker');
+  const [writer, connected, firstWorker] = await Promise.all([
+    loadAndWrite(description),
     connectClient(resolveTarget({}, { ...context.env, ...description.environment })),
     startWorkerProcess(description),
   ]);
   await using _connected = connected;
-  const writers = await startWriters(description);
   const workers = createWorkerSlot(description, firstWorker);
-  const reports: ReportedWave[] = [];
-  for (const planned of DEMO_WAVES) {
-    const wave = options.rollback && planned === DEMO_WAVES.at(-1) ? withWayBack(planned) : planned;
-    if (options.kerberos && reports.length > 0) await waitForExpiredTicket(options, description);
-    reports.push(await runWave({ ...options, wave, connected, replaceWorker: workers.replace }));
-  }
-  output.note('stopping the writers and comparing their ledgers with the target');
-  const judged = await Promise.all(writers.map((writer) => judgeWriter(writer, description.clusters)));
-  const leftRuns = await listLeftRuns(connected);
+  const request = toDemoRequest({ hasWayBack: options.rollback === true });
+  const mayCutOver = options.kerberos ? createTicketCheck(options, description) : undefined;
+  const reports = [await runWave({ ...options, request, connected, replaceWorker: workers.replace, mayCutOver })];
+  output.note('stopping the writer and comparing its ledger with the target');
+  const [judged, leftRuns] = await Promise.all([judgeWriter(writer, description.clusters), listLeftRuns(connected)]);
   if (!options.keep) await workers.stop();
   const evidence = {
     reports,
-    writers: judged,
+    writers: [judged],
     leftRuns,
     workerKills: workers.kills(),
     sandboxMs,
@@ -79,31 +73,20 @@ async function judgeWriter(writer: StartedWriter, clusters: SandboxDescription['
   return { pauses, onNew, onOld };
 }
 
-/** A real migration takes days, and outlives many tickets. */
-async function waitForExpiredTicket({ output, context }: DemoOptions, { stateDir }: SandboxDescription): Promise<void> {
-  output.note('waiting until the first Kerberos ticket has ended, three minutes after the start');
-  const isOver = async () => context.interrupted.aborted || (await countExpiredTickets(stateDir)) || undefined;
-  await waitUntil(isOver, { what: 'a ticket to end', timeoutMs: 300_000, pollMs: 500 });
-  context.interrupted.throwIfAborted();
+/** A real migration takes days, and outlives many tickets. So the cutover waits until one has ended. */
+function createTicketCheck({ output }: DemoOptions, { stateDir }: SandboxDescription): () => Promise<boolean> {
+  const note = withoutRepeats((line) => output.note(line));
+  return async () => {
+    if ((await countExpiredTickets(stateDir)) > 0) return true;
+    note('  waiting until the first Kerberos ticket has ended, three minutes after the start');
+    return false;
+  };
 }
 
-/** One writer per wave: the client switch moves the writers of the tables it is given. */
-function startWriters({ stateDir, clusters }: SandboxDescription): Promise<StartedWriter[]> {
-  return Promise.all(
-    DEMO_WAVES.map(({ tables, request }) =>
-      startWriter({
-        stateDir,
-        name: request.name ?? 'writer',
-        cluster: clusters.old,
-        other: clusters.new,
-        tables: tables.map((name) => ({
-          name,
-          preloadedRows: DEMO_TABLES.find((spec) => spec.name === name)?.rows ?? 0,
-        })),
-        rate: 100,
-      }),
-    ),
-  );
+async function loadAndWrite({ stateDir, clusters }: SandboxDescription): Promise<StartedWriter> {
+  await loadTables(clusters.old, [...DEMO_TABLES]);
+  const tables = DEMO_TABLES.map(({ name, rows }) => ({ name, preloadedRows: rows }));
+  return startWriter({ stateDir, cluster: clusters.old, other: clusters.new, tables, rate: WRITES_PER_SECOND });
 }
 
 async function listLeftRuns({ client, target }: ConnectedClient): Promise<string[]> {

@@ -1,5 +1,6 @@
 import type { MigrationReport, MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { RequestCurve } from '../../../workflows/contract/migration/request-curve.ts';
+import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { toUiLink, type ConnectedClient } from '../../temporal/connect.ts';
@@ -10,11 +11,10 @@ import type { StatusView } from '../../render/migration/migration-status.ts';
 import { readRequestCurves } from '../../runs/read-report.ts';
 import { followMigration } from '../../migration/watch-migration.ts';
 import { toReportedFailure } from '../../temporal/reported-failure.ts';
-import type { DemoWave } from './demo-tables.ts';
 import { createWaveNews } from './wave-news.ts';
 
 export interface WaveRun {
-  wave: DemoWave;
+  request: MigrateTablesInput;
   connected: ConnectedClient;
   context: AppContext;
   output: Output;
@@ -22,6 +22,8 @@ export interface WaveRun {
   yes: boolean;
   /** Kills the worker and starts another one. */
   replaceWorker(): Promise<void>;
+  /** The approval waits until this is true. @default at once */
+  mayCutOver?: (() => Promise<boolean>) | undefined;
 }
 
 export type ReportedWave = MigrationReport & { requestCurves: RequestCurve[] };
@@ -31,12 +33,12 @@ const COPY_STEPS: ReadonlySet<string> = new Set(['exportSnapshot', 'restoreTable
 
 /** Starts a wave and follows it to its end. A wave with a way back is rolled back. */
 export async function runWave(run: WaveRun): Promise<ReportedWave> {
-  const { wave, connected, output } = run;
+  const { request, connected, output } = run;
   const client = new MigrationClient({ client: connected.client, taskQueue: connected.target.taskQueue });
-  const { workflowId } = await client.startMigration(wave.request);
-  output.note(`${wave.title}: ${toUiLink(connected.target, workflowId)}`);
-  const move = { client, workflowId, source: wave.request.source };
-  const { phase, source } = await accompanyMove(run, { ...move, verb: 'Cut over', killsWorker: wave.killsWorker });
+  const { workflowId } = await client.startMigration(request);
+  output.note(`migrating from ${request.source} to ${request.target}: ${toUiLink(connected.target, workflowId)}`);
+  const move = { client, workflowId, source: request.source };
+  const { phase, source } = await accompanyMove(run, { ...move, verb: 'Cut over', killsWorker: true });
   if (phase === 'way-back') {
     output.note(`rolling back: ${source} has kept every write since the cutover`);
     await client.rollBack(workflowId, 'demo');
@@ -69,7 +71,7 @@ async function accompanyMove(run: WaveRun, move: Move): Promise<MigrationStatus>
       isKillDue = false;
       output.note(`  killing the worker ${moment} (kill -9), and starting another one`);
       await run.replaceWorker();
-    } else if (isApprovalDue(status)) await approve(status);
+    } else if (isApprovalDue(status) && (await run.mayCutOver?.()) !== false) await approve(status);
     return status.phase === 'way-back' && status.source !== move.source;
   };
   const watch = { connected, workflowId: move.workflowId, context, output };
@@ -107,7 +109,7 @@ function createApprover(run: WaveRun, { client, verb }: Move): (status: Migratio
   let refusals = 0;
   return async ({ workflowId, evidenceDigest: digest }) => {
     if (digest === undefined) return;
-    const question = `${verb} ${run.wave.tables.join(' and ')} now?`;
+    const question = `${verb} the tables now?`;
     if (!(await confirm(run.context, { question, isAgreed: run.yes })))
       throw new Failure('gate.rejected', 'you did not approve the cutover');
     try {

@@ -28,7 +28,7 @@ test('demo --rollback: loses nothing, and its page shows both pauses in the curv
   expect(result.rollbackPauseMs).toSatisfy((pauseMs: number) => pauseMs > 0 && pauseMs < 60_000);
 
   const { reports } = JSON.parse(await readFile(path.join(folder, 'demo.json'), 'utf8')) as { reports: ReportedWave[] };
-  const { clusters } = reports[1]!.requestCurves.at(-1)!;
+  const { clusters } = reports[0]!.requestCurves.at(-1)!;
   const [left, entered] = clusters.map(({ spans }) => spans.map(([, , , writes]) => writes));
   expect(clusters.map(({ cluster }) => cluster)).toEqual(['new', 'old']);
   expect(Math.max(...left!.slice(0, 3))).toBeGreaterThan(0);
@@ -39,7 +39,7 @@ test('demo --rollback: loses nothing, and its page shows both pauses in the curv
   const page = await browser.newPage();
   await page.goto(pathToFileURL(path.join(folder, 'demo.html')).href);
   const charts = page.getByRole('img', { name: 'writes per second' });
-  expect(await charts.count()).toBeGreaterThanOrEqual(3);
+  expect(await charts.count()).toBeGreaterThanOrEqual(2);
   expect((await charts.last().locator('rect.pause').boundingBox())!.width).toBeGreaterThan(10);
   expect(await page.getByRole('heading', { name: /new → old: cut-over, approved by demo/ }).count()).toBe(1);
 });
