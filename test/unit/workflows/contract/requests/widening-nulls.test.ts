@@ -13,17 +13,17 @@ const RANGE = ['families', 'startRow', 'stopRow', 'from', 'to'];
 const rules = (at: string) => ['daily', 'weekly', 'monthly', 'yearly', 'within'].map((rule) => `${at}.${rule}`);
 
 /** The request with `value` at the path. */
-function withValue(holder: any, [key, ...rest]: (string | number)[], value: unknown): unknown {
+function withValue(holder: unknown, [key, ...rest]: (string | number)[], value: unknown): unknown {
   if (key === undefined) return value;
-  const changed = withValue(holder?.[key], rest, value);
-  return Array.isArray(holder) ? holder.with(Number(key), changed) : { ...holder, [key]: changed };
+  const changed = withValue(Object(holder)[key], rest, value);
+  return Array.isArray(holder) ? holder.with(Number(key), changed) : { ...Object(holder), [key]: changed };
 }
 
 /** Tries null in every field that the request may omit. Where it is accepted, it must mean the same as an omitted field. */
 function listRefused(type: RequestType, request: object): string[] {
   const kind = REQUESTS[type];
   expect(kind.parse(request)).toHaveProperty('request');
-  const schema: any = kind.toJsonSchema();
+  const schema = Object(kind.toJsonSchema());
   const inCopies = listFields(schema.properties.copies?.items ?? {}).map((path) => ['copies', '0', ...path]);
   return [...listFields(schema), ...inCopies].flatMap((path) => {
     const omitted = kind.parse(JSON.parse(JSON.stringify(withValue(request, path, undefined))));
