@@ -27,6 +27,10 @@ const row = (
 export const FAILURES = {
   'request.invalid': row([false, 'user', 2], 'Correct every listed field and start again; nothing was written.'),
   'request.expired': row([false, 'user', 2], 'Nothing was changed. If you still want it, send the request again.'),
+  'request.too-large': row(
+    [false, 'user', 2],
+    'Name the tables by patterns, such as "shop:*", or divide them among several requests or sets.',
+  ),
   'inventory.invalid': row([false, 'operator', 3], 'Correct the clusters file at the line given.'),
   'inventory.mismatch': row([true, 'operator', 3], 'Give all workers of this task queue the same clusters file.'),
   'backups.invalid': row([false, 'operator', 3], 'Correct the backups file at the line given; nothing was applied.'),
@@ -242,6 +246,14 @@ export const FAILURES = {
   'temporal.unreachable': row(
     [false, 'operator', 13],
     'Check the address and the namespace. Give them by `--address host:port` and `--namespace`, or by TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE.',
+  ),
+  'temporal.tls': row(
+    [false, 'operator', 13],
+    'Correct TEMPORAL_TLS, TEMPORAL_TLS_SERVER_CA_CERT_PATH, TEMPORAL_TLS_SERVER_NAME, TEMPORAL_TLS_CLIENT_CERT_PATH and TEMPORAL_TLS_CLIENT_KEY_PATH, or the same settings of the profile. An API key turns TLS on.',
+  ),
+  'temporal.denied': row(
+    [false, 'operator', 13],
+    'Check the namespace, and give credentials that may use it: TEMPORAL_API_KEY, a client certificate, or those of the profile.',
   ),
   'temporal.codec': row(
     [false, 'operator', 13],
