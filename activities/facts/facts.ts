@@ -17,6 +17,7 @@ import type {
 import type { Finding } from '../../workflows/contract/findings.ts';
 import type { SeenRoot } from './seen-root.ts';
 import type { SchemaDoubts } from './table-classes.ts';
+import type { StaleCopy } from './stale-copy.ts';
 
 /** What the preflight judges: everything was read before, so each check is a pure function of it. The doubts are the target's. */
 export interface PreflightFacts extends SchemaDoubts {
@@ -63,6 +64,8 @@ export interface TableFacts {
   leftOut: FamilyDescription[];
   /** Absent when it does not exist there. */
   target?: TableDescription & { hasRows: boolean };
+  /** Only a migration reads it, and only of a target with the label of a stale copy. */
+  staleCopy?: StaleCopy | undefined;
 }
 
 export interface SizedTable extends TableDescription {

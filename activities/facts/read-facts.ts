@@ -6,6 +6,7 @@ import type { StepWorld } from '../step/define-step.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { toSharedUri } from '../hbase/nameservices.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
+import { inParallel } from '../in-parallel.ts';
 import { findNewOwner } from './gateway-user.ts';
 import { isOfPhoenix, listOtherPhoenixTables } from './phoenix.ts';
 import { findHBaseRoot } from './find-hbase-root.ts';
@@ -17,6 +18,7 @@ import { addPeers } from './add-peers.ts';
 import { findClosedPorts } from './closed-ports.ts';
 import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts.ts';
 import { readSeenRoot } from './seen-root.ts';
+import { readStaleCopy } from './stale-copy.ts';
 
 /** Tables are read a few at a time: each is several calls to one master. */
 const READERS = 8;
@@ -58,7 +60,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   const missingCodecs = await findMissingCodecs(await world.deps.cluster(target.name), schemas);
   const peerClusters = await readPeerClusters({ source, target, tables: tableFacts }, world);
   const found = {
-    tables: tableFacts,
+    tables: request.standing ? tableFacts : await addStaleCopies(tableFacts, target, world),
     failedProbes,
     surroundings,
     closedPorts,
@@ -68,6 +70,18 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     ...doubts,
   };
   return { request, source, target, ...found, ...copyFacts };
+}
+
+async function addStaleCopies(
+  tables: TableFacts[],
+  { name, facts }: SideFacts,
+  world: StepWorld,
+): Promise<TableFacts[]> {
+  const cluster = await world.deps.cluster(name);
+  return inParallel({ items: tables, limit: READERS }, async (table) => {
+    const staleCopy = table.target && (await readStaleCopy(cluster, { found: table.target, rootDir: facts.rootDir }));
+    return staleCopy === undefined ? table : { ...table, staleCopy };
+  });
 }
 
 /** What decides whether replication works from `source` to `target`. Nothing is copied, so no path or schema is probed. */

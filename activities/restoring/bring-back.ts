@@ -2,6 +2,7 @@ import type { RestoreTableInput } from '../../workflows/contract/migration/boots
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import { requireUnwritten } from '../facts/stale-copy.ts';
 import { isRestoredFrom, type RestoreTarget } from './restored-state.ts';
 import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
 import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
@@ -46,7 +47,8 @@ export async function noteTargetTable(
 async function requireOurs(input: BringBack, found: TableDescription): Promise<void> {
   const { cluster, record, table: planned, snapshot } = input;
   if (isPlaceholder(found, input.run.runId)) return;
-  if (planned.targetBefore === 'copy' && found.attributes[STALE_ATTRIBUTE] !== undefined) return;
+  if (planned.targetBefore === 'copy' && found.attributes[STALE_ATTRIBUTE] !== undefined)
+    return requireUnwritten(cluster, found, planned);
   // A try before this one has its own snapshot, and what it restored is held for that one.
   const snapshots = (await record.readNotes('imported-snapshot')).map(({ subject }) => subject);
   const ours = [...new Set([snapshot, ...snapshots])];

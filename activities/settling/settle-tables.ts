@@ -88,9 +88,9 @@ async function keepStale({ table, before }: NoteValues['target-table'], settling
   const why =
     before === 'absent'
       ? 'this run created it; it is an outdated copy now, and labelled as stale'
-      : 'it existed before and was empty; it holds an outdated copy now, and is labelled as stale';
+      : 'it existed before, empty or as an earlier copy; it holds an outdated copy now, and is labelled as stale';
   const command = before === 'absent' ? `disable '${table}'; drop '${table}'` : `truncate '${table}'`;
-  return { state: 'kept', why, command, label };
+  return { state: 'kept', why: `${why}. Another migration of the table continues from it`, command, label };
 }
 
 /** After a failover it is the table that clients use. */

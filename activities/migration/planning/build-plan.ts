@@ -95,7 +95,7 @@ export function planTable(table: TableFacts, { facts, runId }: Pick<PlanParts, '
   const as = facts.request.as?.[table.table];
   return {
     ...toPlannedTable(table, runId),
-    ...(isEarlierCopy(table, facts) && { targetBefore: 'copy' }),
+    ...(isEarlierCopy(table, facts) && { targetBefore: 'copy', staleSinceMs: table.staleCopy?.sinceMs }),
     ...planMobRewrite(table.source.families, target.version),
     ...planTargetSchema(table.source, { request: facts.request, target }),
     ...findCarried(facts, table.table),

@@ -35,10 +35,14 @@ export function isLikeSource(
   return toDigest(wanted) === toDigest(target);
 }
 
-/** A standing replication continues from the copy that an earlier run has labelled as stale (H63). Pure. */
+/**
+ * A run continues from the copy that an earlier one has labelled as stale (H63). Only a standing replication takes one that
+ * someone has written to, as the former source is after a failover. Pure.
+ */
 export function isEarlierCopy(table: TableFacts, facts: Pick<PreflightFacts, 'request' | 'target'>): boolean {
   const isLabelled = table.target?.attributes[STALE_ATTRIBUTE] !== undefined;
-  return facts.request.standing !== undefined && isLabelled && isLikeSource(table, facts);
+  const mayRepair = facts.request.standing !== undefined || table.staleCopy?.isUnwritten === true;
+  return isLabelled && mayRepair && isLikeSource(table, facts);
 }
 
 /** The group of region servers is a matter of each cluster. */

@@ -3,19 +3,25 @@ import { judgeDiskUse, toWalSpace } from '../../hbase/disk-use.ts';
 import { judgeNearlyFull } from '../../facts/judge-side.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
+import { isEarlierCopy } from '../planning/target-schema.ts';
 import { forecastTime } from './judge-time.ts';
 
 /** Disks: the source holds WALs, the target holds the copy and, until a major compaction, twice (HB43). */
 export function judgeSpace(facts: PreflightFacts): PreflightFinding[] {
-  const waveBytes = facts.tables.reduce((sum, { source }) => sum + source.sizeBytes, 0);
+  const waveBytes = sumBytes(facts.tables);
+  const copiedBytes = sumBytes(facts.tables.filter((table) => !isEarlierCopy(table, facts)));
   return [
     ...judgeNearlyFull(facts.source, waveBytes),
-    ...judgeTarget(facts, waveBytes),
-    ...judgeStaging(facts, waveBytes),
+    ...judgeTarget(facts, copiedBytes),
+    ...judgeStaging(facts, copiedBytes),
     ...judgeStagingPlace(facts),
     ...judgeGrowth(facts),
     ...judgeLimit(facts),
   ];
+}
+
+function sumBytes(tables: PreflightFacts['tables']): number {
+  return tables.reduce((sum, { source }) => sum + source.sizeBytes, 0);
 }
 
 /** It would undo itself as soon as it keeps some WALs. */

@@ -1,5 +1,7 @@
 import { splitTableName } from '../../../workflows/contract/names.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { toIso } from '../../../workflows/contract/quantities.ts';
+import type { StaleCopy } from '../../facts/stale-copy.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 import { isEarlierCopy } from '../planning/target-schema.ts';
@@ -24,18 +26,29 @@ function judgeNamespaces({ tables, source, target }: PreflightFacts): PreflightF
   );
 }
 
-function toEarlierCopy({ table }: TableFacts, cluster: string): PreflightFinding {
-  const message = `${table} on ${cluster} is the copy of an earlier run. It is compared, and each row that differs is made equal to the source. What clients have written to the copy is lost.`;
+function toEarlierCopy({ table, staleCopy }: TableFacts, cluster: string): PreflightFinding {
+  const loss = staleCopy
+    ? 'No cell of it is newer than its label; what clients have written to it with an older timestamp is lost.'
+    : 'What clients have written to the copy is lost.';
+  const message = `${table} on ${cluster} is the copy of an earlier run, so nothing is copied. It is compared, and each row that differs is made equal to the source. ${loss}`;
   return preflightFinding('target.earlier-copy', { table, cluster, message });
 }
 
-function judgeExisting({ table, source, target }: TableFacts, cluster: string): PreflightFinding[] {
+function describeStale({ sinceMs, isUnwritten }: StaleCopy): string {
+  if (sinceMs === undefined) return 'the file of its descriptor, which says since when, cannot be listed';
+  return isUnwritten
+    ? 'its schema or its state is not that of the source any more'
+    : `someone has written to it since ${toIso(sinceMs)}`;
+}
+
+function judgeExisting({ table, source, target, staleCopy }: TableFacts, cluster: string): PreflightFinding[] {
   if (!target) return [];
   const place = { table, cluster };
   if (target.hasRows) {
+    const stale = staleCopy ? ` It is labelled as a stale copy, but ${describeStale(staleCopy)}.` : '';
     return [
       preflightFinding('target.has-data', {
-        message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.`,
+        message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.${stale}`,
         ...place,
       }),
     ];

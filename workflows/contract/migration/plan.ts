@@ -62,6 +62,8 @@ export interface PlannedTable extends CarriedLimits {
   snapshot: SnapshotName;
   /** State of the table on the target before the run. `empty`: it exists, and has no row. `copy`: an earlier run has left it (H63). */
   targetBefore: 'absent' | 'empty' | 'copy';
+  /** Of a `copy` that a migration takes over: when it was labelled. It is not taken if someone has written to it since. */
+  staleSinceMs?: number | undefined;
   /** Digest of the descriptor, to notice a schema change. */
   schemaDigest: string;
   /** Only on a way back, whose target has a descriptor of its own. */

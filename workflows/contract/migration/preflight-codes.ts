@@ -164,7 +164,7 @@ export const PREFLIGHT_CODES = {
   ),
   'target.earlier-copy': row(
     'warn',
-    'A standing replication finds the copy of an earlier run, and continues from it by a compare and a repair',
+    'A migration or a standing replication finds the copy of an earlier run, and continues from it by a compare and a repair',
     'Accept it if no client has written to the copy',
   ),
   'target.schema-differs': row(

@@ -38,8 +38,9 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
   const input = { ...asked, table };
   // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it
-  // knows, and so does a way back, which never copies.
-  const mostRows = (request.standing ?? wayBack) && MOST_SUSPECTS;
+  // knows. So does a way back, which never copies, and a migration that has taken over a stale copy.
+  const repairsAll = (request.standing ?? wayBack) !== undefined || table.targetBefore === 'copy';
+  const mostRows = repairsAll ? MOST_SUSPECTS : undefined;
   const repair = input.repair === true ? { repair: () => requireClientsOnSource(run, world), mostRows } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };

@@ -1,6 +1,8 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { requireUnwritten } from '../../../facts/stale-copy.ts';
 import { noteTargetTable } from '../../../restoring/bring-back.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
+import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
 import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 
@@ -14,22 +16,26 @@ export const adoptCopy = defineStep({
     doneWhen: 'the table keeps its delete markers, and every region is open',
   }),
   observe: async (input, { cluster }) => {
-    const { table, disabled } = input.table;
+    const { table, disabled, group, grants } = input.table;
     const why = findUnrestored(await cluster.readTable(table), input);
     if (why !== undefined) return { done: false, why };
+    const lacking = await findLostLimits(cluster, table, { group, grants });
+    if (lacking.length > 0) return { done: false, why: `${table} lacks its group or permissions` };
     return disabled ? { done: true, result: {} } : observeOpen(cluster, table);
   },
   apply: async (input, { cluster, record }) => {
-    const { table } = input.table;
+    const { table, group, grants } = input.table;
     const [found, note] = await Promise.all([cluster.readTable(table), record.readNote('target-table', table)]);
-    const isCopy = found?.attributes[STALE_ATTRIBUTE] !== undefined || note !== undefined;
-    if (!found || !isCopy) {
+    const isLabelled = found?.attributes[STALE_ATTRIBUTE] !== undefined;
+    if (!found || (!isLabelled && note === undefined)) {
       const message = `${table} on ${cluster.name} is not the copy that the plan has found any more: it is not changed.`;
       throw new Failure('target.has-data', message, { cluster: cluster.name, table });
     }
+    if (isLabelled) await requireUnwritten(cluster, found, input.table);
     const target = { ...input, cluster, record };
     // The copies of a failback are fenced, and must be so again if their clients do not come back (H9).
     await noteTargetTable(target, found.readOnly ? { readOnly: true, enabled: true, isCopy: true } : undefined);
     if (findUnrestored(found, input) !== undefined) await keepTombstonesAndMark(target);
+    await setLimits(cluster, table, { group, grants });
   },
 });

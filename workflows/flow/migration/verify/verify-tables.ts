@@ -46,8 +46,10 @@ export async function verifyTable(run: Run, table: PlannedTable, { repair = fals
 function compareWhole(run: Run, table: PlannedTable, repair: boolean): Promise<VerificationVerdict> {
   const { plan, ref, requests } = run;
   const { verify } = plan.request;
-  const { level, showKeys } = verify;
-  const method = chooseCompareMethod(verify, table);
+  const { showKeys } = verify;
+  // A stale copy can have all the rows of the source, with former values.
+  const level = table.targetBefore === 'copy' ? 'cells' : verify.level;
+  const method = chooseCompareMethod({ ...verify, level }, table);
   const mappers = shareMappers(requests.copyLimits.compareMappers ?? verify.mappers, {
     tables: plan.tables.map((one) => ({ method: chooseCompareMethod(verify, one) })),
     atOnce: PARALLEL_COMPARES,

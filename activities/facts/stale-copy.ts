@@ -1,0 +1,57 @@
+/** H63: a copy that a run has labelled as stale may have become the table that clients use. */
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import { STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { parseDescriptorFile, readDescriptorFiles } from './table-lineage.ts';
+
+/** A server's clock is known from its last report, which may be this old. */
+const CLOCK_AGE_MS = 60_000;
+
+export interface StaleCopy {
+  /** When it got its label, which was the last change of its descriptor. Absent if that file cannot be listed. */
+  sinceMs?: number;
+  /** No cell and no delete marker of the table is newer than the label. */
+  isUnwritten: boolean;
+}
+
+/** @returns undefined if the table has no label. */
+export async function readStaleCopy(
+  cluster: HBaseCluster,
+  { found, rootDir }: { found: TableDescription; rootDir: string },
+): Promise<StaleCopy | undefined> {
+  const { table, attributes } = found;
+  if (attributes[STALE_ATTRIBUTE] === undefined) return undefined;
+  const file = (await readDescriptorFiles(cluster, { tables: [table], rootDir }))[table];
+  if (file === undefined) return { isUnwritten: false };
+  const sinceMs = parseDescriptorFile(file).writtenMs;
+  return { sinceMs, isUnwritten: !(await isWritten(cluster, found, sinceMs)) };
+}
+
+/**
+ * Call it before a labelled copy is changed: someone may have written to it since the plan.
+ *
+ * @throws Failure `target.has-data`
+ */
+export async function requireUnwritten(
+  cluster: HBaseCluster,
+  found: TableDescription,
+  { table, staleSinceMs }: PlannedTable,
+): Promise<void> {
+  if (staleSinceMs === undefined || !(await isWritten(cluster, found, staleSinceMs))) return;
+  const message = `Someone has written to ${table} on ${cluster.name} since it was labelled as stale: it is not changed.`;
+  throw new Failure('target.has-data', message, { cluster: cluster.name, table });
+}
+
+/** The scan skips every store file that is older. A disabled copy cannot be scanned, and no repair writes to it. */
+async function isWritten(
+  cluster: HBaseCluster,
+  { table, enabled }: TableDescription,
+  fromMs: number,
+): Promise<boolean> {
+  if (!enabled) return false;
+  const clocks = await cluster.readClocks();
+  const toMs = Math.max(fromMs, ...clocks.map(({ clockMs }) => clockMs)) + CLOCK_AGE_MS;
+  const { rows } = await cluster.listTouchedRows({ table, fromMs, toMs, startRow: '', limit: 1 });
+  return rows.length > 0;
+}
