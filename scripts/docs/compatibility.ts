@@ -81,7 +81,8 @@ The page does not cover later commits. \`npm run verify -- --status\` judges eve
 \`npm run verify\` generates this page from \`test/results.jsonl\`.
 
 All clusters run on one machine, on loopback or in network namespaces, with small tables. They have HBase 2.4.17 and 2.6.1 unless a row
-names other versions. HBase before 1.2 is refused.
+names other versions. From 2.4 on their WALs are written by \`asyncfs\`, and they [differ from a stock cluster](internals/sandbox.md#differences-from-a-stock-cluster)
+in timings, JVMs and replicas. HBase before 1.2 is refused.
 
 ${sections.join('\n\n')}
 

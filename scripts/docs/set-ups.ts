@@ -27,7 +27,7 @@ export const SET_UPS: Record<string, SetUp[]> = {
   'Kinds of installation: a migration under a writer, a backup and a restore to an instant': [
     { title: 'Like CDH 5 and HDP 2: 1.2.6 on JRuby 1.6 and JDK 8, to 2.6.1', files: own('profiles/cdh5') },
     {
-      title: 'Like CDH 6 and HDP 3: 2.1.10 and 2.0.6 to 2.6.1, a heap of 256 MB, quiet logs',
+      title: 'Like CDH 6 and HDP 3: 2.1.10 and 2.0.6 to 2.6.1, WALs by `filesystem`, a heap of 256 MB, quiet logs',
       files: own('profiles/cdh6', 'profiles/cdh6-2.0'),
     },
     { title: 'Like EMR on HDFS: the root directory is the home of `hbase`, with YARN', files: own('profiles/emr') },
@@ -40,12 +40,12 @@ export const SET_UPS: Record<string, SetUp[]> = {
       files: own('profiles/bucket-azure'),
     },
     {
-      title: 'Kerberos, YARN, and NameNodes that fail over during the copy, on 2.6.1',
+      title: 'Kerberos, YARN, compressed multiwal, and NameNodes that fail over during the copy, on 2.6.1',
       files: own('profiles/secure-ha'),
     },
     {
       title:
-        "Two data centres, 40 ms apart, with HBase's default timings; IntegrationTestBigLinkedList and LoadTestTool",
+        "Two data centres, 40 ms apart, with three replicas, HBase's default timings and an ordinary JVM; IntegrationTestBigLinkedList and LoadTestTool",
       files: own('profiles/hosts'),
     },
   ],
@@ -103,6 +103,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: 'Backups on HDFS', files: shared('core/restore-to-instant', ...BACKUPS) },
     { title: 'Backups on a shared file system', files: shared('backup/shared-file-system') },
     { title: 'Backups on S3 (MinIO)', files: [...shared('backup/in-bucket'), ...s3(...BACKUPS)] },
+    {
+      title: 'A backup of 1.2 GB on S3, with an ordinary JVM and the default heap, on 2.6.1',
+      files: own('backup/large-in-bucket'),
+    },
     { title: 'Backups on Azure (Azurite), on 2.6.1', files: azure('backup/in-bucket', ...BACKUPS) },
     { title: 'Staging on S3 (MinIO)', files: shared('migrate/by-bucket') },
     { title: 'Staging on Azure (Azurite), on 2.6.1', files: azure('migrate/by-bucket') },
