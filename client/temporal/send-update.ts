@@ -2,6 +2,7 @@ import {
   type Client,
   isGrpcServiceError,
   ServiceError,
+  WorkflowUpdateFailedError,
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -36,6 +37,7 @@ export async function sendUpdate(client: Client, { workflowId, name, body }: Mes
     try {
       return await client.withDeadline(Date.now() + ANSWER_MS, send);
     } catch (error) {
+      if (isUnknownMessage(error)) throw toUnknownFailure({ workflowId, name }, error);
       const failure = await toFinalFailure(client, { workflowId, error, isLast: tries === MOST_TRIES });
       if (failure !== undefined) throw failure;
     }
@@ -62,6 +64,16 @@ async function toFinalFailure(
     ? describeSilence(taskQueue, silent.get(taskQueue))
     : `the worker of the task queue "${taskQueue}" is busy, hangs or is gone`;
   return new NoWorkerFailure(taskQueue, `no worker has taken the message: ${why}. ${KEPT}`);
+}
+
+/** Temporal's SDK gives this refusal no type. */
+function isUnknownMessage(error: unknown): boolean {
+  return error instanceof WorkflowUpdateFailedError && /^No registered handler/.test(error.cause?.message ?? '');
+}
+
+function toUnknownFailure({ workflowId, name }: Omit<Message, 'body'>, cause: unknown): Failure {
+  const why = 'it is another kind of run, or its worker has an older release. Upgrade all workers, and send it again';
+  return new Failure('message.refused', `${workflowId} does not know the message ${name}: ${why}`, {}, { cause });
 }
 
 /** It is in the memory of the server only. */

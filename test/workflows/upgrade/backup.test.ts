@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import { describeRows } from '../../schedules/harness/upgrade/describe-rows.ts';
 import { judgeJobs } from '../../schedules/harness/properties.ts';
+import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { listLeft, PLACE, write } from '../backup/backup-site.ts';
 import type { Handle } from '../workflow-environment.ts';
 import {
@@ -37,9 +38,9 @@ function listInRoot({ source }: UpgradeSite, part: string): string[] {
   );
 }
 
-describe("with today's worker", () => {
+describe.each(CONTINUED_RELEASES)("with today's worker after %s", (release) => {
   test('a backup that the release was exporting completes, and can be restored', () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       await site.stopWriters();
       const rows = describeRows(site.source, TABLES);
       const released = await site.startWorker('released');
@@ -56,7 +57,7 @@ describe("with today's worker", () => {
     }));
 
   test('an expiry that the release left with files in the trash removes the old backup, and the new one is whole', () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       await site.stopWriters();
       const released = await site.startWorker('released');
       const older = await readBackupId(await site.start('backUpTables', SET));

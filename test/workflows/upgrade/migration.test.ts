@@ -8,6 +8,7 @@ import {
   judgeSides,
   type MarkSeen,
 } from '../../schedules/harness/properties.ts';
+import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { requestFor } from '../model-environment.ts';
 import { type Handle, readStatus } from '../workflow-environment.ts';
@@ -59,9 +60,9 @@ async function startMigration(site: UpgradeSite, approval: 'required' | 'automat
   return { run, marks, expectCutOver };
 }
 
-describe('a migration that the release began', () => {
+describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
   test("cuts over when today's worker takes over during a copy", () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       const released = await site.startWorker('released');
       const cutOff = released.cutOffAt(isInCopy(released));
       const { run, expectCutOver } = await startMigration(site, 'automatic');
@@ -72,7 +73,7 @@ describe('a migration that the release began', () => {
     }));
 
   test("cuts over by the digest that the release showed when today's worker takes over at the gate", () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       const released = await site.startWorker('released');
       const { run, expectCutOver } = await startMigration(site, 'required');
       await waitUntil('the evidence is sealed', () => released.steps.includes('sealEvidence'), PATIENCE_MS);
@@ -84,7 +85,7 @@ describe('a migration that the release began', () => {
     }));
 
   test("cuts over in the same attempt when today's worker takes over inside the fence", () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       const isFenced = (): boolean => TABLES.every((table) => site.source.state.tables.get(table)!.readOnly);
       const released = await site.startWorker('released');
       const cutOff = released.cutOffAt(isFenced);
@@ -97,7 +98,7 @@ describe('a migration that the release began', () => {
     }));
 
   test('cuts over while both workers poll, as in a rolling update', () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       // Without a cache, no run sticks to one worker: each task may go to the other version.
       const uncached = { maxCachedWorkflows: 0 };
       const released = await site.startWorker('released', uncached);

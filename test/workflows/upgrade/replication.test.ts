@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { listLeftovers, takeInventory } from '../../schedules/harness/leftovers.ts';
 import { compareVisible, judgeJobs, judgeLedger } from '../../schedules/harness/properties.ts';
+import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { ACCEPTED } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
@@ -16,7 +17,7 @@ import {
 
 let env: UpgradeEnvironment;
 beforeAll(async () => {
-  env = await startUpgradeEnvironment();
+  env = await startUpgradeEnvironment({ hasShortHistories: true });
 });
 afterAll(() => env.stop());
 
@@ -52,9 +53,9 @@ async function startReplication(site: UpgradeSite) {
   return { run, firstRun: site.getRun(run.workflowId, firstRunId), untilContinued, expectInStepUntilCancelled };
 }
 
-describe('a replication that the release began', () => {
+describe.each(CONTINUED_RELEASES)('a replication that %s began', (release) => {
   test("is continued as new by today's worker, which took over during a copy", () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       const released = await site.startWorker('released');
       const cutOff = released.cutOffAt(isInCopy(released));
       const { run, firstRun, untilContinued, expectInStepUntilCancelled } = await startReplication(site);
@@ -66,7 +67,7 @@ describe('a replication that the release began', () => {
     }));
 
   test("goes on with today's worker from what the release carried into the next run", () =>
-    env.withSite(async (site) => {
+    env.withSite(release, async (site) => {
       const released = await site.startWorker('released');
       const { run, untilContinued, expectInStepUntilCancelled } = await startReplication(site);
       await untilContinued();

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker';
 import { expect } from 'vitest';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { ACTIVITY_PREFIX } from '../../../workflows/contract/workflow-types.ts';
 import { createRealClock } from '../../model/clock.ts';
 import type { Call, Link } from '../../model/faults.ts';
@@ -10,15 +11,21 @@ import { createModelWorld, type ModelMember, type ModelWorld } from '../../model
 import { WRITER_FAMILIES } from '../../model/writer.ts';
 import { type Clients, startClients } from '../../schedules/harness/clients.ts';
 import { loadReleasedSteps, type StepCode, TODAYS_STEPS } from '../../schedules/harness/step-code.ts';
-import { checkOutRelease } from '../../support/releases.ts';
+import { checkOutRelease, type Release } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { cliOn } from '../command-line.ts';
 import { IN_PROCESS } from '../in-process.ts';
-import { type Handle, startWorkflowEnvironment, type WorkflowEnvironment } from '../workflow-environment.ts';
+import {
+  type EnvironmentOptions,
+  type Handle,
+  readStatus,
+  startWorkflowEnvironment,
+  type WorkflowEnvironment,
+} from '../workflow-environment.ts';
 
 export const TABLES = ['shop:a', 'shop:b'];
 export const PATIENCE_MS = 120_000;
 
-const RELEASE = '0.2.0';
 const TRAITS = { rollDelayMs: 200, servers: 1 };
 
 /** Also the identity of its worker in a history. */
@@ -28,7 +35,7 @@ type Builds = Record<Version, { workflowBundle: { code: string }; steps: StepCod
 /** A real Temporal server, and the workflows and real steps of two versions over the model of HBase. */
 export interface UpgradeEnvironment {
   /** A world of its own with live writers, and no worker yet. */
-  withSite(use: (site: UpgradeSite) => Promise<void>): Promise<void>;
+  withSite(release: Release, use: (site: UpgradeSite) => Promise<void>): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -41,6 +48,11 @@ export interface UpgradeSite {
   onMark: ((content: string) => void) | undefined;
   start(type: string, input: unknown): Promise<Handle>;
   getRun(workflowId: string, runId: string): Handle;
+  until(run: Handle, isSo: (status: MigrationStatus) => boolean): Promise<void>;
+  /** Today's command line. */
+  cli: ReturnType<typeof cliOn>;
+  /** The source ships nothing any more, and no worker reaches it. @returns what lets the workers reach it again. */
+  loseSource(): () => void;
   /** Resolves when no write is on its way any more. */
   stopWriters(): Promise<void>;
   startWorker(version: Version, options?: Partial<WorkerOptions>): Promise<SiteWorker>;
@@ -56,18 +68,25 @@ export interface SiteWorker {
   stop(): Promise<void>;
 }
 
-export async function startUpgradeEnvironment(): Promise<UpgradeEnvironment> {
-  const env = await startWorkflowEnvironment({ hasShortHistories: true });
-  const workflowsPath = path.join(checkOutRelease(RELEASE), 'workflows/index.ts');
-  const { code } = await bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
-  const builds: Builds = {
-    released: { workflowBundle: { code }, steps: loadReleasedSteps(RELEASE) },
-    today: { workflowBundle: { code: env.bundledCode }, steps: TODAYS_STEPS },
-  };
-  return { withSite: (use) => withSite(env, builds, use), stop: () => env.stop() };
+export async function startUpgradeEnvironment(options: EnvironmentOptions = {}): Promise<UpgradeEnvironment> {
+  const env = await startWorkflowEnvironment(options);
+  return { withSite: (release, use) => withSite(env, release, use), stop: () => env.stop() };
 }
 
-async function withSite(env: WorkflowEnvironment, builds: Builds, use: (site: UpgradeSite) => Promise<void>) {
+const bundles = new Map<Release, Promise<{ code: string }>>();
+
+function bundleRelease(release: Release): Promise<{ code: string }> {
+  const workflowsPath = path.join(checkOutRelease(release), 'workflows/index.ts');
+  const bundle = bundles.get(release) ?? bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
+  bundles.set(release, bundle);
+  return bundle;
+}
+
+export async function withSite(env: WorkflowEnvironment, release: Release, use: (site: UpgradeSite) => Promise<void>) {
+  const builds: Builds = {
+    released: { workflowBundle: await bundleRelease(release), steps: loadReleasedSteps(release) },
+    today: { workflowBundle: { code: env.bundledCode }, steps: TODAYS_STEPS },
+  };
   const clock = createRealClock(10);
   const random = createRandom(1);
   const taskQueue = randomUUID();
@@ -86,6 +105,7 @@ async function withSite(env: WorkflowEnvironment, builds: Builds, use: (site: Up
   const scenario = { tables: TABLES, writePauseMs: 1_000 };
   const clients = startClients({ world, clock, random: random.fork('clients'), scenario });
   const workers: SiteWorker[] = [];
+  const lost = new Set<string>();
   const site: UpgradeSite = {
     world,
     source,
@@ -94,6 +114,13 @@ async function withSite(env: WorkflowEnvironment, builds: Builds, use: (site: Up
     onMark: undefined,
     start: (type, input) => env.start(type, { taskQueue, workflowId: randomUUID(), args: [input] }),
     getRun: (workflowId, runId) => env.temporal.client.workflow.getHandle(workflowId, runId),
+    until: (run, isSo) => waitUntil('the status is as wanted', async () => isSo(await readStatus(run)), PATIENCE_MS),
+    cli: cliOn(env, taskQueue),
+    loseSource: () => {
+      source.state.isCutOff = true;
+      lost.add('old');
+      return () => lost.clear();
+    },
     stopWriters: () => {
       clients.stop();
       // The model's timers fire in their order, and a write takes 10 ms of its time at most.
@@ -104,7 +131,7 @@ async function withSite(env: WorkflowEnvironment, builds: Builds, use: (site: Up
       // The SDK allows one worker for a task queue on each connection.
       const connection = await NativeConnection.connect({ address: env.temporal.address });
       const all = { connection, taskQueue, workflowBundle, identity: version, ...options };
-      workers.push(await startWorker(site, steps, all));
+      workers.push(await startWorker({ ...site, lost }, steps, all));
       return workers.at(-1)!;
     },
     upgrade: async (released, run) => {
@@ -126,7 +153,7 @@ async function withSite(env: WorkflowEnvironment, builds: Builds, use: (site: Up
 }
 
 async function startWorker(
-  { world, clients }: UpgradeSite,
+  { world, clients, lost }: UpgradeSite & { lost: ReadonlySet<string> },
   code: StepCode,
   options: WorkerOptions,
 ): Promise<SiteWorker> {
@@ -139,7 +166,7 @@ async function startWorker(
     isAlive: () => true,
     decide: (call) => {
       isCutOff ||= isTime?.(call) ?? false;
-      return { kind: isCutOff ? 'refused' : 'none' };
+      return { kind: isCutOff || lost.has(call.cluster) ? 'refused' : 'none' };
     },
   };
   const deps = code.createModelDeps({ world, link, random, runCommand: clients.runCommand, expiryGraceMs: 300 });

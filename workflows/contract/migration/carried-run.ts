@@ -1,6 +1,7 @@
 import type { Alarm } from '../alerts.ts';
 import type { PeerId, TableName } from '../names.ts';
 import type { CancelMigration, ChangeCopyLimits } from './messages.ts';
+import type { PendingMoves } from './moves.ts';
 import type { MigrationPlan } from './plan.ts';
 import type { SeenEvent } from './run-watch.ts';
 import type { MigrationStatus } from './status.ts';
@@ -32,6 +33,8 @@ export interface CarriedRun {
     /** It was cancelled by Temporal's own cancel. */
     isCancelledFromOutside?: boolean;
   };
+  /** The cutover or the failover for which the run has handed over. */
+  asked?: { moves: PendingMoves; requested: MigrationStatus['requested'] } | undefined;
   /** What each alert target has heard. */
   told: [target: string, alarms: Alarm[]][];
 }

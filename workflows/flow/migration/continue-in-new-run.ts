@@ -57,10 +57,10 @@ export function readContinued(handedOver: ContinuedRun | CarriedRun): RunData {
 
 /** A replication of 0.2.0 continued in a new run only after all its tables were compared. */
 function readCarried(handedOver: CarriedRun): RunData {
-  const { plan, status, peers, idlePeers, loadedUntilMs, watched, comparedAtMs, window } = handedOver;
+  const { plan, status, peers, idlePeers, loadedUntilMs, watched, comparedAtMs, window, asked } = handedOver;
   return {
     plan,
-    status,
+    status: { ...status, requested: asked?.requested },
     state: {
       finishedPhases: ['claim', 'add-peer', 'scopes', 'copy', 'catch-up', 'release-copies', 'verify'],
       peers,
@@ -82,7 +82,7 @@ function readCarried(handedOver: CarriedRun): RunData {
       neededHolders: window.needs,
       windowCompareMs: 0,
     },
-    requests: handedOver.said,
+    requests: { ...handedOver.said, moves: asked?.moves ?? {} },
     alerted: handedOver.told,
   };
 }

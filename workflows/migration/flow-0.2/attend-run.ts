@@ -12,6 +12,7 @@ import type { Approval, MessageName } from '../../contract/migration/messages.ts
 import type { MigrationStatus } from '../../contract/migration/status.ts';
 import { refuseUnclearNotAfter } from './message-bodies.ts';
 import { MESSAGE_RULES } from './message-rules.ts';
+import { listenForMoves, refuseCancelOfMove } from './move-messages.ts';
 import { STATUS_QUERY } from '../../contract/workflow-types.ts';
 import { takeMessage } from '../../flow/take-message.ts';
 import { createMigrationGauges } from '../../flow/migration/status/migration-gauges.ts';
@@ -160,13 +161,14 @@ function listen(inbox: Inbox): void {
     description: 'Phase, tables, blockers with since-when, evidence digest, cutovers and notices, as JSON.',
   });
   for (const name of Object.keys(MESSAGE_RULES) as MessageName[]) listenFor(inbox, name);
+  listenForMoves(inbox);
 }
 
 function listenFor(inbox: Inbox, name: MessageName): void {
   const { description, judge } = MESSAGE_RULES[name];
   takeMessage(name, {
     description,
-    judge: (body) => judge(inbox, body),
+    judge: (body) => refuseCancelOfMove(inbox, name) ?? judge(inbox, body),
     refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
     notice: (message) => inbox.live.notice(message),
     getCode: () => (inbox.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),

@@ -30,6 +30,7 @@ export function toCarried(run: Run): CarriedRun {
       ...(inbox.cancel === undefined ? {} : { cancel: inbox.cancel }),
       isCancelledFromOutside: inbox.isCancelledFromOutside,
     },
+    asked: inbox.handOver.asked,
     told: [...live.told].map(([target, alarms]) => [target, [...alarms.values()]]),
   };
 }

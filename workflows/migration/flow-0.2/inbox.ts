@@ -5,6 +5,7 @@ import type {
   Resume,
   RetryTable,
 } from '../../contract/migration/messages.ts';
+import { EarlyHandOver } from './early-hand-over.ts';
 import { stuckTables } from './readiness.ts';
 import type { LiveMigration } from './live-migration.ts';
 import type { Blocker } from '../../contract/findings.ts';
@@ -28,6 +29,7 @@ export class Inbox {
   /** After a reset the run may have forgotten its mark. Use this only in messages, never for a decision. */
   wasReset = false;
   readonly live: LiveMigration;
+  readonly handOver = new EarlyHandOver();
   /** Stops the part of the work that may still be undone. Set by the flow. */
   stopWork: () => void = () => undefined;
   /** Ends an undo that cannot go on, and leaves the rest to `clean`. There only while something is undone. */

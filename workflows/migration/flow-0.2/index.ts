@@ -1,6 +1,6 @@
 /**
  * The migration of release 0.2.0, for the runs that began with it. WARNING: its commands, their order and even its number of
- * `await`s are in those runs' histories, so nothing in this folder changes. docs/upgrading.md says when the folder goes.
+ * `await`s are in those runs' histories, so this folder changes only behind a patch. Version 1.0.0 removes it.
  */
 import { makeContinueAsNewFunc, workflowInfo } from '@temporalio/workflow';
 import type { CarriedRun } from '../../contract/migration/carried-run.ts';

@@ -24,8 +24,8 @@ const LATE_MS = 60_000;
 
 /**
  * A standing replication after its tables are proven: does what persons ask for, measures the lag, and compares what was
- * written since. The watch beside sees peers, schemas, scopes and disks. Ends when the history is so long that the next run of
- * the workflow has to continue.
+ * written since. The watch beside sees peers, schemas, scopes and disks. Ends when the next run of the workflow is to
+ * continue.
  */
 export async function keepInStep(run: Run, watch: Watch): Promise<void> {
   const { live, plan, ref } = run;
@@ -39,15 +39,22 @@ export async function keepInStep(run: Run, watch: Watch): Promise<void> {
   if (isDryRun()) return;
   live.enter('replicating');
   if (!run.isCarried) run.comparedAtMs = Date.now();
-  await untilTooLong(() => untilHealed(live, 'keep the target in step', () => keepOn(run, watch)));
+  run.inbox.handOver.isInStep = true;
+  await untilTooLong(run.inbox.handOver, () => untilHealed(live, 'keep the target in step', () => keepOn(run, watch)));
 }
 
 async function keepOn(run: Run, watch: Watch): Promise<void> {
   const { live } = run;
+  const { handOver } = run.inbox;
   const isAsked = (): boolean => listRemovedPeers(run).length > 0 || (hasAskedWork(run) && mayDoAskedWork(run));
-  while (!workflowInfo().continueAsNewSuggested) {
-    if (listRemovedPeers(run).length > 0) await addRemovedPeers(run, watch);
-    if (isAsked() && (await doAskedWork(run, watch))) await untilHealed(live, RELEASING, () => releaseCopies(run));
+  while (!handOver.begin() && !workflowInfo().continueAsNewSuggested) {
+    handOver.isChangingProofs = true;
+    try {
+      if (listRemovedPeers(run).length > 0) await addRemovedPeers(run, watch);
+      if (isAsked() && (await doAskedWork(run, watch))) await untilHealed(live, RELEASING, () => releaseCopies(run));
+    } finally {
+      handOver.isChangingProofs = false;
+    }
     live.enter('replicating');
     await probeLag(run, isAsked);
     if (!isAsked() && isCompareDue(run)) await compareAgain(run, watch);
@@ -115,7 +122,12 @@ function isCompareDue(run: Run): boolean {
 async function compareAgain(run: Run, watch: Watch): Promise<void> {
   const isWhole = isAllDue(run);
   let isOver = false;
-  const comparing = renewAll(run, watch, isWhole).finally(() => (isOver = true));
+  const { handOver } = run.inbox;
+  handOver.isChangingProofs = isWhole;
+  const comparing = renewAll(run, watch, isWhole).finally(() => {
+    isOver = true;
+    handOver.isChangingProofs = false;
+  });
   // Terabytes take days, in which the target may fall behind.
   const probing = isWhole || run.recompareTables.size > 0 ? keepProbing(run, () => isOver) : undefined;
   await Promise.all([comparing, probing]);

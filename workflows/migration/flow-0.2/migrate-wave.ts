@@ -68,7 +68,7 @@ async function doParts(run: Run, parts: readonly Part[]): Promise<void> {
   } finally {
     endPace();
     endQuiet?.();
-    await watch.stop();
+    await run.inbox.handOver.waitForStopped(watch.stop());
   }
 }
 

@@ -1,0 +1,41 @@
+/**
+ * The flow of 0.2.0 cannot move clients. So a replication that is in step hands over to today's flow: at its next round, or
+ * at once when an operator asks for a cutover or a failover. The next run then carries out what was asked for.
+ */
+import { CancellationScope, condition, patched, sleep } from '@temporalio/workflow';
+import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+
+/** A step ends within seconds of its cancel, unless it waits for a source that is lost. */
+const PATIENCE_MS = 30_000;
+
+export class EarlyHandOver {
+  /** All tables were compared once. The next run cannot take over before that. */
+  isInStep = false;
+  /** A retry or a whole compare is running, which has to note what it has not finished before the next run may begin. */
+  isChangingProofs = false;
+  /** Set when an operator has asked for a move. */
+  asked: CarriedRun['asked'];
+  #isBegun = false;
+  #patience: Promise<void> | undefined;
+
+  /** @returns whether the run is to hand over now. */
+  begin(): boolean {
+    this.#isBegun ||= mayHandOverEarly();
+    return this.#isBegun;
+  }
+
+  /** Waits for work that was cancelled. A hand-over leaves a step behind that hangs, since a failover must not wait for it. */
+  waitForStopped(work: Promise<void>): Promise<void> {
+    if (!this.#isBegun) return work;
+    this.#patience ??= CancellationScope.nonCancellable(async () => {
+      await sleep(PATIENCE_MS, { summary: 'a step that hangs is left behind' });
+      await condition(() => !this.isChangingProofs);
+    });
+    return Promise.race([work, this.#patience]);
+  }
+}
+
+/** False while the history of release 0.2.0 or 0.3.0 is replayed. */
+export function mayHandOverEarly(): boolean {
+  return patched('replication-hands-over');
+}
