@@ -1,10 +1,12 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { describe, expect, test } from 'vitest';
+import type { Release } from '../support/releases.ts';
 import type { Build } from './harness/builds.ts';
 import { TODAYS_STEPS } from './harness/step-code.ts';
 import { EXPIRIES } from './harness/upgrade/backup-stories.ts';
 import { listSeeds } from './harness/upgrade/describe-upgrades.ts';
 import { MIGRATIONS, REPLICATIONS, WAITING_MIGRATIONS } from './harness/upgrade/migration-stories.ts';
+import { FAILOVERS, WAYS_BACK } from './harness/upgrade/move-stories.ts';
 import { plantTimer } from './harness/upgrade/plants.ts';
 import { getBuilds, type UpgradeStories } from './harness/upgrade/upgrade.ts';
 
@@ -21,21 +23,23 @@ const PLANTS = [
     after: /patched\('expiry-frees-root'\);\n\s*if \(.*\{$/,
     stories: EXPIRIES,
   },
+  { place: 'a rollback', after: /async function rollBack\(.*\{$/, stories: WAYS_BACK, release: '0.3.0' },
+  { place: 'a failover', after: /async function secureOldSource\(.*\{$/, stories: FAILOVERS, release: '0.3.0' },
 ];
 
 /** What the first seed breaks that breaks anything, of those that the upgrade test runs. */
-async function findFirstBroken(stories: UpgradeStories, to: Build): Promise<string> {
-  const { from } = await getBuilds();
+async function findFirstBroken(stories: UpgradeStories, to: Build, release: Release = '0.2.0'): Promise<string> {
+  const builds = await getBuilds(release);
   for (const seed of listSeeds(stories.seeds)) {
-    const { broken } = await stories.tell(seed, { from, to });
+    const { broken } = await stories.tell(seed, { ...builds, to });
     if (broken.length > 0) return broken.join('\n');
   }
   return 'nothing';
 }
 
 describe('the upgrade test', () => {
-  test.each(PLANTS)('catches one more timer in $place', async ({ after, stories }) => {
-    const broken = await findFirstBroken(stories, await plantTimer(after));
+  test.each(PLANTS)('catches one more timer in $place', async ({ after, stories, release }) => {
+    const broken = await findFirstBroken(stories, await plantTimer(after), release);
     expect(broken).toMatch(/is not deterministic[^]*in the replay[^]*startTimer/);
   });
 
@@ -47,7 +51,7 @@ describe('the upgrade test', () => {
     ['cannot read its input', { closeRun: () => Promise.reject(createBug()) }, 'U: after the upgrade, no such field'],
     ['is gone', { closeRun: undefined }, 'U: after the upgrade, no activity hbase.closeRun'],
   ])('catches a step that %s', async (_, changed, wanted) => {
-    const { to } = await getBuilds();
+    const { to } = await getBuilds('0.2.0');
     const createActivities: typeof TODAYS_STEPS.createActivities = (deps, host) => {
       const steps = Object.entries({ ...TODAYS_STEPS.createActivities(deps, host), ...changed });
       return Object.fromEntries(steps.filter(([, run]) => run !== undefined)) as never;

@@ -36,7 +36,7 @@ const QUIET_MS = 300_000;
 
 export async function runJourney(
   { adjust, begin }: JourneyKind,
-  options: Pick<ScheduleOptions, 'seed' | 'verbose' | 'sabotage'> & { random: Random },
+  options: Pick<ScheduleOptions, 'seed' | 'verbose' | 'sabotage' | 'build'> & { random: Random },
 ): Promise<ScheduleResult> {
   collectUnhandled();
   const schedule = await setUp({ ...options, adjust: (drawn) => adjust(withPatientPerson(drawn), options.random) });

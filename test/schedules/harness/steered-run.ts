@@ -8,16 +8,16 @@ import { type Scenario, toStart } from './scenario.ts';
 
 export const TABLES = ['shop:orders', 'shop:items'];
 
-interface Steering extends Pick<ScheduleOptions, 'sabotage'> {
+interface Steering extends Pick<ScheduleOptions, 'sabotage' | 'build' | 'adjust'> {
   input?: Partial<MigrateTablesInput>;
   isStanding?: boolean;
   traits?: Scenario['traits'][string];
 }
 
 /** The real steps over the model, under a writer and without accidents. The test is the operator. */
-export async function startSteeredRun({ input, isStanding, traits, sabotage }: Steering = {}) {
+export async function startSteeredRun({ input, isStanding, traits, sabotage, ...more }: Steering = {}) {
   const cluster = { servers: 2, version: '2.6.6', ...traits };
-  const adjust = (drawn: Scenario): Scenario => ({
+  const steer = (drawn: Scenario): Scenario => ({
     ...drawn,
     tables: TABLES,
     splitKeys: ['80'],
@@ -40,7 +40,8 @@ export async function startSteeredRun({ input, isStanding, traits, sabotage }: S
       cutover: { switchClients: SWITCH_COMMAND, maxWritePause: '2m', rollbackWindow: '1h', ...input?.cutover },
     },
   });
-  const schedule = await setUp({ seed: 1, adjust, sabotage, verbose: true, limits: suggestAfter(4_000) });
+  const adjust = (drawn: Scenario) => more.adjust?.(steer(drawn)) ?? steer(drawn);
+  const schedule = await setUp({ ...more, seed: 1, adjust, sabotage, verbose: true, limits: suggestAfter(4_000) });
   const { clock, simulator, world, workers, log } = schedule;
   onTestFinished(() => clock.stop());
   const start = toStart(schedule.scenario);

@@ -1,5 +1,6 @@
 import { createRandom, type Random } from '../../../model/random.ts';
 import { suggestAfter } from '../../../model/temporal/limits.ts';
+import type { Release } from '../../../support/releases.ts';
 import { compareVisible } from '../properties.ts';
 import { runSchedule, type Schedule, type ScheduleOptions, type ScheduleResult } from '../run-schedule.ts';
 import type { Scenario } from '../scenario.ts';
@@ -22,7 +23,7 @@ function inMinutes(random: Random, from: number, to: number): Moment {
 }
 
 /** In turn, so that a few seeds in a row meet all of them. */
-function pickBySeed<T>(seed: number, choices: readonly T[]): T {
+export function pickBySeed<T>(seed: number, choices: readonly T[]): T {
   return choices[seed % choices.length]!;
 }
 
@@ -113,7 +114,10 @@ export const REPLICATIONS: UpgradeStories = {
     const lastsMs = 45 * MINUTE_MS;
     const { moment, outage } = pickBySeed(seed, [
       { moment: { step: 'exportSnapshot', mostTasks: 3 }, outage: LATE_OUTAGE },
-      { moment: { step: 'compareTouchedRows', mostTasks: 8 }, outage: undefined },
+      {
+        moment: { step: builds.release === '0.2.0' ? 'compareTouchedRows' : 'renewProofs', mostTasks: 8 },
+        outage: undefined,
+      },
       { moment: inMinutes(random, 10.5, 12), outage: LATE_OUTAGE },
       { moment: inMinutes(random, 15, 40), outage: LATE_OUTAGE },
       { moment: inMinutes(random, 0, 40), outage: createEarlyOutage(random) },
@@ -154,12 +158,13 @@ async function tell(
       arrangeUpgrade({ ...schedule, random, to: builds.to, moment: choose(schedule.scenario), onUpgrade }),
     );
   };
-  const adjust = (drawn: Scenario): Scenario => toReleased(options.adjust?.(drawn) ?? drawn);
+  const adjust = (drawn: Scenario): Scenario => toReleased(options.adjust?.(drawn) ?? drawn, builds.release);
   return runSchedule({ ...options, build: builds.from, arrange, adjust });
 }
 
 /** A release refuses a field of the request that it does not know. */
-function toReleased(scenario: Scenario): Scenario {
+export function toReleased(scenario: Scenario, release: Release): Scenario {
+  if (release !== '0.2.0') return scenario;
   const { readOnlyAfterMark: _unreleased, ...cutover } = scenario.input.cutover ?? {};
   return { ...scenario, input: { ...scenario.input, cutover } };
 }

@@ -2,17 +2,19 @@ import { ACTIVITY_PREFIX } from '../../../../workflows/contract/workflow-types.t
 import type { ModelClock } from '../../../model/clock.ts';
 import type { Random } from '../../../model/random.ts';
 import type { TemporalSimulator } from '../../../model/temporal-simulator.ts';
+import type { Release } from '../../../support/releases.ts';
 import { type Build, getReleasedBuild, getTodaysBuild } from '../builds.ts';
 import type { Workers } from '../workers.ts';
 
 /** A story begins on one build and goes on with the other. */
 export interface Builds {
+  release: Release;
   from: Build;
   to: Build;
 }
 
-export async function getBuilds(): Promise<Builds> {
-  return { from: await getReleasedBuild('0.2.0'), to: await getTodaysBuild() };
+export async function getBuilds(release: Release): Promise<Builds> {
+  return { release, from: await getReleasedBuild(release), to: await getTodaysBuild() };
 }
 
 /** How one story with an upgrade went. */
@@ -27,6 +29,8 @@ export interface UpgradeResult {
 export interface UpgradeStories {
   name: string;
   tell(seed: number, builds: Builds): Promise<UpgradeResult>;
+  /** The releases that could not begin such a story. */
+  isUnknownTo?: Release[];
   /** How many seeds the full test runs. */
   seeds: number;
   /** What those seeds must bring about, or they prove nothing. */
