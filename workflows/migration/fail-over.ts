@@ -3,7 +3,9 @@ import { cleanUpAfterFailover } from '../flow/migration/cutover/remove-peer-and-
 import { openAfterFailover } from '../flow/migration/failover/open-after-failover.ts';
 import { cleanUpWithoutSource, secureOldSource } from '../flow/migration/failover/secure-old-source.ts';
 import { waitForFailback } from '../flow/migration/failover/wait-for-failback.ts';
+import { HistoryIsLong } from '../flow/migration/history-limit.ts';
 import { MUST_FINISH } from '../flow/migration/retry-on-resume.ts';
+import { startAgeTimer } from '../flow/migration/run-age.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { dropWayBack } from '../flow/migration/way-back/prepare-way-back.ts';
 import { ignoreCancellation } from '../flow/workflow-failure.ts';
@@ -11,15 +13,30 @@ import { ignoreCancellation } from '../flow/workflow-failure.ts';
 /** The recipe of a failover. It begins when an operator has confirmed it, and only goes forward. */
 export async function failOver(run: Run, abandoned: Promise<unknown>): Promise<Ending> {
   await openAfterFailover(run); // The mark, the tables and the clients, all without the source.
-  // A cutover may have prepared a way back, for which the target retains WALs. Its removal ends only with the source.
-  const dropping = new CancellationScope();
-  const dropped = dropping.run(() => dropWayBack(run, MUST_FINISH)).catch(ignoreCancellation);
-  const hasReturned = await secureOldSource(run, abandoned); // Its peers are disabled, and its tables fenced.
-  if (!hasReturned) dropping.cancel();
-  await dropped;
-  await (hasReturned ? cleanUpAfterFailover(run) : cleanUpWithoutSource(run));
+  run.state.finishedPhases.push('fail-over');
+  return waitAfterFailover(run, abandoned);
+}
+
+/** The part that waits for the source and then for an operator, perhaps for months. A new run of the workflow begins here. */
+export async function waitAfterFailover(run: Run, abandoned: Promise<unknown>): Promise<Ending> {
+  startAgeTimer(); // A run that began on release 0.3.0 has none yet.
+  const hasReturned = run.state.finishedPhases.includes('old-source') || (await settleOldSource(run, abandoned));
   const next = hasReturned ? await waitForFailback(run) : undefined;
   if (next !== undefined) return { next };
   run.tracker.enter('done');
   return { report: run.tracker.toReport() };
+}
+
+/** @returns false if an operator has given the source up. */
+async function settleOldSource(run: Run, abandoned: Promise<unknown>): Promise<boolean> {
+  // A cutover may have prepared a way back, for which the target retains WALs. Its removal ends only with the source.
+  const dropping = new CancellationScope();
+  const dropped = dropping.run(() => dropWayBack(run, MUST_FINISH)).catch(ignoreCancellation);
+  const source = await secureOldSource(run, abandoned); // Its peers are disabled, and its tables fenced.
+  if (source !== 'secured') dropping.cancel();
+  await dropped;
+  if (source === 'still-away') throw new HistoryIsLong();
+  await (source === 'secured' ? cleanUpAfterFailover(run) : cleanUpWithoutSource(run));
+  run.state.finishedPhases.push('old-source');
+  return source === 'secured';
 }

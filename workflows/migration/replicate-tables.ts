@@ -21,12 +21,13 @@ import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
 import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
 import { catchUpAndRenew } from '../flow/migration/standing/start-cutover.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
-import { failOver } from './fail-over.ts';
+import { failOver, waitAfterFailover } from './fail-over.ts';
 import { replicateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
 
 /** The recipe of a standing replication: the phases of a migration, with another ending. */
 export async function replicate(run: Run): Promise<Ending> {
+  if (run.state.finishedPhases.includes('fail-over')) return waitAfterFailover(run, Promise.resolve());
   const working = withRollback(run, async () => {
     answerFailoverQuestions(run);
     await claimTables(run);
@@ -62,7 +63,7 @@ async function cutOverAsPlanned(run: Run): Promise<void> {
  * Input: one JSON object, e.g. `{"source": "old", "target": "new", "tables": ["shop:*"]}`; started without, it fails at
  * once and shows an example. Query `status` answers `MigrationStatus`.
  *
- * @param carried only by the run before this one, which ended since its history was long.
+ * @param carried only by the run before this one, which ended since its history was long or old.
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
 export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<MigrationReport>;

@@ -41,7 +41,16 @@ export interface RunData {
 
 /** The phases of the recipe that a later run must not repeat. The last phase of a recipe is never among them. */
 export type PhaseName =
-  'claim' | 'add-peer' | 'scopes' | 'copy' | 'catch-up' | 'release-copies' | 'verify' | 'open-to-sink';
+  | 'claim'
+  | 'add-peer'
+  | 'scopes'
+  | 'copy'
+  | 'catch-up'
+  | 'release-copies'
+  | 'verify'
+  | 'open-to-sink'
+  | 'fail-over'
+  | 'old-source';
 
 /** What the phases know beside the plan and the status. */
 export interface RunState {

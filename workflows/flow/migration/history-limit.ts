@@ -1,11 +1,12 @@
 import { CancellationScope, CancelledFailure, condition, workflowInfo } from '@temporalio/workflow';
 import { isDryRun } from '../dry-run.ts';
 import { isCancelled } from '../workflow-failure.ts';
+import { checkRunAge, isRunOld } from './run-age.ts';
 
 /** Ends the recipe in this run of the workflow. To the code in between it is a cancellation, which no phase retries. */
 export class HistoryIsLong extends CancelledFailure {
   constructor() {
-    super('The history is long, so a new run continues.');
+    super('The history is long or old, so a new run continues.');
   }
 }
 
@@ -15,18 +16,19 @@ const INTERRUPTS_ANYTHING_AT = 6;
 
 /**
  * Decides when the recipe stops, so that a new run continues it. Temporal terminates a run whose history is too long (H35), and
- * then nothing watches the WALs that the source retains.
+ * then nothing watches the WALs that the source retains. An old run continues as new too, but only while it waits.
  */
 export class HistoryLimit {
   #suggestedAt: { events: number; bytes: number } | undefined;
   #protectedWork = 0;
 
   get isLong(): boolean {
-    return !isDryRun() && workflowInfo().continueAsNewSuggested;
+    return !isDryRun() && (workflowInfo().continueAsNewSuggested || this.#isOldAndIdle());
   }
 
   /** Call it where no step of the phase is open. @throws HistoryIsLong */
   stopIfLong(): void {
+    if (!isDryRun()) checkRunAge();
     if (this.isLong) throw new HistoryIsLong();
   }
 
@@ -61,8 +63,13 @@ export class HistoryLimit {
     });
   }
 
+  #isOldAndIdle(): boolean {
+    return isRunOld() && this.#protectedWork === 0;
+  }
+
   #isTooLong(): boolean {
     if (!this.isLong) return false;
+    if (this.#isOldAndIdle()) return true;
     const { historyLength: events, historySize: bytes } = workflowInfo();
     this.#suggestedAt ??= { events, bytes };
     const factor = this.#protectedWork > 0 ? INTERRUPTS_ANYTHING_AT : INTERRUPTS_WAITS_AT;

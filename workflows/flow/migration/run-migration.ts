@@ -16,6 +16,7 @@ import { listenToOperators } from './requests/listen-to-operators.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
 import { createHeldStepBoard } from './retry-on-resume.ts';
 import { toEnding } from './rollback/undo.ts';
+import { startAgeTimer } from './run-age.ts';
 import { createRun, type Ending, type Run } from './run.ts';
 import { toCurrentDetails } from './status/current-details.ts';
 import { writeLastKnown } from './status/last-known.ts';
@@ -31,7 +32,7 @@ interface WorkflowStart {
 }
 
 /**
- * Plans, and follows the recipe. Meanwhile it shows the status, takes messages and sends alerts. When the history is long, a
+ * Plans, and follows the recipe. Meanwhile it shows the status, takes messages and sends alerts. When the history is long or old, a
  * new run of the workflow continues the recipe.
  *
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
@@ -46,6 +47,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
   const outside = CancellationScope.current();
   // After the mark the work continues in spite of a cancel through Temporal, so that cancel is treated as a message.
   return CancellationScope.nonCancellable(async () => {
+    startAgeTimer();
     const undoableWork = new CancellationScope();
     requests.stopWork = () => undoableWork.cancel();
     if (continued) requests.restore(continued.requests);

@@ -3,19 +3,22 @@ import { HOW_TO_GIVE_UP_WRITES, toUnshippedResidues } from '../../../contract/mi
 import { step } from '../../step-proxies.ts';
 import { ignoreCancellation } from '../../workflow-failure.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
+import { isRunOld } from '../run-age.ts';
 import type { Run } from '../run.ts';
 import { getFailover, insist } from './open-after-failover.ts';
 
 const WAITING = 'old-source';
+
+/** `given-up`: by an operator. `still-away`: the run is old, and a new one has to continue the wait. */
+type OldSource = 'secured' | 'given-up' | 'still-away';
 
 /**
  * Waits until the source answers again, for weeks if need be. Then it disables the peers, fences the tables, and exports the
  * writes that never arrived.
  *
  * @param abandoned ends with the work that the failover has interrupted, which may still give writes back to the source.
- * @returns false if an operator has given the source up.
  */
-export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Promise<boolean> {
+export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Promise<OldSource> {
   const { tracker, requests, ref } = run;
   tracker.block({
     code: WAITING,
@@ -23,13 +26,19 @@ export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Pr
     fix: `close the network from ${ref.source} to ${ref.target} before its region servers run again, and keep it closed while this is shown; if ${ref.source} is lost for good, send completeMigration`,
   });
   tracker.recordMilestone('wait');
+  const isGivenUp = (): boolean => requests.moves.completedBy !== undefined;
+  // A new run would know nothing of abandoned work that is still running.
+  let isAlone = false;
+  const noteEnd = (): void => void (isAlone = true);
+  abandoned.then(noteEnd, noteEnd);
   const returned = await unless(
-    () => requests.moves.completedBy !== undefined,
+    () => isGivenUp() || (isRunOld() && isAlone),
     () =>
       insist(run, `disable the peers of ${ref.source}`, (summary) => step('stopOldPeers', { run: ref }, { summary })),
   );
+  if (returned === undefined && !isGivenUp()) return 'still-away';
   tracker.unblock(WAITING);
-  if (returned === undefined) return false;
+  if (returned === undefined) return 'given-up';
   tracker.update({ failover: { ...getFailover(run), returned } });
   tracker.notice(
     returned.wasCutOff
@@ -39,7 +48,7 @@ export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Pr
   await abandoned;
   await insist(run, `fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
   await exportOrGiveUp(run);
-  return true;
+  return 'secured';
 }
 
 async function exportOrGiveUp(run: Run): Promise<void> {

@@ -3,6 +3,8 @@ import { FAILBACK_REFUSED } from '../../../contract/migration/failover.ts';
 import type { MigrationPlan } from '../../../contract/migration/plan.ts';
 import { step } from '../../step-proxies.ts';
 import { toCause } from '../../workflow-failure.ts';
+import { HistoryIsLong } from '../history-limit.ts';
+import { isRunOld } from '../run-age.ts';
 import { createRun, type Run } from '../run.ts';
 import { startNextMove } from '../start-next-move.ts';
 import { getFailover, listFailedOver } from './open-after-failover.ts';
@@ -12,7 +14,9 @@ export async function waitForFailback(run: Run): Promise<Run | undefined> {
   const { tracker, requests, ref, plan } = run;
   for (;;) {
     tracker.enter('failed-over');
-    await condition(() => (requests.moves.failback ?? requests.moves.completedBy) !== undefined);
+    const isDecided = (): boolean => (requests.moves.failback ?? requests.moves.completedBy) !== undefined;
+    await condition(() => isDecided() || isRunOld());
+    if (!isDecided()) throw new HistoryIsLong();
     const { failback } = requests.moves;
     if (failback === undefined) return undefined;
     const { by = 'someone', giveUpUnshipped, ...settings } = failback;
