@@ -16,7 +16,8 @@ const folder = path.join(HISTORIES, version);
 function hasEveryStory(): boolean {
   const released = path.join(checkOutRelease(version), RELATIVE);
   const stories = readdirSync(released).flatMap((one) => listFolder(path.join(released, one)).map(toStoryName));
-  return new Set(stories).isSubsetOf(new Set(listFolder(folder).map(toStoryName)));
+  const recorded = new Set(listFolder(folder).map(toStoryName));
+  return stories.every((story) => recorded.has(story));
 }
 
 if (!hasEveryStory() && withReleaseCopy(version, [], (copy) => recordStories(copy, { version, prefixes: '' })) !== 0) {

@@ -42,10 +42,12 @@ export function writeSections(sections: Sections): void {
 /** Compares the list with the names that the sources have. */
 export function compareNames(sections: Sections, current: readonly string[]): { removed: string[]; added: string[] } {
   const promised = [...sections].flatMap(([title, names]) => (title === OVERRULED ? [] : names));
-  return {
-    removed: [...new Set(promised).difference(new Set(current))],
-    added: [...new Set(current).difference(new Set([...sections.values()].flat()))],
-  };
+  return { removed: subtract(promised, current), added: subtract(current, [...sections.values()].flat()) };
+}
+
+function subtract(names: readonly string[], others: readonly string[]): string[] {
+  const known = new Set(others);
+  return [...new Set(names)].filter((name) => !known.has(name));
 }
 
 export function toNamesSeal(names: readonly string[]): string {
