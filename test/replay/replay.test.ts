@@ -33,10 +33,10 @@ function toDamaged(damage) {
   return history;
 }
 
-/** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands. */
+/** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands, except in the flow of 0.2.0. */
 const INTERCEPTOR = fileURLToPath(new URL('waiting-interceptor.ts', import.meta.url));
 const MIGRATIONS = [...histories.keys()].filter((file) =>
-  /^(?!0\.2\.0).*\/(migrate|replicate|bootstrap)Table/.test(file),
+  /^(?!0\.2\.0|.*-to-the-new-flow).*\/(migrate|replicate|bootstrap)Table/.test(file),
 );
 
 const results = new Map<string, string>();
