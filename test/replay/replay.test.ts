@@ -43,6 +43,12 @@ const results = new Map<string, string>();
 const patchSides = new Set<string>();
 const handledMessages = new Set<string>();
 
+/** The argument of each call of `patched`, as it is written. */
+function listPatchCalls(): string[] {
+  const sources = globSync('**/*.ts', { cwd: WORKFLOWS }).map((file) => readFileSync(join(WORKFLOWS, file), 'utf8'));
+  return sources.flatMap((source) => [...source.matchAll(/\bpatched\(([^)]+)\)/g)].map(([, id]) => id.trim()));
+}
+
 function withObservedSdk(config) {
   const rule = { include: WORKFLOWS, resolve: { alias: { '@temporalio/workflow$': OBSERVED_SDK } } };
   return { ...config, module: { ...config.module, rules: [...config.module.rules, rule] } };
@@ -111,8 +117,7 @@ describe('the recorded histories', () => {
   });
 
   test('have both sides of every patch', () => {
-    const sources = globSync('**/*.ts', { cwd: WORKFLOWS }).map((file) => readFileSync(join(WORKFLOWS, file), 'utf8'));
-    const calls = sources.flatMap((source) => [...source.matchAll(/\bpatched\(([^)]+)\)/g)].map(([, id]) => id.trim()));
+    const calls = listPatchCalls();
     expect(calls).toContain("'expiry-frees-root'");
     const computed = calls.filter((id) => !/^'[^']+'$/.test(id));
     expect(computed, 'Write the ID of a patch as a literal, so that this test finds it').toEqual([]);
@@ -120,4 +125,10 @@ describe('the recorded histories', () => {
     const missing = sides.filter((side) => !patchSides.has(side));
     expect(missing, `${RECORD_IT}. The side "false" needs a released version`).toEqual([]);
   });
+});
+
+test('the table of patches in docs/internals/changing.md has every patch, and no other', () => {
+  const page = readFileSync(new URL('../../docs/internals/changing.md', import.meta.url), 'utf8');
+  const rows = [...page.matchAll(/^\| `([\w-]+)` \| \d+\.\d+\.\d+ \|/gm)].map(([, id]) => `'${id}'`);
+  expect(new Set(rows)).toEqual(new Set(listPatchCalls()));
 });
