@@ -68,7 +68,7 @@ async function toFinalFailure(
 
 /** Temporal's SDK gives this refusal no type. */
 function isUnknownMessage(error: unknown): boolean {
-  return error instanceof WorkflowUpdateFailedError && /^No registered handler/.test(error.cause?.message ?? '');
+  return error instanceof WorkflowUpdateFailedError && (error.cause?.message ?? '').startsWith('No registered handler');
 }
 
 function toUnknownFailure({ workflowId, name }: Omit<Message, 'body'>, cause: unknown): Failure {
