@@ -1,4 +1,5 @@
 import { patched } from '@temporalio/workflow';
+import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
 import { copyTables } from '../flow/migration/copy/copy-tables.ts';
@@ -43,7 +44,7 @@ export async function migrate(run: Run): Promise<Ending> {
  * @throws ApplicationFailure with a code of the failure table; `details[1]` is the report.
  */
 export function migrateTables(input?: unknown): Promise<MigrationReport>;
-export function migrateTables(input?: unknown, handedOver?: ContinuedRun): Promise<MigrationReport> {
+export function migrateTables(input?: unknown, handedOver?: ContinuedRun | CarriedRun): Promise<MigrationReport> {
   return patched('migration-2')
     ? runMigration({ input, handedOver }, (run) => (run.plan.wayBack ? keepWayBack(run) : migrate(run)))
     : migrateAsReleased(input);

@@ -11,7 +11,7 @@ import {
 import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { requestFor } from '../model-environment.ts';
-import { type Handle, readStatus } from '../workflow-environment.ts';
+import { approve, type Handle, readStatus, until } from '../workflow-environment.ts';
 import {
   expectBothWorked,
   isInCopy,
@@ -31,9 +31,9 @@ afterAll(() => env.stop());
 /** The fence guard of the model counts ten times as fast, and must wait for the change of workers. */
 const MAX_WRITE_PAUSE = '30m';
 
-async function startMigration(site: UpgradeSite, approval: 'required' | 'automatic') {
+async function startMigration(site: UpgradeSite, approval: 'required' | 'automatic', maxWritePause = MAX_WRITE_PAUSE) {
   const { world, target, clients } = site;
-  const input = requestFor(TABLES, { approval, maxWritePause: MAX_WRITE_PAUSE });
+  const input = requestFor(TABLES, { approval, maxWritePause });
   const before = takeInventory(world);
   const marks: MarkSeen[] = [];
   site.onMark = (content) => {
@@ -41,6 +41,7 @@ async function startMigration(site: UpgradeSite, approval: 'required' | 'automat
     marks.push({ atMs: Date.now(), decision, tables: TABLES, broken: judgeMark(world, { input }, TABLES) });
   };
   const run: Handle = await site.start('migrateTables', input);
+  const firstRun = site.getRun(run.workflowId, (await run.describe()).runId);
   /** By the model, whatever the run reports. */
   const expectCutOver = async (): Promise<void> => {
     await run.result();
@@ -55,7 +56,7 @@ async function startMigration(site: UpgradeSite, approval: 'required' | 'automat
       ...judgeJobs(world, { startOnce: true }),
       ...listLeftovers(before, takeInventory(world), { cutOver: TABLES, keptTargetTables: true, residues: [] }),
     ]).toEqual([]);
-    await expectBothWorked(run);
+    await expectBothWorked(firstRun);
   };
   return { run, marks, expectCutOver };
 }
@@ -82,6 +83,22 @@ describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
       await site.upgrade(released, run);
       await run.executeUpdate('approveCutover', { args: [{ by: 'ann', digest: evidenceDigest }] });
       await expectCutOver();
+    }));
+
+  test('whose bound nothing can meet takes another one, and cuts over with the copy that it has', () =>
+    env.withSite(release, async (site) => {
+      const released = await site.startWorker('released');
+      const { run, expectCutOver } = await startMigration(site, 'required', '1s');
+      await waitUntil('the evidence is sealed', () => released.steps.includes('sealEvidence'), PATIENCE_MS);
+      const today = await site.upgrade(released, run);
+      await approve(run);
+      const refused = await until(run, ({ cutovers, canCutOver }) => cutovers.length === 1 && canCutOver);
+      expect(refused.cutovers[0]!.failure!.code).toBe('cutover.too-slow');
+      await run.executeUpdate('changeCutover', { args: [{ by: 'ann', maxWritePause: MAX_WRITE_PAUSE }] });
+      await until(run, ({ changedCutover }) => changedCutover !== undefined);
+      await approve(run);
+      await expectCutOver();
+      expect(today.steps).not.toContain('takeSnapshot');
     }));
 
   test("cuts over in the same attempt when today's worker takes over inside the fence", () =>

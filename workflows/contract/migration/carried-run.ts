@@ -7,7 +7,7 @@ import type { SeenEvent } from './run-watch.ts';
 import type { MigrationStatus } from './status.ts';
 
 /**
- * What a standing replication of release 0.2.0 hands to its next run. Today's runs hand over a `ContinuedRun`, and read
+ * What a migration or a replication of release 0.2.0 hands to its next run. Today's runs hand over a `ContinuedRun`, and read
  * both.
  */
 export interface CarriedRun {
@@ -33,7 +33,7 @@ export interface CarriedRun {
     /** It was cancelled by Temporal's own cancel. */
     isCancelledFromOutside?: boolean;
   };
-  /** The cutover or the failover for which the run has handed over. */
+  /** The cutover, its change or the failover for which the run has handed over. */
   asked?: { moves: PendingMoves; requested: MigrationStatus['requested'] } | undefined;
   /** What each alert target has heard. */
   told: [target: string, alarms: Alarm[]][];

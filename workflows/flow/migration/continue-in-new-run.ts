@@ -55,7 +55,7 @@ export function readContinued(handedOver: ContinuedRun | CarriedRun): RunData {
   };
 }
 
-/** A replication of 0.2.0 continued in a new run only after all its tables were compared. */
+/** A run of 0.2.0 hands over only after all its tables were compared. */
 function readCarried(handedOver: CarriedRun): RunData {
   const { plan, status, peers, idlePeers, loadedUntilMs, watched, comparedAtMs, window, asked } = handedOver;
   return {
@@ -68,7 +68,7 @@ function readCarried(handedOver: CarriedRun): RunData {
       restoredTables: plan.tables.map(({ table }) => table),
       loadedUntilMs,
       hasNotes: true,
-      epoch: 0,
+      epoch: Math.max(0, ...status.cutovers.map(({ epoch }) => epoch)),
       watched,
       comparedAtMs,
     },

@@ -12,7 +12,7 @@ import type { Approval, MessageName } from '../../contract/migration/messages.ts
 import type { MigrationStatus } from '../../contract/migration/status.ts';
 import { refuseUnclearNotAfter } from './message-bodies.ts';
 import { MESSAGE_RULES } from './message-rules.ts';
-import { listenForMoves, refuseCancelOfMove } from './move-messages.ts';
+import { judgeLeavingOut, listenForMoves, refuseCancelOfMove } from './move-messages.ts';
 import { STATUS_QUERY } from '../../contract/workflow-types.ts';
 import { takeMessage } from '../../flow/take-message.ts';
 import { createMigrationGauges } from '../../flow/migration/status/migration-gauges.ts';
@@ -168,7 +168,10 @@ function listenFor(inbox: Inbox, name: MessageName): void {
   const { description, judge } = MESSAGE_RULES[name];
   takeMessage(name, {
     description,
-    judge: (body) => refuseCancelOfMove(inbox, name) ?? judge(inbox, body),
+    judge: (body) => {
+      const verdict = refuseCancelOfMove(inbox, name) ?? judge(inbox, body);
+      return name === 'cutOverWithout' ? judgeLeavingOut(inbox, body, verdict) : verdict;
+    },
     refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
     notice: (message) => inbox.live.notice(message),
     getCode: () => (inbox.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),

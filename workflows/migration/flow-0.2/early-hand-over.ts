@@ -1,6 +1,7 @@
 /**
  * The flow of 0.2.0 cannot move clients. So a replication that is in step hands over to today's flow: at its next round, or
- * at once when an operator asks for a cutover or a failover. The next run then carries out what was asked for.
+ * at once when an operator asks for a cutover or a failover. A migration hands over at its gate, when an operator
+ * changes its cutover or leaves out a healthy table. The next run then carries out what was asked for.
  */
 import { CancellationScope, condition, patched, sleep } from '@temporalio/workflow';
 import type { CarriedRun } from '../../contract/migration/carried-run.ts';
@@ -13,7 +14,7 @@ export class EarlyHandOver {
   isInStep = false;
   /** A retry or a whole compare is running, which has to note what it has not finished before the next run may begin. */
   isChangingProofs = false;
-  /** Set when an operator has asked for a move. */
+  /** Set when an operator has asked for something that only today's flow can do. */
   asked: CarriedRun['asked'];
   #isBegun = false;
   #patience: Promise<void> | undefined;

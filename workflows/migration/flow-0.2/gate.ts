@@ -21,12 +21,13 @@ import { toShellWord } from '../../contract/shell-words.ts';
 
 /**
  * Evidence → approval → renewed proof → cutover, again and again until a cutover reaches the mark. Every failed attempt
- * needs a new approval. If no one approves in time, the gate closes and nothing is undone.
+ * needs a new approval. If no one approves in time, the gate closes and nothing is undone. It also ends for a hand-over.
  */
 export async function passGate(run: Run, watch: Watch): Promise<void> {
   // Left over from a cutover that ended by a bug of ours. Each cutover needs its own approval.
   run.inbox.approval = undefined;
   run.peerPace.isLifted = false;
+  run.inbox.handOver.isInStep = true;
   try {
     await untilCutOver(run, watch);
   } finally {
@@ -38,11 +39,12 @@ async function untilCutOver(run: Run, watch: Watch): Promise<void> {
   const { live, inbox } = run;
   for (;;) {
     await untilProven(run, watch);
+    if (isHandingOver(run)) return;
     await watch.lookNow();
     if (!isProven(live.status)) continue;
     if (live.isBlockedBy(EXPIRED)) {
       await endWarming(run);
-      await waitShut(run, () => !live.isBlockedBy(EXPIRED) || hasAskedWork(run) || !isProven(live.status));
+      await waitShut(run, () => !live.isBlockedBy(EXPIRED) || isAsked(run) || !isProven(live.status));
       continue;
     }
     const sealed = await untilHealed(live, 'seal the evidence', () => sealEvidence(run));
@@ -52,6 +54,14 @@ async function untilCutOver(run: Run, watch: Watch): Promise<void> {
     inbox.approval = undefined;
     live.update({ approvalExpiresAt: undefined });
   }
+}
+
+export function isHandingOver({ inbox }: Run): boolean {
+  return inbox.handOver.asked !== undefined && !inbox.isPastNoReturn;
+}
+
+function isAsked(run: Run): boolean {
+  return hasAskedWork(run) || isHandingOver(run);
 }
 
 /** Accepted while the proofs were renewed, and then a table differed. */
@@ -83,6 +93,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
 function whyLapsed(run: Run, { sealed, approval }: ApprovedWave): string | undefined {
   const { live, inbox } = run;
   const { paused, blockers, tables } = live.status;
+  if (isHandingOver(run)) return 'an operator has changed the wave or its cutover';
   if (inbox.approval !== approval || paused) {
     const said = blockers.filter(({ code }) => code === 'rejected' || code === 'paused');
     return said.length === 0 ? 'it was withdrawn' : said.map(({ message }) => message).join(', ');
@@ -120,11 +131,12 @@ const EXPIRED = 'approval-expired';
 async function untilProven(run: Run, watch: Watch): Promise<void> {
   const { live } = run;
   for (;;) {
-    await waitShut(run, () => mayDoAskedWork(run));
+    await waitShut(run, () => mayDoAskedWork(run) || isHandingOver(run));
+    if (isHandingOver(run)) return;
     if (await doAskedWork(run, watch)) continue;
     if (isProven(live.status)) return;
     live.enter('awaiting-approval');
-    await waitShut(run, () => hasAskedWork(run) || isProven(live.status));
+    await waitShut(run, () => isAsked(run) || isProven(live.status));
   }
 }
 
@@ -162,7 +174,8 @@ async function waitForApproval(run: Run, watch: Watch, digest: string): Promise<
   if (plan.request.cutover.approval === 'automatic' && run.epoch === 0) inbox.approval ??= { by: 'automatic', digest };
   else noteWait(toPlannedApproval(run), () => (inbox.approval = { by: '', digest }));
   const untilMs = Date.parse(live.status.approvalExpiresAt ?? '');
-  const isAnswered = (): boolean => isApproved(run, digest) || !isProven(live.status) || hasLeftOut(run);
+  const isAnswered = (): boolean =>
+    isApproved(run, digest) || !isProven(live.status) || hasLeftOut(run) || isHandingOver(run);
   for (;;) {
     const waitMs = Math.min(Math.max(0, untilMs - Date.now()), getPeriodMs(run));
     await condition(() => isAnswered() || isWholeDue(run), waitMs, { summary: 'renews the proofs, or expires' });

@@ -8,9 +8,11 @@ import type { MigrationReport } from '../../contract/migration/status.ts';
 import { attendRun } from './attend-run.ts';
 import { toCarried } from './carry-run.ts';
 import { migrateWave, replicateWave } from './migrate-wave.ts';
+import type { Run } from './run.ts';
 
-export function migrateAsReleased(input: unknown): Promise<MigrationReport> {
-  return attendRun(input, { follow: migrateWave });
+export async function migrateAsReleased(input: unknown): Promise<MigrationReport> {
+  const ended = await attendRun(input, { follow: migrateWave });
+  return 'plan' in ended ? handOver(input, ended) : ended;
 }
 
 /** The next run of the replication follows today's flow. */
@@ -24,6 +26,10 @@ export async function replicateAsReleased(input: unknown, carried: CarriedRun | 
       return followed;
     },
   });
+  return handOver(input, run);
+}
+
+function handOver(input: unknown, run: Run): Promise<never> {
   // The next run would inherit a pin, and a replication would stay on its first build for years.
   const upgrade = workflowInfo().targetWorkerDeploymentVersionChanged;
   const options = upgrade ? ({ initialVersioningBehavior: 'AUTO_UPGRADE' } as const) : {};

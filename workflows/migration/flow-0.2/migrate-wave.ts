@@ -3,7 +3,7 @@ import type { MigrationReport } from '../../contract/migration/status.ts';
 import { openAndSwitch } from './after-mark.ts';
 import { complete } from './complete.ts';
 import { copyWave } from './copy-tables.ts';
-import { passGate } from './gate.ts';
+import { isHandingOver, passGate } from './gate.ts';
 import { listenToCopies } from './held-copies.ts';
 import { keepInStep, releaseCopies, RELEASING } from './keep-in-step.ts';
 import { keepPeerPace } from './peer-pace.ts';
@@ -17,9 +17,11 @@ import { toEnding, undo } from './undo.ts';
 import { verifyTables } from './verify.ts';
 import { Watch } from './watch.ts';
 
-/** The recipe of a migration, from the plan to the end. `work` holds what may be stopped. */
-export async function migrateWave(run: Run, work: CancellationScope): Promise<MigrationReport> {
+/** The recipe of a migration, from the plan to the end. `work` holds what may be stopped. It answers the run to hand it over. */
+export async function migrateWave(run: Run, work: CancellationScope): Promise<MigrationReport | Run> {
   await orUndo(run, work, [...TO_TARGET, PROOF, ['wait for the approval, and cut over', passGate]]);
+  run.live.isHandedOver = isHandingOver(run);
+  if (run.live.isHandedOver) return run;
   run.inbox.forgetCancel();
   return completeForward(run).catch((error: unknown) => {
     throw toEnding(run.inbox, error);
