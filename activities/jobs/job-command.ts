@@ -69,7 +69,7 @@ function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
 }
 
 /**
- * The default S3 stream of Hadoop 3.4.3 reads ahead until the heap is full (HB159). `core.rb` has the same setting for the agent
+ * The default S3 stream of Hadoop 3.4.3 reads ahead until the heap is full (HB161). `core.rb` has the same setting for the agent
  * and our mappers. It is no part of the job, whose claim an older release may have made, and options of the clusters file win.
  */
 const BUCKET_STREAM = { 'fs.s3a.input.stream.type': 'classic' };

@@ -255,7 +255,7 @@ module TemporalHBase
       conf
     end
 
-    # The stream `analytics` fills the heap (HB159), also where the site has chosen it for one bucket. `job-command.ts` has the
+    # The stream `analytics` fills the heap (HB161), also where the site has chosen it for one bucket. `job-command.ts` has the
     # same setting for HBase's tools.
     def stop_reading_ahead(conf)
       conf.set('fs.s3a.input.stream.type', 'classic')
