@@ -79,6 +79,8 @@ export interface StoppedGuard extends StepResult {
 export interface FencedTables extends FenceResult {
   /** How long ago the first fence was submitted: from then on writers were refused. */
   fencedForMs?: number;
+  /** The same moment by the clock of the worker. */
+  firstFenceAtMs?: number;
   /** The slowest source clock after an application's fence that `proveQuiet` still has to prove. */
   quietSinceMs?: number;
 }

@@ -53,7 +53,7 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
     : fenceInHBase({ input, cluster, record, world }));
   // The guard may have won while the proof was under way, and have opened what was just proven.
   const [provenAtMs] = await Promise.all([readClockMs(cluster), requireUnmarked(record, input)]);
-  return { ...done, provenAtMs, fencedForMs: Math.max(0, world.ctx.nowMs() - firstMs) };
+  return { ...done, provenAtMs, firstFenceAtMs: firstMs, fencedForMs: Math.max(0, world.ctx.nowMs() - firstMs) };
 }
 
 async function noteFences(record: RunRecord, { tables, fence, epoch, command }: FenceInput): Promise<void> {

@@ -1,6 +1,6 @@
 import { METRICS } from '../../../contract/metrics.ts';
 import type { CutoverStep } from '../../../contract/migration/status.ts';
-import type { FenceInput } from '../../../contract/migration/fencing.ts';
+import type { FencedTables, FenceInput } from '../../../contract/migration/fencing.ts';
 import { recordMetric } from '../../metrics.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
@@ -14,8 +14,8 @@ export interface Attempt {
   /** Runs one sub-step and records how long it took and whether it went well. */
   time<T>(name: string, work: () => Promise<T>): Promise<T>;
   startPause(): void;
-  /** Corrects the start of the pause: the first fence was submitted `agoMs` ago, and no write was refused before. */
-  beganPause(agoMs: number | undefined): void;
+  /** Corrects the start of the pause: no write was refused before the first fence was submitted. */
+  beganPause(firstFence: Pick<FencedTables, 'fencedForMs' | 'firstFenceAtMs'>): void;
   /** Nothing was fenced. */
   forgetPause(): void;
   /** Clients can write again. Only the first call counts. */
@@ -61,9 +61,12 @@ function createClock(run: Run, epoch: number): Clock {
       tracker.setCutover(epoch, { pausedAt: toIso(nowMs), guardedUntil });
       tracker.recordMilestone('fence');
     },
-    beganPause: (agoMs) => {
+    beganPause: ({ fencedForMs, firstFenceAtMs = Infinity }) => {
+      if (fencedForMs === undefined) return;
       const atLeastMs = Date.parse(tracker.getCutover(epoch)?.pausedAt ?? '');
-      if (agoMs !== undefined) tracker.setCutover(epoch, { pausedAt: toIso(Math.max(atLeastMs, Date.now() - agoMs)) });
+      // The answer may have waited for a worker, and the worker's clock may be ahead. The earlier time is the safe one.
+      const beganMs = Math.min(Date.now() - fencedForMs, firstFenceAtMs);
+      tracker.setCutover(epoch, { pausedAt: toIso(Math.max(atLeastMs, beganMs)) });
     },
     forgetPause: () => tracker.forgetPause(epoch),
     endPause: () => {

@@ -45,10 +45,10 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
 async function fence(run: Run, { attempt, leftMs }: Pause): Promise<number | undefined> {
   const summary = `fence ${listLive(run).join(', ')}`;
   const input = { ...attempt.fence, provesQuietLater: true, decisions: findDecisions(run) } as const;
-  const { fencedForMs, provenAtMs, quietSinceMs } = await attempt.time('fence', () =>
+  const { provenAtMs, quietSinceMs, ...firstFence } = await attempt.time('fence', () =>
     step('fenceTables', input, { summary, withinMs: leftMs() }),
   );
-  attempt.beganPause(fencedForMs);
+  attempt.beganPause(firstFence);
   run.tracker.setCutover(attempt.epoch, { fencedAt: toIso(provenAtMs) });
   return quietSinceMs;
 }
