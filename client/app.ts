@@ -10,8 +10,8 @@ import { completeCommand, cutoverCommand, failbackCommand, rollbackCommand } fro
 import { copyCommand } from './commands/table-copy/copy.ts';
 import { demoCommand } from './commands/demo.ts';
 import { inputCommand } from './commands/input.ts';
+import { approveCommand } from './commands/migration/approve.ts';
 import {
-  approveCommand,
   cancelCommand,
   pauseCommand,
   rejectCommand,

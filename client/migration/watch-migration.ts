@@ -1,4 +1,5 @@
 import { Failure } from '../../workflows/contract/failure.ts';
+import { withOutage } from '../../workflows/contract/migration/describe-switch.ts';
 import type { MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { MigrationClient } from './migration-client.ts';
@@ -13,6 +14,7 @@ import { ENDED, isCutOff, isOpen } from '../temporal/workflow-states.ts';
 import { type Following, followRun, isAttended, type WatchedRun } from '../runs/follow-run.ts';
 import { forecastCopy } from '../render/migration/forecast-copy.ts';
 import { formatPause } from '../render/migration/pause-forecast.ts';
+import { joinFigures } from './join-figures.ts';
 import { joinTables } from './join-tables.ts';
 import { readChildStatuses } from './read-child-statuses.ts';
 import {
@@ -84,10 +86,8 @@ async function readView({ connected, workflowId, context }: Omit<WatchedRun, 'ou
   const { status, pending, workflow } = await readStatus(client, { workflowId, ask });
   const children = await readChildStatuses(client, pending);
   const view = { pending, progress: progressOf(pending), nowMs: context.nowMs() };
-  // The workflow hears of the WALs only now and then, but each heartbeat of its watch has them.
-  const heldWals = view.progress.find((step) => step.heldWals)?.heldWals ?? status.heldWals;
   const tables = joinTables(status.tables, { ...view, children });
-  return { ...view, workflow, status: { ...status, tables, ...(heldWals && { heldWals }) } };
+  return { ...view, workflow, status: { ...joinFigures(withOutage(status), view), tables } };
 }
 
 /** What `status` prints. */

@@ -6,7 +6,6 @@ import type { Client } from '@temporalio/client';
 import { waitUntil } from '../../sandbox/host/wait-until.ts';
 import { deleteRows, type SandboxDescription, type TableSpec } from '../../sandbox/index.ts';
 import { MigrationClient } from '../../client/migration/migration-client.ts';
-import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 
 export interface Stage {
@@ -106,8 +105,7 @@ async function migrate({ show, client }: Stage): Promise<void> {
   await show('first migration', `${start} ${ACCEPT}`);
   const { evidenceDigest } = await waitForStatus(client, id, ({ canCutOver }) => canCutOver);
   await show('first migration', `status ${id}`);
-  await show(['first migration', 'cutover'], `approve ${id} --digest ${evidenceDigest} --by ops`);
-  await waitForStatus(client, id, waitsForClients);
+  await show(['first migration', 'cutover'], `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
   await show(['first migration', 'cutover'], `switched ${id} --by ops`);
   await show('cutover', `status ${id} --watch`);
 }
@@ -133,13 +131,6 @@ async function runSchedule({ client, show, run }: Stage, part: 'archive' | 'back
   const args = `backup schedule run shop --only ${part}`;
   await (block === undefined ? run(args) : show(block, args));
   await waitForRuns(runs + 1);
-}
-
-/** @throws Failure, which ends the wait, if the cutover was undone. On a busy machine it may not fit its time. */
-function waitsForClients({ blockers, cutovers }: MigrationStatus): boolean {
-  const failure = cutovers.at(-1)?.failure;
-  if (failure !== undefined) throw new Failure(failure.code, failure.message);
-  return blockers.some(({ code }) => code === 'clients');
 }
 
 function waitForStatus(client: Client, id: string, isWanted: (status: MigrationStatus) => boolean) {

@@ -55,6 +55,8 @@ export function findBlocking(findings: Finding[], acceptWarnings: string[]): Fin
 export interface Blocker extends Pick<Finding, 'code' | 'message' | 'table' | 'fix'> {
   /** ISO time since when it holds. */
   since: string;
+  /** Of an outage: the ISO time at which alert targets hear of it, whatever `alerts.blockerAfter` says. */
+  alertAt?: string;
 }
 
 /** These blockers end by themselves. */

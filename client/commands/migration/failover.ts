@@ -1,5 +1,6 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { describeFailover } from '../../../workflows/contract/migration/describe-failover.ts';
+import { toFailoverSwitch, warnOfOutage } from '../../../workflows/contract/migration/describe-switch.ts';
 import { FAILOVER_REFUSED } from '../../../workflows/contract/migration/failover.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
@@ -66,6 +67,8 @@ async function askForFailover(client: MigrationClient, sending: Sending<Failover
   for (const line of describeFailover(status)) output.note(line);
   output.note(`If ${source} still works, \`temporal-hbase cutover ${id}\` loses nothing.`);
   output.note(`Before ${source} runs again, close the network from ${source} to ${target}.`);
+  const warning = warnOfOutage(toFailoverSwitch(status));
+  if (warning !== undefined) output.note(warning);
   if (flags.yes === true) return failover?.digest;
   if (!isAsked(context, { isAgreed: false })) {
     const command = `temporal-hbase failover ${id} --digest ${failover?.digest}`;

@@ -1,43 +1,10 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { confirm, isAsked } from '../../terminal/confirm.ts';
 import type { MigrationClient } from '../../migration/migration-client.ts';
-import { formatEvidence } from '../../render/migration/migration-status.ts';
 import { findShowCommand } from '../../runs/shown-by.ts';
 import { flag, neededText, text, splitList } from '../../terminal/flags.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
-import { type Call, defineMessage, NOT_APPROVED, NOT_CANCELLED, type Sending } from './define-message.ts';
-
-/** Who gives no digest has not said what he looked at: a person is shown it and asked, a script is refused. */
-async function askForDigest({ context, output }: Call, status: MigrationStatus): Promise<string | undefined> {
-  const { workflowId, phase, evidenceDigest, canCutOver, blockers } = status;
-  if (evidenceDigest === undefined || !canCutOver) {
-    const state =
-      phase === 'awaiting-approval' ? `${workflowId} cannot be approved now` : `too early: ${workflowId} is ${phase}`;
-    const reasons = blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
-    throw new Failure('message.refused', [state, ...reasons].join('; '));
-  }
-  if (!isAsked(context, { isAgreed: false })) {
-    const command = `temporal-hbase approve ${toShellWord(workflowId)} --digest ${evidenceDigest}`;
-    throw new Failure('message.refused', `a script must name the digest of what it approves: ${command}`);
-  }
-  for (const line of formatEvidence(status)) output.note(line);
-  const isAgreed = await confirm(context, { question: 'Cut over?', isAgreed: false });
-  return isAgreed ? evidenceDigest : undefined;
-}
-
-export const approveCommand = defineMessage<{ digest?: string }>({
-  brief: 'Approve the cutover that `status` shows',
-  examples: ['temporal-hbase approve migrate-dc-exit-1 --digest 3f2a…'],
-  exits: { 1: 'not approved: the answer was no' },
-  flags: {
-    digest: text('Evidence digest that `status` shows (default: it is shown here, and you are asked)', 'sha256'),
-  },
-  async send(client, { workflowId, by, flags, call }) {
-    const digest = flags.digest ?? (await askForDigest(call, await client.readStatus(workflowId)));
-    return digest === undefined ? NOT_APPROVED : client.approveCutover(workflowId, { by, digest });
-  },
-});
+import { defineMessage, NOT_CANCELLED, type Sending } from './define-message.ts';
 
 export const rejectCommand = defineMessage<{ reason?: string }>({
   brief: 'Reject the cutover; `resume --what rejected` opens the gate again',

@@ -1,5 +1,6 @@
 import { describeCutoverChange } from '../../../workflows/contract/migration/describe-cutover-change.ts';
 import { describeFailover } from '../../../workflows/contract/migration/describe-failover.ts';
+import { describeSwitch, warnOfOutage } from '../../../workflows/contract/migration/describe-switch.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 import { formatFailed } from '../failed.ts';
 import type { HeldWals, StepProgress } from '../../../workflows/contract/progress.ts';
@@ -45,11 +46,12 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     ...(status.changedCutover ? [`  ${describeCutoverChange(status.changedCutover)}`] : []),
     ...formatCopyForecast(status, progress),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
-    ...progress.map((step) => `  now: ${formatProgress(step)}`),
+    ...progress.filter(isWorthShowing).map((step) => `  now: ${formatProgress(step)}`),
     ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
     ...formatReplication(status),
     ...status.blockers.map((blocker) => `  ${formatBlocker(blocker, status.workflowId, nowMs)}`),
     ...formatPause(status).map((line) => `  ${line}`),
+    ...formatSwitch(status),
     ...formatApproval(status),
     ...status.residues.map(({ what, command }) => `  left on purpose: ${what} (${command})`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
@@ -64,8 +66,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
   const bytes = sumBytes(status.tables);
   const copy = forecastCopy(status, progress);
   const tables = status.tables.map(({ table, phase }) => `${table}=${phase}`).join(' ');
-  // The watch runs beside everything else and would take turns with what matters.
-  const active = progress.find(({ step }) => step !== 'watchClusters' && step !== 'watchRun');
+  const active = progress.find(({ step }) => !BACKGROUND.has(step));
   const trying = pending.find(isTryingAgain);
   return [
     status.phase,
@@ -73,6 +74,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
     bytes === undefined ? '' : `copied ${formatBytes(bytes.copiedBytes)}/${formatBytes(bytes.sizeBytes)}`,
     copy === undefined ? '' : `about ${formatDuration(copy.leftMs)} left`,
     status.backlog?.probeLagMs === undefined ? '' : `lag ${formatDuration(status.backlog.probeLagMs)}`,
+    status.blockers.find(({ code }) => code === 'clients')?.message ?? '',
     reasons.length > 0 ? `waiting: ${reasons.join(', ')}` : '',
     active === undefined ? '' : `now: ${formatProgress(active)}`,
     trying === undefined ? '' : `trying: ${formatTrying(trying, nowMs)}`,
@@ -83,6 +85,19 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
 
 function formatNotes(status: MigrationStatus): string[] {
   return status.notices.map(({ at, message }) => formatNotice({ at, message: toCommands(message, status) }));
+}
+
+/** These steps only look, beside the work of the run. */
+const BACKGROUND: ReadonlySet<string> = new Set(['watchClusters', 'watchRun', 'recordRequests']);
+
+/** A background step is news only if it waits for a cluster that does not answer. */
+function isWorthShowing({ step, phase }: StepProgress): boolean {
+  return !BACKGROUND.has(step) || phase.includes('has not answered');
+}
+
+function formatSwitch(status: MigrationStatus): string[] {
+  const advice = describeSwitch(status);
+  return advice === undefined ? [] : [`  ${toCommands(advice, status)}`];
 }
 
 function formatWayBack(status: MigrationStatus): string[] {
@@ -137,12 +152,13 @@ function formatProgress(progress: StepProgress): string {
   return `${describeWork(progress)}, ${amount} (${percent} %)${left}`;
 }
 
-function formatReplication({ backlog, heldWals, phase, source }: MigrationStatus): string[] {
+function formatReplication({ backlog, heldWals, arrivedUntil, phase, source }: MigrationStatus): string[] {
   const lines: string[] = [];
   if (backlog !== undefined) {
     const lag = backlog.probeLagMs === undefined ? '' : `, lag ${formatDuration(backlog.probeLagMs)}`;
     lines.push(`  replication: ${backlog.wals} WALs, ${formatBytes(backlog.bytes)}${lag} (as of ${backlog.asOf})`);
   }
+  if (arrivedUntil !== undefined) lines.push(`  a failover would keep every write before ${arrivedUntil}`);
   if (phase === 'way-back') return heldWals ? [`  held WALs on ${source}: ${formatHeld(heldWals)}`] : [];
   if (heldWals !== undefined) lines.push(`  held WALs: ${formatHeld(heldWals)}`);
   if (heldWals?.target !== undefined) lines.push(`  held WALs on the target: ${formatHeld(heldWals.target)}`);
@@ -180,6 +196,7 @@ export function formatEvidence(status: MigrationStatus): string[] {
     ...(requested?.predictedPauseMs === undefined || status.pauseForecast !== undefined
       ? formatPause(status)
       : [`predicted write pause ${formatDuration(requested.predictedPauseMs)}`]),
+    ...[warnOfOutage(status) ?? []].flat(),
     `digest ${evidenceDigest}`,
   ];
 }

@@ -16,6 +16,7 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
   [/send failBack with \{"giveUpUnshipped": true\}/g, 'temporal-hbase failback {id} --give-up-unshipped'],
   [/send changeCutover with \{"maxWritePause": "(\w+)"\}/g, 'temporal-hbase tune {id} --max-write-pause $1'],
+  [/send changeCutover with \{"switchClients": "NAME"\}/g, 'temporal-hbase tune {id} --switch-clients NAME'],
   [/send rollBack/g, 'temporal-hbase rollback {id}'],
   [/send startCutover/g, 'temporal-hbase cutover {id}'],
   [/send completeMigration/g, 'temporal-hbase complete {id}'],

@@ -111,7 +111,7 @@ export interface CutoverAttempt {
   /** ISO time when every region was proven fenced, source clock. */
   fencedAt?: string;
   /**
-   * Time from the first fence call until clients could write again: on the target, once the command or a person had
+   * Time from the first fence call, before which no write was refused, until clients could write again: on the target, once the command or a person had
    * switched them; or on the source, once the workflow or the guard had given writes back. An upper bound of what a
    * writer saw.
    */
@@ -172,6 +172,12 @@ export interface MigrationStatus {
   approvalExpiresAt?: string;
   /** `cutover.approvers` of the request, from the first time that it waits for one of them. */
   approvers?: string[];
+  /** Who has approved the cutover, until its mark is set or the approval is no longer valid. Runs of 0.2.0 lack it. */
+  approvedBy?: string;
+  /** From the first gate on: the command that will switch the clients, or null if a person has to. Runs of 0.2.0 lack it. */
+  switchClients?: string | null;
+  /** Only `status` of the command line has it: a failover keeps every write that was acknowledged before this ISO time. */
+  arrivedUntil?: string;
   /** Writes that replication still has to ship. Absent until it ships. */
   backlog?: ReplicationBacklog;
   /** Disk space that the migration uses on the source, and in `target` on the target. */

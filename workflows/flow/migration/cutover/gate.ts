@@ -109,9 +109,15 @@ async function renewAtOpenGate(run: Run, digest: string): Promise<void> {
 
 /** @returns when the wait for an approval expires. */
 function openGate({ tracker, plan }: Run, digest: string): number {
-  const { approvers, approvalExpiresMs } = plan.request.cutover;
+  const { approvers, approvalExpiresMs, switchClients = null } = plan.request.cutover;
   const approvalExpiresAt = tracker.status.approvalExpiresAt ?? toIso(Date.now() + approvalExpiresMs);
-  tracker.update({ evidenceDigest: digest, canCutOver: true, approvalExpiresAt, ...(approvers && { approvers }) });
+  tracker.update({
+    evidenceDigest: digest,
+    canCutOver: true,
+    approvalExpiresAt,
+    switchClients,
+    ...(approvers && { approvers }),
+  });
   const message = `every table is proven equal; waiting for an approval until ${approvalExpiresAt}`;
   tracker.block({ code: 'approval', message, fix: APPROVE });
   tracker.enter('awaiting-approval');

@@ -1,6 +1,8 @@
-import { CancellationScope, condition } from '@temporalio/workflow';
+import { CancellationScope, condition, patched } from '@temporalio/workflow';
+import { describeOpenTarget } from '../../../contract/migration/describe-switch.ts';
 import type { TableName } from '../../../contract/names.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
+import { toIso } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
 import { noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
@@ -51,16 +53,22 @@ async function setReadOnly({ tracker, ref, state }: Run, tables: TableName[]): P
   );
 }
 
+/** A switch command that works ends within this time, and should wake no one. */
+const COMMAND_ALERT_MS = 10_000;
+
 /** Runs the switch command, or waits for an operator. An operator's confirmation also ends a command that keeps failing. */
 export async function switchClients(
   run: Run,
   { tables, command }: { tables: TableName[]; command: string | undefined },
 ): Promise<void> {
-  const { tracker, requests, ref } = run;
+  const { tracker, requests, plan } = run;
+  const isHeldByApplication = plan.request.cutover.fence === 'command';
+  const alertAt = toIso(Date.now() + (command === undefined ? 0 : COMMAND_ALERT_MS));
   tracker.block({
     code: 'clients',
-    message: `the target ${ref.target} is open; ${command ?? 'a person'} switches the clients`,
+    message: describeOpenTarget(tracker.status, { command, isHeldByApplication }),
     fix: 'switch the clients, then send clientsSwitched',
+    ...(patched('clients-alert') && { alertAt }),
   });
   tracker.recordMilestone('wait');
   const isConfirmed = (): boolean => requests.clientsSwitchedBy !== undefined;

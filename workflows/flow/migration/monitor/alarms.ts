@@ -50,14 +50,19 @@ export function toEndAlarm({ phase, failure, tables, wayBack, failover }: Migrat
   return { key: 'ended', code: 'ended', level, since, message };
 }
 
-function getDueMs({ code, since }: Blocker, { blockerAfterMs }: AlarmTiming, { wayBack }: MigrationStatus): number {
+function getDueMs(
+  { code, since, alertAt }: Blocker,
+  { blockerAfterMs }: AlarmTiming,
+  { wayBack }: MigrationStatus,
+): number {
   if (!needsPerson(code)) return Number.POSITIVE_INFINITY;
+  if (alertAt !== undefined) return Date.parse(alertAt);
   const isUrgent = AT_ONCE[code] !== undefined || (wayBack !== undefined && WAY_BACK_FIXES[code] !== undefined);
   return Date.parse(since) + (isUrgent ? 0 : blockerAfterMs);
 }
 
-function toAlarm({ code, table, message, since, fix }: Blocker): Alarm {
-  const alarm = AT_ONCE[code] ?? { code: 'blocked', level: 'warn' };
+function toAlarm({ code, table, message, since, fix, alertAt }: Blocker): Alarm {
+  const alarm = AT_ONCE[code] ?? { code: 'blocked', level: alertAt === undefined ? 'warn' : 'error' };
   const subject = table === undefined ? code : `${code} ${table}`;
   const todo = fix === undefined ? '' : `; ${fix}`;
   return { key: `${subject} ${since}`, ...alarm, subject, since, message: `${message}${todo}` };

@@ -1,3 +1,4 @@
+import { describeNotYet, toFailoverSwitch } from '../../../contract/migration/describe-switch.ts';
 import { HOW_TO_GIVE_UP_WRITES } from '../../../contract/migration/failover.ts';
 import type { FailBack, FailOver } from '../../../contract/migration/moves.ts';
 import { defineRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
@@ -14,7 +15,7 @@ export const failOverRule = defineRule<FailOver>({
     const { failover, target } = tracker.status;
     if (message.digest !== undefined && failover !== undefined) {
       requests.confirmFailover(failover, who(message));
-      return `failing over: ${target} is opened, and the clients are switched`;
+      return `failing over: ${target} is being opened; ${describeNotYet(toFailoverSwitch(tracker.status))}`;
     }
     requests.moves.failoverAsked = message;
     tracker.update({ failover: undefined });

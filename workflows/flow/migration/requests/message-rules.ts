@@ -1,4 +1,5 @@
 import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
+import { describeNotYet, describeSwitch } from '../../../contract/migration/describe-switch.ts';
 import type {
   Approval,
   CancelMigration,
@@ -24,6 +25,7 @@ import {
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
 import { readBody } from './message-bodies.ts';
 import { isFencing, isProven, stuckTables, waveTables } from '../status/readiness.ts';
+import { toShownStatus } from '../status/shown-status.ts';
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -31,9 +33,13 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     body: readBody.approval,
     refuse: refuseApproval,
     accept: (requests, approval) => {
-      if (isSameApproval(requests, approval)) return `approved by ${approval.by} already: the cutover continues`;
+      const { status } = requests.tracker;
+      if (isSameApproval(requests, approval)) {
+        const advice = describeSwitch(toShownStatus(status, approval));
+        return `approved by ${approval.by} already: the cutover continues${advice === undefined ? '' : `; ${advice}`}`;
+      }
       requests.approval = approval;
-      return `approved by ${approval.by}: the cutover begins`;
+      return `approved by ${approval.by}: the cutover begins; ${describeNotYet(status)}`;
     },
   }),
   rejectCutover: defineRule<Rejection>({

@@ -1,6 +1,12 @@
 import { describeCutoverChange } from '../../../contract/migration/describe-cutover-change.ts';
 import { describeFailover } from '../../../contract/migration/describe-failover.ts';
 import { describePause } from '../../../contract/migration/describe-pause.ts';
+import {
+  describeSwitch,
+  toFailoverSwitch,
+  warnOfOutage,
+  withOutage,
+} from '../../../contract/migration/describe-switch.ts';
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
@@ -16,6 +22,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
   const parts = [
     headline,
     failure,
+    clients,
     wayBack,
     failover,
     approval,
@@ -28,7 +35,8 @@ export function toCurrentDetails(status: MigrationStatus): string {
     residues,
     lastNotice,
   ];
-  return toDetails(parts.map((part) => part(status)));
+  const shown = withOutage(status);
+  return toDetails(parts.map((part) => part(shown)));
 }
 
 function headline({ phase, since, asOf, source, target, runId, paused }: MigrationStatus): string {
@@ -36,6 +44,12 @@ function headline({ phase, since, asOf, source, target, runId, paused }: Migrati
   const run = runId === undefined ? '' : ` · run \`${runId}\``;
   const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
   return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${run} · as of ${shortTime(asOf)}`;
+}
+
+/** A signal gets no answer, so this is where its sender reads whether the clients may be switched. */
+function clients(status: MigrationStatus): string {
+  const text = status.blockers.find(({ code }) => code === 'clients')?.message ?? describeSwitch(status);
+  return text === undefined ? '' : `**${toMarkdownText(text, 300)}**`;
 }
 
 function wayBack(status: MigrationStatus): string {
@@ -50,7 +64,11 @@ function failover(status: MigrationStatus): string {
   const [head, ...lines] = describeFailover(status);
   if (head === undefined) return '';
   const body = `{"by": "your name", "digest": ${JSON.stringify(status.failover?.digest)}}`;
-  const confirm = status.failover?.confirmed ? [] : ['', `**To fail over**, send \`failOver\` with:\n\n\`${body}\``];
+  const warning = warnOfOutage(toFailoverSwitch(status));
+  const warnings = warning === undefined ? [] : ['', `**${toMarkdownText(warning, 300)}**`];
+  const confirm = status.failover?.confirmed
+    ? []
+    : [...warnings, '', `**To fail over**, send \`failOver\` with:\n\n\`${body}\``];
   const items = lines.slice(0, MOST_BLOCKERS).map((line) => `- ${toMarkdownText(line, 160)}`);
   return [`**${toMarkdownText(head)}**`, '', ...items, ...andMore(lines.length - MOST_BLOCKERS), ...confirm].join('\n');
 }
@@ -104,11 +122,19 @@ function cutover({ cutovers }: MigrationStatus): string {
   return `**Cutover ${last.epoch}** ${last.outcome ?? 'running'}${pause}\n\n${steps.join(' · ')}${why}`;
 }
 
-/** Nothing replicates any more once a run has ended. */
-function backlog({ backlog: last, phase }: MigrationStatus): string {
-  if (last === undefined || phase === 'done' || phase === 'cancelled' || phase === 'failed') return '';
-  const lag = last.probeLagMs === undefined ? '' : `, lag ${seconds(last.probeLagMs)}`;
-  return `**Replication** ${plural(last.wals, 'WAL')}, ${formatBytes(last.bytes)}${lag}, at ${shortTime(last.asOf)}`;
+const WATCHED: ReadonlySet<string> = new Set([
+  'catching-up',
+  'verifying',
+  'awaiting-approval',
+  'replicating',
+  'way-back',
+]);
+
+/** These details change only with the history, so a figure in them would be hours old. */
+function backlog({ phase }: MigrationStatus): string {
+  return WATCHED.has(phase)
+    ? '**Lag and held WALs** are in the last heartbeat of the watch, under _Pending Activities_.'
+    : '';
 }
 
 function tableList({ tables }: MigrationStatus): string {

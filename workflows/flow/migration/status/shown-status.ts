@@ -30,11 +30,17 @@ export const WAY_BACK_FIXES: Readonly<Record<string, string>> = {
 export function toShownStatus(status: MigrationStatus, approval?: Approval): MigrationStatus {
   const isHeld = status.blockers.some(({ code }) => HOLDS_APPROVALS.has(code));
   const shown = { ...status, canCutOver: status.canCutOver && approval === undefined && !isHeld };
+  const isAhead = !isOver(status) && status.cutovers.at(-1)?.outcome !== 'cut-over';
   const context = { shown, approval, isLastTable: waveTables(status).length === 1 };
   return {
     ...shown,
+    ...(approval !== undefined && isAhead && { approvedBy: approval.by }),
     blockers: status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
   };
+}
+
+function isOver({ phase }: MigrationStatus): boolean {
+  return ['cancelling', 'undoing', 'cancelled', 'failed', 'completing', 'done'].includes(phase);
 }
 
 interface BlockerContext {

@@ -17,7 +17,7 @@ export const takeOverClaims: Phase = definePhase({ name: 'claim', what: 'claim t
   await step('claimRun', { plan, wasReset: true }, { summary: `claim ${plan.tables.length} tables for the way back` });
 });
 
-/** The watch answers only when a decision changes, but the Web UI should show how the WALs grow. */
+/** The watch answers only when a decision changes, but the query `status` should show how the WALs grow. */
 const FIGURES_EVERY_MS = 3_600_000;
 
 /** @throws WayBackIsClosed when the time is over, or an operator has closed the way back. */

@@ -25,12 +25,12 @@ test('current details: every list begins after an empty line, without which the 
   for (const line of begins) expect(lines[lines.indexOf(line) - 1]).toBe('');
 });
 
-test('current details: the backlog is shown while something replicates', () => {
+test('current details: no lag is shown, which would become old there, but the place of the current one', () => {
   const backlog = { wals: 1, bytes: 83, oldestMs: 0, probeLagMs: 1_700, asOf: '2026-11-20T10:00:00.000Z' };
-  expect(toCurrentDetails(status({ phase: 'catching-up', backlog }))).toContain(
-    '**Replication** 1 WAL, 83 B, lag 1.7 s, at 2026-11-20 10:00:00 UTC',
-  );
-  expect(toCurrentDetails(status({ phase: 'done', backlog }))).not.toContain('Replication');
+  const text = toCurrentDetails(status({ phase: 'awaiting-approval', backlog }));
+  expect(text).toContain('Pending Activities');
+  expect(text).not.toContain('1.7 s');
+  expect(toCurrentDetails(status({ phase: 'done', backlog }))).not.toContain('Pending Activities');
 });
 
 test('current details: each blocker has its start and its cure', () => {

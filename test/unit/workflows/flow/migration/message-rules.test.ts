@@ -47,7 +47,9 @@ test('approveCutover: the same again is the same approval, in every later phase'
   const inbox = inboxAtGate();
   send(inbox, 'approveCutover', approval);
   inbox.tracker.update({ phase: 'cutting-over', canCutOver: false });
-  expect(ask(inbox, 'approveCutover', approval)).toBe('approved by ann already: the cutover continues');
+  expect(ask(inbox, 'approveCutover', approval)).toMatch(
+    /^approved by ann already: the cutover continues; do not switch yet: /,
+  );
   expect(send(inbox, 'approveCutover', { by: 'ann', digest: 'e0' })).toBe('approved already, by ann');
 });
 

@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest';
+import { status } from '../../../workflows/flow/status-fixture.ts';
+import { inTurn } from '../../fake-temporal.ts';
+import { runWith } from '../../run-with.ts';
+
+const PAUSED_AT = '2026-11-20T10:00:00.000Z';
+const APPROVE = ['approve', 'w', '--digest', 'e1', '--by', 'ann'];
+
+/** These are the answers of a run of 0.2.0, which knows none of the advice. */
+const ANSWER = 'approved by ann: the cutover begins';
+const atGate = status({ workflowId: 'w', phase: 'awaiting-approval', canCutOver: true, evidenceDigest: 'e1' });
+const attempt = { epoch: 1, approvedBy: 'ann', steps: [], pausedAt: PAUSED_AT };
+const fenced = status({ workflowId: 'w', phase: 'cutting-over', cutovers: [attempt] });
+const open = {
+  ...fenced,
+  cutovers: [{ ...attempt, outcome: 'cut-over', steps: [{ name: 'switch', startedAt: PAUSED_AT }] }],
+  blockers: [{ code: 'clients', since: PAUSED_AT, message: 'the target new is open; a person switches the clients' }],
+};
+
+const approveAndWait = (...statuses) =>
+  runWith([...APPROVE, '--wait'], { answers: { approveCutover: ANSWER, status: inTurn(atGate, ...statuses) } });
+
+test.each([ANSWER, `${ANSWER}; do not switch yet: dns moves the clients when new is open`])(
+  'approve: the advice to wait is a line of its own, once, after "%s"',
+  async (approveCutover) => {
+    const { stdout } = await runWith(APPROVE, { answers: { approveCutover } });
+    expect(stdout.trimEnd().split('\n')).toEqual([ANSWER, expect.stringMatching(/^do not switch yet: /)]);
+  },
+);
+
+test('approve --wait: ends with "switch now" and the command that follows, and names the outage', async () => {
+  const { stdout, exitCode } = await approveAndWait(fenced, open);
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain(`old refuses writes since ${PAUSED_AT}`);
+  expect(stdout.trimEnd().split('\n').at(-1)).toBe(
+    'switch now: move the clients to new, then temporal-hbase switched w',
+  );
+});
+
+test('approve --wait --json: one document', async () => {
+  const answers = { approveCutover: ANSWER, status: inTurn(atGate, open) };
+  const { stdout } = await runWith([...APPROVE, '--wait', '--json'], { answers });
+  expect(JSON.parse(stdout)).toEqual({ workflowId: 'w', answer: expect.stringMatching(/^switch now/) });
+});
+
+const failure = { code: 'cutover.too-slow', message: '40 s are predicted.' };
+const lapse = { at: PAUSED_AT, message: 'the approval by ann is no longer valid: quiet hours have begun' };
+
+test.each([
+  [
+    'a failed attempt',
+    { ...atGate, cutovers: [{ ...attempt, outcome: 'unfenced', failure }] },
+    12,
+    '40 s are predicted',
+  ],
+  ['a lapsed approval', { ...atGate, canCutOver: false, notices: [lapse] }, 12, 'quiet hours have begun'],
+  ['a cancelled run', status({ workflowId: 'w', phase: 'cancelled' }), 15, 'w was cancelled'],
+])('approve --wait: %s is no success', async (_what, last, code, cause) => {
+  const { stdout, stderr, exitCode } = await approveAndWait(last);
+  expect([exitCode, stderr]).toEqual([code, expect.stringContaining(cause)]);
+  expect(stdout).not.toMatch(/^switch now/m);
+});
+
+test('status at the gate of such a run: warns of the outage, with its condition', async () => {
+  const { stdout } = await runWith(['status', 'w'], { answers: { status: atGate } });
+  expect(stdout).toContain('warning: if the run has no switch command, writes will fail until a person');
+});

@@ -1,0 +1,83 @@
+/**
+ * When the clients may be switched, in the words that `status`, the answers to operators and the Web UI share. Clients that
+ * are switched too early lose writes, and until they are switched they cannot write.
+ */
+import type { MigrationStatus } from './status.ts';
+
+export const NOT_YET = 'do not switch yet';
+
+const NAME_A_COMMAND = 'send changeCutover with {"switchClients": "NAME"}';
+const BY_PERSON = 'a person switches the clients';
+
+type Switch = Pick<MigrationStatus, 'target' | 'switchClients'>;
+
+/** The line that a status shows from the gate until the target is open. From then on the blocker `clients` says it. */
+export function describeSwitch(status: MigrationStatus): string | undefined {
+  const { phase, approvedBy, canCutOver, cutovers } = status;
+  if (phase === 'failing-over') {
+    const isOpen = status.tables.some((table) => table.phase === 'cut-over');
+    return isOpen ? undefined : describeNotYet(toFailoverSwitch(status));
+  }
+  if (cutovers.at(-1)?.steps.some(({ name }) => name === 'switch')) return undefined;
+  if (approvedBy !== undefined || phase === 'cutting-over') return describeNotYet(status);
+  if (!canCutOver) return undefined;
+  const warning = warnOfOutage(status);
+  return status.switchClients === null ? `${warning} → to name a command, ${NAME_A_COMMAND}` : warning;
+}
+
+/** What an operator must know before the approval. Undefined if a command switches the clients. */
+export function warnOfOutage({ target, switchClients }: Switch): string | undefined {
+  if (typeof switchClients === 'string') return undefined;
+  const cause = switchClients === null ? 'there is no switch command, so' : 'if the run has no switch command,';
+  return `warning: ${cause} writes will fail until a person has moved the clients to ${target}`;
+}
+
+export function describeNotYet({ target, switchClients }: Switch): string {
+  if (typeof switchClients === 'string') return `${NOT_YET}: ${switchClients} moves the clients when ${target} is open`;
+  const unless = switchClients === null ? '' : ', or until the switch command has run';
+  return `${NOT_YET}: wait until the status says "switch now"${unless}. Then move the clients to ${target}; their writes fail until you have`;
+}
+
+export function toFailoverSwitch({ target, failover }: MigrationStatus): Switch {
+  return { target, switchClients: failover?.switchClients ?? null };
+}
+
+/** The message of the blocker `clients`. The outage comes first, since the memo and the Web UI cut a long message. */
+export function describeOpenTarget(status: MigrationStatus, { command, isHeldByApplication }: OpenTarget): string {
+  const open = `the target ${status.target} is open; ${command === undefined ? BY_PERSON : `${command} switches the clients`}`;
+  return toOutageMessage(status, { open, isHeldByApplication });
+}
+
+interface OpenTarget {
+  command: string | undefined;
+  /** The fence is the application's own, so HBase refuses nothing. */
+  isHeldByApplication?: boolean | undefined;
+}
+
+/** Workers before 0.4.0, and runs of 0.2.0, only say that the target is open. */
+export function withOutage(status: MigrationStatus): MigrationStatus {
+  const blockers = status.blockers.map((blocker) =>
+    blocker.code === 'clients' && blocker.message.startsWith('the target ')
+      ? { ...blocker, message: toOutageMessage(status, { open: blocker.message }) }
+      : blocker,
+  );
+  return { ...status, blockers };
+}
+
+/** True while the target is open, and no command switches the clients. */
+export function isSwitchedByPerson({ blockers }: MigrationStatus): boolean {
+  return blockers.some(({ code, message }) => code === 'clients' && message.endsWith(BY_PERSON));
+}
+
+function toOutageMessage(
+  { source, cutovers, failover }: MigrationStatus,
+  { open, isHeldByApplication }: { open: string } & Pick<OpenTarget, 'isHeldByApplication'>,
+): string {
+  const now = open.endsWith(BY_PERSON) ? 'switch now: ' : '';
+  if (failover?.confirmed !== undefined)
+    return `${now}writes to ${source} fail or may be lost since the failover at ${failover.confirmed.at}; ${open}`;
+  // A run that was reset past its mark has forgotten the time of its fence.
+  const since = cutovers.at(-1)?.pausedAt ?? 'the fence';
+  const outage = isHeldByApplication === true ? 'the application holds its writes back' : `${source} refuses writes`;
+  return `${now}${outage} since ${since}; ${open}`;
+}
