@@ -3,6 +3,8 @@ import { runApp } from './run-app.ts';
 
 /** What a shell says of a program that a closed pipe ended, e.g. in `status | head -1`. */
 const EXIT_CODE = 128 + 13;
+/** Time for the last output to reach a pipe. */
+const FLUSH_MS = 1_000;
 
 // If the reader of the output has left, there is no one to inform: the program ends without a stack trace.
 for (const stream of [process.stdout, process.stderr]) {
@@ -12,3 +14,5 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 await runApp(process.argv.slice(2), createAppContext(process));
+// A worker that has failed can leave threads of the SDK behind, and a supervisor would take the process for a healthy one.
+if (process.argv[2] === 'worker') setTimeout(() => process.exit(), FLUSH_MS).unref();

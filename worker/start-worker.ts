@@ -1,15 +1,17 @@
 import {
   DefaultLogger,
-  NativeConnection,
+  type NativeConnection,
   Runtime,
   Worker,
   type LogEntry,
   type NativeConnectionOptions,
 } from '@temporalio/worker';
 import type { DataConverter } from '@temporalio/common';
+import { Failure } from '../workflows/contract/failure.ts';
 import { toJsonText, toPlainLine } from '../workflows/contract/plain-text.ts';
 import { DEFAULT_TASK_QUEUE } from '../workflows/contract/workflow-types.ts';
 import { bundleOurWorkflows } from './bundle-workflows.ts';
+import { connectWorker, toTemporalFailure } from './connect-worker.ts';
 import { HBasePlugin } from './plugin.ts';
 
 /** Settings of `startWorker`. The command `temporal-hbase worker` takes the same ones. */
@@ -51,18 +53,47 @@ export interface StartedWorker {
  * The ready-made worker: connects to Temporal, registers the plugin and polls until it is stopped. It installs the Runtime
  * of Temporal's SDK, so call it once per process, and before anything else creates one.
  *
- * @throws Failure `inventory.invalid` when the clusters file is missing or wrong, with file, line and rule.
+ * @throws Failure `inventory.invalid` when the clusters file is missing or wrong, with file, line and rule;
+ * `request.invalid` for a setting that cannot be used; `temporal.unreachable`, `temporal.tls` or `temporal.denied`.
  */
 export async function startWorker(settings: WorkerSettings): Promise<StartedWorker> {
   const plugin = new HBasePlugin({ clusters: settings.clusters });
-  installRuntime(settings);
-  const connection = await NativeConnection.connect(settings.connection);
+  checkTaskQueue(settings);
+  try {
+    installRuntime(settings);
+  } catch (error) {
+    throw toMetricsFailure(error, settings) ?? error;
+  }
+  const connection = await connectWorker(settings);
   const worker = await createWorker(settings, { connection, plugin }).catch(async (error: unknown) => {
     await connection.close();
-    throw error;
+    throw toTemporalFailure(error, settings) ?? toBundleFailure(error, settings) ?? error;
   });
   void plugin.connect(worker);
-  return { stopped: runToEnd(worker, connection), stop: () => worker.shutdown() };
+  const stopped = runToEnd(worker, connection).catch((error: unknown) => {
+    throw toTemporalFailure(error, settings) ?? error;
+  });
+  return { stopped, stop: () => worker.shutdown() };
+}
+
+function checkTaskQueue({ taskQueue = DEFAULT_TASK_QUEUE }: WorkerSettings): void {
+  if (taskQueue !== '' && !taskQueue.startsWith('__temporal_')) return;
+  throw new Failure('request.invalid', `the task queue "${taskQueue}" must not be empty or begin with "__temporal_"`);
+}
+
+function toMetricsFailure(cause: unknown, { metricsAddress }: WorkerSettings): Failure | undefined {
+  if (!(cause instanceof Error && cause.message.includes('prometheus'))) return undefined;
+  const problem = cause.message.includes('invalid socket address')
+    ? 'must be an IP address and a port, such as 0.0.0.0:9464'
+    : `cannot be used: ${cause.message.split(': ').at(-1)}. Choose a free port on an address of this host`;
+  return new Failure('request.invalid', `the metrics address "${metricsAddress}" ${problem}`, {}, { cause });
+}
+
+/** The SDK has no class of errors for a bundle. When the server has answered, a prebuilt one is the likely cause. */
+function toBundleFailure(cause: unknown, { workflowBundle }: WorkerSettings): Failure | undefined {
+  if (workflowBundle === undefined || !(cause instanceof Error)) return undefined;
+  const message = `the worker cannot start with the workflow bundle ${workflowBundle}: ${cause.message}. Build it again with bundleWorkflowCode, or omit it`;
+  return new Failure('request.invalid', message, {}, { cause });
 }
 
 async function createWorker(

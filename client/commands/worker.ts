@@ -21,7 +21,9 @@ export const workerCommand = defineCommand<WorkerFlags>({
   ],
   exits: {
     0: 'Ctrl-C or SIGTERM stopped it',
-    [FAILURES['temporal.unreachable'].exit]: 'Temporal does not answer',
+    [FAILURES['inventory.invalid'].exit]: 'the clusters file is missing or not valid',
+    [FAILURES['temporal.unreachable'].exit]:
+      'Temporal does not answer, lacks the namespace, or refuses TLS or the credentials',
     [FAILURES['temporal.no-worker'].exit]: undefined,
     130: undefined,
     143: undefined,

@@ -1,0 +1,113 @@
+import { NativeConnection, type NativeConnectionOptions } from '@temporalio/worker';
+import { Failure } from '../workflows/contract/failure.ts';
+import type { FailureCode } from '../workflows/contract/failures.ts';
+
+/** The SDK would wait for minutes for a port that accepts connections and never answers. */
+const ANSWER_SECONDS = 30;
+
+/** The gRPC statuses with which a server refuses a namespace. */
+const INVALID_ARGUMENT = 3;
+const NOT_FOUND = 5;
+const PERMISSION_DENIED = 7;
+const UNAUTHENTICATED = 16;
+
+export interface TemporalPlace {
+  connection: NativeConnectionOptions;
+  namespace: string;
+}
+
+/**
+ * Connects, and asks for the namespace. `Worker.create` asks too, but only after it has started a thread, which it does not
+ * end when the answer is no.
+ *
+ * @throws Failure `temporal.unreachable`, `temporal.tls`, `temporal.denied`, or `request.invalid` for a malformed address.
+ */
+export async function connectWorker(place: TemporalPlace): Promise<NativeConnection> {
+  const connecting = connectAndAsk(place);
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<undefined>((resolve) => {
+    timer = setTimeout(() => resolve(undefined), ANSWER_SECONDS * 1_000);
+  });
+  const connection = await Promise.race([connecting, late]).finally(() => clearTimeout(timer));
+  if (connection !== undefined) return connection;
+  // The attempt cannot be cancelled, and its outcome no longer matters to the caller.
+  void Promise.allSettled([connecting.then((tooLate) => tooLate.close())]);
+  const message = `no Temporal server answers at ${getAddress(place)}: timed out after ${ANSWER_SECONDS} s`;
+  throw new Failure('temporal.unreachable', message);
+}
+
+async function connectAndAsk(place: TemporalPlace): Promise<NativeConnection> {
+  const connection = await NativeConnection.connect(place.connection).catch((error: unknown) => {
+    throw toTemporalFailure(error, place) ?? error;
+  });
+  try {
+    await connection.workflowService.describeNamespace({ namespace: place.namespace });
+  } catch (error) {
+    const failure = toNamespaceFailure(error, place);
+    // Any other error may pass. If it does not, `Worker.create` reports it.
+    if (failure === undefined) return connection;
+    await connection.close();
+    throw failure;
+  }
+  return connection;
+}
+
+function toNamespaceFailure(cause: unknown, place: TemporalPlace): Failure | undefined {
+  if (!(cause instanceof Error && 'code' in cause)) return undefined;
+  if (cause.code === NOT_FOUND || cause.code === INVALID_ARGUMENT) {
+    return new Failure('temporal.unreachable', describeNoNamespace(place), {}, { cause });
+  }
+  if (cause.code !== PERMISSION_DENIED && cause.code !== UNAUTHENTICATED) return undefined;
+  return new Failure('temporal.denied', describeDenial(place, cause.message), {}, { cause });
+}
+
+/** For an error of the SDK's native part, whose only detail is a text of Rust. undefined: it is not about the server. */
+export function toTemporalFailure(cause: unknown, place: TemporalPlace): Failure | undefined {
+  if (!(cause instanceof Error)) return undefined;
+  const found = readCause(cause, place);
+  return found && new Failure(found.code, found.message, {}, { cause });
+}
+
+function readCause(
+  { name, message: text }: Error,
+  place: TemporalPlace,
+): { code: FailureCode; message: string } | undefined {
+  const address = getAddress(place);
+  if (text.startsWith('Invalid address for Temporal')) {
+    return { code: 'request.invalid', message: `the address of Temporal, "${address}", must be "host:port"` };
+  }
+  if (name !== 'TransportError' && !text.includes('Status { code:')) return undefined;
+  const why = /(?:message: |error: )"([^"]+)"/.exec(text)?.[1] ?? text;
+  if (/PermissionDenied|Unauthenticated|does not have (?:permission|valid authentication)/.test(text)) {
+    return { code: 'temporal.denied', message: describeDenial(place, why) };
+  }
+  if (text.includes('code: NotFound')) return { code: 'temporal.unreachable', message: describeNoNamespace(place) };
+  const tlsProblem = findTlsProblem(text);
+  if (tlsProblem !== undefined) return { code: 'temporal.tls', message: `TLS to ${address} failed: ${tlsProblem}` };
+  // The port has accepted the connection, and has closed it without a reason.
+  const needed = place.connection.tls ? 'a client certificate' : 'TLS';
+  const guess = text.includes('GetSystemInfo') ? `. The port may be that of another program, or need ${needed}` : '';
+  return { code: 'temporal.unreachable', message: `no Temporal server answers at ${address}: ${why}${guess}` };
+}
+
+function findTlsProblem(text: string): string | undefined {
+  if (text.includes('InvalidContentType')) return 'the server does not use TLS';
+  if (/ParseError|InconsistentKeys/.test(text))
+    return 'a certificate or the key is not valid PEM, or they are not a pair';
+  const [, ofServer] = /InvalidCertificate\((\w+)/.exec(text) ?? [];
+  if (ofServer !== undefined) return `the certificate of the server is not accepted (${ofServer})`;
+  const [, alert] = /(?:AlertReceived\(|received fatal alert: )(\w+)/.exec(text) ?? [];
+  return alert === undefined ? undefined : `the server refuses the connection (${alert})`;
+}
+
+function describeNoNamespace(place: TemporalPlace): string {
+  return `the Temporal server at ${getAddress(place)} has no namespace "${place.namespace}"`;
+}
+
+function describeDenial(place: TemporalPlace, why: string): string {
+  return `the Temporal server at ${getAddress(place)} refuses this worker in the namespace "${place.namespace}": ${why}`;
+}
+
+function getAddress({ connection }: TemporalPlace): string {
+  return connection.address ?? 'localhost:7233';
+}
