@@ -5,6 +5,9 @@ import { DEFAULT_TASK_QUEUE } from '../../workflows/contract/workflow-types.ts';
 import { toDataConverter } from './remote-codec.ts';
 import type { ConnectedClient, ConnectionFlags, TemporalTarget } from './connect.ts';
 
+/** One page of a history can exceed the 4 MiB that gRPC takes by default. Temporal ends a whole history at 50 MiB. */
+const CHANNEL_ARGS = { 'grpc.max_receive_message_length': 128 * 2 ** 20 };
+
 export function resolveTarget(flags: ConnectionFlags, env: NodeJS.ProcessEnv): TemporalTarget {
   const config = loadConfig(flags.profile, env);
   const address = flags.address ?? config.connectionOptions.address ?? 'localhost:7233';
@@ -43,17 +46,11 @@ function definedOnly(env: NodeJS.ProcessEnv): Record<string, string> {
 
 /** @throws Failure `temporal.unreachable` naming the address, after at most ten seconds. */
 export async function connectClient(target: TemporalTarget): Promise<ConnectedClient> {
-  const connection = await Connection.connect({ ...target.connectionOptions, connectTimeout: '10s' }).catch(
-    (cause: unknown) => {
-      const why = cause instanceof Error ? cause.message : String(cause);
-      throw new Failure(
-        'temporal.unreachable',
-        `no Temporal server answers at ${target.address}: ${why}`,
-        {},
-        { cause },
-      );
-    },
-  );
+  const options = { ...target.connectionOptions, channelArgs: CHANNEL_ARGS };
+  const connection = await Connection.connect({ ...options, connectTimeout: '10s' }).catch((cause: unknown) => {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new Failure('temporal.unreachable', `no Temporal server answers at ${target.address}: ${why}`, {}, { cause });
+  });
   const client = new Client({ connection, namespace: target.namespace, dataConverter: toDataConverter(target) });
   return { client, target, [Symbol.asyncDispose]: () => connection.close() };
 }

@@ -20,6 +20,7 @@ import {
 import { Failure } from '../../workflows/contract/failure.ts';
 import { toStatus } from './grpc-status.ts';
 import { NoWorkerFailure } from './no-worker-failure.ts';
+import { isTooLarge } from './request-size.ts';
 import {
   FAILURES,
   isFailureCode,
@@ -84,6 +85,7 @@ function fromFailedQuery({ message }: QueryNotRegisteredError): ReportedFailure 
 /** The gRPC status says which part did not answer: the server, or no worker for a query. */
 function fromServiceError(error: Error): ReportedFailure {
   const why = toStatus(error).message || error.message;
+  if (isTooLarge(error)) return report('request.too-large', `Temporal refuses the request for its size: ${why}`);
   // The server refuses queries after a workflow task has failed several times.
   if (/Workflow Task in failed state/i.test(why))
     return report('workflow.stuck', `the workflow task of this run fails again and again: ${why}`);

@@ -1,5 +1,6 @@
 import type { Client, WorkflowHandleWithFirstExecutionRunId, WorkflowOptions } from '@temporalio/client';
 import { type StartedType, toRunAttributes, toRunSummary } from '../../workflows/contract/run-labels.ts';
+import { sendWithinLimit } from './request-size.ts';
 import { isUnknownAttribute } from './search-attributes.ts';
 
 type RunOptions = WorkflowOptions & { input: unknown };
@@ -14,10 +15,12 @@ export async function startRun(
   { input, ...options }: RunOptions,
 ): Promise<WorkflowHandleWithFirstExecutionRunId> {
   const start = { ...options, args: [input], staticSummary: toRunSummary(type, input) };
-  try {
-    return await client.workflow.start(type, { ...start, typedSearchAttributes: toRunAttributes(type, input) });
-  } catch (error) {
-    if (!isUnknownAttribute(error)) throw error;
-    return client.workflow.start(type, start);
-  }
+  return sendWithinLimit(client, { what: 'the request', input }, async () => {
+    try {
+      return await client.workflow.start(type, { ...start, typedSearchAttributes: toRunAttributes(type, input) });
+    } catch (error) {
+      if (!isUnknownAttribute(error)) throw error;
+      return client.workflow.start(type, start);
+    }
+  });
 }

@@ -10,6 +10,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import { SCHEDULE_PARTS } from '../../../workflows/contract/backup/schedule-parts.ts';
 import { toRunAttributes } from '../../../workflows/contract/run-labels.ts';
 import { lookAgain } from '../../temporal/look-again.ts';
+import { refuseTooLarge } from '../../temporal/request-size.ts';
 import { hasSearchAttributes } from '../../temporal/search-attributes.ts';
 import type { DesiredSchedule } from './desired-schedules.ts';
 import { endArchive, type StopPatience } from './end-archive.ts';
@@ -24,6 +25,8 @@ interface DesiredState {
 
 /** Compares the server with the file. Reads only. */
 export async function planSchedules(client: Client, { desired, prune }: DesiredState): Promise<ScheduleDifference> {
+  for (const { id, shape } of desired)
+    await refuseTooLarge(client, { what: `the input of "${id}"`, input: shape.input });
   const ids = desired.map(({ id }) => id);
   const wanted = await readSchedules(client, ids);
   const listed = await listOwnSchedules(client);
