@@ -48,7 +48,7 @@ test.each(NAMES)('%s --help: has the sections of a man page, in their order', as
 });
 
 test.each([
-  ['worker', ['0', '2', '13', 'other']],
+  ['worker', ['0', '2', '3', '13', 'other']],
   ['demo', ['0', '1', '2', '130', '143', 'other']],
   ['input', ['0', '2', '130', '143', 'other']],
 ])('%s --help: has only exit codes with which it ends, and speaks of no run that continues', async (name, codes) => {
