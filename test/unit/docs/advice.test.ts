@@ -40,8 +40,8 @@ inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
 peer.slow peer.too-old phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
-rename.planned rename.refused request.expired
-request.invalid restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
+rename.planned rename.refused request.expired request.invalid request.too-large
+restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
 restore.schema-unknown restore.ttl restore.write-order rollback.no-live-table rollback.window
 root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
@@ -53,7 +53,7 @@ snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.part
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
 table.quarantined table.region-replicas
 tables.many tables.phoenix-left-out target.earlier-copy
-target.empty-table temporal.codec temporal.no-worker temporal.unreachable
+target.empty-table temporal.codec temporal.denied temporal.no-worker temporal.tls temporal.unreachable
 time.forecast verify.mismatch verify.outdated version.untested
 wal.not-found wal.read-limit wave.too-large workflow.not-found
 workflow.stuck writes.unlogged
