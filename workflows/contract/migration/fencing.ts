@@ -1,7 +1,7 @@
 import type { StepResult, RunRef } from '../run.ts';
 import type { PeerId, TableName } from '../names.ts';
 import type { ChangedCutover, Decisions } from './cutover-change.ts';
-import type { MigrationRequest } from './plan.ts';
+import type { MigrationRequest } from './requests/migrate-tables.ts';
 
 export interface AttemptMark extends Mark {
   epoch: number;
