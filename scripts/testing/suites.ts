@@ -48,6 +48,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   emr: e2e('profiles/emr'),
   bucket: e2e('profiles/bucket*'),
   'large-backup': e2e('backup/large-in-bucket'),
+  bound: e2e('bound/*'),
   'secure-ha': e2e('profiles/secure-ha'),
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),

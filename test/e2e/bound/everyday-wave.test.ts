@@ -1,0 +1,78 @@
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startSandbox, type StartedSandbox, type startWorkerProcess } from '../../../sandbox/index.ts';
+import { checkOutRelease, type Release } from '../../support/releases.ts';
+import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { ACCEPTED, approveWhenReady, type Bench, openBench, startTraffic, waitForStatus } from '../support.ts';
+import { DEFAULT_BOUND_MS, listTables, tellCutover } from './waves.ts';
+
+const GATE = { timeoutMs: 600_000 };
+
+let sandbox: StartedSandbox;
+let source: PlainClient;
+
+beforeAll(async () => {
+  sandbox = await startSandbox({ defaultTimings: true, isLarge: true, pinnedTemporal: true });
+  source = openPlainClient(sandbox.clusters.old);
+});
+
+afterAll(async () => {
+  await source?.[Symbol.asyncDispose]();
+  await sandbox?.stop();
+});
+
+async function startReleasedWorker({ taskQueue }: Bench, release: Release) {
+  const released = (await import(path.join(checkOutRelease(release), 'sandbox/index.ts'))) as {
+    startWorkerProcess: typeof startWorkerProcess;
+  };
+  const environment = { ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
+  return released.startWorkerProcess({ stateDir: sandbox.stateDir, environment, name: `worker-${release}` });
+}
+
+test.each([
+  { run: 'a new run', namespace: 'today', release: undefined },
+  { run: 'a run that 0.2.0 has taken to the gate', namespace: 'of_0_2', release: '0.2.0' },
+  { run: 'a run that 0.3.0 has taken to the gate', namespace: 'of_0_3', release: '0.3.0' },
+] as const)(
+  '12 tables of 11 regions cut over under a writer, with all defaults: $run',
+  async ({ namespace, release }) => {
+    const tables = listTables(namespace, { count: 12, regions: 11, rows: 200 });
+    await using bench = await openBench(sandbox.description, namespace);
+    if (release) await bench.killWorker();
+    await using released = release && (await startReleasedWorker(bench, release));
+    await using writer = await startTraffic(bench, tables, { name: namespace });
+    const request = { source: 'old', target: 'new', tables: [`${namespace}:*`], acceptWarnings: ACCEPTED };
+    const { workflowId } = await bench.hbase.startMigration(request);
+    await waitForStatus(bench, workflowId, { ...GATE, what: 'the gate', is: ({ canCutOver }) => canCutOver });
+    if (released) {
+      await released.stop();
+      await bench.startWorker();
+    }
+
+    await approveWhenReady(bench, workflowId, GATE);
+    const approvedMs = Date.now();
+    const decided = await waitForStatus(bench, workflowId, {
+      ...GATE,
+      what: 'an open target, or a failed attempt',
+      is: ({ blockers, cutovers }) =>
+        blockers.some(({ code }) => code === 'clients') || cutovers[0]?.failure !== undefined,
+    });
+    tellCutover(decided);
+    expect(decided.cutovers).toMatchObject([{ outcome: 'cut-over' }]);
+    await writer.switchTo('new');
+    await bench.hbase.clientsSwitched(workflowId, 'test');
+    expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+    await writer.stop();
+
+    // The time of the switch is counted too, which the bound does not promise.
+    const pauses = await writer.readPauses();
+    expect(pauses).toHaveLength(tables.length);
+    const refused = (await writer.readRefusals()).map(({ fromMs }) => fromMs).filter((fromMs) => fromMs >= approvedMs);
+    const pauseMs = Math.max(...pauses.map(({ firstMs }) => firstMs)) - Math.min(...refused);
+    console.log(`from the first refused write to writes on every table of the target: ${pauseMs} ms`);
+    expect(pauseMs).toBeGreaterThan(0);
+    expect(pauseMs).toBeLessThanOrEqual(DEFAULT_BOUND_MS);
+    expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [] });
+    for (const { name } of tables) expect(await source.run(`setting '${name}', 'READONLY'`)).toBe('true');
+  },
+);

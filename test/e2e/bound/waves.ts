@@ -1,0 +1,23 @@
+import type { TableSpec } from '../../../sandbox/index.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+
+/** What README promises for a request without `maxWritePause`. */
+export const DEFAULT_BOUND_MS = 30_000;
+
+export function listTables(
+  namespace: string,
+  { count, ...spec }: { count: number } & Omit<TableSpec, 'name'>,
+): TableSpec[] {
+  return Array.from({ length: count }, (_, index) => ({ ...spec, name: `${namespace}:t${index}` }));
+}
+
+/** Prints the forecast beside the real times, also when the test passes. */
+export function tellCutover({ cutovers, pauseForecast }: MigrationStatus): void {
+  console.log(`forecast: ${pauseForecast?.reason}`);
+  for (const { predictedPauseMs, pauseToMarkMs, steps, failure } of cutovers) {
+    const times = steps.map(({ name, durationMs }) => `${name} ${durationMs} ms`).join(', ');
+    console.log(
+      `predicted ${predictedPauseMs} ms, to the mark ${pauseToMarkMs} ms: ${times}. ${failure?.message ?? ''}`,
+    );
+  }
+}

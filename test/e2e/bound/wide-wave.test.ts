@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { inParallel } from '../../../activities/in-parallel.ts';
+import { waitUntil } from '../../../sandbox/host/wait-until.ts';
+import { type StartedWriter, startSandbox, startWriter } from '../../../sandbox/index.ts';
+import { formatBound } from '../../../workflows/contract/migration/pause-forecast.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { openPlainClient } from '../plain-client.ts';
+import { ACCEPTED, approveWhenReady, type Bench, openBench, waitForStatus } from '../support.ts';
+import { DEFAULT_BOUND_MS, listTables, tellCutover } from './waves.ts';
+
+const LONG = { timeoutMs: 1_200_000 };
+const TABLES = listTables('wide', { count: 100 });
+const AT_ONCE = 16;
+
+/** Returns when the fence is proven, so that every table refuses writes, or when the attempt has failed before. */
+async function approveUntilFenced(bench: Bench, workflowId: string): Promise<MigrationStatus> {
+  const { length: attempt } = (await approveWhenReady(bench, workflowId, LONG)).cutovers;
+  const status = await waitForStatus(bench, workflowId, {
+    ...LONG,
+    what: 'the fence, or a failed attempt',
+    is: ({ cutovers }) => (cutovers[attempt]?.fencedAt ?? cutovers[attempt]?.failure) !== undefined,
+  });
+  tellCutover(status);
+  return status;
+}
+
+/**
+ * Whether 100 tables fit the default bound depends on the machine. If they do not, the attempt is refused before the fence, and
+ * the test takes the bound that the product advises, as an operator would. The guard is then held to that one.
+ */
+async function fenceWithinAdvisedBound(bench: Bench, workflowId: string): Promise<number> {
+  const { cutovers, pauseForecast } = await approveUntilFenced(bench, workflowId);
+  if (cutovers[0]?.failure === undefined) return DEFAULT_BOUND_MS;
+  const boundMs = pauseForecast?.neededBoundMs;
+  if (boundMs === undefined)
+    throw new Error(`The attempt has failed, and no bound is advised: ${cutovers[0].failure.message}`);
+  await bench.hbase.changeCutover(workflowId, { by: 'test', maxWritePause: formatBound(boundMs) });
+  await waitForStatus(bench, workflowId, {
+    what: 'the new bound',
+    is: ({ changedCutover }) => changedCutover !== undefined,
+  });
+  expect((await approveUntilFenced(bench, workflowId)).cutovers[1]?.failure).toBeUndefined();
+  return boundMs;
+}
+
+/** Answers when each refusal has ended that the dead worker has left behind. */
+async function waitForWrites(writer: StartedWriter, { killedMs, boundMs }: { killedMs: number; boundMs: number }) {
+  const readEnded = async () => {
+    const refusals = (await writer.readRefusals()).filter(({ untilMs = Infinity }) => untilMs >= killedMs);
+    const hasMetAll = new Set(refusals.map(({ table }) => table)).size === TABLES.length;
+    return hasMetAll && refusals.every(({ untilMs }) => untilMs !== undefined) ? refusals : undefined;
+  };
+  const what = 'every table to take writes again';
+  const refusals = await waitUntil(readEnded, { what, timeoutMs: 4 * boundMs, pollMs: 2_000 });
+  return refusals.map(({ untilMs }) => untilMs!);
+}
+
+test(
+  '100 tables, and the worker killed inside the fence: all take writes again within the bound',
+  { timeout: 1_800_000 },
+  async () => {
+    await using sandbox = await startSandbox({ defaultTimings: true, isLarge: true, pinnedTemporal: true });
+    const { clusters, stateDir } = sandbox;
+    await using source = openPlainClient(clusters.old);
+    await using bench = await openBench(sandbox.description, 'wide');
+    await source.run("create_namespace 'wide'");
+    await inParallel({ items: TABLES, limit: AT_ONCE }, ({ name }) => source.run(`create '${name}', 'a', 'b'`));
+    const request = { source: 'old', target: 'new', tables: ['wide:*'], acceptWarnings: ACCEPTED };
+    const { workflowId } = await bench.hbase.startMigration({ ...request, copy: { parallelTables: AT_ONCE } });
+    await waitForStatus(bench, workflowId, { ...LONG, what: 'the gate', is: ({ canCutOver }) => canCutOver });
+    // Each table is written twice a second, so the ledger knows both ends of the pause to half a second.
+    await using writer = await startWriter({
+      stateDir,
+      cluster: clusters.old,
+      tables: TABLES,
+      rate: 2 * TABLES.length,
+    });
+    await writer.waitForAcknowledged(10 * TABLES.length);
+
+    const writingMs = Date.now();
+    const boundMs = await fenceWithinAdvisedBound(bench, workflowId);
+    const killedMs = Date.now();
+    await bench.killWorker();
+    const returns = await waitForWrites(writer, { killedMs, boundMs });
+    const firstMs = Math.min(
+      ...(await writer.readRefusals()).map(({ fromMs }) => fromMs).filter((ms) => ms >= writingMs),
+    );
+    const [earliestMs, latestMs] = [Math.min(...returns) - firstMs, Math.max(...returns) - firstMs];
+    console.log(`bound ${boundMs} ms: writes came back ${earliestMs} to ${latestMs} ms after the first refused one`);
+    expect(latestMs).toBeLessThanOrEqual(boundMs);
+
+    await writer.stop();
+    expect(await writer.check(clusters.old)).toMatchObject({ lost: [], resurrected: [] });
+    for (const { name } of TABLES) expect(await source.run(`setting '${name}', 'READONLY'`)).not.toBe('true');
+  },
+);
