@@ -50,7 +50,8 @@ export async function measureWorkerMemory({ sandbox, migrator, note }: Bench): P
   await loadTables(sandbox.clusters.old, tables.slice(0, 1));
   const shares = Map.groupBy(tables.slice(1), (_, at) => at % LOADERS).values();
   await Promise.all(shares.map((share) => loadTables(sandbox.clusters.old, share)));
-  const { durationMs } = await migrator.migrate('bench-many', ['many:*']);
+  // The largest wave that is accepted does not fit the default bound.
+  const { durationMs } = await migrator.migrate('bench-many', ['many:*'], { maxWritePause: '5m' });
   note(`${MOST_TABLES} tables by us, in one wave: ${seconds(durationMs)}`);
   return readPeakMb(migrator.workerPid);
 }

@@ -4,6 +4,8 @@ import type { Bench } from './bench.ts';
 const ROWS = 500;
 /** Operations a second: ten times as fine as the figure that is asked for needs. */
 const RATE = 100;
+/** One server needs longer than the default bound to reopen hundreds of regions, and that time is what the bench measures. */
+const MANY_REGIONS = 100;
 
 /** What a client of a table of so many regions saw, for each of `cutovers` migrations. */
 export async function measureWritePause(
@@ -17,11 +19,14 @@ export async function measureWritePause(
     names.map((name) => ({ name, regions, rows: ROWS })),
   );
   const pausesMs: number[] = [];
-  for (const name of names) pausesMs.push(await cutOverOne(bench, name));
+  for (const name of names) pausesMs.push(await cutOverOne(bench, { name, regions }));
   return pausesMs;
 }
 
-async function cutOverOne({ sandbox, migrator, note }: Bench, name: string): Promise<number> {
+async function cutOverOne(
+  { sandbox, migrator, note }: Bench,
+  { name, regions }: { name: string; regions: number },
+): Promise<number> {
   const { clusters, stateDir } = sandbox;
   await using writer = await startWriter({
     stateDir,
@@ -31,7 +36,8 @@ async function cutOverOne({ sandbox, migrator, note }: Bench, name: string): Pro
     tables: [{ name, preloadedRows: ROWS }],
     rate: RATE,
   });
-  const { report, durationMs } = await migrator.migrate(name.replace(':', '-'), [name]);
+  const bound = regions > MANY_REGIONS ? ({ maxWritePause: '5m' } as const) : undefined;
+  const { report, durationMs } = await migrator.migrate(name.replace(':', '-'), [name], bound);
   await writer.waitForAcknowledged(1);
   await writer.stop();
   const [pause, ...more] = await writer.readPauses();

@@ -13,10 +13,14 @@ export interface Migrated {
 }
 
 /** A running worker, and a client that asks it to migrate. */
+interface Bound {
+  maxWritePause: `${number}m`;
+}
+
 export interface Migrator extends AsyncDisposable {
   readonly temporal: Client;
   readonly workerPid: number;
-  migrate(name: string, tables: string[]): Promise<Migrated>;
+  migrate(name: string, tables: string[], bound?: Bound): Promise<Migrated>;
 }
 
 /**
@@ -47,7 +51,7 @@ export async function startMigrator(sandbox: SandboxDescription, startWorker = s
   return {
     temporal,
     workerPid: worker.pid,
-    migrate: (name, tables) => migrate(hbase, { name, tables }),
+    migrate: (name, tables, bound) => migrate(hbase, { name, tables, bound }),
     async [Symbol.asyncDispose]() {
       await worker.stop();
       await connection.close();
@@ -57,7 +61,7 @@ export async function startMigrator(sandbox: SandboxDescription, startWorker = s
 
 async function migrate(
   hbase: MigrationClient,
-  { name, tables }: { name: string; tables: string[] },
+  { name, tables, bound }: { name: string; tables: string[]; bound: Bound | undefined },
 ): Promise<Migrated> {
   const startedMs = performance.now();
   const { workflowId } = await hbase.startMigration({
@@ -65,7 +69,7 @@ async function migrate(
     target: 'new',
     tables,
     name,
-    cutover: { approval: 'automatic', maxWritePause: '5m', switchClients: 'switch-writers' },
+    cutover: { approval: 'automatic', switchClients: 'switch-writers', ...bound },
     acceptWarnings: ACCEPTED,
   });
   const report = await withLimit(hbase, workflowId);

@@ -62,7 +62,7 @@ interface Case extends TriedFix {
 }
 
 const TYPES = { migration: 'migrateTables', copy: 'copyTables', import: 'importTables' } as const;
-const CUTOVER = { approval: 'automatic', switchClients: 'switch-writers', maxWritePause: '2m' };
+const CUTOVER = { approval: 'automatic', switchClients: 'switch-writers' };
 
 function toRun({ names }: Stage, [first, ...others]: Case[]): [type: string, request: object] {
   const { of, namespace, request: own } = first!;

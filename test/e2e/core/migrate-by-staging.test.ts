@@ -18,7 +18,7 @@ test('a migration by staging and DistCp, from the command line, loses no write w
     JSON.parse((await runCli(bench, ['status', workflowId, '--json'])).stdout) as MigrationStatus;
 
   const clusters = ['--source', 'old', '--target', 'new', '--accept-warnings', ACCEPTED.join(',')];
-  const cutover = ['--switch-clients', 'switch-writers', '--max-write-pause', '60s'];
+  const cutover = ['--switch-clients', 'switch-writers'];
   const wave = ['--tables', `${name}:t`, '--name', name, '--via', 'staging'];
   expect(await runCli(bench, ['migrate', ...clusters, ...wave, ...cutover])).toMatchObject({ exitCode: 0 });
 

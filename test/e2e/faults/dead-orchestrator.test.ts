@@ -4,6 +4,7 @@ import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { ACCEPTED, approveWhenReady, openBench, startTraffic, waitForStatus, type Bench } from '../support.ts';
 
+/** The default of `maxWritePause`. */
 const MAX_WRITE_PAUSE_MS = 30_000;
 
 let sandbox: StartedSandbox;
@@ -30,7 +31,7 @@ function request(namespace: string) {
     target: 'new',
     tables: [`${namespace}:*`],
     name: namespace,
-    cutover: { switchClients: 'switch-writers', maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s` },
+    cutover: { switchClients: 'switch-writers' },
     // So the second attempt relies on a proof that has outlived the fence of the first one.
     verify: { fullInsideFenceCells: 0 },
     acceptWarnings: ACCEPTED,

@@ -73,7 +73,7 @@ test('a worker killed at ten moments: every run resumes by itself, nothing is lo
     target: 'new',
     tables: [table.name, { table: part, families: ['a'] }],
     name: `killed-worker-${namespace}`,
-    // A restart takes seconds, and must fit into the fence.
+    // The worker is started again twice inside one attempt, and those starts must fit into the bound.
     cutover: { switchClients: 'switch-writers', maxWritePause: '3m' },
     acceptWarnings: [...ACCEPTED, 'family.left-out'],
   });

@@ -5,6 +5,7 @@ import { newNamespace } from '../hbase/open-clusters.ts';
 import { ACCEPTED, approveWhenReady, openBench, startTraffic, waitForStatus } from '../support.ts';
 import { killAgents, watchJobs } from './session-programs.ts';
 
+/** The default of `maxWritePause`. */
 const MAX_WRITE_PAUSE_MS = 30_000;
 
 let sandbox: StartedSandbox;
@@ -29,7 +30,7 @@ test('the first gateway lost inside the fence, and the worker with it: the guard
     target: 'new',
     tables: [`${namespace}:*`],
     name: namespace,
-    cutover: { switchClients: 'switch-writers', maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s` },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   await waitForStatus(bench, workflowId, { what: 'the gate', is: ({ canCutOver }) => canCutOver });

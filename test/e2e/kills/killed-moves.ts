@@ -11,7 +11,8 @@ import { type Killer, type Outage, startKiller } from './killer.ts';
 import { drawSample, type KilledMove } from './sample.ts';
 
 const SAMPLE = drawSample(Number(process.env['SEED'] ?? 1));
-const MAX_WRITE_PAUSE_MS = 45_000;
+/** The default of `maxWritePause`. */
+const MAX_WRITE_PAUSE_MS = 30_000;
 const LIMIT = { timeout: 1_500_000 };
 
 interface Stage {
@@ -56,7 +57,6 @@ export function defineKilledRollbackTest(shard: number): void {
       verify: { fullInsideFenceCells: 0 },
       cutover: {
         switchClients: 'switch-writers',
-        maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s`,
         rollbackWindow: '1h',
       },
       acceptWarnings: ACCEPTED_BOTH_WAYS,

@@ -21,7 +21,7 @@ test('the example application queues its writes during the cutover: none fails, 
     target: 'new',
     tables: [table],
     acceptWarnings: ACCEPTED,
-    cutover: { maxWritePause: '2m', ...BY_APPLICATION, readOnlyAfterMark: true },
+    cutover: { ...BY_APPLICATION, readOnlyAfterMark: true },
   });
   await approveWhenReady(bench, workflowId);
   const { residues } = await bench.hbase.waitForMigration(workflowId);

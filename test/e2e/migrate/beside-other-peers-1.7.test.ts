@@ -21,7 +21,7 @@ test('a migration from 1.7.1 beside a disabled peer for all tables: the queues a
     target: 'new',
     tables: [TABLE],
     name: 'beside-line-one',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   const ready = await approveWhenReady(bench, workflowId);

@@ -51,7 +51,7 @@ test('a migration beside other replication: goes through without a table of its 
           target: 'new',
           tables: [WAVE],
           name: 'beside-other-peers',
-          cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+          cutover: { switchClients: 'switch-writers' },
           acceptWarnings: ACCEPTED,
         });
         const ready = await approveWhenReady(bench, workflowId);

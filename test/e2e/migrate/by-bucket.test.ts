@@ -18,7 +18,7 @@ test.each(Object.keys(sharedSandbox().buckets))(
       tables: [table],
       name: `${bucket}-${namespace}`,
       copy: { via: 'staging', staging: `staging-on-${bucket}` },
-      cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+      cutover: { switchClients: 'switch-writers' },
       acceptWarnings: ACCEPTED,
     });
     await approveWhenReady(bench, workflowId);

@@ -25,7 +25,7 @@ export async function moveByStaging({ pair, fence }: { pair: HBasePair; fence: '
     copy: { via: 'staging', staging: 'staging' },
     // Between two lines the digests of both mappers have to be the same.
     verify: { agentCompareCells: 0 },
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s', fence },
+    cutover: { switchClients: 'switch-writers', fence },
     acceptWarnings: ACCEPTED,
   });
   const { tables } = await approveWhenReady(bench, workflowId);

@@ -40,7 +40,7 @@ test('a migration carries a bulk load without a new copy, and gives its table an
     target: 'new',
     tables: [{ table, as }],
     acceptWarnings: ACCEPTED,
-    cutover: { maxWritePause: '5m', switchClients: 'switch-writers' },
+    cutover: { switchClients: 'switch-writers' },
     verify: { fullInsideFenceCells: 0 },
   });
   await waitFor(workflowId, 'the gate', ({ canCutOver }) => canCutOver);

@@ -69,7 +69,7 @@ test('an encrypted table under a live writer: is migrated, compared, archived, b
     target: 'new',
     tables: [TABLE],
     name: 'sealed',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: [...ACCEPTED, 'family.encrypted'],
   });
   await approveWhenReady(bench, workflowId);

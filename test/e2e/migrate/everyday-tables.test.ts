@@ -87,7 +87,7 @@ test('a wave of everyday tables moves, and a cell that has lost its tag is found
     ...request,
     name: 'everyday',
     coprocessors: 'local',
-    cutover: { maxWritePause: '5m', switchClients: 'switch-writers' },
+    cutover: { switchClients: 'switch-writers' },
     // Only `day:tagged` has files, so jobs compare it.
     verify: { fullInsideFenceCells: 0, agentCompareCells: 0 },
   });

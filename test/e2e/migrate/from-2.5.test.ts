@@ -62,7 +62,7 @@ test('migrateTables: 2.5.13 to 2.6.4 moves a table straight under a live writer,
     target: 'new',
     tables: ['newer:t'],
     name: 'newer',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s', fence: 'readonly' },
+    cutover: { switchClients: 'switch-writers', fence: 'readonly' },
     acceptWarnings: ACCEPTED,
   });
   await approveWhenReady(bench, workflowId);

@@ -68,7 +68,7 @@ test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy, and one
   const { plan } = await bench.hbase.planMigration(request);
   for (const { sizeBytes } of plan.tables) expect(sizeBytes).toBeGreaterThan(36 * 50_000);
 
-  const cutover = { maxWritePause: '5m', switchClients: 'switch-writers' };
+  const cutover = { switchClients: 'switch-writers' };
   const { workflowId } = await bench.hbase.startMigration({ ...request, cutover, verify: { fullInsideFenceCells: 0 } });
   const isSnapshotTaken = "plain_admin.listSnapshots.any? { |one| one.getTableNameAsString == 'mob:photos' }";
   await expect.poll(() => source.run(isSnapshotTaken), { timeout: 180_000, interval: 200 }).toBe('true');

@@ -162,6 +162,7 @@ async function migrate(bench: Bench, runName: string, moved: Case[]): Promise<vo
     target: 'new',
     tables: moved.map(({ table }) => table),
     name: runName,
+    // Over 40 tables, some with cells of megabytes, are compared whole inside the fence: more than the default bound is meant for.
     cutover: { maxWritePause: '10m', switchClients: 'switch-writers' },
     acceptWarnings: [...ACCEPTED, ...new Set(warnings.map((said) => said.slice('warn '.length)))],
   });

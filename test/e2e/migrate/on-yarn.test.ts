@@ -28,7 +28,7 @@ test('migrateTables on YARN: a killed worker attaches to the application that we
     target: 'new',
     tables: ['yarn:t'],
     name: 'yarn',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   const isCopying = async () =>

@@ -38,7 +38,7 @@ test.each([
     tables: [table],
     name,
     copy,
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   await approveWhenReady(bench, workflowId);

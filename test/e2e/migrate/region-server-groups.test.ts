@@ -39,7 +39,7 @@ test('migrateTables: a table in a group of region servers moves without a marker
     tables: [TABLE],
     name: 'groups',
     carry: ['quotas', 'groups'],
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   await approveWhenReady(bench, workflowId);

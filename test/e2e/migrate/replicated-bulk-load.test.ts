@@ -16,7 +16,7 @@ test('a bulk load on a source that replicates them: told before, named when it c
   await using bench = await openBench(sandbox.description, 'bulk');
   await using opened = openClusters(sandbox.clustersFile);
   await using writer = await startTraffic(bench, [{ name: TABLE, regions: 2, rows: 200 }], { name: 'bulk' });
-  const request = { source: 'old', target: 'new', tables: [TABLE], cutover: { maxWritePause: '60s' as const } };
+  const request = { source: 'old', target: 'new', tables: [TABLE] };
 
   const refused = await bench.hbase.startMigration({ ...request, name: 'refused', acceptWarnings: ACCEPTED });
   await expect(bench.hbase.waitForMigration(refused.workflowId)).rejects.toMatchObject({

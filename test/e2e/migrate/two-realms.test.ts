@@ -75,7 +75,7 @@ test('migrateTables: between two realms, on YARN, with every wire encrypted and 
     target: 'new',
     tables: ['realms:t'],
     name: 'realms',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '90s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: [...ACCEPTED, 'acl.not-carried', 'security.realms'],
   });
   const isCopying = async () => (await listRunningSteps(bench, workflowId)).includes('exportSnapshot') || undefined;

@@ -19,7 +19,6 @@ test('watch: a bulk load behind a WAL that nobody can read is not cut over, and 
     target: 'new',
     tables: [TABLE],
     name: 'badwal',
-    cutover: { maxWritePause: '60s' },
     acceptWarnings: ACCEPTED,
   });
   const has = (code: string) => ({

@@ -23,7 +23,6 @@ test('a migration: compares rows of any width, and cuts over no table of which a
   const { workflowId } = await bench.hbase.startMigration({
     ...request,
     verify: { fullInsideFenceCells: 10 },
-    cutover: { maxWritePause: '90s' },
   });
   await waitForStatus(bench, workflowId, { what: 'the gate', is: ({ canCutOver }) => canCutOver });
   await source.run(putWide('wide-too'));

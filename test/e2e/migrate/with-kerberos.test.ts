@@ -82,7 +82,7 @@ test('migrateTables: between clusters that use Kerberos, longer than any ticket'
     target: 'new',
     tables: ['krb:t'],
     name: 'krb',
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     // Whoever creates a table has the first grant on it.
     acceptWarnings: [...ACCEPTED, 'acl.not-carried'],
   });

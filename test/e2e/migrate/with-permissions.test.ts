@@ -33,7 +33,7 @@ test('migrateTables: between clusters that ask for permissions, clients have the
     tables: [TABLE],
     name: 'permissions',
     carry: ['acls'],
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   await approveWhenReady(bench, workflowId);

@@ -7,7 +7,8 @@ import { openPlainClient } from '../plain-client.ts';
 import { ACCEPTED, listRunningSteps, openBench, startTraffic, waitForStatus } from '../support.ts';
 import type { Profile } from './profile-tests.ts';
 
-export const MAX_WRITE_PAUSE_MS = 40_000;
+/** The default of `maxWritePause`. */
+export const MAX_WRITE_PAUSE_MS = 30_000;
 /** With HBase's default timings a dead server is noticed after 90 s, and its queues are taken over a minute later. */
 export const SLOW_MS = 420_000;
 
@@ -54,7 +55,7 @@ export async function startLiveMigration(
     tables: [table, ...otherTables],
     name,
     copy,
-    cutover: { switchClients: 'switch-writers', maxWritePause: `${MAX_WRITE_PAUSE_MS / 1_000}s` },
+    cutover: { switchClients: 'switch-writers' },
     acceptWarnings: ACCEPTED,
   });
   const until: LiveMigration['until'] = (what, is, timeoutMs = SLOW_MS) =>

@@ -45,7 +45,7 @@ export function defineProfileTests(options: SandboxOptions, tests: ProfileTests 
       target: 'new',
       tables: [table],
       name,
-      cutover: { switchClients: 'switch-writers', maxWritePause: '90s' },
+      cutover: { switchClients: 'switch-writers' },
       acceptWarnings: [...ACCEPTED, ...accepted],
     });
     await meanwhile?.(profile, workflowId);

@@ -48,7 +48,7 @@ const REQUESTS: Record<string, (table: string, name: string) => object> = {
   migrateTables: (table) => ({
     ...BETWEEN,
     tables: [table],
-    cutover: { approval: 'automatic', switchClients: 'switch-writers', maxWritePause: '2m' },
+    cutover: { approval: 'automatic', switchClients: 'switch-writers' },
     acceptWarnings: BUGS,
   }),
 };

@@ -76,7 +76,7 @@ test('twenty secrets: are in nothing that a migration and a backup leave, nor in
       target: 'new',
       tables: [`${namespace}:t`],
       name: namespace,
-      cutover: { switchClients: 'switch-writers', maxWritePause: '60s' },
+      cutover: { switchClients: 'switch-writers' },
       alerts: { to: ['hook', 'pager'] },
       acceptWarnings: ACCEPTED,
     });

@@ -87,7 +87,7 @@ test('a killed source loses only the writes that the failover has named', { time
   expect(await onOld.run(`plain_admin.getDescriptor(table_name('${table}')).isReadOnly`)).toBe('true');
   expect(await onOld.run('plain_admin.listReplicationPeers.size')).toBe('0');
 
-  await operator.run('failback', '--switch-clients', 'switch-writers', '--max-write-pause', '60s');
+  await operator.run('failback', '--switch-clients', 'switch-writers');
   // A delete that never arrived hides the versions that a repair writes, and then only a copy helps.
   const compared = await operator.until('the compare', ({ phase }) => phase === 'awaiting-approval');
   if (compared.tables[0]!.phase === 'mismatch') await operator.run('retry', table);

@@ -24,7 +24,7 @@ test('a writer loses nothing through a cutover, a rollback and a second cutover'
     name,
     // Without a whole compare inside the fence, only the WALs since the cutover can prove the rollback.
     verify: { fullInsideFenceCells: 0 },
-    cutover: { switchClients: 'switch-writers', maxWritePause: '60s', rollbackWindow: '1h' },
+    cutover: { switchClients: 'switch-writers', rollbackWindow: '1h' },
     acceptWarnings: ACCEPTED_BOTH_WAYS,
   });
   const operator = createOperator(bench, workflowId);

@@ -14,7 +14,8 @@ export async function migrate(round: Round): Promise<void> {
     round,
     { plan: 'planMigration', run: 'migrateTables' },
     {
-      cutover: { maxWritePause: '5m', switchClients: 'switch-writers' },
+      // Tables get their new names one after another, in seconds each, so a whole round of them does not fit the default bound.
+      cutover: { switchClients: 'switch-writers', ...(round.isVariant && { maxWritePause: '5m' }) },
       // The variant treats every table as a large one, of which the fence compares only the touched rows. It also renames them.
       ...(round.isVariant && { suffix, verify: { fullInsideFenceCells: 0 } }),
     },

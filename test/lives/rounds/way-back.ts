@@ -19,7 +19,7 @@ export async function rollBack(round: Round): Promise<void> {
     round,
     { plan: 'planMigration', run: 'migrateTables' },
     {
-      cutover: { maxWritePause: '5m', rollbackWindow: '2h', ...SWITCH },
+      cutover: { rollbackWindow: '2h', ...SWITCH },
       ...(round.isVariant && { verify: { fullInsideFenceCells: 0 } }),
     },
   );
