@@ -11,7 +11,7 @@ const NOT_FOUND = 5;
 const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
 
-export interface TemporalPlace {
+interface TemporalPlace {
   connection: NativeConnectionOptions;
   namespace: string;
 }
@@ -78,12 +78,18 @@ function readCause(
   }
   if (name !== 'TransportError' && !text.includes('Status { code:')) return undefined;
   const why = /(?:message: |error: )"([^"]+)"/.exec(text)?.[1] ?? text;
-  if (/PermissionDenied|Unauthenticated|does not have (?:permission|valid authentication)/.test(text)) {
+  if (
+    /Request unauthorized|PermissionDenied|Unauthenticated|does not have (?:permission|valid authentication)/.test(text)
+  ) {
     return { code: 'temporal.denied', message: describeDenial(place, why) };
   }
   if (text.includes('code: NotFound')) return { code: 'temporal.unreachable', message: describeNoNamespace(place) };
   const tlsProblem = findTlsProblem(text);
   if (tlsProblem !== undefined) return { code: 'temporal.tls', message: `TLS to ${address} failed: ${tlsProblem}` };
+  // A poll that has failed has only the words of the server.
+  if (!/tonic::|GetSystemInfo/.test(text)) {
+    return { code: 'temporal.unreachable', message: `the Temporal server at ${address} refuses this worker: ${why}` };
+  }
   // The port has accepted the connection, and has closed it without a reason.
   const needed = place.connection.tls ? 'a client certificate' : 'TLS';
   const guess = text.includes('GetSystemInfo') ? `. The port may be that of another program, or need ${needed}` : '';

@@ -12,6 +12,7 @@ import { toJsonText, toPlainLine } from '../workflows/contract/plain-text.ts';
 import { DEFAULT_TASK_QUEUE } from '../workflows/contract/workflow-types.ts';
 import { bundleOurWorkflows } from './bundle-workflows.ts';
 import { connectWorker, toTemporalFailure } from './connect-worker.ts';
+import { endWhenFailed } from './end-when-failed.ts';
 import { HBasePlugin } from './plugin.ts';
 
 /** Settings of `startWorker`. The command `temporal-hbase worker` takes the same ones. */
@@ -59,8 +60,10 @@ export interface StartedWorker {
 export async function startWorker(settings: WorkerSettings): Promise<StartedWorker> {
   const plugin = new HBasePlugin({ clusters: settings.clusters });
   checkTaskQueue(settings);
+  // When a worker fails, an error of the SDK's cleanup takes the place of the cause, which only the log has.
+  let loggedCause: unknown;
   try {
-    installRuntime(settings);
+    installRuntime(settings, (cause) => (loggedCause = cause));
   } catch (error) {
     throw toMetricsFailure(error, settings) ?? error;
   }
@@ -70,8 +73,8 @@ export async function startWorker(settings: WorkerSettings): Promise<StartedWork
     throw toTemporalFailure(error, settings) ?? toBundleFailure(error, settings) ?? error;
   });
   void plugin.connect(worker);
-  const stopped = runToEnd(worker, connection).catch((error: unknown) => {
-    throw toTemporalFailure(error, settings) ?? error;
+  const stopped = endWhenFailed(worker, runToEnd(worker, connection)).catch((error: unknown) => {
+    throw toTemporalFailure(loggedCause ?? error, settings) ?? loggedCause ?? error;
   });
   return { stopped, stop: () => worker.shutdown() };
 }
@@ -126,9 +129,17 @@ async function runToEnd(worker: Worker, connection: NativeConnection): Promise<v
   }
 }
 
-function installRuntime({ metricsAddress, logFormat, logLevel }: WorkerSettings): void {
+function installRuntime(
+  { metricsAddress, logFormat, logLevel, taskQueue = DEFAULT_TASK_QUEUE }: WorkerSettings,
+  onFailed: (cause: unknown) => void,
+): void {
+  const writeLine = logFormat === 'json' ? writeJsonLine : writeTextLine;
+  const log = (entry: LogEntry): void => {
+    if (entry.message === 'Worker failed' && entry.meta?.['taskQueue'] === taskQueue) onFailed(entry.meta['error']);
+    writeLine(entry);
+  };
   Runtime.install({
-    logger: new DefaultLogger(logLevel ?? 'INFO', logFormat === 'json' ? writeJsonLine : writeTextLine),
+    logger: new DefaultLogger(logLevel ?? 'INFO', log),
     telemetryOptions: {
       logging: { forward: {}, filter: { core: 'WARN', other: 'WARN' } },
       ...(metricsAddress === undefined ? {} : { metrics: { prometheus: { bindAddress: metricsAddress } } }),

@@ -6,12 +6,12 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vitest';
 import { findFreePorts } from '../../sandbox/host/free-ports.ts';
 import { startWorkflowEnvironment, type WorkflowEnvironment } from './workflow-environment.ts';
 
 const MAIN = fileURLToPath(new URL('../../client/main.ts', import.meta.url));
-const LIMIT_MS = 90_000;
+const LIMIT_MS = 180_000;
 const folder = mkdtempSync(join(tmpdir(), 'thb-worker-start-'));
 
 function write(name: string, text: string): string {
@@ -51,10 +51,10 @@ async function listen(server: Server): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A gRPC server that refuses one method with a status, and gives every other one an empty answer. */
+/** A gRPC server that refuses the methods whose names begin so, and gives every other one an empty answer. */
 function listenAndRefuse(method: string, status: number): Promise<string> {
   const server = createHttp2Server((request, response) => {
-    const isRefused = request.url.endsWith(`/${method}`);
+    const isRefused = request.url.includes(`/${method}`);
     request.resume();
     response.setHeader('content-type', 'application/grpc');
     response.addTrailers(
@@ -129,4 +129,9 @@ test('a workflow bundle that is not one', TIMEOUT, async () => {
   expect(await runWorker(['--workflow-bundle', write('bundle.js', 'not code')])).toMatchObject(
     failed(2, 'request.invalid', 'bundle.js'),
   );
+});
+
+test('credentials that may read the namespace, but not poll: end the running worker', TIMEOUT, async () => {
+  const flags = ['--address', await listenAndRefuse('Poll', 7), '--workflow-bundle', inject('workflowBundle')];
+  expect(await runWorker(flags)).toMatchObject(failed(13, 'temporal.denied', 'Request unauthorized.'));
 });

@@ -1,0 +1,20 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Worker } from '@temporalio/worker';
+
+const LOOK_MS = 1_000;
+/** Time for a failed worker to release what it has. */
+const GRACE_MS = 10_000;
+
+/**
+ * Settles like `running`, or rejects some time after the worker has failed. When a server has refused its
+ * polls for a minute, the SDK (seen in 1.24) stops polling, but its `run` may never return.
+ */
+export async function endWhenFailed(worker: Worker, running: Promise<void>): Promise<void> {
+  const ended = new AbortController();
+  const watch = async ({ signal }: AbortController): Promise<void> => {
+    while (worker.getState() !== 'FAILED') await sleep(LOOK_MS, undefined, { signal });
+    await sleep(GRACE_MS, undefined, { signal });
+    throw new Error('The worker has failed; its log says why.');
+  };
+  await Promise.race([running, watch(ended)]).finally(() => ended.abort());
+}
