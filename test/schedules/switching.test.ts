@@ -115,6 +115,19 @@ test('a failover by a person: a warning, "not yet", and then the outage', async 
   for (const text of show(status)) expect(text).toContain(outage);
 });
 
+test('a failover that overtakes an approved cutover leaves no advice of that cutover', async () => {
+  const run = await startSteeredRun({ isStanding: true });
+  await run.until(({ phase }) => phase === 'replicating');
+  await run.send('startCutover');
+  await run.approve();
+  run.setReachable('old', false);
+  await run.send('failOver', { switchClients: SWITCH_COMMAND });
+  await run.send('failOver', { digest: (await run.until(({ failover }) => failover)).failover.digest });
+  const status = await run.until(({ phase }) => phase === 'failed-over');
+  expect(status.approvedBy).toBeUndefined();
+  for (const text of show(status)) expect(text).not.toContain('do not switch');
+});
+
 async function cutOverWithStubs(cutover, toStubs = (_clock) => ({})) {
   const clock = createVirtualClock();
   onTestFinished(() => clock.stop());

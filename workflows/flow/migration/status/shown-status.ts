@@ -30,17 +30,18 @@ export const WAY_BACK_FIXES: Readonly<Record<string, string>> = {
 export function toShownStatus(status: MigrationStatus, approval?: Approval): MigrationStatus {
   const isHeld = status.blockers.some(({ code }) => HOLDS_APPROVALS.has(code));
   const shown = { ...status, canCutOver: status.canCutOver && approval === undefined && !isHeld };
-  const isAhead = !isOver(status) && status.cutovers.at(-1)?.outcome !== 'cut-over';
   const context = { shown, approval, isLastTable: waveTables(status).length === 1 };
   return {
     ...shown,
-    ...(approval !== undefined && isAhead && { approvedBy: approval.by }),
+    ...(approval !== undefined && isCutoverAhead(status) && { approvedBy: approval.by }),
     blockers: status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
   };
 }
 
-function isOver({ phase }: MigrationStatus): boolean {
-  return ['cancelling', 'undoing', 'cancelled', 'failed', 'completing', 'done'].includes(phase);
+/** A failover abandons the cutover, and does not clear its approval. */
+function isCutoverAhead({ phase, cutovers, failover }: MigrationStatus): boolean {
+  const isEnding = ['cancelling', 'undoing', 'cancelled', 'failed', 'completing', 'done'].includes(phase);
+  return !isEnding && failover?.confirmed === undefined && cutovers.at(-1)?.outcome !== 'cut-over';
 }
 
 interface BlockerContext {
