@@ -21,7 +21,7 @@ export const CI_SETS: readonly CiSet[] = [
     sources: [
       ...below('activities', ['fences/', 'hbase/fence-verbs.ts']),
       ...below('activities/hbase/agent', ['fences.rb', 'guard.rb', 'marks.rb']),
-      ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'way-back/']),
+      ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'forecast/', 'way-back/']),
       ...below('activities/steps/migration', ['cutover/', 'failover/', 'way-back/']),
       ...below('workflows/flow/migration', ['cutover/', 'failover/', 'rollback/', 'way-back/']),
       ...below('workflows/migration', ['fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),

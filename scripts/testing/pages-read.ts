@@ -5,6 +5,7 @@ import type { TestFile } from './suites.ts';
 export const PAGES_READ: readonly { tests: string; pages: string }[] = [
   { tests: 'test/unit/{docs/**,scripts/docs/transcripts.test.ts}', pages: '{*.md,docs/**,test/README.md}' },
   { tests: 'test/unit/scripts/testing/verdicts.test.ts', pages: 'docs/**' },
+  { tests: 'test/replay/*.test.ts', pages: 'docs/internals/changing.md' },
   { tests: 'test/types/documented-kinds.test.ts', pages: 'docs/{alerts,ways}.md' },
   { tests: 'test/unit/activities/facts/judge-side.test.ts', pages: 'docs/inventory.md' },
   { tests: 'test/unit/client/backup/schedules/backups-file.test.ts', pages: 'docs/backup-schedules.md' },
