@@ -13,6 +13,9 @@ const MINUTE_MS = 60_000;
 /** The source is away from minute 4.5 to 12.5. The watch has used up its attempts by minute 10.5. */
 const LATE_OUTAGE = { cluster: 'old', afterMs: 4.5 * MINUTE_MS, lastsMs: 8 * MINUTE_MS };
 
+/** Release 0.2.0 shows an outage as the blocker `watch-blind`, and later ones as `link`. */
+const IN_OUTAGE = 'upgrade in an outage that the status shows';
+
 /** It holds the copies or the first compares. */
 function createEarlyOutage(random: Random): Scenario['outage'] {
   return { ...LATE_OUTAGE, afterMs: random.between(2_000, 8_000) };
@@ -105,7 +108,7 @@ export const REPLICATIONS: UpgradeStories = {
   mustHappen: [
     'upgrade during a copy',
     'upgrade at replicating',
-    'upgrade at blocker watch-blind',
+    IN_OUTAGE,
     'upgrade in a run that was continued',
     'continued after the upgrade',
   ],
@@ -147,6 +150,7 @@ async function tell(
     const firstRun = simulator.handle('migrate');
     const onUpgrade = (): void => {
       for (const tag of listMet(schedule)) told.add(tag);
+      if (told.has('upgrade at blocker watch-blind') || told.has('upgrade at blocker link')) told.add(IN_OUTAGE);
       if (firstRun.outcome()?.kind === 'continued') told.add('upgrade in a run that was continued');
       const upgradedRun = simulator.handle('migrate');
       schedule.onEnd.push(() => {
