@@ -286,6 +286,10 @@ function takeMark(schedule: Schedule, cluster: string, content: string): void {
     lastStatus.value?.tables.filter(({ leftOutBy }) => leftOutBy !== undefined).map(({ table }) => table) ?? [];
   const before = marks.findLast((mark) => mark.decision === 'cut-over')?.tables ?? scenario.tables;
   const wave = before.filter((table) => !leftOut.includes(table));
+  const { fence, readOnlyAfterMark } = lastStatus.value?.changedCutover ?? {};
+  // From the mark on, the judges expect the fence that a person has chosen last.
+  if (decision === 'cut-over' && cluster === 'old' && fence !== undefined)
+    scenario.input = { ...scenario.input, cutover: { ...scenario.input.cutover, fence, readOnlyAfterMark } };
   const broken = decision === 'cut-over' ? judgeMark(world, scenario, wave, cluster) : [];
   marks.push({ atMs: clock.nowMs(), decision, cluster, tables: wave, broken });
   if (decision === 'cut-over') for (const tell of schedule.onCutOver) tell();

@@ -1,3 +1,4 @@
+import type { ChangeCutover } from '../../../workflows/contract/migration/cutover-change.ts';
 import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { FENCE_COMMAND, STAGING_ROOT, SWITCH_COMMAND } from '../../model/model-deps.ts';
 import type { Random } from '../../model/random.ts';
@@ -53,6 +54,10 @@ export interface Unruly {
   cancelsChildAtMs?: number;
   /** Approves a digest that is not the one of now. */
   approvesStale?: boolean;
+  /** Sends `changeCutover` at these times. */
+  changes?: { afterMs: number; body: ChangeCutover }[];
+  /** Leaves out the last table at this time, however it is. */
+  leavesOutAtMs?: number;
   /** Past the mark: goes back to before the approval, and perhaps cancels then. */
   resets?: 'only' | 'then-cancel';
   /** At any moment, to any moment before it. */
@@ -187,7 +192,30 @@ function createPerson(random: Random): Scenario['person'] {
     cancelAfterMs: ending < 0.15 ? random.between(200, 20_000) : undefined,
     terminateAfterMs: ending > 0.9 ? random.between(200, 20_000) : undefined,
     rejectsFirst: random.chance(0.1),
-    unruly: { ...createUnruly(random), ...createResets(random.fork('resets')) },
+    unruly: {
+      ...createUnruly(random),
+      ...createResets(random.fork('resets')),
+      ...createChanges(random.fork('changes')),
+    },
+  };
+}
+
+const CHANGES: ChangeCutover[] = [
+  { maxWritePause: '90s' },
+  { fence: 'readonly' },
+  { fence: 'disable', maxWritePause: '2m' },
+  { fence: 'command', fenceCommand: FENCE_COMMAND },
+  { switchClients: SWITCH_COMMAND },
+  { switchClients: 'unknown' },
+];
+
+function createChanges(random: Random): Unruly {
+  // Without accidents a run has cut over after some seconds.
+  const drawMs = (): number => random.between(100, random.pick([8_000, 8_000, 40_000]));
+  const often = random.chance(0.15) ? random.between(1, 3) : 0;
+  return {
+    changes: Array.from({ length: often }, () => ({ afterMs: drawMs(), body: random.pick(CHANGES) })),
+    ...(random.chance(0.12) && { leavesOutAtMs: drawMs() }),
   };
 }
 

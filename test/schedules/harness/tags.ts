@@ -1,7 +1,7 @@
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 
 /** What a status shows to have come to pass. */
-export function listTags({ phase, tables, blockers, cutovers }: MigrationStatus): string[] {
+export function listTags({ phase, tables, blockers, cutovers, changedCutover }: MigrationStatus): string[] {
   const phases = tables.map((table) => `table ${table.phase}`);
   const codes = blockers.map(({ code }) => `blocker ${code}`);
   return [
@@ -12,6 +12,8 @@ export function listTags({ phase, tables, blockers, cutovers }: MigrationStatus)
     ...cutovers.flatMap(({ failure }) => (failure ? [`cutover ${failure.code}`] : [])),
     ...(tables.some(({ attempts }) => attempts > 1) ? ['table again'] : []),
     ...(tables.some(({ leftOutBy }) => leftOutBy !== undefined) ? ['left out'] : []),
+    ...(tables.some((row) => row.leftOutBy === 'eve' && row.phase === 'verified') ? ['healthy table left out'] : []),
+    ...(changedCutover && phase === 'completing' ? ['cut over with changed settings'] : []),
   ];
 }
 
@@ -23,6 +25,8 @@ export const MUST_HAPPEN = [
   'table mismatch',
   'table again',
   'left out',
+  'healthy table left out',
+  'cut over with changed settings',
   'cutover again',
   'blocker bulk-load',
   'blocker held',

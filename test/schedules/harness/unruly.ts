@@ -5,13 +5,34 @@ import type { Reset } from './scenario.ts';
 /** Everything that a person may do at a moment that suits nobody. */
 export function startUnruly(options: PersonOptions & UnrulyOptions): void {
   const { clock, scenario } = options;
-  const { first, pausesAtMs = [], cancelsChildAtMs, resetsAt = [] } = scenario.person.unruly ?? {};
+  const {
+    first,
+    pausesAtMs = [],
+    cancelsChildAtMs,
+    resetsAt = [],
+    changes = [],
+    leavesOutAtMs,
+  } = scenario.person.unruly ?? {};
   if (first !== undefined) options.told.add('a word before any worker');
   if (first === 'cancel') askToCancel(options, { by: 'eve' });
   if (first === 'pause') pauseForAWhile(options);
   for (const atMs of pausesAtMs) clock.after(atMs, () => pauseForAWhile(options));
   if (cancelsChildAtMs !== undefined) clock.after(cancelsChildAtMs, () => cancelSomeChild(options));
   for (const reset of resetsAt) clock.after(reset.afterMs, () => resetTo(options, reset));
+  // The judges learn the wave and its fence from the status that a person has approved.
+  if (scenario.input.cutover?.approval === 'automatic') return;
+  for (const { afterMs, body } of changes) clock.after(afterMs, () => send(options, 'changeCutover', body));
+  if (leavesOutAtMs !== undefined)
+    clock.after(leavesOutAtMs, () => send(options, 'cutOverWithout', { tables: scenario.tables.slice(-1) }));
+}
+
+function send({ handle, random }: PersonOptions, message: string, body: object): void {
+  if (handle().outcome()) return;
+  if (random.chance(0.5)) handle().signal(message, { by: 'eve', ...body });
+  else
+    handle()
+      .update(message, { by: 'eve', ...body })
+      .catch(refusedIsFine);
 }
 
 export interface UnrulyOptions {
