@@ -22,6 +22,8 @@ export interface VirtualClock extends ModelClock {
   runUntil(isDone: () => boolean, limits?: { maxEvents?: number; maxMs?: number }): Promise<void>;
   runFor(ms: number): Promise<void>;
   eventsRun(): number;
+  /** `look` sees every state that the model is in for any length of time. */
+  afterEachEvent(look: () => void): void;
   /** Drops everything that is still to come. */
   stop(): void;
 }
@@ -32,6 +34,7 @@ export function createVirtualClock(startMs: number = START_MS): VirtualClock {
   const queue = createQueue();
   let nowMs = startMs;
   let events = 0;
+  const looks: (() => void)[] = [];
   const after = (ms: number, task: Task): (() => void) => {
     const entry: Entry = { atMs: nowMs + Math.max(0, ms), order: 0, task };
     queue.push(entry);
@@ -48,6 +51,7 @@ export function createVirtualClock(startMs: number = START_MS): VirtualClock {
     events += 1;
     await task();
     await settle();
+    for (const look of looks) look();
     return true;
   };
   const runUntil: VirtualClock['runUntil'] = async (isDone, { maxEvents = 1_000_000, maxMs = Infinity } = {}) => {
@@ -73,6 +77,7 @@ export function createVirtualClock(startMs: number = START_MS): VirtualClock {
     runUntil,
     runFor,
     eventsRun: () => events,
+    afterEachEvent: (look) => void looks.push(look),
     stop: queue.clear,
   };
 }

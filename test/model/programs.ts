@@ -108,7 +108,7 @@ async function guardArmed(world: ProgramWorld, handle: ProcessHandle, settings: 
   const at = new Date(world.state.clock.nowMs()).toISOString();
   const winner = await setMarkFile(world.cluster.files, markPath, { decision: 'unfence', by: 'fence-guard', at });
   if (winner?.decision !== 'unfence') return 0;
-  for (const table of settings.tables) await giveBack(world, handle, table);
+  await Promise.all(settings.tables.map((table) => giveBack(world, handle, table)));
   if (settings.unfenceCommand) await world.runUnfenceCommand(settings.unfenceCommand);
   const openedAfterMs = world.state.clock.nowMs() - readyMs;
   handle.print(`GUARD DONE ${openedAfterMs} ms`);

@@ -191,11 +191,11 @@ export function addFamily(state: ClusterState, name: string, family: string): Pr
   return modifyTable(state, table, descriptor);
 }
 
+export const LOCK_OF_OTHERS = 'a lock of somebody else';
+
 /** Somebody else's exclusive lock of a table. */
 export function holdLock(state: ClusterState, name: string, lastsMs: number): Promise<void> {
-  return withTableLock(requireTable(state, name), { what: 'a lock of somebody else' }, () =>
-    state.clock.sleep(lastsMs),
-  );
+  return withTableLock(requireTable(state, name), { what: LOCK_OF_OTHERS }, () => state.clock.sleep(lastsMs));
 }
 
 export interface GiveBack {

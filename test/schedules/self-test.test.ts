@@ -8,6 +8,8 @@ import type { Sabotage } from './harness/steps.ts';
 
 /** The judge must be able to condemn: each of these breaks one step on purpose, and some seed has to show it. */
 
+const BOUND_MS = 30_000;
+
 const quiet = (scenario: Scenario): Scenario => ({
   ...scenario,
   faultChance: 0,
@@ -20,7 +22,7 @@ const quiet = (scenario: Scenario): Scenario => ({
   person: { cancelAfterMs: undefined, terminateAfterMs: undefined, rejectsFirst: false },
   input: {
     ...scenario.input,
-    cutover: { approval: 'automatic', maxWritePause: '2m', switchClients: 'switch-clients' },
+    cutover: { approval: 'automatic', switchClients: 'switch-clients' },
     copy: {},
   },
 });
@@ -69,6 +71,15 @@ const cutOff = (scenario: Scenario): Scenario => ({
   ...quiet(scenario),
   outage: { cluster: 'old', afterMs: 3_000, lastsMs: 240_000 },
 });
+
+/** Only the guard can end this pause. */
+const withoutWorker = (scenario: Scenario): Scenario => ({ ...quiet(scenario), deathInFence: { awayMs: 600_000 } });
+
+const withForgottenClient = (scenario: Scenario): Scenario => {
+  const calm = quiet(scenario);
+  const fence = { fence: 'command', fenceCommand: FENCE_COMMAND, readOnlyAfterMark: true } as const;
+  return { ...calm, input: { ...calm.input, cutover: { ...calm.input.cutover, ...fence } } };
+};
 
 interface Broken {
   what: string;
@@ -166,6 +177,20 @@ const BROKEN: Broken[] = [
     says: /I4/,
   },
   {
+    what: 'the guard is armed with a deadline one second after the bound',
+    sabotage: {
+      startFenceGuard: (input, real) => real({ ...(input as object), deadlineMs: BOUND_MS + 1_000 }),
+    },
+    says: /I4: writes to .* on old were refused for more than the bound/,
+    adjust: withoutWorker,
+  },
+  {
+    what: "the source is not made READONLY behind an application's fence, although the request asks for it",
+    sabotage: { setReadOnlyAfterMark: async () => ({ changed: true }) },
+    says: /I4: at the end .* take writes/,
+    adjust: withForgottenClient,
+  },
+  {
     what: 'the target is behind and nobody waits for its clocks',
     sabotage: {
       waitForClocks: async () => ({ sourceClockMs: 0, targetClockMs: 0 }),
@@ -236,6 +261,10 @@ const BROKEN: Broken[] = [
 describe('the properties can fail', () => {
   test('without sabotage the same seeds are clean', async () => {
     expect(await firstComplaint({ adjust: quiet })).toBe('');
+  });
+
+  test('without sabotage the guard keeps the bound in the same seeds', async () => {
+    expect(await firstComplaint({ adjust: withoutWorker })).toBe('');
   });
 
   test('when a call may take longer than its step', () => {

@@ -42,7 +42,7 @@ function arrangeOutage({ world, workers, scenario: { outage }, told }: AccidentO
   world.clock.after(afterMs + lastsMs, () => workers.setReachable(cluster, true));
 }
 
-function happen(
+export function happen(
   { world, workers, scenario, random, hasCutOver, clients, told }: AccidentOptions,
   { kind, lastsMs }: Accident,
 ): void {

@@ -6,7 +6,7 @@ import type { SimHandle } from '../../model/temporal-simulator.ts';
 import type { Clients } from './clients.ts';
 import { judgeApproval, judgeCancelling, judgeEnding } from './answers.ts';
 import { listLeftovers, takeInventory } from './leftovers.ts';
-import { judgeFences, judgeJobs, judgeLedger, judgeSides } from './properties.ts';
+import { judgeLastingFences, judgeJobs, judgeLedger, judgeSides } from './properties.ts';
 import type { Schedule } from './run-schedule.ts';
 
 export interface End {
@@ -19,7 +19,7 @@ const QUIET_MS = 300_000;
 
 /** Lets everything that is late happen, cleans what a termination left, and judges the world that remains. */
 export async function judgeEnd(schedule: Schedule, handle: SimHandle): Promise<End> {
-  const { clock, workers, clients, others, world, marks, before, residues, answers, scenario } = schedule;
+  const { clock, workers, clients, others, world, marks, before, residues, answers } = schedule;
   const broken: string[] = [];
   workers.setFaultChance(0);
   clients.slowDown();
@@ -46,7 +46,7 @@ export async function judgeEnd(schedule: Schedule, handle: SimHandle): Promise<E
     ...(schedule.told.has('reset') ? [] : judgeApproval(answers, status)),
     ...judgeEnding(answers, { status, mark }),
     ...judgeSides(clients, mark, cutOver),
-    ...judgeFences(world, scenario, cutOver).map((line) => `I4: at the end ${line}`),
+    ...judgeLastingFences(schedule, cutOver).map((line) => `I4: at the end ${line}`),
     ...judgeLedger(clients, (table) => world.member(cutOver.includes(table) ? 'new' : 'old')),
     // An undo removes the jobs, and a reset out of its middle begins them anew.
     ...judgeJobs(world, { startOnce: !(schedule.told.has('reset') && answers.hasAskedToStop) }),

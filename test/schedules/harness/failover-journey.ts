@@ -3,7 +3,7 @@ import type { MigrationStatus } from '../../../workflows/contract/migration/stat
 import { SWITCH_COMMAND } from '../../model/model-deps.ts';
 import { readCells } from '../../model/row-verbs.ts';
 import { arrangeMoreAccidents, disturb, type JourneyKind, judgeLeftovers, toHome } from './journey.ts';
-import { judgeFences } from './properties.ts';
+import { judgeLastingFences } from './properties.ts';
 import type { Schedule } from './run-schedule.ts';
 
 /** A standing replication loses its source, fails over, gets the source back, and fails back. */
@@ -73,7 +73,7 @@ export const FAILOVERS: JourneyKind = {
     const judge = (residues: string[]) => [
       ...scenario.tables
         .filter((table) => homeOf(table) === 'new')
-        .flatMap((table) => judgeFences(world, scenario, [table]).map((line) => `I4: at the end ${line}`)),
+        .flatMap((table) => judgeLastingFences(schedule, [table]).map((line) => `I4: at the end ${line}`)),
       ...entries
         .filter((entry) => !isOn(schedule, homeOf(entry.table), entry))
         .filter((entry) => entry.cluster !== 'old' || !failover || !isExported(schedule, entry))

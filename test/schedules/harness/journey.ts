@@ -5,7 +5,7 @@ import { arrangeAccidents } from './accidents.ts';
 import { clean, isLeaks, isToldLoad } from './ending.ts';
 import { takeInventory } from './leftovers.ts';
 import { startPerson } from './people.ts';
-import { judgeFences, judgeJobs, judgeLedger, type MarkSeen } from './properties.ts';
+import { judgeLastingFences, judgeJobs, judgeLedger, type MarkSeen } from './properties.ts';
 import {
   awaitEnd,
   keepResidues,
@@ -171,7 +171,8 @@ export function toHome(marks: MarkSeen[], table: string, { atMs = Infinity, firs
 }
 
 /** I1, I2 and I4, for any number of planned moves. */
-export function judgeMoves({ clients, marks, world, scenario }: Schedule): string[] {
+export function judgeMoves(schedule: Schedule): string[] {
+  const { clients, marks, world, scenario } = schedule;
   const astray = clients.acknowledged.filter(({ cluster, table, atMs }) => cluster !== toHome(marks, table, { atMs }));
   const moved = scenario.tables.filter((table) =>
     marks.some(({ decision, tables }) => decision === 'cut-over' && tables.includes(table)),
@@ -180,7 +181,7 @@ export function judgeMoves({ clients, marks, world, scenario }: Schedule): strin
     ...clients.hidden.slice(0, 3),
     ...astray.map(({ cluster, table }) => `I4: ${table} took a write on ${cluster}, which was not its home then`),
     ...moved
-      .flatMap((table) => judgeFences(world, scenario, [table], other(toHome(marks, table))))
+      .flatMap((table) => judgeLastingFences(schedule, [table], other(toHome(marks, table))))
       .map((line) => `I4: at the end ${line}`),
     ...judgeLedger(clients, (table) => world.member(toHome(marks, table))),
   ];

@@ -3,6 +3,7 @@ import { readCells } from '../../model/row-verbs.ts';
 import { requireTable } from '../../model/state.ts';
 import type { ModelMember, ModelWorld } from '../../model/world.ts';
 import type { Clients } from './clients.ts';
+import type { TemporalSimulator } from '../../model/temporal-simulator.ts';
 import type { Scenario } from './scenario.ts';
 
 /** I1 to I4, I7, I8: every way in which a schedule may break a promise, as a line each. */
@@ -23,14 +24,30 @@ export function judgeMark(world: ModelWorld, scenario: Pick<Scenario, 'input'>, 
   const [source, target] = [world.member(from), world.member(from === 'old' ? 'new' : 'old')];
   return cutOver.flatMap((table) => [
     ...compareVisible(source, target, table).map((line) => `I3: at the mark ${line}`),
-    ...judgeFences(world, scenario, [table], from).map((line) => `I4: at the mark ${line}`),
+    ...(isByCommand(scenario, from) ? [] : judgeFence(source, table)).map((line) => `I4: at the mark ${line}`),
   ]);
 }
 
-/** The source of what was cut over takes no write, at the mark and for good. */
-export function judgeFences(world: ModelWorld, { input }: Pick<Scenario, 'input'>, cutOver: string[], on = 'old') {
-  const isByCommand = input.cutover?.fence === 'command' && on === 'old';
-  return isByCommand ? [] : cutOver.flatMap((table) => judgeFence(world.member(on), table));
+/** The source of what was cut over takes no write for good. Behind an application's fence it does, unless it was made READONLY. */
+export function judgeFences(world: ModelWorld, scenario: Pick<Scenario, 'input'>, cutOver: string[], on = 'old') {
+  if (isByCommand(scenario, on) && !scenario.input.cutover?.readOnlyAfterMark) return [];
+  return cutOver.flatMap((table) => judgeFence(world.member(on), table));
+}
+
+interface Ended {
+  world: ModelWorld;
+  scenario: Pick<Scenario, 'input'>;
+  simulator: TemporalSimulator;
+}
+
+/** A run that is terminated past its mark may not have come to `readOnlyAfterMark`, and `clean` changes no table then. */
+export function judgeLastingFences({ world, scenario, simulator }: Ended, cutOver: string[], on = 'old') {
+  const isTerminated = simulator.handle('migrate').outcome()?.kind === 'terminated';
+  return isTerminated && isByCommand(scenario, on) ? [] : judgeFences(world, scenario, cutOver, on);
+}
+
+function isByCommand({ input }: Pick<Scenario, 'input'>, on: string): boolean {
+  return input.cutover?.fence === 'command' && on === 'old';
 }
 
 function judgeFence({ state }: ModelMember, name: string): string[] {

@@ -16,12 +16,13 @@ import { takeInventory, type Inventory } from './leftovers.ts';
 import { startPerson } from './people.ts';
 import { addOtherPeer, startOthers, THEIRS, type Others } from './others.ts';
 import { judgeMark, judgeStatus, type MarkSeen } from './properties.ts';
-import { createScenario, type Scenario, toStart } from './scenario.ts';
+import { createScenario, getBoundMs, type Scenario, toStart } from './scenario.ts';
 import type { Sabotage } from './steps.ts';
 import { collectUnhandled, takeUnhandled } from './unhandled.ts';
 import { listTags } from './tags.ts';
 import { createUsedUpSteps, type UsedUpSteps } from './used-up-steps.ts';
 import { createWorkers, type Workers } from './workers.ts';
+import { watchWritePauses } from './write-pauses.ts';
 
 export interface ScheduleResult {
   seed: number;
@@ -245,8 +246,14 @@ export async function setUp({
   };
   holder.onUnfence = () => clients.unfence();
   holder.onMark = (cluster, content) => takeMark(schedule, cluster, content);
+  watchWritePauses({ ...schedule, tables: scenario.tables, getBoundMs: () => getBoundInForceMs(schedule) });
   note?.(JSON.stringify(scenario));
   return schedule;
+}
+
+/** An operator who has changed the bound reads the new one in the status, before approving. */
+function getBoundInForceMs({ lastStatus, scenario }: Schedule): number {
+  return lastStatus.value?.changedCutover?.maxWritePauseMs ?? getBoundMs(scenario);
 }
 
 /** In a third of the stories the server soon suggests a new run, so that faults meet the hand-over at every phase. */

@@ -1,5 +1,6 @@
 import type { ChangeCutover } from '../../../workflows/contract/migration/cutover-change.ts';
 import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import { parseDuration } from '../../../workflows/contract/parse-time.ts';
 import { FENCE_COMMAND, STAGING_ROOT, SWITCH_COMMAND } from '../../model/model-deps.ts';
 import type { Random } from '../../model/random.ts';
 import type { ClusterTraits } from '../../model/state.ts';
@@ -124,6 +125,11 @@ export function toStart({ input, replication }: Scenario): { type: string; input
   if (replication === undefined) return { type: 'migrateTables', input };
   const { cutover: _cutover, verify: { fullInsideFenceCells: _insideFence, ...verify } = {}, ...shared } = input;
   return { type: 'replicateTables', input: { ...shared, verify, ...replication } };
+}
+
+/** The `maxWritePause` that the story's people ask for, also in `startCutover` and `failBack`. */
+export function getBoundMs({ input }: Scenario): number {
+  return (parseDuration(input.cutover?.maxWritePause ?? '30s') as { ms: number }).ms;
 }
 
 function createInput(tables: string[], random: Random): MigrateTablesInput {
