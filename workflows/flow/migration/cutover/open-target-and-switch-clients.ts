@@ -4,7 +4,7 @@ import type { TableName } from '../../../contract/names.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
-import { noteWait } from '../../dry-run.ts';
+import { isDryRun, noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { isCancelled } from '../../workflow-failure.ts';
@@ -68,7 +68,7 @@ export async function switchClients(
     code: 'clients',
     message: describeOpenTarget(tracker.status, { command, isHeldByApplication }),
     fix: 'switch the clients, then send clientsSwitched',
-    ...(patched('clients-alert') && { alertAt }),
+    ...((isDryRun() || patched('clients-alert')) && { alertAt }),
   });
   tracker.recordMilestone('wait');
   const isConfirmed = (): boolean => requests.clientsSwitchedBy !== undefined;

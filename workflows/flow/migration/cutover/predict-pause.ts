@@ -4,6 +4,7 @@ import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
 import { isForecastOf, type PredictedWave, toPauseForecast } from '../../../contract/migration/pause-forecast.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
+import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { getPeerIds } from '../peers/peers.ts';
@@ -43,7 +44,8 @@ export async function predictPauseForGate(run: Run): Promise<void> {
   while (isProven(tracker.status) && !isForecastOf(tracker.status.pauseForecast, toMeasuredWave(run))) {
     tracker.update({ pauseForecast: undefined });
     // WARNING: this name is in recorded histories; never rename it.
-    if (!patched('forecast-at-gate') || (await previewPause(run)) === undefined) return;
+    const isPatched = isDryRun() || patched('forecast-at-gate');
+    if (!isPatched || (await previewPause(run)) === undefined) return;
   }
 }
 
