@@ -3,6 +3,7 @@ module TemporalHBase
     SETTINGS = %w[
       hbase.reopen.table.regions.progressive.batch.backoff.ms hbase.reopen.table.regions.progressive.batch.size.max
       hbase.regionserver.executor.closeregion.threads hbase.regionserver.executor.openregion.threads
+      hbase.procedure.remote.dispatcher.delay.msec hbase.assignment.dispatch.wait.msec
       hbase.replication hbase.replication.bulkload.enabled hbase.replication.cluster.id hbase.replication.rpc.codec
       hbase.replication.source.custom.walentryfilters hbase.replication.peer.storage.impl
       hbase.regionserver.wal.enablecompression hbase.regionserver.wal.codec hbase.wal.provider hbase.wal.dir

@@ -62,7 +62,7 @@ const RENAME_COSTS = [4_000, 200] as const;
 const REOPENINGS_OF_DISABLE = 1.5;
 
 export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): CutoverCosts {
-  const { tables, request, windowCompareMs = 0 } = input;
+  const { tables, request } = input;
   const { fenceMs, pausesMs } = predictFence(input, rehearsed);
   // A master may take only one snapshot at a time (HB40).
   const renames = tables
@@ -72,7 +72,7 @@ export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): Cutove
     fenceMs,
     drainMs: request.cutover.fence === 'command' ? Math.max(rehearsed.drainMs, QUIET_MS) : rehearsed.drainMs,
     clocksMs: Math.max(rehearsed.clocksMs, 0),
-    compareMs: Math.max(predictCompareMs(input), windowCompareMs),
+    compareMs: predictCompareMs(input),
     openMs: OPEN_MS,
     ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
     unfenceMs: fenceMs,
@@ -97,13 +97,16 @@ export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'
   return Math.max(RENAME_COSTS[0] + RENAME_COSTS[1] * countWithReplicas(table), 2 * clonedMs);
 }
 
-function predictCompareMs({ tables, cells = {}, request: { verify } }: ForecastInput): number {
+function predictCompareMs(input: ForecastInput): number {
+  const { tables, cells = {}, request, windowCompareMs = 0 } = input;
   const counted = tables.map((table) => ({ table, cells: cells[table.table] ?? table.sizeBytes / BYTES_PER_CELL }));
-  const whole = counted.filter((one) => isComparedWhole(one, verify.fullInsideFenceCells));
+  const whole = counted.filter((one) => isComparedWhole(one, request.verify.fullInsideFenceCells));
   const seconds = whole.map((one) =>
     Math.max(one.cells / COMPARED_CELLS_PER_SECOND, one.table.sizeBytes / COMPARED_BYTES_PER_SECOND),
   );
   const wholeMs = Math.round(seconds.reduce((sum, each) => sum + each, 0) * 1_000);
   const furtherTablesMs = COMPARE_MS_PER_TABLE * Math.max(0, tables.length - 1);
-  return wholeMs + furtherTablesMs + (whole.length < tables.length ? WINDOW_COMPARE_MS : 0);
+  // No WAL is read inside the fence if all tables are compared whole.
+  if (whole.length === tables.length) return wholeMs + furtherTablesMs;
+  return Math.max(wholeMs + furtherTablesMs + WINDOW_COMPARE_MS, windowCompareMs);
 }

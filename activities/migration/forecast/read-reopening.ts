@@ -6,7 +6,7 @@ import { toFixState } from '../../hbase/versions.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { groupOverlapping, readReopenTimes } from './reopen-times.ts';
-import { measureSlowdown, predictReopenPausesMs, type ReopenedTable } from './reopening.ts';
+import { measureSlowdown, predictDispatchMs, predictReopenPausesMs, type ReopenedTable } from './reopening.ts';
 
 /** What the source says about the regions that a fence would reopen. */
 export interface Reopening {
@@ -35,7 +35,8 @@ export async function readReopening(
     const own = hasOwnSettings ? (await source.readTable(planned.table))?.attributes : undefined;
     const toReopened = (primaries: number): ReopenedTable => {
       const regions = countWithReplicas({ ...planned, regions: primaries });
-      return { regions, shares: toShares(servers), pausesMs: predictReopenPausesMs({ ...settings, ...own }, regions) };
+      const pausesMs = predictReopenPausesMs({ ...settings, ...own }, regions);
+      return { regions, shares: toShares(servers), pausesMs, dispatchMs: predictDispatchMs(settings) };
     };
     // Regions may have split since their scope was set.
     return { table: planned.table, now: toReopened(servers.length), asPlanned: toReopened(planned.regions) };

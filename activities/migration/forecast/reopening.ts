@@ -11,6 +11,8 @@ export interface ReopenedTable {
   shares: ReadonlyMap<string, number>;
   /** How long the master only waits between batches of its regions. */
   pausesMs: number;
+  /** How long the master only collects its orders, which is the same for all tables. */
+  dispatchMs: number;
 }
 
 /** Tables that this run has changed at the same time, and how long the slowest one took. */
@@ -19,10 +21,8 @@ export interface TimedChange {
   durationMs: number;
 }
 
-/** The master collects its orders before it sends them, for the closing, the assignment and the opening (HB159). */
-const DISPATCH_MS = 600;
 /** Each table has a procedure of the master, a descriptor file and round trips of its own (HB158). */
-const MASTER_MS_PER_TABLE = 60;
+const MASTER_MS_PER_TABLE = 70;
 /** The master writes each step of each region to its procedure store and to `hbase:meta`, on whichever server the region is. */
 const MASTER_MS_PER_REGION = 4;
 /** Servers work side by side, so only the busiest one counts (HB156). */
@@ -36,7 +36,7 @@ const SLOWEST_MS_PER_REGION = 400;
 
 /** @param slowdown is what `measureSlowdown` has answered. */
 export function predictReopeningMs(tables: readonly ReopenedTable[], slowdown: number): number {
-  const dispatchMs = Math.ceil(tables.length / TABLES_AT_ONCE) * DISPATCH_MS;
+  const dispatchMs = Math.ceil(tables.length / TABLES_AT_ONCE) * toDispatchMs(tables);
   return Math.round(toPausesMs(tables) + MARGIN * (dispatchMs + slowdown * toWorkMs(tables)));
 }
 
@@ -45,7 +45,7 @@ export function measureSlowdown(changes: readonly TimedChange[]): number {
   if (changes.length === 0) return 1;
   const regions = countRegions(changes.flatMap(({ tables }) => tables));
   const mostMs = regions < FEW_REGIONS ? SLOWEST_MS_PER_REGION * regions : Number.POSITIVE_INFINITY;
-  const workedMs = sum(changes.map(({ tables, durationMs }) => durationMs - toPausesMs(tables) - DISPATCH_MS));
+  const workedMs = sum(changes.map(({ tables, durationMs }) => durationMs - toPausesMs(tables) - toDispatchMs(tables)));
   return Math.min(Math.max(0, workedMs), mostMs) / sum(changes.map(({ tables }) => toWorkMs(tables)));
 }
 
@@ -65,6 +65,18 @@ export function countByServer(tables: readonly Pick<ReopenedTable, 'regions' | '
 /** One table waits beside the others. */
 export function toPausesMs(tables: readonly ReopenedTable[]): number {
   return Math.max(0, ...tables.map(({ pausesMs }) => pausesMs));
+}
+
+function toDispatchMs(tables: readonly ReopenedTable[]): number {
+  return tables[0]?.dispatchMs ?? 0;
+}
+
+const DEFAULT_DELAY_MS = 150;
+
+/** The master collects its orders before it sends them, for the closing, the assignment and the opening (HB159). */
+export function predictDispatchMs(settings: Record<string, string>): number {
+  const sendingMs = Number(settings['hbase.procedure.remote.dispatcher.delay.msec'] ?? DEFAULT_DELAY_MS);
+  return 2 * sendingMs + Number(settings['hbase.assignment.dispatch.wait.msec'] ?? DEFAULT_DELAY_MS);
 }
 
 const REOPEN = 'hbase.reopen.table.regions.progressive.batch';

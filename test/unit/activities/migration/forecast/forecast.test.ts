@@ -68,10 +68,12 @@ describe('predictCosts', () => {
     expect(unfenceMs).toBeGreaterThan(55_000);
   });
 
-  test('compare: what the last window took counts when it is more than the size tells', () => {
-    const of = (windowCompareMs) => predictCosts({ ...createWave({}), windowCompareMs }, rehearsed).compareMs;
-    expect(of(7_000)).toBe(7_000);
-    expect(of(0)).toBeLessThan(7_000);
+  test('compare: what the last window took counts, unless every table is compared whole', () => {
+    const of = (sizeBytes, windowCompareMs) =>
+      predictCosts({ ...createWave({ sizeBytes }), windowCompareMs }, rehearsed).compareMs;
+    expect(of(1e10, 7_000)).toBe(7_000);
+    expect(of(1e10, 0)).toBeLessThan(7_000);
+    expect(of(1_000, 7_000)).toBe(of(1_000, 0));
   });
 
   test('large cells: few of them, as the last proof has counted them, take as long as their bytes', () => {
@@ -159,7 +161,8 @@ describe('predictCutover', () => {
 
   test('WALs of the last window: read as slowly as this run has measured', async () => {
     const fixture = await createStepsFixture();
-    const { run, table } = fixture;
+    const { run } = fixture;
+    const table = { ...fixture.table, sizeBytes: 1e10 };
     await fixture.replicate();
     await fixture.call(openProofWindow, { run, window: { next: 1 } });
     for (let at = 0; at < 100; at += 1) fixture.write(toRow(at), 'cd');

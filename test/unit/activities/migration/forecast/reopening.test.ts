@@ -15,7 +15,7 @@ describe('without a measurement', () => {
   });
 
   test('tables on different servers reopen side by side, and tables on one server do not', () => {
-    const on = (server) => ({ regions: 200, shares: new Map([[server, 1]]), pausesMs: 0 });
+    const on = (server) => ({ regions: 200, shares: new Map([[server, 1]]), pausesMs: 0, dispatchMs: 450 });
     expect(predictReopeningMs([on('a'), on('b')], 1)).toBeLessThan(0.7 * predictReopeningMs([on('a'), on('a')], 1));
   });
 
@@ -39,6 +39,19 @@ describe('after the scopes were set', () => {
   test('the pauses between batches are not taken for work', () => {
     const paused = predictAfter([createReopened({ regions: 400, pausesMs: 50_000 })], 60_000);
     expect(paused).toBe(50_000 + predictAfter([createReopened({ regions: 400 })], 10_000));
+  });
+
+  test('a master that sends its orders at once has worked for all the time that the changes took', async () => {
+    const record = { readKept: async () => ({ value: 1_000, at: '2026-01-01T00:00:00.000Z' }) };
+    const measureWith = async (settings) => {
+      const source = {
+        readFacts: async () => ({ settings, version: '2.4.17' }),
+        listRegions: async () => times(20, { server: 'rs1' }),
+      };
+      return (await readReopening(source, { tables: [{ table: 'a', regions: 20 }], record })).slowdown;
+    };
+    const atOnce = { 'hbase.procedure.remote.dispatcher.delay.msec': '0', 'hbase.assignment.dispatch.wait.msec': '0' };
+    expect((await measureWith({})) / (await measureWith(atOnce))).toBeCloseTo(0.55);
   });
 
   test('a table that has split since then takes longer', async () => {

@@ -3,7 +3,7 @@ import { REQUEST } from '../../steps/steps-fixture.ts';
 /** A table whose regions are spread evenly over some servers. */
 export function createReopened({ regions = 1, servers = 1, pausesMs = 0 }) {
   const shares = new Map(Array.from({ length: servers }, (_, at) => [`rs${at}`, 1 / servers]));
-  return { regions, shares, pausesMs };
+  return { regions, shares, pausesMs, dispatchMs: 450 };
 }
 
 /** The input of a forecast for tables that are alike, named `t0`, `t1` and so on. */
