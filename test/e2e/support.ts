@@ -162,6 +162,8 @@ export async function startTraffic(
 export interface Awaited {
   what: string;
   timeoutMs?: number;
+  /** Each query costs the worker and Temporal time, which a test of speed must leave to the clusters. @default 100 */
+  pollMs?: number;
 }
 
 /** Polls the status until it is as wanted. A failed run ends the wait with its failure. */
@@ -181,7 +183,7 @@ export async function waitForStatus(
     {
       what: wanted.what,
       timeoutMs: wanted.timeoutMs ?? 180_000,
-      pollMs: 100,
+      pollMs: wanted.pollMs ?? 100,
       describe: () => JSON.stringify(last, null, 1),
     },
   );
@@ -202,7 +204,7 @@ export async function waitForGateWithoutBlockedTable(bench: Bench, workflowId: s
 export async function approveWhenReady(
   bench: Bench,
   workflowId: string,
-  limit: Pick<Awaited, 'timeoutMs'> = {},
+  limit: Pick<Awaited, 'timeoutMs' | 'pollMs'> = {},
 ): Promise<MigrationStatus> {
   const ready = await waitForStatus(bench, workflowId, {
     ...limit,

@@ -4,15 +4,15 @@ import { startSandbox, type StartedSandbox, type startWorkerProcess } from '../.
 import { checkOutRelease, type Release } from '../../support/releases.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
 import { ACCEPTED, approveWhenReady, type Bench, openBench, startTraffic, waitForStatus } from '../support.ts';
-import { DEFAULT_BOUND_MS, listTables, tellCutover } from './waves.ts';
+import { DEFAULT_BOUND_MS, listTables, tellCutover, WAVE_SANDBOX } from './waves.ts';
 
-const GATE = { timeoutMs: 600_000 };
+const GATE = { timeoutMs: 600_000, pollMs: 1_000 };
 
 let sandbox: StartedSandbox;
 let source: PlainClient;
 
 beforeAll(async () => {
-  sandbox = await startSandbox({ defaultTimings: true, isLarge: true, pinnedTemporal: true });
+  sandbox = await startSandbox(WAVE_SANDBOX);
   source = openPlainClient(sandbox.clusters.old);
 });
 
@@ -36,7 +36,7 @@ test.each([
 ] as const)(
   '12 tables of 11 regions cut over under a writer, with all defaults: $run',
   async ({ namespace, release }) => {
-    const tables = listTables(namespace, { count: 12, regions: 11, rows: 200 });
+    const tables = listTables(namespace, { count: 12, regions: 11, rows: 200, families: [{ name: 'a' }] });
     await using bench = await openBench(sandbox.description, namespace);
     if (release) await bench.killWorker();
     await using released = release && (await startReleasedWorker(bench, release));

@@ -4,6 +4,15 @@ import type { MigrationStatus } from '../../../workflows/contract/migration/stat
 /** What README promises for a request without `maxWritePause`. */
 export const DEFAULT_BOUND_MS = 30_000;
 
+/** HBase's default. The sandbox's cleaners would walk through the folders of all regions every five seconds. */
+const CLEANERS = { 'hbase.master.cleaner.interval': 600_000 };
+
+/**
+ * Not `defaultTimings`: the optimising compilers of eight young JVMs would take a third of the two cores that both clusters
+ * share, and HBase alone would then need more than the default bound to reopen these regions (docs/sizing.md).
+ */
+export const WAVE_SANDBOX = { isLarge: true, pinnedTemporal: true, hbaseSite: { old: CLEANERS, new: CLEANERS } };
+
 export function listTables(
   namespace: string,
   { count, ...spec }: { count: number } & Omit<TableSpec, 'name'>,

@@ -6,9 +6,9 @@ import { formatBound } from '../../../workflows/contract/migration/pause-forecas
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { ACCEPTED, approveWhenReady, type Bench, openBench, waitForStatus } from '../support.ts';
-import { DEFAULT_BOUND_MS, listTables, tellCutover } from './waves.ts';
+import { DEFAULT_BOUND_MS, listTables, tellCutover, WAVE_SANDBOX } from './waves.ts';
 
-const LONG = { timeoutMs: 1_200_000 };
+const LONG = { timeoutMs: 1_200_000, pollMs: 1_000 };
 const TABLES = listTables('wide', { count: 100 });
 const AT_ONCE = 16;
 
@@ -59,7 +59,7 @@ test(
   '100 tables, and the worker killed inside the fence: all take writes again within the bound',
   { timeout: 1_800_000 },
   async () => {
-    await using sandbox = await startSandbox({ defaultTimings: true, isLarge: true, pinnedTemporal: true });
+    await using sandbox = await startSandbox(WAVE_SANDBOX);
     const { clusters, stateDir } = sandbox;
     await using source = openPlainClient(clusters.old);
     await using bench = await openBench(sandbox.description, 'wide');
