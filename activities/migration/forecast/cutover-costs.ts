@@ -102,11 +102,16 @@ function predictCompareMs(input: ForecastInput): number {
   const counted = tables.map((table) => ({ table, cells: cells[table.table] ?? table.sizeBytes / BYTES_PER_CELL }));
   const whole = counted.filter((one) => isComparedWhole(one, request.verify.fullInsideFenceCells));
   const seconds = whole.map((one) =>
-    Math.max(one.cells / COMPARED_CELLS_PER_SECOND, one.table.sizeBytes / COMPARED_BYTES_PER_SECOND),
+    Math.max(one.cells / COMPARED_CELLS_PER_SECOND, toLeastBytes(one.table) / COMPARED_BYTES_PER_SECOND),
   );
   const wholeMs = Math.round(seconds.reduce((sum, each) => sum + each, 0) * 1_000);
   const furtherTablesMs = COMPARE_MS_PER_TABLE * Math.max(0, tables.length - 1);
   // No WAL is read inside the fence if all tables are compared whole.
   if (whole.length === tables.length) return wholeMs + furtherTablesMs;
   return Math.max(wholeMs + furtherTablesMs + WINDOW_COMPARE_MS, windowCompareMs);
+}
+
+/** Servers report the size of a region in whole MB, so many regions with a few rows each would count as a large table. */
+function toLeastBytes({ sizeBytes, regions }: PlannedTable): number {
+  return Math.max(0, sizeBytes - regions * 1024 ** 2);
 }

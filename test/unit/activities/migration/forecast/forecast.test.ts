@@ -76,6 +76,12 @@ describe('predictCosts', () => {
     expect(of(1_000, 7_000)).toBe(of(1_000, 0));
   });
 
+  test('compare: regions of a few rows, which their server reports as 1 MB each, take no time', () => {
+    const wave = createWave({ tables: 12, regions: 11, sizeBytes: 11 * 1024 ** 2 });
+    const cells = Object.fromEntries(wave.tables.map(({ table }) => [table, 500]));
+    expect(predictCosts({ ...wave, cells }, rehearsed).compareMs).toBeLessThan(1_000);
+  });
+
   test('large cells: few of them, as the last proof has counted them, take as long as their bytes', () => {
     const of = (sizeBytes, cells) =>
       predictCosts({ ...createWave({ sizeBytes }), cells: { t0: cells } }, rehearsed).compareMs;
