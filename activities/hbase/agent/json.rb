@@ -105,7 +105,7 @@ module TemporalHBase
         result = @scanner.scan(/[^"\\]*/)
         until @scanner.skip(/"/)
           @scanner.skip(/\\/) || fail_here
-          result += escaped + @scanner.scan(/[^"\\]*/)
+          result << escaped << @scanner.scan(/[^"\\]*/)
         end
         result
       end
