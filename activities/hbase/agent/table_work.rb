@@ -52,7 +52,7 @@ module TemporalHBase
         queued = work.nil? ? nil : work.changes(table.getNameAsString)
         wanted = wanted(table, queued, read_only, enable)
         return if wanted == :nothing || (wanted == :blind && blindly(table, read_only, enable) { |apply| yield apply })
-        wanted == :wait ? sleep(POLL_SECONDS) : patiently { submit(table, wanted, read_only) { |apply| yield apply } }
+        wanted == :wait ? Work::READING.rest : patiently { submit(table, wanted, read_only) { |apply| yield apply } }
       end
     end
 
@@ -148,10 +148,20 @@ module TemporalHBase
     # Each table of a fence polls the master, whose answer grows with every table (HB104). So the callers that wait at the same
     # time share one reading. That reading begins after they have asked, so it is as fresh as one of their own.
     class SharedReading
+      REST_FACTOR = 4
+      MOST_REST_MS = 2000
+
       def initialize
         @lock = Mutex.new
         @begun = java.util.concurrent.atomic.AtomicLong.new
         @number = 0
+        @rested_ms = TemporalHBase.monotonic_ms
+      end
+
+      # While hundreds of regions reopen, a reading takes the master and the agent a good part of a second. Callers that only
+      # wait for the end would keep both busy, and so delay it.
+      def rest
+        sleep [POLL_SECONDS, (@rested_ms - TemporalHBase.monotonic_ms) / 1000.0].max
       end
 
       def read
@@ -160,7 +170,10 @@ module TemporalHBase
           if @number <= asked
             @number = @begun.incrementAndGet
             @answer = nil
+            started_ms = TemporalHBase.monotonic_ms
             @answer = [yield]
+            ended_ms = TemporalHBase.monotonic_ms
+            @rested_ms = ended_ms + [REST_FACTOR * (ended_ms - started_ms), MOST_REST_MS].min
           end
           @answer
         end
