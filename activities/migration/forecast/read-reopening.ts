@@ -5,8 +5,14 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { toFixState } from '../../hbase/versions.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
-import { groupOverlapping, readReopenTimes } from './reopen-times.ts';
-import { measureSlowdown, predictDispatchMs, predictReopenPausesMs, type ReopenedTable } from './reopening.ts';
+import { groupOverlapping, readLastFenceTime, readReopenTimes } from './reopen-times.ts';
+import {
+  correctSlowdown,
+  measureSlowdown,
+  predictDispatchMs,
+  predictReopenPausesMs,
+  type ReopenedTable,
+} from './reopening.ts';
 
 /** What the source says about the regions that a fence would reopen. */
 export interface Reopening {
@@ -23,7 +29,7 @@ const TABLES_AT_ONCE = 8;
 /** From this version on, masters ask a table first how to reopen its regions (HB92). */
 const READS_OWN_SETTINGS = '2.6.3';
 
-/** @param record has the times of the scope changes. A run that is only planned has no record. */
+/** @param record has the times of the scope changes, and of the fences. A run that is only planned has no record. */
 export async function readReopening(
   source: HBaseCluster,
   { tables, record }: { tables: readonly WaveTable[]; record?: RunRecord },
@@ -47,7 +53,13 @@ export async function readReopening(
     tables: group.flatMap(({ table }) => asPlanned.get(table) ?? []),
     durationMs: Math.max(...group.map(({ durationMs }) => durationMs)),
   }));
-  return { tables: new Map(placed.map(({ table, now }) => [table, now])), slowdown: measureSlowdown(changes) };
+  const now = new Map(placed.map((one) => [one.table, one.now]));
+  const slowdown = measureSlowdown(changes);
+  const fence = record && (await readLastFenceTime(record));
+  const fenced = fence?.tables.flatMap((table) => now.get(table) ?? []) ?? [];
+  // The time of a fence cannot be divided if one of its tables was left out since.
+  if (fence?.tables.length !== fenced.length) return { tables: now, slowdown };
+  return { tables: now, slowdown: correctSlowdown(slowdown, { tables: fenced, durationMs: fence.durationMs }) };
 }
 
 function toShares(servers: readonly string[]): Map<string, number> {

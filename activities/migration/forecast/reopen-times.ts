@@ -26,6 +26,23 @@ export async function readReopenTimes(record: RunRecord, tables: readonly TableN
   return kept.flat();
 }
 
+export interface FenceTime {
+  tables: TableName[];
+  durationMs: number;
+}
+
+export async function keepFenceTime(record: RunRecord, epoch: number, time: FenceTime): Promise<void> {
+  await record.keepFirst(`fence-time-${epoch}`, () => Promise.resolve(time));
+}
+
+/** What the fence of the last attempt took, if it was complete. */
+export async function readLastFenceTime(record: RunRecord): Promise<FenceTime | undefined> {
+  const epoch = (await record.readMarks()).at(-1)?.epoch;
+  return epoch === undefined
+    ? undefined
+    : ((await record.readKept(`fence-time-${epoch}`))?.value as FenceTime | undefined);
+}
+
 /**
  * Groups the changes that ran at the same time, and so shared the master and the servers. A change is noted a moment after its
  * end, so a second one has to begin in the first half of a change to count as running beside it.

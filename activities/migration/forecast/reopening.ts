@@ -30,6 +30,8 @@ const SERVER_MS_PER_REGION = 40;
 
 /** A fence also probes each region, and may meet a busier moment than the measurement did. */
 const MARGIN = 1.35;
+const MARGIN_OF_FENCE = 1.2;
+const MOST_CORRECTION = 3;
 /** A change of few regions that took longer than this has waited for a lock, which says nothing about the cluster's speed. */
 const FEW_REGIONS = 50;
 const SLOWEST_MS_PER_REGION = 400;
@@ -47,6 +49,14 @@ export function measureSlowdown(changes: readonly TimedChange[]): number {
   const mostMs = regions < FEW_REGIONS ? SLOWEST_MS_PER_REGION * regions : Number.POSITIVE_INFINITY;
   const workedMs = sum(changes.map(({ tables, durationMs }) => durationMs - toPausesMs(tables) - toDispatchMs(tables)));
   return Math.min(Math.max(0, workedMs), mostMs) / sum(changes.map(({ tables }) => toWorkMs(tables)));
+}
+
+/**
+ * A real fence is the better measurement, and needs less margin. One that has met a dead server says nothing of the next, so it
+ * corrects the measurement of the scopes only so far.
+ */
+export function correctSlowdown(slowdown: number, fence: TimedChange): number {
+  return Math.min((measureSlowdown([fence]) * MARGIN_OF_FENCE) / MARGIN, MOST_CORRECTION * slowdown);
 }
 
 function toWorkMs(tables: readonly ReopenedTable[]): number {

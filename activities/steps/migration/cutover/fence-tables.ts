@@ -18,6 +18,7 @@ import {
 import { noteBeforeFence } from '../../../migration/fencing/fenced-descriptors.ts';
 import { requireUnmarked } from '../../../migration/fencing/marks.ts';
 import { readClockMs } from '../../../facts/read-clocks.ts';
+import { keepFenceTime } from '../../../migration/forecast/reopen-times.ts';
 import { noteFirstFence, wasFenced } from '../../../migration/fencing/first-fence.ts';
 
 /** From the first call in here until the target opens, or the unfence, writers may be refused. */
@@ -52,7 +53,13 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
     ? fenceApplication(input, cluster, world)
     : fenceInHBase({ input, cluster, record, world }));
   // The guard may have won while the proof was under way, and have opened what was just proven.
-  const [provenAtMs] = await Promise.all([readClockMs(cluster), requireUnmarked(record, input)]);
+  const time = { tables: namesOf(input), durationMs: world.ctx.nowMs() - firstMs };
+  const [provenAtMs] = await Promise.all([
+    readClockMs(cluster),
+    requireUnmarked(record, input),
+    // A fence that a second worker has completed includes the wait for that worker.
+    isFree ? undefined : keepFenceTime(record, input.epoch, time),
+  ]);
   return { ...done, provenAtMs, firstFenceAtMs: firstMs, fencedForMs: Math.max(0, world.ctx.nowMs() - firstMs) };
 }
 

@@ -42,7 +42,10 @@ describe('after the scopes were set', () => {
   });
 
   test('a master that sends its orders at once has worked for all the time that the changes took', async () => {
-    const record = { readKept: async () => ({ value: 1_000, at: '2026-01-01T00:00:00.000Z' }) };
+    const record = {
+      readMarks: async () => [],
+      readKept: async () => ({ value: 1_000, at: '2026-01-01T00:00:00.000Z' }),
+    };
     const measureWith = async (settings) => {
       const source = {
         readFacts: async () => ({ settings, version: '2.4.17' }),
@@ -55,7 +58,10 @@ describe('after the scopes were set', () => {
   });
 
   test('a table that has split since then takes longer', async () => {
-    const record = { readKept: async () => ({ value: 10_000, at: '2026-01-01T00:00:00.000Z' }) };
+    const record = {
+      readMarks: async () => [],
+      readKept: async () => ({ value: 10_000, at: '2026-01-01T00:00:00.000Z' }),
+    };
     const predictWith = async (regions) => {
       const source = {
         readFacts: async () => ({ settings: {}, version: '2.4.17' }),
@@ -65,6 +71,28 @@ describe('after the scopes were set', () => {
       return predictReopeningMs([...tables.values()], slowdown);
     };
     expect(await predictWith(200)).toBeGreaterThan(1.8 * (await predictWith(100)));
+  });
+});
+
+describe('after an attempt that has fenced', () => {
+  const predictAfterFence = async (fence) => {
+    const kept = (name) => ({ value: name === 'fence-time-2' ? fence : 10_000, at: '2026-01-01T00:00:00.000Z' });
+    const record = { readMarks: async () => [{ epoch: 1 }, { epoch: 2 }], readKept: async (name) => kept(name) };
+    const source = {
+      readFacts: async () => ({ settings: {}, version: '2.4.17' }),
+      listRegions: async () => times(100, { server: 'rs1' }),
+    };
+    const { tables, slowdown } = await readReopening(source, { tables: [{ table: 'a', regions: 100 }], record });
+    return predictReopeningMs([...tables.values()], slowdown);
+  };
+
+  test.each([5_000, 20_000])('a fence that took %i ms is predicted a little above that', async (durationMs) => {
+    expect((await predictAfterFence({ tables: ['a'], durationMs })) / durationMs).toBeCloseTo(1.2, 1);
+  });
+
+  test('a fence that has waited for a dead server, or had other tables, counts little or not at all', async () => {
+    expect(await predictAfterFence({ tables: ['a'], durationMs: 600_000 })).toBeLessThan(41_000);
+    expect(await predictAfterFence({ tables: ['a', 'b'], durationMs: 30_000 })).toBe(13_500);
   });
 });
 
