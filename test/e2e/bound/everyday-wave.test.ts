@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startSandbox, type StartedSandbox, type startWorkerProcess } from '../../../sandbox/index.ts';
 import { checkOutRelease, type Release } from '../../support/releases.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
@@ -11,12 +11,13 @@ const GATE = { timeoutMs: 600_000, pollMs: 1_000 };
 let sandbox: StartedSandbox;
 let source: PlainClient;
 
-beforeAll(async () => {
+// The regions that one case leaves behind would slow down the next one.
+beforeEach(async () => {
   sandbox = await startSandbox(WAVE_SANDBOX);
   source = openPlainClient(sandbox.clusters.old);
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await source?.[Symbol.asyncDispose]();
   await sandbox?.stop();
 });
@@ -40,7 +41,7 @@ test.each([
     await using bench = await openBench(sandbox.description, namespace);
     if (release) await bench.killWorker();
     await using released = release && (await startReleasedWorker(bench, release));
-    await using writer = await startTraffic(bench, tables, { name: namespace });
+    await using writer = await startTraffic(bench, tables, { name: namespace, rate: 2 * tables.length });
     const request = { source: 'old', target: 'new', tables: [`${namespace}:*`], acceptWarnings: ACCEPTED };
     const { workflowId } = await bench.hbase.startMigration(request);
     await waitForStatus(bench, workflowId, { ...GATE, what: 'the gate', is: ({ canCutOver }) => canCutOver });
