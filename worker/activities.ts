@@ -94,6 +94,7 @@ import { unfenceTables } from '../activities/steps/migration/cutover/unfence-tab
 import { proveQuiet } from '../activities/steps/migration/cutover/prove-quiet.ts';
 import { setReadOnlyAfterMark } from '../activities/steps/migration/cutover/set-read-only-after-mark.ts';
 import { followWals } from '../activities/steps/migration/compare/follow-wals.ts';
+import { followWrites } from '../activities/steps/migration/compare/follow-writes.ts';
 import { waitForClocks } from '../activities/steps/migration/cutover/wait-for-clocks.ts';
 import { checkExports } from '../activities/steps/backup/export/check-exports.ts';
 import { createImportTable } from '../activities/steps/backup/export/create-import-table.ts';
@@ -230,6 +231,7 @@ const STEPS = {
   proveDrained,
   proveQuiet,
   followWals,
+  followWrites,
   waitForClocks,
   setReadOnlyAfterMark,
   compareInsideFence,

@@ -2,6 +2,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { RangeDigest, RowDigest } from '../hbase/cluster.ts';
 import { type Comparison, emptyTally, findDifferentRows, listRanges, sumTallies, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
+import { createSecondLook } from './second-look.ts';
 import { joinRanges, type KeyRange, nextKey } from './key-ranges.ts';
 
 /** Rows of one question to an agent: some 100 ms of scanning. */
@@ -20,21 +21,36 @@ export async function compareRanges(
   ranges: readonly KeyRange[],
   atOnce: number = RANGES_AT_ONCE,
 ): Promise<Tally> {
-  const seen = { rows: 0 };
-  const report = (rows: number): void => {
-    seen.rows += rows;
-    comparison.ctx.progress({ table: comparison.table.table, phase: 'comparing', done: seen.rows, unit: 'rows' });
+  const { ctx, table } = comparison;
+  const startedMs = ctx.nowMs();
+  const seen = { rows: 0, ranges: 0 };
+  const secondLook = createSecondLook(comparison);
+  const take = (chunk: Tally): Promise<Tally> => {
+    seen.rows += chunk.rowsSource;
+    const leftMs = seen.ranges > 0 && ((ctx.nowMs() - startedMs) * (ranges.length - seen.ranges)) / seen.ranges;
+    const left = leftMs === false ? {} : { leftMs: Math.round(leftMs) };
+    ctx.progress({ table: table.table, phase: 'comparing', done: seen.rows, unit: 'rows', ...left });
+    return comparison.isFenced ? Promise.resolve(chunk) : secondLook.take(chunk);
   };
-  const tallies = await inParallel({ items: ranges, limit: atOnce }, (range) =>
-    compareOnce({ comparison, range, report }),
-  );
-  return sumTallies(tallies);
+  const tallies = await inParallel({ items: ranges, limit: atOnce }, async (range) => {
+    const tally = await compareOnce({ comparison, range, take });
+    seen.ranges += 1;
+    return tally;
+  });
+  return sumTallies([...tallies, secondLook.end()]);
 }
 
 interface RangeCompare {
   comparison: Comparison;
   range: KeyRange;
-  report: (rows: number) => void;
+  /** Gets each chunk, and answers what the range has to keep of it. */
+  take: (chunk: Tally) => Promise<Tally>;
+}
+
+interface Chunk {
+  tally: Tally;
+  /** Where the next chunk starts; undefined at the range's end. */
+  endRow: string | undefined;
 }
 
 async function compareOnce(compare: RangeCompare): Promise<Tally> {
@@ -47,20 +63,24 @@ async function compareOnce(compare: RangeCompare): Promise<Tally> {
   return tally;
 }
 
-async function compareRange({ comparison, range, report }: RangeCompare): Promise<Tally> {
+async function compareRange({ comparison, range, take }: RangeCompare): Promise<Tally> {
   let tally = emptyTally();
+  // Under a writer nearly every chunk has a row on its way, so the digest of a whole chunk would be read in vain.
+  let hasDiffered = false;
   for (let { startRow } = range; ;) {
     comparison.ctx.signal.throwIfAborted();
-    const chunk = await compareChunk(comparison, { startRow, stopRow: range.stopRow });
-    tally = sumTallies([tally, chunk.tally]);
-    report(chunk.tally.rowsSource);
+    const rest = { startRow, stopRow: range.stopRow };
+    const chunk: Chunk =
+      (hasDiffered ? undefined : await findEqualChunk(comparison, rest)) ?? (await compareByRow(comparison, rest));
+    hasDiffered = chunk.tally.suspects.length > 0;
+    tally = sumTallies([tally, await take(chunk.tally)]);
     if (chunk.endRow === undefined) return tally;
     startRow = chunk.endRow;
   }
 }
 
-/** `endRow`: where the next chunk starts; undefined at the range's end. */
-async function compareChunk(comparison: Comparison, range: KeyRange): Promise<{ tally: Tally; endRow?: string }> {
+/** @returns undefined if the first chunk of the range differs. */
+async function findEqualChunk(comparison: Comparison, range: KeyRange): Promise<Chunk | undefined> {
   const { source, target, table, targetTable, level } = comparison;
   const bounds = comparison.bounds();
   const { startRow } = range;
@@ -70,17 +90,12 @@ async function compareChunk(comparison: Comparison, range: KeyRange): Promise<{ 
     comparison.isFenced && target.digestRange({ ...question, table: targetTable, ...bounds.target }),
   ]);
   const endRow = toEndRow(onSource);
-  const stopRow = endRow ?? range.stopRow;
   // One row more than the source has is enough to see that the target has more.
-  const there = { table: targetTable, startRow, stopRow, limit: onSource.rows + 1 };
+  const there = { table: targetTable, startRow, stopRow: endRow ?? range.stopRow, limit: onSource.rows + 1 };
   const onTarget = atOnce?.done && onSource.done ? atOnce : await target.digestRange({ ...there, ...bounds.target });
-  const next = endRow === undefined ? {} : { endRow };
-  if (isSameRange({ onSource, onTarget }, level)) {
-    const tally = { ...emptyTally(), rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };
-    return { tally, ...next };
-  }
-  const found = await compareRows(comparison, { startRow, stopRow });
-  return { tally: { ...found, rowsSource: onSource.rows, cells: onSource.cells }, ...next };
+  if (!isSameRange({ onSource, onTarget }, level)) return undefined;
+  const counts = { rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };
+  return { tally: { ...emptyTally(), ...counts }, endRow };
 }
 
 export function isSameRange(
@@ -91,27 +106,25 @@ export function isSameRange(
   return level === 'rows' || (onSource.cells === onTarget.cells && onSource.digest === onTarget.digest);
 }
 
-/** Finds the rows that differ in a range of any size on the target: a page there decides how far one look goes. */
-export async function compareRows(comparison: Comparison, range: KeyRange): Promise<Tally> {
+/** Finds the rows that differ in the first chunk of a range, by one scan of each side. The chunk ends early if the target has many more. */
+async function compareByRow(comparison: Comparison, range: KeyRange): Promise<Chunk> {
   const { source, target, table, targetTable, level } = comparison;
-  let tally = emptyTally();
-  for (let { startRow } = range; ;) {
-    const bounds = comparison.bounds();
-    const onPage = { startRow, stopRow: range.stopRow, limit: CHUNK_ROWS, ...bounds.target };
-    const page = await target.digestRange({ table: targetTable, ...onPage });
-    const endRow = toEndRow(page);
-    const question = { range: { startRow, stopRow: endRow ?? range.stopRow } };
-    const [onSource, onTarget] = await Promise.all([
-      source.digestRows({ table: table.table, ...question, ...bounds.source }),
-      target.digestRows({ table: targetTable, ...question, ...bounds.target }),
-    ]);
-    const suspects = findDifferentRows({ onSource, onTarget: withoutOthers(table, { onSource, onTarget }) }, level);
-    const cells = onSource.reduce((sum, row) => sum + row.cells, 0);
-    const found = { rowsSource: onSource.length, rowsTarget: onTarget.length, cells, suspects, moreSuspects: 0 };
-    tally = sumTallies([tally, found]);
-    if (endRow === undefined) return tally;
-    startRow = endRow;
-  }
+  const bounds = comparison.bounds();
+  const page = await source.digestRows({ table: table.table, range, limit: CHUNK_ROWS, ...bounds.source });
+  const sourceEnd = toPageEnd(page, CHUNK_ROWS);
+  const there = { range: { ...range, stopRow: sourceEnd ?? range.stopRow }, limit: 2 * CHUNK_ROWS };
+  const onTarget = await target.digestRows({ table: targetTable, ...there, ...bounds.target });
+  const endRow = toPageEnd(onTarget, there.limit) ?? sourceEnd;
+  const onSource = endRow === undefined ? page : page.filter(({ row }) => row < endRow);
+  const suspects = findDifferentRows({ onSource, onTarget: withoutOthers(table, { onSource, onTarget }) }, level);
+  const cells = onSource.reduce((sum, row) => sum + row.cells, 0);
+  const tally = { rowsSource: onSource.length, rowsTarget: onTarget.length, cells, suspects, moreSuspects: 0 };
+  return { tally, endRow };
+}
+
+function toPageEnd(page: readonly RowDigest[], limit: number): string | undefined {
+  const last = page[limit - 1];
+  return last && nextKey(last.row);
 }
 
 /** Before they are counted: others may have written more rows than are judged one by one. */

@@ -123,15 +123,22 @@ export function sumTallies(tallies: readonly Tally[]): Tally {
   };
 }
 
-/** Rows that are only on one side, or (by cells) not the same on both. */
+/** Rows that are only on one side, or (by cells) not the same on both. Both lists are in the order of their keys. */
 export function findDifferentRows(
   { onSource, onTarget }: { onSource: readonly RowDigest[]; onTarget: readonly RowDigest[] },
   level: Comparison['level'],
 ): string[] {
-  const sourceRows = new Map(onSource.map((row) => [row.row, row]));
-  const targetRows = new Map(onTarget.map((row) => [row.row, row]));
-  const rows = [...new Set([...sourceRows.keys(), ...targetRows.keys()])];
-  return rows.filter((row) => !isSameRow({ onSource: sourceRows.get(row), onTarget: targetRows.get(row) }, level));
+  const different: string[] = [];
+  let at = 0;
+  for (const ofSource of onSource) {
+    let ofTarget = onTarget[at];
+    for (; ofTarget !== undefined && ofTarget.row < ofSource.row; ofTarget = onTarget[(at += 1)])
+      different.push(ofTarget.row);
+    const isOnBoth = ofTarget?.row === ofSource.row;
+    if (isOnBoth) at += 1;
+    if (!isOnBoth || !isSameRow({ onSource: ofSource, onTarget: ofTarget }, level)) different.push(ofSource.row);
+  }
+  return [...different, ...onTarget.slice(at).map(({ row }) => row)];
 }
 
 export function isSameRow(

@@ -8,8 +8,10 @@ import { inParallel } from '../in-parallel.ts';
 export interface Recheck {
   /** Rows that stay different. */
   different: DifferentRow[];
-  /** Rows that became equal, or that the source kept changing: those are touched, so the next window proves them. */
+  /** How many rows became equal, or were changed on the source meanwhile. */
   healed: number;
+  /** The rows that the source has changed, and that were never seen equal. A proof carries them into its next round (H67). */
+  moving: string[];
 }
 
 export interface RecheckRules {
@@ -18,6 +20,8 @@ export interface RecheckRules {
   firstPauseMs: number;
   longestPauseMs: number;
   timeLimitMs: number;
+  /** Looks no more at a row once the source has changed it. */
+  leavesMovingRows?: true;
 }
 
 /** While writers run a difference is mostly a row on its way (HB67). */
@@ -67,10 +71,12 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
   const { comparison, rules } = options;
   const suspects = new Map(options.rows.map((row): [string, Suspect] => [row, { still: 0, settled: 0, moved: false }]));
   const different: DifferentRow[] = [];
+  const moving: string[] = [];
   const deadlineMs = comparison.ctx.nowMs() + rules.timeLimitMs;
   for (let pauseMs = rules.firstPauseMs; suspects.size > 0; pauseMs = Math.min(pauseMs * 2, rules.longestPauseMs)) {
     if (comparison.ctx.nowMs() > deadlineMs) {
       different.push(...judgeAtDeadline(options, suspects));
+      for (const [row, { moved }] of suspects) if (moved) moving.push(row);
       break;
     }
     await comparison.ctx.sleep(pauseMs);
@@ -81,10 +87,11 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
       if (verdict === 'open') continue;
       suspects.delete(look.row);
       if (verdict === 'different') different.push({ row: look.row, kind: toKind(look) });
+      if (verdict === 'moving') moving.push(look.row);
     }
     reportLeft(comparison, suspects.size);
   }
-  return { different, healed: options.rows.length - different.length };
+  return { different, healed: options.rows.length - different.length, moving };
 }
 
 interface Look {
@@ -96,11 +103,12 @@ interface Look {
 function judgeLook(
   { look, suspect, caughtUp }: { look: Look; suspect: Suspect | undefined; caughtUp: boolean },
   { comparison: { level }, rules }: RecheckOptions,
-): 'equal' | 'different' | 'open' {
+): 'equal' | 'different' | 'moving' | 'open' {
   if (!suspect || isSameRow(look, level)) return 'equal';
   const now = { onSource: look.onSource?.digest ?? '', onTarget: look.onTarget?.digest ?? '' };
   const before = suspect.seen;
   const sourceMoved = before !== undefined && before.onSource !== now.onSource;
+  if (sourceMoved && rules.leavesMovingRows) return 'moving';
   const targetMoved = before !== undefined && before.onTarget !== now.onTarget;
   suspect.seen = now;
   suspect.moved ||= sourceMoved;
@@ -109,7 +117,7 @@ function judgeLook(
   return suspect.still >= rules.looks ? 'different' : 'open';
 }
 
-/** A row that the source keeps changing never stands still; its newest change is inside the next window. */
+/** A row that the source keeps changing never stands still, so it is not called different. */
 function judgeAtDeadline({ comparison, rules }: RecheckOptions, suspects: Map<string, Suspect>): DifferentRow[] {
   const standing = [...suspects].filter(([, { moved }]) => !moved);
   const stuck = standing.filter(([, { settled }]) => settled < rules.looks).length;
@@ -129,7 +137,9 @@ function toKind({ onSource, onTarget }: { onSource?: unknown; onTarget?: unknown
   return onSource ? 'otherCells' : 'onlyOnTarget';
 }
 
-async function lookAtRows(comparison: Comparison, rows: string[]): Promise<Look[]> {
+/** Reads these rows on both sides, in the order of their keys, so that a batch asks few regions. */
+export async function lookAtRows(comparison: Comparison, unsorted: readonly string[]): Promise<Look[]> {
+  const rows = unsorted.toSorted();
   const batches = Array.from({ length: Math.ceil(rows.length / ROWS_AT_ONCE) }, (_, at) =>
     rows.slice(at * ROWS_AT_ONCE, (at + 1) * ROWS_AT_ONCE),
   );

@@ -37,7 +37,8 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   const comparison: Comparison = { ...options.comparison, level: 'cells' };
   const suspects = different.map(({ row }) => row);
   const left = await judgeSuspects({ ...emptyTally(), suspects }, { ...options, comparison });
-  return { different: left.different, healed: found.healed, repairedRows: different.length - left.different.length };
+  const repairedRows = different.length - left.different.length;
+  return { different: left.different, healed: found.healed, moving: [...found.moving, ...left.moving], repairedRows };
 }
 
 async function whyNotRepair(

@@ -25,6 +25,8 @@ export interface PreflightFacts extends SchemaDoubts {
   source: SideFacts;
   target: SideFacts;
   tables: TableFacts[];
+  /** Of the tables that were written to while these facts were read. */
+  writesPerSecond?: Record<TableName, number>;
   /** Codecs of the tables that the target lacks, as far as its gateway can tell. */
   missingCodecs: string[];
   /** Why a place could not be written or read, by what was probed. */

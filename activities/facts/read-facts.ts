@@ -15,6 +15,7 @@ import { readPeerClusters } from './read-peer-clusters.ts';
 import { readListedTable } from './read-sized-table.ts';
 import { readSchemaDoubts, findMissingCodecs, toTargetSchema } from './table-classes.ts';
 import { addPeers } from './add-peers.ts';
+import { startCountingWrites } from './count-writes.ts';
 import { findClosedPorts } from './closed-ports.ts';
 import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts.ts';
 import { readSeenRoot } from './seen-root.ts';
@@ -33,6 +34,7 @@ export interface WaveInput {
 /** Reads everything the preflight judges, from both clusters at once. Writes nothing but probe files. */
 export async function readPreflightFacts(input: WaveInput, world: StepWorld): Promise<PreflightFacts> {
   const { request, tables, stagingRoot } = input;
+  const measureWrites = await startCountingWrites(await world.deps.cluster(request.source), tables, world.ctx);
   const [source, target] = await Promise.all([readSide(request.source, world), readSide(request.target, world)]);
   const targetRoot = toSharedUri(target.facts.rootDir, { owner: target, reader: source });
   const [tableFacts, failedProbes, surroundings, closedPorts] = await Promise.all([
@@ -67,6 +69,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     peerClusters,
     phoenixLeftOut,
     missingCodecs,
+    writesPerSecond: (await measureWrites()).perSecond,
     ...doubts,
   };
   return { request, source, target, ...found, ...copyFacts };

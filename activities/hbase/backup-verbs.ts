@@ -96,11 +96,52 @@ export interface WalRowsPage {
   sinceMs: number;
   /** Server's clock. If given, no rows are listed, and the WAL is read only up to the first entry written after it. */
   markersUntilMs?: number | undefined;
+  /** Asks for `futureRows`: those with a timestamp that is more than so far ahead of the time of its write. */
+  futureFromMs?: number | undefined;
+  sums?: SumsQuestion | undefined;
   /** `nextEntry` of the previous page; 0 for the first. */
   fromEntry: number;
   /** A page has more rows when the last entry has many. */
   limit: number;
 }
+
+/** Asks for the sums of some tables' cells. Their `rows` are then only those that sums cannot clear (H67). */
+export interface SumsQuestion {
+  salt: string;
+  tables: SummedTable[];
+  /** A closed WAL without a trailer was cut off by a failure, and all of its rows are listed. */
+  isClosed?: boolean;
+  /** Lists the rows of the cells that are not plain. Only the source's WALs tell that. */
+  plain?: PlainRules | undefined;
+}
+
+export interface SummedTable {
+  table: TableName;
+  /** Families whose cells do not count. */
+  leftOut: readonly string[];
+  /** With `plain`: every row that was written between these two times is listed. */
+  listedFromMs?: number;
+  listedUntilMs?: number;
+  /** Sums only the cells whose timestamps are in these seconds, and by row. */
+  seconds?: string[];
+}
+
+export interface PlainRules {
+  /** How far the timestamp of a plain cell may be from the time of its write. */
+  windowMs: number;
+  /** How far the clocks of the cluster's servers differ. */
+  skewMs: number;
+  /** When this WAL began. */
+  startedMs: number;
+  /** What the reading of the WAL before this one has answered. */
+  tail?: string | undefined;
+  /** The row of one plain cell in so many is listed too; 0 for none. */
+  sampleOneIn: number;
+}
+
+/** The second of the cells' timestamps or their row, their number, and the sum of their digests in hex. */
+const cellSum = z.tuple([text, count, text]);
+export type CellSum = z.output<typeof cellSum>;
 
 /** A marker in a WAL. Flushes, bulk loads and compactions write files; compactions replace them (HB135). */
 const fileEvent = z.object({
@@ -121,12 +162,17 @@ export const walRows = z.object({
       /** Encoded names of regions that opened without a file, as after `truncate_region` (HB130). */
       emptyRegions: texts,
       fileEvents: z.array(fileEvent),
+      /** Each with its latest timestamp. */
+      futureRows: z.array(z.tuple([text, count])).optional(),
+      sums: z.array(cellSum).optional(),
     }),
   ),
   /** Read so far, of any table. */
   entries: count,
   /** Number of the entry at which the next page starts; undefined after the last. */
   nextEntry: count.optional(),
+  /** With `plain`, on the last page: what the next WAL of the group has to know of this one. */
+  tail: text.optional(),
 });
 export type WalRows = z.output<typeof walRows>;
 

@@ -8,7 +8,7 @@ import type { ClusterFacts, FileStore, HBaseCluster, ServerClock, TableDescripti
 import type { clock, FactVerbs } from './fact-verbs.ts';
 import type { FenceVerbs } from './fence-verbs.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
-import type { RowVerbs } from './row-verbs.ts';
+import { parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
 import { getSchemaDigest } from './schema-digest.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
@@ -171,7 +171,9 @@ function createRowVerbs(call: Call): RowVerbs {
     writeVersions: (table, change) => call('writeVersions', { table, ...change }),
     putSentinels: (table, value, name) => call('putSentinels', { table, value, name }),
     digestRange: (range) => call('digestRange', range),
-    digestRows: (request) => call('digestRows', request),
+    // The agent parses one long text much faster than a list.
+    digestRows: async (request) =>
+      parseRowDigests(await call('digestRows', { ...request, rows: request.rows?.join(',') })),
     listTouchedRows: (request) => call('listTouchedRows', request),
   };
 }

@@ -69,12 +69,27 @@ export interface RowsDigestRequest extends CellBounds {
   table: TableName;
   /** Rows to digest. Give these or `range`. */
   rows?: string[];
-  /** Digests every row of the range, at most 20,000. */
+  /** Digests the rows of the range, in their order. */
   range?: { startRow: string; stopRow: string };
+  /** The most rows of a range. @default 20,000 */
+  limit?: number;
 }
 
-export const rowDigest = z.object({ row: text, cells: count, digest: text });
-export type RowDigest = z.output<typeof rowDigest>;
+export interface RowDigest {
+  row: string;
+  cells: number;
+  digest: string;
+}
+
+/** A whole compare moves a digest for each row, and one text costs a fraction of as many JSON objects. */
+export function parseRowDigests(words: string): RowDigest[] {
+  const list = words.split(' ');
+  return Array.from({ length: Math.floor(list.length / 3) }, (_, at) => ({
+    row: list[3 * at] ?? '',
+    cells: Number(list[3 * at + 1]),
+    digest: list[3 * at + 2] ?? '',
+  }));
+}
 
 export interface TouchedRowsRequest {
   table: TableName;

@@ -16,7 +16,7 @@ import { fenceProbe, tableLocks } from './fence-verbs.ts';
 import { fileEntry, folderRights, measure } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, liveWals, peer, queues, walRoot, loadedFile } from './replication-verbs.ts';
-import { cell, rangeDigest, rowDigest, storedCell, touchedRows } from './row-verbs.ts';
+import { cell, rangeDigest, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
 import { mobPage, region, regionFiles, regionFolder, requestCount, table } from './table-verbs.ts';
@@ -137,7 +137,7 @@ export const VERBS = {
   putSentinels: write(texts),
   readWrittenClocks: write(z.array(clock)),
   digestRange: bulk(rangeDigest),
-  digestRows: bulk(z.array(rowDigest)),
+  digestRows: bulk(text),
   listTouchedRows: bulk(touchedRows),
 
   createFile: write(flag),

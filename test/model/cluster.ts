@@ -71,9 +71,11 @@ function createTableVerbs(state: ClusterState) {
     },
     readTableSize: async (name) => requireTable(state, name).rows.keys().length * 100,
     readRequestCounts: async (names) =>
-      names
-        .flatMap((name) => state.tables.get(name)?.regions ?? [])
-        .flatMap(({ encodedName, server, writes = 0 }) => (server ? [{ region: encodedName, reads: 0, writes }] : [])),
+      names.flatMap((name) =>
+        (state.tables.get(name)?.regions ?? []).flatMap(({ encodedName, server, writes = 0 }) =>
+          server ? [{ region: `${name},${encodedName}`, reads: 0, writes }] : [],
+        ),
+      ),
     listRegions: async (name) => tables.describeRegions(requireTable(state, name)),
     listRegionFolders: async (name) => tables.listRegionFolders(state, name),
     listStoreFiles: async (name) =>

@@ -165,13 +165,15 @@ export function digestPage(
   return { rows: rows.length, cells, digest: digestOf(rows), ...(lastRow === undefined ? {} : { lastRow }), done };
 }
 
-function digestRows(state: ClusterState, { table: name, rows, range, ...bounds }: RowsDigestRequest): RowDigest[] {
+function digestRows(state: ClusterState, request: RowsDigestRequest): RowDigest[] {
+  const { table: name, rows, range, limit = 20_000, ...bounds } = request;
   const table = requireReadable(state, name);
-  const wanted = rows ?? table.rows.keys(range?.startRow, range?.stopRow);
-  return wanted.flatMap((row) => {
+  const wanted = rows?.toSorted() ?? table.rows.keys(range?.startRow, range?.stopRow);
+  const found = wanted.flatMap((row) => {
     const cells = readCells(state, table, row, bounds);
     return cells.length === 0 ? [] : [{ row, cells: cells.length, digest: digestOf([[row, cells]]) }];
   });
+  return rows ? found : found.slice(0, limit);
 }
 
 function listTouchedRows(state: ClusterState, request: TouchedRowsRequest): TouchedRows {

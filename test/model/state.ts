@@ -122,6 +122,8 @@ export interface WalEntry {
   /** A region that has opened without a file. */
   emptyRegion?: string;
   fileEvent?: Omit<FileEvent, 'atMs'>;
+  /** When its region logged its first entry on this server, which stands for the marker of its opening. */
+  openedMs: number;
   atMs: number;
 }
 
@@ -161,6 +163,8 @@ export interface FamilyState extends FamilyRules {
 }
 
 export interface RegionState {
+  /** The server of its last entry in a WAL, and the time of its first entry there. */
+  logged?: { server: string; sinceMs: number };
   encodedName: string;
   startKey: string;
   endKey: string;

@@ -12,6 +12,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { digestNode, requireOutsideRoots, type FileNode, type ModelFileSystems } from './files.ts';
 import { ENTRY_BYTES } from './replication.ts';
 import type { SnapshotWorld } from './snapshots.ts';
+import { createSummer, type SummedPage, tellSums } from './wal-sums.ts';
 import { pause, serverNowMs, type ClusterState, type QueueState, type Wal, type WalEntry } from './state.ts';
 
 /** WALs as files: where they stand, how long they stay, and what is in them. */
@@ -135,34 +136,46 @@ function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][nu
 export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
   const { uri, tables, sinceMs, markersUntilMs, fromEntry, limit } = page;
   const all = (readSource(world, uri).payload ?? []) as WalEntry[];
-  const rows = new Map(tables.map((table) => [table, new Set<string>()]));
+  const rows = new Map(
+    tables.map((table): [string, SummedPage] => [table, { rows: new Set(), futureRows: [], sums: new Map() }]),
+  );
+  const summer = createSummer(page);
+  for (const entry of all.slice(0, fromEntry)) summer.skip(entry);
   const loads = new Map<string, string[]>();
   const emptied = new Map<string, string[]>();
   const events = new Map(tables.map((table): [string, FileEvent[]] => [table, []]));
-  const count = (): number => [...rows.values()].reduce((sum, { size }) => sum + size, 0);
+  const count = (): number => [...rows.values()].reduce((sum, one) => sum + one.rows.size + one.sums.size, 0);
   let entries = fromEntry;
   for (; entries < all.length && count() < limit; entries += 1) {
-    const { table, cells, atMs, loaded, emptyRegion, fileEvent } = all[entries]!;
+    const entry = all[entries]!;
+    const { table, atMs, loaded, emptyRegion, fileEvent } = entry;
     if (atMs > (markersUntilMs ?? Infinity)) break;
-    if (atMs < sinceMs) continue;
+    if (atMs < sinceMs) {
+      summer.skip(entry);
+      continue;
+    }
     if (loaded) loads.set(table, [...(loads.get(table) ?? []), loaded.region]);
     if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
     if (fileEvent) events.get(table)?.push({ ...fileEvent, atMs });
-    if (markersUntilMs === undefined) for (const { row } of cells) rows.get(table)?.add(row);
+    if (markersUntilMs === undefined && rows.has(table)) summer.add(rows.get(table)!, entry);
   }
   return {
     tables: [...rows]
       .map(([table, touched]) => ({
         table,
-        rows: [...touched],
+        rows: [...touched.rows],
+        ...(touched.futureRows.length > 0 && { futureRows: touched.futureRows }),
+        ...(touched.sums.size > 0 && { sums: tellSums(touched) }),
         loadedRegions: loads.get(table) ?? [],
         emptyRegions: emptied.get(table) ?? [],
         fileEvents: events.get(table) ?? [],
       }))
-      .filter(
-        (one) => one.rows.length + one.emptyRegions.length + one.fileEvents.length + one.loadedRegions.length > 0,
+      .filter((one) =>
+        [one.rows, one.emptyRegions, one.fileEvents, one.loadedRegions, one.sums ?? []].some(
+          ({ length }) => length > 0,
+        ),
       ),
     entries,
-    ...(count() >= limit ? { nextEntry: entries } : {}),
+    ...(count() >= limit ? { nextEntry: entries } : summer.tellTail()),
   };
 }

@@ -68,7 +68,9 @@ export function append(
   const server = state.servers.find((one) => one.name === region.server)!;
   const groups = [...server.current.values()];
   const group = groups[Number.parseInt(region.encodedName.slice(-8), 16) % groups.length]!;
+  if (region.logged?.server !== server.name) region.logged = { server: server.name, sinceMs: serverNowMs(state) };
   group.entries.push({
+    openedMs: region.logged.sinceMs,
     table: table.name,
     cells,
     scopes: { ...region.scopes },

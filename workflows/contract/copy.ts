@@ -31,6 +31,7 @@ export const COPY_LIMITS = {
   totalBandwidthMb: { least: 0, most: 100_000 },
   peerBandwidthMb: { least: 0, most: 100_000 },
   compareMappers: { least: 1, most: 10_000 },
+  compareRowsPerSecond: { least: 100, most: 10_000_000 },
 };
 
 /** How fast one table is copied. */

@@ -162,9 +162,11 @@ module TemporalHBase
     }
 
     BULK_FAN_OUT = 6
+    KEY_FAN_OUT = 8
 
-    # `fan_out` is for short calls; `bulk_fan_out` for long reads, which wait for each other.
-    attr_reader :conf, :fan_out, :bulk_fan_out, :nameservices
+    # `fan_out` is for short calls; `bulk_fan_out` for long reads, which wait for each other; `key_fan_out` for the regions of
+    # one batch of rows.
+    attr_reader :conf, :fan_out, :bulk_fan_out, :key_fan_out, :nameservices
 
     def initialize(limits = {})
       @conf = bounded(HB::HBaseConfiguration.create)
@@ -176,6 +178,7 @@ module TemporalHBase
       @fan_out = Pool.growing(24)
       @bulk_fan_out = Pool.new(BULK_FAN_OUT)
       @urgent_fan_out = Pool.new(BULK_FAN_OUT)
+      @key_fan_out = Pool.growing(KEY_FAN_OUT)
       @lock = Mutex.new
     end
 

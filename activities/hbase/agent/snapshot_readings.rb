@@ -30,12 +30,10 @@ module TemporalHBase
     end
 
     def digest_snapshot(request)
-      page = Digests::Page.new(request.fetch('limit'), nil, request['withTags'])
-      reading(request).each_row(request, request.fetch('limit')) do |result|
-        page.add(result)
-        page.end_row(result)
-      end
-      page.answer
+      limit = request.fetch('limit')
+      digests = Digests.create({ 'withTags' => request['withTags'] }, false)
+      reading(request).each_row(request, limit) { |result| digests.addRow(result) }
+      Json::Written.new(digests.tellRange(limit))
     end
 
     # True when there was something of ours to remove.

@@ -13,7 +13,7 @@ module TemporalHBase
     # One page. An open WAL is read to where its writer has synced.
     def read_wal_rows(request)
       reading = wake(request) || open(request)
-      page = read_page(reading, request)
+      page = reading.read(request.fetch('limit')) { request.stop_if_cancelled }
       if reading.hasMore
         keep(request, reading)
         reading = nil
@@ -25,15 +25,9 @@ module TemporalHBase
 
     private
 
-    def read_page(reading, request)
-      tables = request.fetch('tables').to_java(:string)
-      since_ms, until_ms, limit = request.fetch('sinceMs'), request['markersUntilMs'], request.fetch('limit')
-      return reading.readMarkers(tables, since_ms, until_ms, limit) { request.stop_if_cancelled } if until_ms
-      reading.read(tables, since_ms, limit) { request.stop_if_cancelled }
-    end
-
+    # A reader remembers its question, so only the same question may continue with it.
     def place(request, entries)
-      [request.fetch('uri'), entries]
+      %w[uri tables sinceMs markersUntilMs futureFromMs sums].map { |name| request[name] } + [entries]
     end
 
     def wake(request)
@@ -53,9 +47,26 @@ module TemporalHBase
 
     def open(request)
       OwnClasses.load
-      reading = Java::Temporalhbase::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0)
+      tables = request.fetch('tables').to_java(:string)
+      reading = Java::Temporalhbase::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0, tables, request.fetch('sinceMs'))
+      reading.readMarkersUntil(request['markersUntilMs']) if request['markersUntilMs']
+      reading.nameFutureRows(request['futureFromMs']) if request['futureFromMs']
+      ask_for_sums(reading, request['sums']) if request['sums']
       reading.skipTo(request['fromEntry'] || 0) { request.stop_if_cancelled }
       reading
+    end
+
+    def ask_for_sums(reading, asked)
+      asked['tables'].each do |table|
+        sums = Java::Temporalhbase::CellSums.new(asked['salt'], table['leftOut'].to_java(:string))
+        sums.sumByRow(table['seconds'].join(',')) if table['seconds']
+        reading.sum(table['table'], sums, table['listedFromMs'] || 0, table['listedUntilMs'] || 0)
+      end
+      reading.listAllIfCutOff if asked['isClosed']
+      rules = asked['plain']
+      return if rules.nil?
+      plain = Java::Temporalhbase::PlainCells.new(rules['windowMs'], rules['skewMs'], rules['startedMs'], rules['tail'])
+      reading.listUnlessPlain(plain, rules['sampleOneIn'])
     end
   end
 end

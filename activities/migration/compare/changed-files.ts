@@ -95,7 +95,6 @@ async function readEvents(
     sinceMs: 0,
     markersUntilMs: untilMs,
     take: async ({ table, fileEvents }) => void events.get(table)?.push(...fileEvents),
-    done: async () => {},
   });
   return events;
 }

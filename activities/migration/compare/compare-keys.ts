@@ -15,6 +15,8 @@ const FEWEST_FENCED_SPAN_ROWS = 300;
 export interface KeysCompare {
   comparison: Comparison;
   spans: Spans;
+  /** Returns when so many more rows may be read. */
+  pace: (rows: number) => Promise<void>;
 }
 
 /** Compares rows whole, given in order. */
@@ -22,10 +24,10 @@ export async function compareKeys(compare: KeysCompare, rows: readonly string[])
   const batches = Array.from({ length: Math.ceil(rows.length / BATCH_ROWS) }, (_, at) =>
     rows.slice(at * BATCH_ROWS, (at + 1) * BATCH_ROWS),
   );
-  const tallies = await inParallel(
-    { items: batches, limit: BATCHES_AT_ONCE },
-    async (batch) => (await compareSpan(compare, batch)) ?? compareBatch(compare.comparison, batch),
-  );
+  const tallies = await inParallel({ items: batches, limit: BATCHES_AT_ONCE }, async (batch) => {
+    await compare.pace(batch.length);
+    return (await compareSpan(compare, batch)) ?? compareBatch(compare.comparison, batch);
+  });
   return sumTallies(tallies);
 }
 

@@ -1,21 +1,19 @@
 import type { CompareTouchedInput, TouchedVerdicts } from '../../../workflows/contract/migration/proof-window.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
-import type { VerificationVerdict } from '../../../workflows/contract/migration/status.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
-import { compareTouched, type TouchedLook } from './compare-touched.ts';
 import { compareChangedRegions, listAfterWindow, type WindowFiles } from './changed-files.ts';
 import { sumTallies } from '../../comparing/comparison.ts';
 import { withPresentTtl } from '../../comparing/present-ttl.ts';
-import { HELD_UP_MS } from '../../facts/read-clocks.ts';
 import { inParallel } from '../../in-parallel.ts';
-import { judgeTable } from './judge-table.ts';
+import { type JudgedLook, judgeTable } from './judge-table.ts';
 import { readPlan } from './read-plan.ts';
 import { findReplaced } from './replaced-tables.ts';
-import { toRates } from '../proof-window/predict-window.ts';
 import { openSides } from '../proof-window/window-holders.ts';
-import { listWindowWals } from '../proof-window/window-wals.ts';
+import type { CarriedRows } from '../round/keep-round.ts';
+import type { RoundCost, RoundTable } from '../round/round.ts';
+import { type RoundLook, runRound } from '../round/run-round.ts';
 import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import { startProof } from './start-proof.ts';
 
@@ -23,65 +21,85 @@ import { startProof } from './start-proof.ts';
 const TABLES_AT_ONCE = 12;
 
 /**
- * Compares every row that the closed WALs of the window touch on either cluster. The time of the write chooses those rows, not
+ * Proves the rows that the closed WALs of the window touch on either cluster. The time of the write chooses those rows, not
  * the timestamps of their cells (H3). Regions whose store files have changed without a marker in these WALs are compared
  * too (H53).
  */
 export async function compareWindow(input: CompareTouchedInput, world: StepWorld): Promise<TouchedVerdicts> {
-  const { run, window } = input;
-  const sides = await readWindow(input, world);
-  const { request, markerTable } = await readPlan(run, world.deps);
+  const { run, window, rowsPerSecond, isAwaited } = input;
+  const [sides, plan] = await Promise.all([openSides(run, world), readPlan(run, world.deps)]);
   const live = input.tables.map(({ table }) => table).filter(isLive);
   const listing = { tables: live.map(({ table }) => table), next: window.next, world };
-  const files = await Promise.all(sides.map(({ side }) => listAfterWindow(side, listing)));
-  const startedMs = world.ctx.nowMs();
-  const tables = await inParallel(
-    { items: input.tables, limit: TABLES_AT_ONCE },
-    async ({ table: planned, sinceMs }) => {
-      const table = request.standing ? await withPresentTtl(planned, { run, world }) : planned;
-      const comparison = await startProof({ run, table, level: input.level }, world);
-      const provenUntilMs = Math.min(comparison.provenUntilMs, window.heldFromMs);
-      return {
-        comparison: { ...comparison, provenUntilMs },
-        sinceMs: sinceMs - HELD_UP_MS,
-        isDisabled: table.disabled,
-      };
-    },
-  );
-  const [{ looks, readMs }, replaced] = await Promise.all([
-    compareTouched({ ctx: world.ctx, sides, tables }),
+  const files = await Promise.all(sides.map((side) => listAfterWindow(side, listing)));
+  const tables = await startProofs({ ...input, plan }, world);
+  const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
+  const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
+  const [{ looks, keep, isSummed, ...cost }, replaced] = await Promise.all([
+    runRound({ run, plan, held: window.held, purpose, tables, peerIds, rowsPerSecond, isAwaited }, world),
     findReplaced({ run, tables: input.tables.map(({ table, proof }) => ({ table: table.table, proof })) }, world),
   ]);
-  const lookMs = world.ctx.nowMs() - startedMs;
   const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
-    judge({ ...input, markerTable }, { look: withChange(look, replaced), files, world }),
+    judge({ ...input, markerTable: plan.markerTable }, { look: withChange(look, replaced), files, world }),
   );
-  const walBytes = sides.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
+  const verdicts = judged.filter((one) => 'verdict' in one);
+  // Of a table that differs in very many rows not all keys are known.
+  await keep(
+    new Map(verdicts.filter(({ verdict, carried }) => carried.length >= verdict.differentRows).map(toCarried)),
+  );
   return {
-    verdicts: judged.flatMap((one) => ('verdict' in one ? [{ ...one.verdict, lookMs }] : [])),
+    verdicts: verdicts.map(({ verdict }) => ({ ...verdict, lookMs: cost.lookMs })),
     failures: judged.flatMap((one) => ('failure' in one ? [one.failure] : [])),
-    walBytes,
-    lookMs,
-    rates: toRates(sides, readMs),
+    ...cost,
+    ...(isSummed && { isSummed }),
+    ...findBehind(input, cost),
   };
 }
 
-function withChange(look: TouchedLook, replaced: ReadonlyMap<TableName, string>): TouchedLook {
+/** A short round is mostly round trips, which say nothing of a rate. */
+const LEAST_BEHIND_MS = 60_000;
+
+function findBehind(
+  { window, tables }: CompareTouchedInput,
+  { walBytes, lookMs }: RoundCost,
+): Pick<TouchedVerdicts, 'behind'> {
+  const windowMs = Math.max(1, window.heldFromMs - Math.min(...tables.map(({ sinceMs }) => sinceMs)));
+  if (lookMs < Math.max(LEAST_BEHIND_MS, windowMs)) return {};
+  const toRate = (ms: number): number => Math.round((1_000 * walBytes) / ms);
+  return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(lookMs) } };
+}
+
+async function startProofs(
+  { run, plan, window, level, tables }: CompareTouchedInput & { plan: MigrationPlan },
+  world: StepWorld,
+): Promise<Map<TableName, RoundTable>> {
+  const started = await inParallel(
+    { items: tables, limit: TABLES_AT_ONCE },
+    async ({ table: planned, sinceMs, proof }) => {
+      const table = plan.request.standing ? await withPresentTtl(planned, { run, world }) : planned;
+      const begun = await startProof({ run, table, level }, world);
+      const comparison = { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
+      return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
+    },
+  );
+  return new Map(started);
+}
+
+function withChange(look: RoundLook, replaced: ReadonlyMap<TableName, string>): RoundLook {
   const why = replaced.get(look.comparison.table.table);
   return why === undefined ? look : { ...look, outcome: { error: new Failure('verify.outdated', `${why}.`) } };
 }
 
-async function readWindow({ run, window }: CompareTouchedInput, world: StepWorld) {
-  const sides = await openSides(run, world);
-  return Promise.all(sides.map(async (side) => ({ side, wals: await listWindowWals(side, { window, world }) })));
+/** A table that differs keeps the end of its last proof, so that another attempt of this step finds its rows again. */
+function toCarried({ verdict: { table, result, provenUntilMs }, carried }: JudgedLook): [TableName, CarriedRows] {
+  return [table, { carried, ...(result === 'equal' && { provenUntilMs }) }];
 }
 
-type TableOutcome = { verdict: VerificationVerdict } | { failure: TouchedVerdicts['failures'][number] };
+type TableOutcome = JudgedLook | { failure: TouchedVerdicts['failures'][number] };
 
 /** One table that cannot be compared does not keep the others from their proof. */
 async function judge(
   { run, level, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
-  { look, files, world }: { look: TouchedLook; files: WindowFiles[]; world: StepWorld },
+  { look, files, world }: { look: RoundLook; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
   const { comparison, outcome, fileEvents } = look;
   const { table } = comparison.table;
@@ -91,9 +109,7 @@ async function judge(
     const method = level === 'rows' ? 'counts' : 'agents';
     const live = { peerId, markerTable };
     const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
-    return {
-      verdict: await judgeTable({ run, scope: 'window', showKeys, comparison, tally, method, live }, world.deps),
-    };
+    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, method, live }, world.deps);
   } catch (error) {
     world.ctx.signal.throwIfAborted();
     // What heals, or says nothing of this table, must not cost its proof.

@@ -3,13 +3,11 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { CompareInsideFenceInput } from '../../../workflows/contract/migration/compare.ts';
 import { digestOf } from '../../digest.ts';
 import type { StepContext } from '../../step/context.ts';
-import type { WalMemory } from './compare-touched.ts';
 import { emptyTally, type RangeMemory, type Tally } from '../../comparing/comparison.ts';
 import type { KeyRange } from '../../comparing/key-ranges.ts';
 
 /** Each heartbeat carries them. Beyond these a second worker compares again. */
 const MOST_RANGES = 1_000;
-const MOST_WALS = 500;
 
 type RowCounts = Pick<Tally, 'rowsSource' | 'rowsTarget' | 'cells'>;
 
@@ -20,8 +18,6 @@ interface FenceCheckpoint {
   verdicts: Record<TableName, VerificationVerdict>;
   /** Regions of tables that are not done, by their digest. */
   ranges: Record<string, RowCounts>;
-  wals: string[];
-  touched: Record<TableName, RowCounts>;
 }
 
 /** What the attempts of one compare inside one fence have found equal so far. */
@@ -30,7 +26,6 @@ export interface FenceMemory {
   /** A table that was equal is not compared again. */
   once(table: TableName, compare: () => Promise<VerificationVerdict>): Promise<VerificationVerdict>;
   ranges: RangeMemory;
-  wals: WalMemory;
 }
 
 /**
@@ -55,15 +50,14 @@ export function openFenceMemory(input: CompareInsideFenceInput, ctx: StepContext
       return verdict;
     },
     ranges: openRanges(saved, report),
-    wals: openWals(saved, report),
   };
 }
 
 function readSaved(input: CompareInsideFenceInput, checkpoint: unknown): FenceCheckpoint {
-  const of = digestOf({ format: 1, input });
+  const of = digestOf({ format: 2, input });
   const before = checkpoint as FenceCheckpoint | undefined;
   if (before?.of === of) return structuredClone(before);
-  return { of, verdicts: {}, ranges: {}, wals: [], touched: {} };
+  return { of, verdicts: {}, ranges: {} };
 }
 
 function openRanges({ ranges }: FenceCheckpoint, report: () => void): RangeMemory {
@@ -72,19 +66,6 @@ function openRanges({ ranges }: FenceCheckpoint, report: () => void): RangeMemor
     keep: (table, { tally, ...range }) => {
       if (!isEqual(tally) || Object.keys(ranges).length >= MOST_RANGES) return;
       ranges[toKey(table, range)] = toSeen(tally);
-      report();
-    },
-  };
-}
-
-function openWals({ wals, touched }: FenceCheckpoint, report: () => void): WalMemory {
-  return {
-    isRead: (wal) => wals.includes(wal),
-    recall: (table) => toTally(touched[table]),
-    keep: (wal, tallies) => {
-      if (wals.length >= MOST_WALS || ![...tallies.values()].every(isEqual)) return;
-      wals.push(wal);
-      for (const [table, tally] of tallies) touched[table] = toSeen(tally);
       report();
     },
   };

@@ -4,7 +4,7 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { StepDeps } from '../../step/deps.ts';
 import { isCaughtUp } from './caught-up.ts';
 import type { Comparison, Tally } from '../../comparing/comparison.ts';
-import { EXACT_RULES, judgeSuspects, LIVE_RULES } from '../../comparing/recheck-rows.ts';
+import { EXACT_RULES, judgeSuspects, LIVE_RULES, type RecheckRules } from '../../comparing/recheck-rows.ts';
 import { judgeAndRepair, type RepairOptions } from '../../comparing/repair-rows.ts';
 import { toVerdict } from './verdict.ts';
 
@@ -22,16 +22,25 @@ export interface FirstLook {
   mostRows?: RepairOptions['mostRows'];
 }
 
+export interface JudgedLook {
+  verdict: VerificationVerdict;
+  /** The rows that were not seen equal, which the next round of the proof has to read. */
+  carried: string[];
+}
+
 /** Looks again at the rows that differed, and says what is proven. */
-export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<VerificationVerdict> {
+export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<JudgedLook> {
   const { comparison, tally, live, repair } = look;
+  // Only a row that stands still can be repaired, so a repair waits for such a moment.
+  const liveRules: RecheckRules = repair ? LIVE_RULES : { ...LIVE_RULES, leavesMovingRows: true };
   const options = {
     comparison,
-    rules: live ? LIVE_RULES : EXACT_RULES,
+    rules: live ? liveRules : EXACT_RULES,
     isCaughtUp: () => (live ? isCaughtUp({ comparison, ...live }) : Promise.resolve(true)),
   };
   const recheck = repair
     ? await judgeAndRepair(tally, { ...options, requireWritable: repair, mostRows: look.mostRows })
     : await judgeSuspects(tally, options);
-  return toVerdict({ ...look, recheck }, deps);
+  const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
+  return { verdict: await toVerdict({ ...look, recheck }, deps), carried };
 }

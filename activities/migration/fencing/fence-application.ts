@@ -100,7 +100,7 @@ async function listLogged(
   const take: TouchedReading['take'] = async ({ table, rows, loadedRegions }) => {
     if (rows.length > 0 || loadedRegions.length > 0) touched.add(table);
   };
-  await readTouched({ ctx: world.ctx, cluster, wals, tables, sinceMs: fromMs, take, done: async () => {} });
+  await readTouched({ ctx: world.ctx, cluster, wals, tables, sinceMs: fromMs, take });
   return [...touched];
 }
 

@@ -1,9 +1,10 @@
-import type {
-  MigrationPlan,
-  MigrationRequest,
-  PlannedCluster,
-  PlannedTable,
-  PlannedWayBack,
+import {
+  type MigrationPlan,
+  type MigrationRequest,
+  type PlannedCluster,
+  type PlannedTable,
+  type PlannedWayBack,
+  toWriteProof,
 } from '../../../workflows/contract/migration/plan.ts';
 import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { RunId } from '../../../workflows/contract/names.ts';
@@ -54,6 +55,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
     tables: facts.tables.map((table) => (wayBack ? planReturn(table, parts) : planTable(table, parts))),
     findings: parts.findings,
+    writeProof: toWriteProof(request),
     ...(wayBack && { wayBack }),
     inventoryDigest: parts.inventoryDigest,
   };

@@ -1,12 +1,15 @@
 import { chooseCompareMethod } from '../../../workflows/contract/comparing/compare-tables.ts';
+import { toWriteProof } from '../../../workflows/contract/migration/plan.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { BUSY_WRITES_PER_SECOND } from '../../../workflows/contract/migration/proof-window.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
-import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
+import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
+import { findWhyNotSummed } from '../round/sum-rules.ts';
 
 /** Who reads what is compared, and whether it can. */
 export function judgeCompare(facts: PreflightFacts): PreflightFinding[] {
-  return [...judgeEngines(facts), ...judgeCounting(facts), ...judgeWalReading(facts)];
+  return [...judgeEngines(facts), ...judgeCounting(facts), ...judgeWalReading(facts), ...judgeWriteRate(facts)];
 }
 
 /** Small rows of the wave, by one core of a gateway (docs/sizing.md); a link of 1 Gbit/s carries no more. */
@@ -25,6 +28,36 @@ function judgeWalReading({ source, target }: PreflightFacts): PreflightFinding[]
       }),
     ),
   );
+}
+
+/** What one gateway proves each second, on the slow side (docs/sizing.md). */
+const SUMMED_WRITES_PER_SECOND = 50_000;
+const READ_ROWS_PER_SECOND = 4_000;
+
+/** Both findings only inform, since the rate of a few seconds must refuse no request. */
+function judgeWriteRate(facts: PreflightFacts): PreflightFinding[] {
+  const { request, source, tables, writesPerSecond = {} } = facts;
+  const written = tables.flatMap((one) => {
+    const perSecond = writesPerSecond[one.table];
+    return perSecond === undefined ? [] : [{ table: one.table, perSecond, whyRead: findWhyRead(one, facts) }];
+  });
+  const sum = (some: typeof written): number => some.reduce((total, { perSecond }) => total + perSecond, 0);
+  if (sum(written) < BUSY_WRITES_PER_SECOND) return [];
+  const read = written.filter(({ whyRead }) => whyRead !== undefined).toSorted((a, b) => b.perSecond - a.perSecond);
+  const mostRows = Math.min(READ_ROWS_PER_SECOND, toWriteProof(request).rowsPerSecond);
+  const keepsUp = (sum(written) - sum(read)) / SUMMED_WRITES_PER_SECOND + sum(read) / mostRows < 1;
+  const [most] = read;
+  const ofRead = most ? ` ${sum(read)} of them have to be read, most in ${most.table}, since ${most.whyRead}.` : '';
+  const message =
+    `The tables take ${sum(written)} writes a second.${ofRead} The proof sums about ${SUMMED_WRITES_PER_SECOND} writes ` +
+    `or reads about ${mostRows} rows a second, so it ${keepsUp ? 'keeps up' : 'may fall behind'}. ` +
+    'Writes with old timestamps and deletes of one version are always read, and the plan cannot see them.';
+  return [preflightFinding(keepsUp ? 'compare.write-rate' : 'compare.falls-behind', { cluster: source.name, message })];
+}
+
+function findWhyRead({ source: table }: TableFacts, { request, source, target }: PreflightFacts): string | undefined {
+  if (toWriteProof(request).by === 'rows') return 'the request asks for rows';
+  return findWhyNotSummed(table, source.facts.settings) ?? findWhyNotSummed(table, target.facts.settings);
 }
 
 /** What reads the large tables to prove them, where that is not the cluster's own engine. */

@@ -15,6 +15,8 @@ const LIMIT_MS = 300_000;
 const LOOKS_FOR_LOST = 5;
 export interface WindowWal extends HeldWal {
   server: string;
+  /** The server that wrote it has died or stopped. */
+  isLeft: boolean;
 }
 
 /** Numbers of holders. */
@@ -118,7 +120,8 @@ function namesOf({ wals }: HeldQueue): string[] {
 function toFound({ server, live, recovered, wals }: HeldQueue): HeldWindowWal[] {
   const isNewest = ({ group, startedMs }: HeldWal): boolean =>
     wals.every((other) => other.group !== group || other.startedMs <= startedMs);
-  return wals.map((wal) => ({ ...wal, server, isWritten: live && !recovered && isNewest(wal) }));
+  const isLeft = !live || recovered;
+  return wals.map((wal) => ({ ...wal, server, isLeft, isWritten: !isLeft && isNewest(wal) }));
 }
 
 function missing(cluster: HBaseCluster, why: string): Failure {

@@ -44,6 +44,10 @@ export const tuneCommand = defineMessage<Limits & Settings>({
       'Mappers that read each cluster for compares, from the next table on (default: as it is)',
       COPY_LIMITS.compareMappers,
     ),
+    compareRowsPerSecond: count(
+      'Touched rows that are read each second, from the next compare on (default: as it is)',
+      COPY_LIMITS.compareRowsPerSecond,
+    ),
     maxWritePause: text('Longest allowed write pause (default: as it is)', '2m'),
     fence: {
       kind: 'enum',

@@ -122,6 +122,14 @@ export function defineVerbTests(open: () => HBaseCluster): void {
         ['08', 1],
       ]);
       expect(await cluster.digestRows({ table, range: { startRow: '04', stopRow: '0c' } })).toEqual(byRow);
+      // A filter that skipped a row would do so on both clusters, and the row would count as equal.
+      const range = { startRow: '', stopRow: '' };
+      const each = await cluster.digestRows({ table, range });
+      const absent = rows.map((row) => `${row}00`);
+      expect(await cluster.digestRows({ table, rows: [...absent, ...rows].toReversed() })).toEqual(each);
+      const some = each.filter((_, at) => at % 3 === 1);
+      expect(await cluster.digestRows({ table, rows: some.map(({ row }) => row) })).toEqual(some);
+      expect(await cluster.digestRows({ table, range, limit: 7 })).toEqual(each.slice(0, 7));
       const ignoreBeforeMs = { a: Date.now() + 3_600_000 };
       const none = await cluster.digestRange({ table, startRow: '', stopRow: '', limit: 5000, ignoreBeforeMs });
       expect(none.rows).toBe(0);

@@ -46,6 +46,8 @@ export function defineProfileTests(options: SandboxOptions, tests: ProfileTests 
       tables: [table],
       name,
       cutover: { switchClients: 'switch-writers' },
+      // Each profile has other WALs, and a table this quiet would otherwise be read and not summed.
+      verify: { writes: 'sums', fullInsideFenceCells: 0 },
       acceptWarnings: [...ACCEPTED, ...accepted],
     });
     await meanwhile?.(profile, workflowId);

@@ -70,6 +70,19 @@ async function withAlerts(stage: Stage): Promise<WorkflowHandle> {
   return await approved(handle);
 }
 
+/** The table takes some hundred writes a second during its compare, so its writes are followed while the gate is open. */
+async function whileBusy(stage: Stage): Promise<WorkflowHandle> {
+  let written = 0;
+  const handle = await migrating(stage);
+  stage.faults.decide = ({ cluster, verb }) => {
+    if (cluster === 'old' && verb === 'digestRange' && written === 0)
+      for (; written < 2_000; written += 1) write(stage.source, TABLE, [written.toString(16).padStart(4, '0'), 'cd']);
+    return { kind: 'none' };
+  };
+  await eventually(async () => (await countScheduled(handle, 'followWrites')) > 0);
+  return approved(handle);
+}
+
 /** One quiet minute begins while the table is copied, and stops the copy. */
 async function afterQuietHours(stage: Stage): Promise<WorkflowHandle> {
   const beginMs = Math.ceil((Date.now() + 45_000) / MINUTE_MS) * MINUTE_MS;
@@ -185,6 +198,7 @@ export const WAIT_STORIES: Stories = {
     'completed-after-renewal-at-shut-gate': afterRenewalAtShutGate,
     'completed-by-signals': bySignals,
     'completed-by-staging': byStaging,
+    'completed-while-busy': whileBusy,
     'completed-with-alerts': withAlerts,
   },
   bootstrapTable: {

@@ -158,6 +158,8 @@ export async function setUp({
 }: ScheduleOptions): Promise<Schedule> {
   const random = createRandom(seed);
   const drawn = createScenario(seed, random.fork('scenario'));
+  // The model's writers are too slow to need sums, and a release does not know the setting.
+  if (seed % 2 === 1 && options.build === undefined) drawn.input.verify = { ...drawn.input.verify, writes: 'sums' };
   const scenario = adjust ? adjust(drawn) : drawn;
   const clock = createVirtualClock();
   const log: string[] = [];

@@ -28,7 +28,14 @@ const HANDED_OVER_WITHIN_MS = 70_000;
 const ENDS_ITS_ATTEMPT = new Set(['predictCutover', 'checkClientSwitch', 'warmFenceGuard', 'startFenceGuard']);
 
 /** A notice, or the blocker of the bulk load, reports their last failure. */
-const NOT_TRIED_AGAIN = new Set(['recordRequests', 'planCutover', 'planCutoverChange', 'carryBulkLoads', 'followWals']);
+const NOT_TRIED_AGAIN = new Set([
+  'recordRequests',
+  'planCutover',
+  'planCutoverChange',
+  'carryBulkLoads',
+  'followWals',
+  'followWrites',
+]);
 
 export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
   const steps = new Map<string, UsedUp>();

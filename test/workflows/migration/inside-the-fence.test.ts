@@ -22,18 +22,18 @@ async function cutOver(overrides: StepStubs, cutover: Parameters<typeof createSt
 const inputsOf = ({ calls }: StubSteps, step: string) =>
   calls.filter(({ name }) => name === step).map(({ input }) => input);
 
-test('each compare continues from what the one before has followed', async () => {
-  let follows = 0;
-  const { stubs } = await cutOver({ followWals: async () => ({ followed: `note-${(follows += 1)}` }) });
-  const compares = [...inputsOf(stubs, 'followWals'), ...inputsOf(stubs, 'compareInsideFence')];
-  expect(compares.map((input) => (input as CompareInsideFenceInput).followed)).toEqual([undefined, 'note-1', 'note-2']);
+test('the WALs are followed before the fence, and again beside the drain', async () => {
+  const { stubs } = await cutOver({});
+  const follows = inputsOf(stubs, 'followWals') as CompareInsideFenceInput[];
+  expect(follows.map(({ isBesideDrain }) => isBesideDrain)).toEqual([undefined, true]);
+  expect(follows[0]?.peerIds).toHaveLength(1);
 });
 
 test('following the WALs fails: a notice says so, and the compare inside the fence does its work', async () => {
   const { stubs, report } = await cutOver({ followWals: () => Promise.reject(failAs('hbase.failed', 'no roll')) });
   expect(report.cutovers).toMatchObject([{ outcome: 'cut-over' }]);
   expect(report.notices.map(({ message }) => message)).toContainEqual(expect.stringContaining('no roll'));
-  expect(inputsOf(stubs, 'compareInsideFence')).toEqual([expect.not.objectContaining({ followed: expect.anything() })]);
+  expect(inputsOf(stubs, 'compareInsideFence')).toHaveLength(1);
 });
 
 test('a step fails beside one that still runs: the notice names the one that has failed', async () => {

@@ -35,6 +35,10 @@ export interface CompareInsideFenceInput extends CopiedLoads {
   level: 'cells' | 'rows';
   fullInsideFenceCells: number;
   showKeys: boolean;
-  /** What the last `followWals` of this attempt has answered. */
-  followed?: string | undefined;
+  /** The peers that ship these tables. Absent if a worker of an older release has asked. */
+  peerIds?: PeerId[];
+  /** The limit that `tune` has set. It only decides here whether the WALs are summed. */
+  rowsPerSecond?: number | undefined;
+  /** Only for `followWals`: writes are stopped, and the drain runs at the same time. */
+  isBesideDrain?: true;
 }

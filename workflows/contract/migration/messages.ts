@@ -67,6 +67,8 @@ export interface ChangeCopyLimits {
   peerBandwidthMb?: number;
   /** Mappers that read each cluster at the same time for compares, from the next table on. */
   compareMappers?: number;
+  /** Touched rows that are read each second on each cluster, from the next compare on. */
+  compareRowsPerSecond?: number;
 }
 
 /** `pause` and `clientsSwitched`: an empty body is fine. */

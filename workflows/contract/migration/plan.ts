@@ -87,6 +87,18 @@ export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {
 }
 
 /** What will be done, minted once: every name a run uses. Stored in the run record before the first other write. */
+/** How the writes after a table's whole compare are proven. */
+export interface WriteProof {
+  by: 'auto' | 'rows' | 'sums';
+  rowsPerSecond: number;
+}
+
+export function toWriteProof({
+  verify: { level, writes = 'auto', rowsPerSecond = 25_000 },
+}: MigrationRequest): WriteProof {
+  return { by: level === 'rows' ? 'rows' : writes, rowsPerSecond };
+}
+
 export interface MigrationPlan {
   formatVersion: 1;
   runId: RunId;
@@ -108,6 +120,8 @@ export interface MigrationPlan {
   findings: Finding[];
   /** Absent for a standing replication, for a way back, and in plans of releases before 0.4.0. */
   pauseForecast?: PauseForecast;
+  /** Absent in plans of releases before 0.4.0, whose runs read every touched row without a limit. */
+  writeProof?: WriteProof;
   /** Set if this run is the way back of another one: its source is that run's target, and nothing is copied (H65). */
   wayBack?: PlannedWayBack;
   /** Digest of the clusters file without secrets; a worker whose file differs refuses the step. */

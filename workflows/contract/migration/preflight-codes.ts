@@ -525,6 +525,16 @@ export const PREFLIGHT_CODES = {
     'How long the copy and the compare take, and how many WALs the source keeps meanwhile. Only shown from ten minutes on',
     '`status` shows the time that is left at the real rate',
   ),
+  'compare.write-rate': row(
+    'info',
+    'The tables took 100 writes a second or more while they were planned, and the proof of these writes can keep up',
+    'Nothing. Plan again at the busiest time of the day',
+  ),
+  'compare.falls-behind': row(
+    'info',
+    'The tables took more writes while they were planned than the proof may keep up with. The cutover would then be refused',
+    'Cut over when less is written, or migrate the busiest tables in waves of their own',
+  ),
   'wal.read-limit': row(
     'warn',
     'A cluster writes more than 100 MiB of WALs per second, of all tables together. One core of its gateway reads about as much, for bulk loads and for the rows to compare before the cutover',

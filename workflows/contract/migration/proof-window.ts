@@ -4,6 +4,9 @@ import type { PlannedTable } from './plan.ts';
 import type { VerificationVerdict } from './status.ts';
 import type { RunRef, Side } from '../run.ts';
 
+/** Below this rate, the writes of an hour are proven in seconds. */
+export const BUSY_WRITES_PER_SECOND = 100;
+
 /** Numbers of the run's holders of WALs: what the older one holds beyond the next is the window to prove. */
 export interface ProofWindow {
   /** Number of the older holder; absent for the first window. */
@@ -11,7 +14,14 @@ export interface ProofWindow {
   next: number;
 }
 
-export interface CompareTouchedInput {
+export interface ReadPace {
+  /** The limit that `tune` has set. @default `verify.rowsPerSecond` */
+  rowsPerSecond?: number | undefined;
+  /** A cutover waits for the compare, so rows are read without a limit. */
+  isAwaited?: true | undefined;
+}
+
+export interface CompareTouchedInput extends ReadPace {
   run: RunRef;
   /** `heldFromMs`: server's clock at which the next window begins on the first server. */
   window: { held: number; next: number; heldFromMs: number };
@@ -28,11 +38,19 @@ export interface TouchedVerdicts {
   lookMs: number;
   /** Bytes of WALs a millisecond, compares included, of a side that read enough to tell. */
   rates?: Partial<Record<Side, number>>;
+  /** Sums over the WALs have cleared the plain writes. */
+  isSummed?: true | undefined;
+  /** Present if the window took longer to prove than to write. Both are bytes of WALs a second, of both clusters. */
+  behind?: { writtenPerSecond: number; provenPerSecond: number };
 }
 
 /** The input of `renewProofs`, which reads the tables' schemas and the settings from the plan in the run record. */
-export interface RenewProofsInput extends Pick<CompareTouchedInput, 'run' | 'window'> {
+export interface RenewProofsInput extends Pick<CompareTouchedInput, 'run' | 'window'>, ReadPace {
   tables: (Omit<CompareTouchedInput['tables'][number], 'table'> & { table: TableName })[];
+}
+
+export interface FollowWritesInput extends Pick<RenewProofsInput, 'run' | 'tables' | 'rowsPerSecond'> {
+  window: { held: number };
 }
 
 export interface RenewedProofs extends Omit<TouchedVerdicts, 'verdicts'> {
@@ -42,6 +60,6 @@ export interface RenewedProofs extends Omit<TouchedVerdicts, 'verdicts'> {
   finishedAt: string;
 }
 
-export interface WindowCost extends Partial<Pick<TouchedVerdicts, 'walBytes' | 'lookMs' | 'rates'>> {
+export interface WindowCost extends Partial<Pick<TouchedVerdicts, 'walBytes' | 'lookMs' | 'rates' | 'isSummed'>> {
   held: number;
 }

@@ -85,6 +85,8 @@ export interface VerificationVerdict extends ComparedRows {
   digest: string;
   /** Name by which the run record keeps what the table was when its whole compare began. */
   proof?: string;
+  /** How many writes a second the source's table took during its whole compare. Absent for none. */
+  writesPerSecond?: number;
 }
 
 export interface CutoverStep {

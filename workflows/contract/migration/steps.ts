@@ -37,6 +37,7 @@ import type { ClusterName, FamilyName, PeerId, RunId, SnapshotName, TableName } 
 import type { FailureCode } from '../failures.ts';
 import type {
   CompareTouchedInput,
+  FollowWritesInput,
   ProofWindow,
   RenewedProofs,
   RenewProofsInput,
@@ -198,8 +199,10 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
   compareTouchedRows(input: CompareTouchedInput): Promise<TouchedVerdicts>;
   /** Lets go of every WAL of the run's windows but of those that holder `keep` holds. */
   closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
-  /** Compares the rows of the WALs so far, and answers the name of its note. Without a name it has saved no work. */
-  followWals(input: CompareInsideFenceInput): Promise<{ followed?: string }>;
+  /** Compares the rows of the WALs so far, and keeps that in the run record. A worker of 0.3.0 reads a field of its answer. */
+  followWals(input: CompareInsideFenceInput): Promise<Record<string, never>>;
+  /** Does that again and again while the gate is open, until it is cancelled. */
+  followWrites(input: FollowWritesInput): Promise<never>;
   /** All tables, inside the fence: small ones whole, others by the rows touched since their last proof. */
   compareInsideFence(input: CompareInsideFenceInput): Promise<VerificationVerdict[]>;
   /** POINT OF NO RETURN: create-if-absent; the answer is the winner, which the workflow obeys. */

@@ -3,7 +3,14 @@ import { isDryRun } from '../dry-run.ts';
 import { ignoreEndOfRun } from '../workflow-failure.ts';
 
 export type TaskName =
-  'watch' | 'quiet-hours' | 'peer-bandwidth' | 'warm-guard' | 'failover' | 'record-requests' | 'cutover-change';
+  | 'watch'
+  | 'quiet-hours'
+  | 'peer-bandwidth'
+  | 'warm-guard'
+  | 'failover'
+  | 'record-requests'
+  | 'cutover-change'
+  | 'follow-writes';
 
 /** The loops that run beside the phases. They keep nothing of their own, so a new run starts them again from the run's state. */
 export class BackgroundTasks {

@@ -85,6 +85,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   },
   closeProofWindow: { timeout: 'change', creates: ['wal-holder'], dryRun: changed },
   followWals: { timeout: 'optional', dryRun: () => ({}) },
+  followWrites: { timeout: 'idleWatch' },
   compareInsideFence: {
     timeout: 'fence',
     dryRun: ({ tables }) => tables.map(({ table }) => toEqual(table.table, 'window')),

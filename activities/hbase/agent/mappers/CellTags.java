@@ -8,7 +8,7 @@ import java.util.List;
 import org.apache.hadoop.hbase.KeyValue;
 import org.apache.hadoop.hbase.util.Bytes;
 
-/** The tags that say who may read a cell, and for how long (HB153). For RangeDigests, digests.rb and rows.rb. */
+/** The tags that say who may read a cell, and for how long (HB153). For CellDigest and rows.rb. */
 public final class CellTags {
   /** A client gets tags, and sends them, only with this codec. */
   static final String CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodecWithTags";

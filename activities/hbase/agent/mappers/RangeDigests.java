@@ -2,13 +2,10 @@ package temporalhbase;
 
 import java.io.IOException;
 import java.io.Writer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hbase.Cell;
-import org.apache.hadoop.hbase.KeyValue;
 import org.apache.hadoop.hbase.TableName;
 import org.apache.hadoop.hbase.client.Connection;
 import org.apache.hadoop.hbase.client.ConnectionFactory;
@@ -86,7 +83,7 @@ public final class RangeDigests extends TaskMapper {
     private static final int LONG_FILE = 2 << 20;
 
     private final StringBuilder lines = new StringBuilder();
-    private final MessageDigest sha;
+    private final CellDigest digest = new CellDigest(true);
     private double averageBytes;
     private int written;
     private long rows;
@@ -97,11 +94,6 @@ public final class RangeDigests extends TaskMapper {
 
     Chunks(double averageBytes) throws IOException {
       this.averageBytes = averageBytes;
-      try {
-        sha = MessageDigest.getInstance("SHA-256");
-      } catch (NoSuchAlgorithmException error) {
-        throw new IOException(error);
-      }
     }
 
     void beginPart(byte[] key) {
@@ -113,12 +105,7 @@ public final class RangeDigests extends TaskMapper {
     }
 
     void add(Cell cell) {
-      // Lengths, row, family, qualifier, timestamp, type and value, and then tags: the agent digests the same bytes.
-      KeyValue whole = Portable.toKeyValue(cell);
-      int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
-      sha.update(whole.getBuffer(), whole.getOffset(), length);
-      if (whole.getTagsLength() > 0) sha.update(CellTags.of(whole));
-      bytes += length;
+      bytes += digest.add(cell);
       cells += 1;
     }
 
@@ -128,7 +115,7 @@ public final class RangeDigests extends TaskMapper {
     }
 
     private void endChunk() {
-      String line = Bytes.toHex(row) + " " + rows + " " + cells + " " + bytes + " " + Bytes.toHex(sha.digest()) + "\n";
+      String line = Bytes.toHex(row) + " " + rows + " " + cells + " " + bytes + " " + Bytes.toHex(digest.take()) + "\n";
       lines.append(line);
       rows = cells = bytes = 0;
       written += line.length();

@@ -25,6 +25,8 @@ import org.apache.hadoop.hbase.wal.WALFactory;
 final class WalEntries implements Closeable {
   /** Of the entry that was read last. */
   TableName table;
+  /** Its encoded name. */
+  byte[] region;
   long writtenMs;
   List<Cell> cells;
   /** Cells are region events, bulk loads, flushes and compactions, and no edits. */
@@ -37,6 +39,7 @@ final class WalEntries implements Closeable {
   private final MethodHandle getKey;
   private final MethodHandle getEdit;
   private final MethodHandle getTable;
+  private final MethodHandle getRegionName;
   private final MethodHandle getWriteTime;
   private final MethodHandle isMetaEdit;
   private final MethodHandle getCells;
@@ -57,6 +60,7 @@ final class WalEntries implements Closeable {
       getKey = toHandle(key, Object.class);
       getEdit = toHandle(edit, Object.class);
       getTable = toHandle(find(key.getReturnType(), new Class<?>[0], "getTableName", "getTablename"), TableName.class);
+      getRegionName = toHandle(key.getReturnType().getMethod("getEncodedRegionName"), byte[].class);
       getWriteTime = toHandle(key.getReturnType().getMethod("getWriteTime"), long.class);
       isMetaEdit = toHandle(editType.getMethod("isMetaEdit"), boolean.class);
       getCells = toHandle(editType.getMethod("getCells"), List.class);
@@ -78,6 +82,7 @@ final class WalEntries implements Closeable {
         Object key = (Object) getKey.invokeExact(entry);
         Object edit = (Object) getEdit.invokeExact(entry);
         table = (TableName) getTable.invokeExact(key);
+        region = (byte[]) getRegionName.invokeExact(key);
         writtenMs = (long) getWriteTime.invokeExact(key);
         cells = (List<Cell>) getCells.invokeExact(edit);
         isMarker = (boolean) isMetaEdit.invokeExact(edit);

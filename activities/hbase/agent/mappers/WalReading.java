@@ -6,12 +6,17 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.util.Progressable;
 
 /** Reads a WAL from any entry on, also one that is still written to, and follows it when it moves meanwhile. */
 final class WalReading implements Closeable {
   private static final int LOOK_ENTRIES = 1000;
+  /** The last bytes of a WAL that its writer has closed. */
+  private static final byte[] COMPLETE = Bytes.toBytes("LAWP");
 
   private final Configuration conf;
   private final Path wal;
@@ -64,6 +69,22 @@ final class WalReading implements Closeable {
   /** False when it ends within its header. */
   boolean hasHeader() {
     return hasHeader;
+  }
+
+  /** Only for a closed WAL. */
+  boolean hasTrailer() throws IOException {
+    for (int look = 1;; look++) {
+      Path found = WalPlaces.find(wal, conf);
+      FileSystem files = found.getFileSystem(conf);
+      try (FSDataInputStream file = files.open(found)) {
+        long from = files.getFileStatus(found).getLen() - COMPLETE.length;
+        byte[] last = new byte[COMPLETE.length];
+        if (from >= 0) file.readFully(from, last);
+        return Bytes.equals(last, COMPLETE);
+      } catch (FileNotFoundException error) {
+        WalPlaces.waitForMove(look, error);
+      }
+    }
   }
 
   @Override

@@ -2,61 +2,82 @@ package temporalhbase;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.StringJoiner;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.Cell;
-import org.apache.hadoop.hbase.CellUtil;
 import org.apache.hadoop.hbase.TableName;
-import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.util.Progressable;
 
-/** Which rows the entries of a WAL touch, page by page. For wal_rows.rb. */
+/**
+ * Which rows the entries of a WAL touch, page by page. Of a table that is summed, only the rows that its sums cannot clear are
+ * listed. For wal_rows.rb, which calls the setters before the first page.
+ */
 public final class WalRows implements Closeable {
   private final String wal;
   private final long bytes;
   private final WalReading reading;
+  private final String[] tables;
+  private final long sinceMs;
+  private final Map<TableName, Summed> summed = new HashMap<>();
+  private long markersUntilMs = Long.MAX_VALUE;
+  private long futureFromMs = Long.MAX_VALUE;
+  /** Null on the target, whose order of cells says nothing. */
+  private PlainCells plainCells;
+  private long sampleOneIn;
+  private boolean listsAllRows;
   private boolean hasMore;
 
-  private static final class Touched {
-    private final Set<ByteBuffer> rows = new HashSet<>();
-    /** Encoded names of regions, quoted, into which files were bulk-loaded. No WAL has the rows of such files. */
-    private final Set<String> loadedRegions = new HashSet<>();
-    /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
-    private final Set<String> emptyRegions = new HashSet<>();
-    private final FileEvents fileEvents = new FileEvents();
-
-    private int size() {
-      return rows.size() + fileEvents.size();
-    }
+  private static final class Summed {
+    private CellSums sums;
+    private long listedFromMs;
+    private long listedUntilMs;
   }
 
-  private static final class Wanted {
-    private final long sinceMs;
-    private final long untilMs;
-    private final boolean withRows;
-
-    private Wanted(long sinceMs, long untilMs, boolean withRows) {
-      this.sinceMs = sinceMs;
-      this.untilMs = untilMs;
-      this.withRows = withRows;
-    }
-
-    private boolean includes(WalEntries entry) {
-      return entry.writtenMs >= sinceMs && (withRows || entry.isMarker);
-    }
-  }
-
-  /** @param bytes from a listing: a WAL that has some and cannot be read is never an empty one. */
-  public WalRows(Configuration conf, String wal, long bytes) {
+  /**
+   * @param bytes from a listing: a WAL that has some and cannot be read is never an empty one.
+   * @param sinceMs server's clock: what was written before is left out.
+   */
+  public WalRows(Configuration conf, String wal, long bytes, String[] tables, long sinceMs) {
     this.wal = wal;
     this.bytes = bytes;
+    this.tables = tables;
+    this.sinceMs = sinceMs;
     reading = new WalReading(conf, new Path(wal), 0);
+  }
+
+  /** No rows are listed, and the last page ends at the first entry that was written after this time. */
+  public void readMarkersUntil(long untilMs) {
+    markersUntilMs = untilMs;
+  }
+
+  /** Names the rows whose timestamps are more than so far ahead of the time of their write. */
+  public void nameFutureRows(long aheadMs) {
+    futureFromMs = aheadMs;
+  }
+
+  /** Every row that was written between these two times is listed too. */
+  public void sum(String table, CellSums sums, long listedFromMs, long listedUntilMs) {
+    Summed one = new Summed();
+    one.sums = sums;
+    one.listedFromMs = listedFromMs;
+    one.listedUntilMs = listedUntilMs;
+    summed.put(TableName.valueOf(table), one);
+  }
+
+  /** @param sampleOneIn the row of one plain cell in so many is listed too; 0 for none. */
+  public void listUnlessPlain(PlainCells plain, long sampleOneIn) {
+    plainCells = plain;
+    this.sampleOneIn = sampleOneIn;
+  }
+
+  /** After a failed sync a server leaves its WAL without a trailer, and may not serve the last cells that it has logged. */
+  public void listAllIfCutOff() throws IOException {
+    listsAllRows = !reading.hasTrailer();
   }
 
   /** Entries read so far, of any table. */
@@ -70,36 +91,36 @@ public final class WalRows implements Closeable {
   }
 
   public void skipTo(long entry, Progressable progress) throws IOException {
-    while (reading.count() < entry && next(progress)) continue;
+    while (reading.count() < entry && next(progress)) {
+      WalEntries skipped = reading.entry();
+      if (plainCells != null && summed.containsKey(skipped.table)) follow(skipped);
+    }
   }
 
-  /**
-   * Distinct rows, as fields of an object in JSON, ASCII only. `nextEntry` is there when there may be more.
-   *
-   * @param sinceMs server's clock: what was written before is left out.
-   */
-  public String read(String[] tables, long sinceMs, long limit, Progressable progress) throws IOException {
-    return readPage(tables, new Wanted(sinceMs, Long.MAX_VALUE, true), limit, progress);
-  }
-
-  /** The same without rows. The last page ends at the first entry that was written after `untilMs`. */
-  public String readMarkers(String[] tables, long sinceMs, long untilMs, long limit, Progressable progress) throws IOException {
-    return readPage(tables, new Wanted(sinceMs, untilMs, false), limit, progress);
-  }
-
-  private String readPage(String[] tables, Wanted wanted, long limit, Progressable progress) throws IOException {
-    Map<TableName, Touched> page = new LinkedHashMap<>();
-    for (String table : tables) page.put(TableName.valueOf(table), new Touched());
+  /** A JSON object in ASCII. `nextEntry` is there when there may be more, and `tail` after the last page. */
+  public String read(long limit, Progressable progress) throws IOException {
+    Map<TableName, TouchedTable> page = new LinkedHashMap<>();
+    for (String name : tables) {
+      TableName table = TableName.valueOf(name);
+      page.put(table, new TouchedTable(summed.containsKey(table) ? summed.get(table).sums : null));
+    }
     long count = 0;
     while (count < limit && next(progress)) {
       WalEntries entry = reading.entry();
-      if (entry.writtenMs > wanted.untilMs) break;
-      Touched touched = page.get(entry.table);
-      if (touched != null && wanted.includes(entry)) count += add(touched, entry);
+      if (entry.writtenMs > markersUntilMs) break;
+      TouchedTable touched = page.get(entry.table);
+      if (touched == null) continue;
+      int before = touched.size();
+      add(touched, entry);
+      count += touched.size() - before;
     }
     hasMore = count >= limit;
-    String next = hasMore ? ",\"nextEntry\":" + entries() : "";
-    return "{\"entries\":" + entries() + next + ",\"tables\":" + tell(page) + "}";
+    StringJoiner told = new StringJoiner(",", "[", "]");
+    page.forEach((table, touched) -> {
+      if (touched.size() > 0) told.add(touched.tell(table.getNameAsString()));
+    });
+    String end = hasMore ? ",\"nextEntry\":" + entries() : plainCells == null ? "" : ",\"tail\":\"" + plainCells.tellTail() + "\"";
+    return "{\"entries\":" + entries() + end + ",\"tables\":" + told + "}";
   }
 
   @Override
@@ -108,28 +129,45 @@ public final class WalRows implements Closeable {
   }
 
   private boolean next(Progressable progress) throws IOException {
-    if (reading.next(progress)) return true;
+    if (reading.next(progress)) {
+      if (plainCells != null) plainCells.beginEntry(reading.entry().writtenMs);
+      return true;
+    }
     if (reading.hasHeader() || bytes == 0) return false;
     throw new IOException(wal + " has " + bytes + " bytes, but no readable header");
   }
 
-  private static int add(Touched touched, WalEntries entry) throws IOException {
-    int before = touched.size();
-    for (Cell cell : entry.cells) {
-      if (entry.isMarker) addMarker(touched, entry, cell);
-      else if (!touched.rows.contains(ByteBuffer.wrap(cell.getRowArray(), cell.getRowOffset(), cell.getRowLength())))
-        touched.rows.add(ByteBuffer.wrap(CellUtil.cloneRow(cell)));
+  private void add(TouchedTable touched, WalEntries entry) throws IOException {
+    Summed table = summed.get(entry.table);
+    if (entry.writtenMs < sinceMs || entry.isMarker) {
+      if (plainCells != null && table != null) follow(entry);
+      if (entry.writtenMs >= sinceMs) for (Cell marker : entry.cells) touched.addMarker(entry, marker);
+      return;
     }
-    return touched.size() - before;
+    if (markersUntilMs != Long.MAX_VALUE) return;
+    for (Cell cell : entry.cells) {
+      if (table != null && !table.sums.isWanted(cell)) continue;
+      if (cell.getTimestamp() - entry.writtenMs > futureFromMs) touched.addFutureRow(cell);
+      if (table == null || !isCleared(table, entry, cell)) touched.addRow(cell);
+    }
   }
 
-  private static void addMarker(Touched touched, WalEntries entry, Cell marker) throws IOException {
-    touched.fileEvents.add(entry, marker);
-    if (entry.countLoaded(marker) > 0)
-      touched.loadedRegions.add("\"" + WalEntries.getRegion(entry.describe(marker, "getBulkLoadDescriptor")) + "\"");
-    Object event = entry.describe(marker, "getRegionEventDescriptor");
-    if (event != null && WalEntries.isOpening(event) && WalEntries.countFiles(event) == 0)
-      touched.emptyRegions.add("\"" + WalEntries.getRegion(event) + "\"");
+  /** Adds the cell to its sum, and says whether that sum is enough for its row. */
+  private boolean isCleared(Summed table, WalEntries entry, Cell cell) {
+    long lot = table.sums.add(cell);
+    if (plainCells == null) return !listsAllRows;
+    boolean isSampled = sampleOneIn > 0 && lot % sampleOneIn == 0;
+    boolean isListed = entry.writtenMs >= table.listedFromMs && entry.writtenMs < table.listedUntilMs;
+    return plainCells.isPlain(entry.region, cell) && !listsAllRows && !isSampled && !isListed;
+  }
+
+  /** An entry that is not summed still decides whether later cells are plain. */
+  private void follow(WalEntries entry) throws IOException {
+    for (Cell cell : entry.cells) {
+      Object event = entry.isMarker ? entry.describe(cell, "getRegionEventDescriptor") : null;
+      if (event != null && WalEntries.isOpening(event)) plainCells.openRegion(entry.region);
+      if (!entry.isMarker) plainCells.isPlain(entry.region, cell);
+    }
   }
 
   /** A JSON string in ASCII. */
@@ -140,23 +178,5 @@ public final class WalRows implements Closeable {
       quoted.append(isPlain ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
     }
     return quoted.append('"').toString();
-  }
-
-  private static StringBuilder tell(Map<TableName, Touched> page) {
-    StringBuilder told = new StringBuilder("[");
-    for (Map.Entry<TableName, Touched> each : page.entrySet()) {
-      Touched touched = each.getValue();
-      if (touched.size() == 0) continue;
-      told.append(told.length() == 1 ? "{\"table\":" : ",{\"table\":").append(quote(each.getKey().getNameAsString()));
-      told.append(",\"loadedRegions\":").append(touched.loadedRegions).append(",\"fileEvents\":").append(touched.fileEvents);
-      told.append(",\"emptyRegions\":").append(touched.emptyRegions).append(",\"rows\":[");
-      String separator = "\"";
-      for (ByteBuffer row : touched.rows) {
-        told.append(separator).append(Bytes.toHex(row.array())).append('"');
-        separator = ",\"";
-      }
-      told.append("]}");
-    }
-    return told.append("]");
   }
 }

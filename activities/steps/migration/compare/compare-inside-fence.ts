@@ -64,7 +64,7 @@ async function compareTables(input: CompareInsideFenceInput, world: FenceWorld):
     inParallel({ items: tables.filter((fenced) => !isByWals(fenced)), limit: TABLES_AT_ONCE }, (fenced) =>
       world.memory.once(fenced.table.table, () => compareSmall(input, { fenced, world })),
     ),
-    compareFencedRows({ ...input, memory: world.memory.wals, tables: tables.filter(isByWals) }, world),
+    compareFencedRows({ ...input, tables: tables.filter(isByWals) }, world),
   ]);
   return [...whole, ...touched];
 }
@@ -76,7 +76,7 @@ async function compareSmall(
   const comparison = { ...(await startFencedProof({ run, table, level }, world)), memory: world.memory.ranges };
   const tally = await compareWhole(comparison);
   const method = level === 'rows' ? 'counts' : 'agents';
-  return judgeTable({ run, scope: 'table', showKeys, comparison, tally, method }, world.deps);
+  return (await judgeTable({ run, scope: 'table', showKeys, comparison, tally, method }, world.deps)).verdict;
 }
 
 /** A disabled table answers no reader: nothing could be proven of it, and nothing is cut over on hope. */

@@ -1,6 +1,9 @@
 import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
-import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
+import { startCountingWrites } from '../../../facts/count-writes.ts';
+import { findFutureRows } from '../../../migration/round/future-rows.ts';
+import { keepProofStart } from '../../../migration/round/open-balance.ts';
+import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import { type Comparison, MOST_SUSPECTS } from '../../../comparing/comparison.ts';
@@ -34,7 +37,8 @@ export const compareTable = defineActivity({
 
 async function compareOneTable(asked: CompareTableInput, world: StepWorld): Promise<VerificationVerdict> {
   const { run, peerId, showKeys } = asked;
-  const { markerTable, request, wayBack } = await readPlan(run, world.deps);
+  const plan = await readPlan(run, world.deps);
+  const { markerTable, request, wayBack } = plan;
   const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
   const input = { ...asked, table };
   // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it
@@ -45,13 +49,25 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
+  const source = await openSide(run, world);
+  // A further attempt may attach to the jobs of the first one, so the first scan counts.
+  const future = await source.record.keepFirst(`${proof}-future`, () =>
+    findFutureRows({ run, plan, table: table.table }, world),
+  );
   const comparison = await startProof(input, world);
+  const measureWrites = await startCountingWrites(comparison.source, [table.table], world.ctx);
   const look = await lookOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
-  const verdict = await judgeTable({ run, scope: 'table', showKeys, live, ...look, ...repair }, world.deps);
-  await keepFiles(look.comparison.provenUntilMs);
-  return { ...verdict, proof, lookMs };
+  const { verdict, carried } = await judgeTable(
+    { run, scope: 'table', showKeys, live, ...look, ...repair },
+    world.deps,
+  );
+  const sinceMs = verdict.provenUntilMs;
+  await keepFiles(sinceMs);
+  await keepProofStart(source, { table: table.table, proof, sinceMs }, { carried, ...future });
+  const writesPerSecond = (await measureWrites()).perSecond[table.table];
+  return { ...verdict, proof, lookMs, ...(writesPerSecond !== undefined && { writesPerSecond }) };
 }
 
 async function lookOnce(

@@ -13,7 +13,7 @@ export const renewProofs = defineActivity({
     undo: 'none needed: it only looks',
     doneWhen: 'both sides are equal',
   }),
-  run: async ({ run, window, tables: asked }, world) => {
+  run: async ({ run, window, tables: asked, ...pace }, world) => {
     const plan = await readPlan(run, world.deps);
     const { level, showKeys } = plan.request.verify;
     const byName = new Map(asked.map((one) => [one.table, one]));
@@ -21,7 +21,7 @@ export const renewProofs = defineActivity({
       const one = byName.get(table.table);
       return one === undefined ? [] : [{ ...one, table }];
     });
-    const comparing = compareWindow({ run, window, tables, level, showKeys }, world);
+    const comparing = compareWindow({ run, window, tables, level, showKeys, ...pace }, world);
     const { verdicts, ...rest } = await explainByMark(run, world, comparing);
     const equal = Map.groupBy(
       verdicts.filter(({ result }) => result === 'equal'),

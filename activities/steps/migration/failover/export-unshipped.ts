@@ -68,10 +68,10 @@ async function listTouched(run: RunRef, { cluster, record }: RunSide, world: Ste
     tables: [...touched.keys()],
     sinceMs: Math.max(0, Math.min(...provenMs) - HELD_UP_MS),
     take: async ({ table, rows, loadedRegions }) => {
+      ctx.progress({ table, phase: 'reading which rows were not shipped' });
       for (const row of rows) touched.get(table)?.add(row);
       if (loadedRegions.length > 0) gaps.add(`files were bulk-loaded into ${table}`);
     },
-    done: async ({ name }) => ctx.progress({ phase: `read ${name}` }),
   });
   return { touched, gaps: [...gaps] };
 }

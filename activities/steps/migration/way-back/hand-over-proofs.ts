@@ -2,6 +2,8 @@ import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts
 import { inParallel } from '../../../in-parallel.ts';
 import { keepFilesNow } from '../../../migration/compare/changed-files.ts';
 import { findReplaced, keepLineage } from '../../../migration/compare/replaced-tables.ts';
+import { findFutureRows } from '../../../migration/round/future-rows.ts';
+import { keepProofStart } from '../../../migration/round/open-balance.ts';
 import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
@@ -27,8 +29,13 @@ export const handOverProofs = defineActivity({
     // An application's fence proves nothing about the days that follow, and a disabled table shows no files.
     const isGuarded = plan.wayBack?.fenceCommand === undefined && plan.request.cutover.fence === 'readonly';
     const proofs = await inParallel({ items: plan.tables, limit: 4 }, async ({ table }) => {
-      if (isGuarded) await keepFilesNow({ ...target, table }, sinceMs);
-      return [table, await keepLineage({ run: wayBack, table }, world, toCutoverProof(table))] as const;
+      const proof = toCutoverProof(table);
+      if (isGuarded) {
+        await keepFilesNow({ ...target, table }, sinceMs);
+        const future = await findFutureRows({ run: wayBack, plan, table }, world);
+        await keepProofStart(source, { table, proof, sinceMs }, { carried: [], ...future });
+      }
+      return [table, await keepLineage({ run: wayBack, table }, world, proof)] as const;
     });
     const replaced = await findReplaced({ run, tables, epoch }, world);
     const outdated = tables.filter(({ table, proof }) => !isGuarded || proof === undefined || replaced.has(table));

@@ -1,5 +1,6 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { toBounds, toIgnoreBefore } from '../../../../activities/comparing/comparison.ts';
+import { findDifferentRows, toBounds, toIgnoreBefore } from '../../../../activities/comparing/comparison.ts';
 
 const FOREVER = 2_147_483_647;
 
@@ -48,4 +49,25 @@ describe('toBounds', () => {
       target: { ignoreBeforeMs: { d: 970_000, new: 5, e: whole }, beforeMs: 9, versions: 2 },
     });
   });
+});
+
+test('the rows that differ are those of either side without an equal one on the other', () => {
+  const side = fc
+    .uniqueArray(
+      fc.record({
+        row: fc.constantFrom('00', '0000', '01', '7f', 'ff'),
+        cells: fc.constant(1),
+        digest: fc.constantFrom('a', 'b'),
+      }),
+      { selector: ({ row }) => row },
+    )
+    .map((rows) => rows.toSorted((a, b) => (a.row < b.row ? -1 : 1)));
+  fc.assert(
+    fc.property(side, side, (onSource, onTarget) => {
+      const lone = (rows, others) =>
+        rows.filter((one) => !others.some(({ row, digest }) => row === one.row && digest === one.digest));
+      const expected = new Set([...lone(onSource, onTarget), ...lone(onTarget, onSource)].map(({ row }) => row));
+      expect(findDifferentRows({ onSource, onTarget }, 'cells')).toEqual([...expected].map(String).toSorted());
+    }),
+  );
 });

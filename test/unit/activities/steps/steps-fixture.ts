@@ -51,6 +51,9 @@ export interface FixtureOptions {
   decide?: DecideFault;
   /** The run is a standing replication. */
   isStanding?: boolean;
+  /** If omitted, the plan is that of a release before sums. */
+  writeProof?: MigrationPlan['writeProof'];
+  showKeys?: boolean;
 }
 
 export async function createStepsFixture(options: FixtureOptions = {}): Promise<StepsFixture> {
@@ -75,7 +78,7 @@ export async function createStepsFixture(options: FixtureOptions = {}): Promise<
   const stepWorld: StepWorld = { ctx, deps };
   await model.settle(createTables(model));
   const table = await planTable(model);
-  const plan = toPlan(run, table, options.isStanding === true);
+  const plan = toPlan(run, table, options);
   const record = async (cluster: 'old' | 'new') => (await deps.runs(cluster)).of(RUN_ID);
   await model.settle(openRecords(record, plan));
   return {
@@ -145,12 +148,17 @@ function toPlannedCluster(name: string) {
   };
 }
 
-function toPlan(run: RunRef, table: PlannedTable, isStanding: boolean): MigrationPlan {
+function toPlan(
+  run: RunRef,
+  table: PlannedTable,
+  { isStanding, writeProof, showKeys = false }: FixtureOptions,
+): MigrationPlan {
+  const request = { ...REQUEST, verify: { ...REQUEST.verify, showKeys } };
   const plan = {
     formatVersion: 1 as const,
     runId: run.runId,
     workflowId: run.workflowId,
-    request: isStanding ? { ...REQUEST, standing: { compareEveryMs: 3_600_000 } } : REQUEST,
+    request: isStanding ? { ...request, standing: { compareEveryMs: 3_600_000 } } : request,
     createdAt: '2026-01-01T00:00:00.000Z',
     peerId: PEER_ID,
     markerTable: MARKER,
@@ -159,6 +167,7 @@ function toPlan(run: RunRef, table: PlannedTable, isStanding: boolean): Migratio
     target: toPlannedCluster('new'),
     tables: [table],
     findings: [],
+    ...(writeProof && { writeProof }),
     inventoryDigest: run.inventoryDigest,
   };
   return { ...plan, digest: digestOf(plan) };

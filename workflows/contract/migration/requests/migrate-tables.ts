@@ -85,6 +85,14 @@ export const verifySchema = z.strictObject({
       'Tables above this many cells are compared by a MapReduce job on each cluster; smaller ones by the agents.',
     ),
   mappers: compareMappers,
+  writes: oneOf(['auto', 'rows', 'sums'])
+    .optional()
+    .describe(
+      'Prove later writes by reading their rows, by sums over the WALs, or by sums while the rows are too many (default: auto).',
+    ),
+  rowsPerSecond: wholeNumber(COPY_LIMITS.compareRowsPerSecond)
+    .optional()
+    .describe('Touched rows that are read each second on each cluster, until an approval (default: 25000).'),
   showKeys: flag.default(false).describe('Show row keys of differences. Row keys are customer data.'),
 });
 

@@ -9,6 +9,7 @@ import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../reques
 import { retryOnResume } from '../retry-on-resume.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
+import { hasBusyProofs } from '../verify/follow-writes.ts';
 import { releaseComparedWals } from '../verify/proof-windows.ts';
 import { listOutdatedTables, renewProofs, waitAndRenew } from '../verify/renew-proofs.ts';
 import { dropUnusedWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
@@ -97,9 +98,10 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     run.ref,
     getLiveWave(run).map(({ table }) => table),
   );
-  await proveAgain(run);
+  const compares = { wasWhole: false };
+  await proveAgain(run, compares);
   await run.background.stop('warm-guard');
-  const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run) };
+  const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run, compares) };
   const lapse = checks.findLapse();
   if (lapse !== undefined)
     tracker.notice(`the approval by ${approved.approval.by} is no longer valid: ${lapse}; approve again`);
@@ -121,15 +123,18 @@ async function liftBandwidthLimit(run: Run): Promise<void> {
 
 /**
  * Renews the proofs, so that the fence only has to prove what is written from now on. Writes without WAL lead to one whole
- * compare at most, or a client that always writes so would prevent every cutover.
+ * compare for each approval at most, or a client that always writes so would prevent every cutover.
  */
-async function proveAgain(run: Run): Promise<void> {
+async function proveAgain(run: Run, compares: { wasWhole: boolean }): Promise<void> {
   run.tracker.enter('verifying');
-  const areAllWhole = run.proofs.areAllOutdated;
+  const needsWhole = (): boolean => run.proofs.areAllOutdated && !(compares.wasWhole && hasBusyProofs());
+  const areAllWhole = needsWhole();
   // To remove a holder takes seconds, in which more rows are written. The clean-up after the mark removes it anyway.
   await renewProofs(run, { areAllWhole, keepsWals: !areAllWhole });
   await checkClustersNow(run);
-  if (areAllWhole || !run.proofs.areAllOutdated) return;
+  compares.wasWhole ||= areAllWhole;
+  if (areAllWhole || !needsWhole()) return;
+  compares.wasWhole = true;
   await renewProofs(run, { areAllWhole: true });
   await checkClustersNow(run);
 }

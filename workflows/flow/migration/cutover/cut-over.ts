@@ -6,6 +6,7 @@ import { openAttempt, type Attempt } from './cutover-attempt.ts';
 import { hasCutOver } from './marks.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { predictPause } from './predict-pause.ts';
+import { BEHIND } from '../verify/follow-writes.ts';
 import { fenceAndProve, followWals } from './fence-and-prove.ts';
 import { runSideBySide } from '../../bounded.ts';
 import { getWave, type Run } from '../run.ts';
@@ -25,7 +26,7 @@ export async function cutOver(run: Run, approval: Approval, checks: ApprovalChec
   const attempt = openAttempt(run, approval.by);
   let isGuarded = false;
   try {
-    const prepared = await prepare(run, attempt, checks);
+    const forecast = await prepare(run, attempt, checks);
     // No `await` lies between this check and the guard, from which on messages are refused. So each accepted one is obeyed.
     const why = checks.findLapse();
     if (why !== undefined)
@@ -34,7 +35,8 @@ export async function cutOver(run: Run, approval: Approval, checks: ApprovalChec
         `Nothing was fenced: the approval by ${approval.by} is no longer valid: ${why}.`,
       );
     isGuarded = true;
-    await fenceToMark(run, attempt, prepared);
+    run.tracker.unblock(BEHIND);
+    await fenceToMark(run, attempt, forecast);
     return 'cut-over';
   } catch (error) {
     if (isGuarded && (await giveBack(run, attempt)) === 'cut-over') return 'cut-over';
@@ -50,22 +52,16 @@ interface ApprovalChecks {
   proveAgain: () => Promise<void>;
 }
 
-interface Prepared {
-  forecast: CutoverForecast;
-  followed: string | undefined;
-}
-
 /** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
-async function prepare(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<Prepared> {
+async function prepare(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
   const forecast = await attempt.time('predict', () => predictShortest(run, checks));
   run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
   if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
-  const prepared: Prepared = { forecast, followed: undefined };
   await runSideBySide(
     () => checkSwitch(run, attempt),
-    async () => (prepared.followed = await attempt.time('follow', () => followWals(run))),
+    () => attempt.time('follow', () => followWals(run)),
   );
-  return prepared;
+  return forecast;
 }
 
 async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
@@ -93,7 +89,7 @@ async function predictShortest(run: Run, { findLapse, proveAgain }: ApprovalChec
 }
 
 /** Starts the guard, stops writes, proves that all data has arrived and sets the mark, all within the bound. */
-async function fenceToMark(run: Run, attempt: Attempt, { forecast, followed }: Prepared): Promise<void> {
+async function fenceToMark(run: Run, attempt: Attempt, forecast: CutoverForecast): Promise<void> {
   const {
     armedForMs = 0,
     alone,
@@ -113,7 +109,7 @@ async function fenceToMark(run: Run, attempt: Attempt, { forecast, followed }: P
   try {
     const leftMs = (): number => Math.max(0, boundMs - (Date.now() - startedMs));
     await CancellationScope.withTimeout(boundMs + LAST_RESORT_MS, async () => {
-      await fenceAndProve(run, { attempt, leftMs, followed });
+      await fenceAndProve(run, { attempt, leftMs });
       await attempt.time('mark', () => setCutOverMark(run, attempt));
     });
   } catch (error) {

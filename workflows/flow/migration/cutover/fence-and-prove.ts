@@ -17,23 +17,20 @@ interface Pause {
   attempt: Attempt;
   /** Answers the rest of the bound, all of which each step may use. */
   leftMs: () => number;
-  /** What `followWals` has answered before the fence. */
-  followed: string | undefined;
 }
 
 /** Stops writes, and proves that the target has all of them. */
 export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
   const { attempt, leftMs } = pause;
-  let { followed } = pause;
   const quietSinceMs = await fence(run, pause);
   // HBase ships the last writes up to a second later, and the rows before them are compared in that time.
   await runSideBySide(
     () => (quietSinceMs === undefined ? drain(run, pause) : drainUntilQuiet(run, pause, quietSinceMs)),
-    async () => (followed = await attempt.time('follow', () => followWals(run, { followed, withinMs: leftMs() }))),
+    () => attempt.time('follow', () => followWals(run, { withinMs: leftMs() })),
   );
   await runSideBySide(
     () => attempt.time('clocks', () => waitForClocks(run, leftMs())),
-    () => attempt.time('compare', () => compareFenced(run, { followed, withinMs: leftMs() })),
+    () => attempt.time('compare', () => compareFenced(run, leftMs())),
   );
   // The watch's blockers count too, since READONLY stops no bulk load.
   const seen = watchBlockers(run.tracker.status);
@@ -89,26 +86,20 @@ async function drainUntilQuiet(run: Run, pause: Pause, sinceMs: number): Promise
   if (hasSeenWrites) await drain(run, pause, '-again');
 }
 
-interface Following {
-  followed?: string | undefined;
-  withinMs?: number;
-}
-
 /**
  * Compares the rows that were written so far, so that the compare inside the fence has only the last moments left. After a
  * failure that compare does the work itself.
  *
- * @returns what the next of these steps continues from.
+ * @param limit is given inside the fence.
  */
-export async function followWals(run: Run, { followed, ...limit }: Following = {}): Promise<string | undefined> {
+export async function followWals(run: Run, limit?: { withinMs: number }): Promise<void> {
   try {
     const summary = 'compare the rows that were written so far';
-    return (await step('followWals', toCompareInput(run, followed), { summary, ...limit })).followed ?? followed;
+    await step('followWals', { ...toCompareInput(run), ...(limit && { isBesideDrain: true }) }, { summary, ...limit });
   } catch (error) {
     if (isStopped(error)) throw error;
     const { code, message } = toCause(error);
     run.tracker.notice(`more rows are left to compare inside the fence: ${code}: ${message}`);
-    return followed;
   }
 }
 
@@ -118,10 +109,10 @@ async function waitForClocks(run: Run, withinMs: number): Promise<void> {
 }
 
 /** A table without a verdict counts as different (I3). */
-async function compareFenced(run: Run, { followed, ...limit }: Following): Promise<void> {
-  const input = toCompareInput(run, followed);
+async function compareFenced(run: Run, withinMs: number): Promise<void> {
+  const input = toCompareInput(run);
   const summary = `compare ${input.tables.length} tables inside the fence`;
-  const verdicts = await step('compareInsideFence', input, { summary, ...limit });
+  const verdicts = await step('compareInsideFence', input, { summary, withinMs });
   for (const verdict of verdicts) recordVerdict(run.tracker, verdict);
   const equal = new Set(verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table));
   const unproven = input.tables.map(({ table }) => table.table).filter((table) => !equal.has(table));
@@ -129,7 +120,7 @@ async function compareFenced(run: Run, { followed, ...limit }: Following): Promi
     throw failWith('verify.mismatch', `These tables differ inside the fence: ${unproven.join(', ')}.`);
 }
 
-function toCompareInput(run: Run, followed: string | undefined): CompareInsideFenceInput {
+function toCompareInput(run: Run): CompareInsideFenceInput {
   const { level, fullInsideFenceCells, showKeys } = run.plan.request.verify;
   const { epoch, loadedUntilMs } = run.state;
   const tables = getWave(run).map((table) => {
@@ -141,8 +132,9 @@ function toCompareInput(run: Run, followed: string | undefined): CompareInsideFe
       proof: proof?.proof,
     };
   });
+  const reading = { peerIds: getPeerIds(run), rowsPerSecond: run.requests.copyLimits.compareRowsPerSecond };
   const window = { held: getOldestNeededHolder(run) };
-  return { run: run.ref, epoch, window, tables, level, fullInsideFenceCells, showKeys, loadedUntilMs, followed };
+  return { run: run.ref, epoch, window, tables, level, fullInsideFenceCells, showKeys, loadedUntilMs, ...reading };
 }
 
 async function disable(run: Run, { attempt, leftMs }: Pause): Promise<void> {

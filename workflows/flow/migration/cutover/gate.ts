@@ -13,6 +13,7 @@ import { listPeersToChange } from '../peers/peers.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
 import { isProven, waveTables } from '../status/readiness.ts';
+import { followWritesDuring } from '../verify/follow-writes.ts';
 import { getMsUntilRenewal, isAnyWholeCompareDue, renewProofs } from '../verify/renew-proofs.ts';
 import { keepGuardWarm } from './warm-guard.ts';
 
@@ -42,6 +43,7 @@ export function toEvidenceText({ plan, tracker }: Run): string {
   const schemas = new Map(plan.tables.map(({ table, schemaDigest }) => [table, schemaDigest]));
   return JSON.stringify({
     plan: plan.digest,
+    writeProof: plan.writeProof?.by,
     tables: waveTables(tracker.status).map(({ table, verification }) => ({
       table,
       schemaDigest: schemas.get(table),
@@ -80,9 +82,8 @@ export async function waitForApproval(run: Run, digest: string): Promise<Approva
     if (Date.now() >= expiresMs) return expire(run);
     history.stopIfLong();
     const waitMs = Math.min(expiresMs - Date.now(), getMsUntilRenewal(run));
-    await condition(() => isDecided() || isAnyWholeCompareDue(run), waitMs, {
-      summary: 'renews the proofs, or expires',
-    });
+    const isOver = (): boolean => isDecided() || isAnyWholeCompareDue(run);
+    await followWritesDuring(run, () => condition(isOver, waitMs, { summary: 'renews the proofs, or expires' }));
     if (!isDecided() && Date.now() < expiresMs) await renewAtOpenGate(run, digest);
   }
   closeGate(run);

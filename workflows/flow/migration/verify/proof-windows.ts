@@ -1,7 +1,9 @@
 /** A window is the time between two proofs. Both clusters retain its WALs, which name the rows that were written in it (H3). */
 import type { ProofWindow, RenewProofsInput } from '../../../contract/migration/proof-window.ts';
+import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { isStopped, toCause } from '../../workflow-failure.ts';
+import { getPeerIdOf } from '../peers/peers.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
 import { provenTables } from '../status/readiness.ts';
@@ -28,6 +30,12 @@ async function openWindow({ ref, tracker, proofs }: Run, window: ProofWindow): P
 
 export function getOldestNeededHolder({ tracker, proofs }: Run): number {
   return proofs.getOldestNeededHolder(provenTables(tracker.status));
+}
+
+/** Where the next window of this table begins. */
+export function toProofEnd(run: Run, table: TableName): RenewProofsInput['tables'][number] {
+  const { provenUntilMs: sinceMs = 0, proof } = run.tracker.getTable(table)?.verification ?? {};
+  return { table, sinceMs, proof, peerId: getPeerIdOf(run, table) };
 }
 
 /** Removes the older holders once no proof needs them. */

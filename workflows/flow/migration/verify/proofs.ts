@@ -48,6 +48,11 @@ export class Proofs {
     return this.#state.renewedAtMs;
   }
 
+  /** Whether the last compare by WALs had too many rows to read them all; undefined before the first one. */
+  get wasSummed(): boolean | undefined {
+    return this.#state.lastCost && this.#state.lastCost.isSummed === true;
+  }
+
   get newestHolder(): number {
     return this.#state.newestHolder;
   }
@@ -106,7 +111,9 @@ export class Proofs {
   }
 
   /** @param cost of the compare by WALs, if there was one. */
-  recordRenewal(cost?: Required<Pick<WindowCost, 'walBytes' | 'lookMs'>> & Pick<WindowCost, 'rates'>): void {
+  recordRenewal(
+    cost?: Required<Pick<WindowCost, 'walBytes' | 'lookMs'>> & Pick<WindowCost, 'rates' | 'isSummed'>,
+  ): void {
     this.#state.renewedAtMs = Date.now();
     this.#state.windowCompareMs = cost?.lookMs ?? 0;
     // A window that was too small to measure a rate keeps the rate of the window before.

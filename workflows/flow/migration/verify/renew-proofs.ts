@@ -7,10 +7,10 @@ import { step } from '../../step-proxies.ts';
 import { isStopped, toCause } from '../../workflow-failure.ts';
 import { mayStartWork } from '../monitor/quiet-hours.ts';
 import { checkClustersNow, forgetUnloggedWrites } from '../monitor/watch.ts';
-import { getPeerIdOf } from '../peers/peers.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 import { provenTables } from '../status/readiness.ts';
-import { openNextWindow, releaseComparedWals } from './proof-windows.ts';
+import { showWhetherBehind } from './follow-writes.ts';
+import { openNextWindow, releaseComparedWals, toProofEnd } from './proof-windows.ts';
 import { STANDING_WHOLE_EVERY_MS } from './proofs.ts';
 import { blockAsUnproven, extendProofs, recordVerdict } from './verdicts.ts';
 import { PARALLEL_COMPARES, verifyTable } from './verify-tables.ts';
@@ -85,7 +85,14 @@ async function compareSinceProofs(
     // During a pause the outdated tables wait, and the WALs of the others can still be released.
     if (areAllWhole || !tracker.status.paused) await compareWholeAgain(run, whole);
     const renewed = byWals.length === 0 ? undefined : await compareTouchedRows(run, window, byWals);
-    proofs.recordRenewal(renewed && { walBytes: renewed.walBytes, lookMs: renewed.lookMs, rates: renewed.rates });
+    proofs.recordRenewal(
+      renewed && {
+        walBytes: renewed.walBytes,
+        lookMs: renewed.lookMs,
+        rates: renewed.rates,
+        isSummed: renewed.isSummed,
+      },
+    );
     if (!keepsWals) await releaseComparedWals(run);
   } catch (error) {
     if (isStopped(error)) {
@@ -103,10 +110,11 @@ async function compareSinceProofs(
 }
 
 export async function compareWholeAgain(run: Run, tables: readonly TableName[]): Promise<void> {
+  const unfinished = new Set(tables);
   await forEachBounded(tables, PARALLEL_COMPARES, async (table) => {
     // The table has to stay outdated if this compare is interrupted, since its older WALs may be released from now on.
     run.proofs.outdate([table]);
-    if (await verifyTable(run, getPlannedTable(run, table))) run.proofs.confirm(table);
+    if (await verifyTable(run, getPlannedTable(run, table), { unfinished })) run.proofs.confirm(table);
   });
 }
 
@@ -116,14 +124,14 @@ async function compareTouchedRows(
   window: RenewProofsInput['window'],
   names: readonly TableName[],
 ): Promise<RenewedProofs> {
-  const { ref, tracker, proofs } = run;
-  const tables = names.map((table) => {
-    const { provenUntilMs: sinceMs = 0, proof } = tracker.getTable(table)?.verification ?? {};
-    return { table, sinceMs, proof, peerId: getPeerIdOf(run, table) };
-  });
+  const { ref, tracker, proofs, requests } = run;
+  const tables = names.map((table) => toProofEnd(run, table));
+  const isAwaited = requests.approval === undefined ? undefined : true;
+  const pace = { rowsPerSecond: requests.copyLimits.compareRowsPerSecond, isAwaited } as const;
   const summary = `compare the rows of ${tables.length} tables touched since the last proof`;
-  const renewed = await step('renewProofs', { run: ref, window, tables }, { summary, holdsOn });
+  const renewed = await step('renewProofs', { run: ref, window, tables, ...pace }, { summary, holdsOn });
   extendProofs(tracker, renewed);
+  showWhetherBehind(run, renewed);
   proofs.advance(renewed.equal.flatMap((group) => group.tables));
   for (const verdict of renewed.different) recordVerdict(tracker, verdict);
   const replaced: TableName[] = [];

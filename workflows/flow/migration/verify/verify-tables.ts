@@ -2,6 +2,7 @@ import { chooseCompareMethod, shareMappers } from '../../../contract/comparing/c
 import { NO_ACCESS_OR_RIGHT as holdsOn } from '../../../contract/failures.ts';
 import type { PlannedTable } from '../../../contract/migration/plan.ts';
 import type { VerificationVerdict } from '../../../contract/migration/status.ts';
+import type { TableName } from '../../../contract/names.ts';
 import { forEachBounded } from '../../bounded.ts';
 import { step } from '../../step-proxies.ts';
 import { isStopped, toCause } from '../../workflow-failure.ts';
@@ -23,27 +24,40 @@ export const verifyTables: Phase = definePhase({ name: 'verify', what: 'compare 
   await carryBulkLoads(run);
   await openFirstWindow(run);
   const withoutVerdict = getWave(run).filter(({ table }) => tracker.getTable(table)?.verification === undefined);
+  const unfinished = new Set(withoutVerdict.map(({ table }) => table));
   await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) =>
-    verifyTable(run, table, { repair: table.targetBefore === 'copy' }),
+    verifyTable(run, table, { repair: table.targetBefore === 'copy', unfinished }),
   );
   run.proofs.recordRenewal();
 });
 
+interface WholeCompare {
+  repair?: boolean;
+  /** The tables that share the mappers. A table leaves it when its compare has ended, so the last one gets all. @default every table */
+  unfinished?: Set<TableName>;
+}
+
 /** @returns false if the table could not be compared, which blocks it. */
-export async function verifyTable(run: Run, table: PlannedTable, { repair = false } = {}): Promise<boolean> {
+export async function verifyTable(run: Run, table: PlannedTable, options: WholeCompare = {}): Promise<boolean> {
   // The next proof needs every WAL from before this compare begins to read.
   run.proofs.advance([table.table]);
   try {
-    recordVerdict(run.tracker, await runOutsideQuietHours(run, () => compareWhole(run, table, repair)));
+    recordVerdict(run.tracker, await runOutsideQuietHours(run, () => compareWhole(run, table, options)));
     return true;
   } catch (error) {
     if (isStopped(error)) throw error;
     blockAsUnproven(run.tracker, [table.table], toCause(error));
     return false;
+  } finally {
+    options.unfinished?.delete(table.table);
   }
 }
 
-function compareWhole(run: Run, table: PlannedTable, repair: boolean): Promise<VerificationVerdict> {
+function compareWhole(
+  run: Run,
+  table: PlannedTable,
+  { repair = false, unfinished }: WholeCompare,
+): Promise<VerificationVerdict> {
   const { plan, ref, requests } = run;
   const { verify } = plan.request;
   const { showKeys } = verify;
@@ -51,7 +65,9 @@ function compareWhole(run: Run, table: PlannedTable, repair: boolean): Promise<V
   const level = table.targetBefore === 'copy' ? 'cells' : verify.level;
   const method = chooseCompareMethod({ ...verify, level }, table);
   const mappers = shareMappers(requests.copyLimits.compareMappers ?? verify.mappers, {
-    tables: plan.tables.map((one) => ({ method: chooseCompareMethod(verify, one) })),
+    tables: plan.tables
+      .filter((one) => unfinished?.has(one.table) ?? true)
+      .map((one) => ({ method: chooseCompareMethod(verify, one) })),
     atOnce: PARALLEL_COMPARES,
   });
   const peerId = getPeerIdOf(run, table.table);

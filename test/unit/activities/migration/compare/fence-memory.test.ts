@@ -51,9 +51,7 @@ async function attempt(input: CompareInsideFenceInput, { checkpoint, fails }: Sp
   const spy = (cluster: HBaseCluster): HBaseCluster => ({
     ...cluster,
     digestRange: (range) => ask(`range ${range.startRow}`, () => cluster.digestRange(range)),
-    // Only a compare that takes a while remembers its WALs.
-    readWalRows: (page) =>
-      ask(`wal ${page.uri.split('/').at(-1)}`, () => ctx.sleep(1_000).then(() => cluster.readWalRows(page))),
+    readWalRows: (page) => ask(`wal ${page.uri.split('/').at(-1)}`, () => cluster.readWalRows(page)),
   });
   const cluster = async (name: string): Promise<HBaseCluster> =>
     name === fixture.run.target ? spy(await fixture.deps.cluster(name)) : fixture.deps.cluster(name);
@@ -102,17 +100,6 @@ describe('a second worker inside the fence', () => {
     const first = await attempt(input);
     const second = await attempt(input, { checkpoint: first.checkpoint });
     expect(second).toMatchObject({ asked: [], verdicts: first.verdicts });
-  });
-
-  test('WALs: those whose rows were compared are not read again', async () => {
-    const wals = await writeTwoWals();
-    const input = inputOf(0);
-    const first = await attempt(input, { fails: (asked) => asked === wals[1] });
-    expect(first.error).toMatchObject({ code: 'agent.unavailable' });
-    const { verdicts, asked } = await attempt(input, { checkpoint: first.checkpoint });
-    expect(asked).toContain(wals[1]);
-    expect(asked).not.toContain(wals[0]);
-    expect(verdicts).toMatchObject([{ result: 'equal' }]);
   });
 
   test('what differed is compared again, and differs', async () => {

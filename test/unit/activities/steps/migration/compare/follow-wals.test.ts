@@ -15,19 +15,16 @@ async function openWindow(fullInsideFenceCells = 0) {
   await clock.runFor(2 * HELD_UP_MS);
   const tables = [{ table, sinceMs: clock.nowMs(), cells: 20 }];
   const rules = { level: 'cells', fullInsideFenceCells, showKeys: true } as const;
-  const input = { run, tables, epoch: 1, window: { held: 1 }, loadedUntilMs: {}, ...rules };
-  let follows = 0;
+  const input = { run, tables, epoch: 1, window: { held: 1 }, loadedUntilMs: {}, peerIds: [PEER_ID], ...rules };
   return {
     ...fixture,
-    follow: async (followed?: string) => {
-      const ctx = { ...fixture.stepWorld.ctx, operation: `follow-${(follows += 1)}` };
-      return (await fixture.settle(followWals.run({ ...input, followed }, { ...fixture.stepWorld, ctx }))).followed;
-    },
+    follow: () => fixture.call(followWals, input),
+    listBalances: () => [...old.state.fileSystem.nodes.keys()].filter((path) => path.includes('/rounds/balance-')),
     // The drain has rolled the source when the compare begins.
-    compare: async (followed: string | undefined) => {
+    compare: async () => {
       await fixture.settle(old.cluster.rollWals());
       await clock.runFor(10_000);
-      return (await fixture.call(compareInsideFence, { ...input, followed }))[0];
+      return (await fixture.call(compareInsideFence, input))[0];
     },
     spoilTarget: () => fixture.new.mutate(TABLE, { row: ROW, family: 'd', qualifier: '61', type: 'put', value: 'ee' }),
   };
@@ -37,45 +34,48 @@ test('rows that were equal when they were followed are not read inside the fence
   const { write, clock, follow, compare } = await openWindow();
   for (let at = 0; at < 10; at += 1) write(toRow(at), 'cd');
   await clock.runFor(10_000);
-  const followed = await follow();
+  await follow();
   write(toRow(15), 'cd');
-  expect(await compare(followed)).toMatchObject({ result: 'equal', rowsSource: 1 });
-  expect(await compare(undefined)).toMatchObject({ result: 'equal', rowsSource: 11 });
+  expect(await compare()).toMatchObject({ result: 'equal', rowsSource: 1 });
 });
 
 test('a row that was on its way is compared again, and is equal once it has arrived', async () => {
   const { old, settle, write, follow, compare } = await openWindow();
   await settle(old.cluster.disablePeer(PEER_ID));
   write(ROW, 'cd');
-  const followed = await follow();
+  await follow();
   await settle(old.cluster.enablePeer(PEER_ID));
-  expect(await compare(followed)).toMatchObject({ result: 'equal', rowsSource: 1 });
+  expect(await compare()).toMatchObject({ result: 'equal', rowsSource: 1 });
 });
 
 test('a row that never arrives is found, although its WAL was followed twice', async () => {
   const { old, settle, write, follow, compare } = await openWindow();
   await settle(old.cluster.disablePeer(PEER_ID));
   write(ROW, 'cd');
-  expect(await compare(await follow(await follow()))).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+  await follow();
+  await follow();
+  expect(await compare()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
 test('a row that was equal, and that someone changes on the target afterwards, is found', async () => {
   const { write, clock, follow, spoilTarget, compare } = await openWindow();
   write(ROW, 'cd');
   await clock.runFor(10_000);
-  const followed = await follow();
+  await follow();
   spoilTarget();
-  expect(await compare(followed)).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+  expect(await compare()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
-test('a note that does not exist: every WAL is read', async () => {
-  const { spoilTarget, follow, compare } = await openWindow();
+test('a balance that was removed: every WAL is read', async () => {
+  const { old, spoilTarget, follow, listBalances, compare } = await openWindow();
   spoilTarget();
   await follow();
-  expect(await compare('followed-by-no-one')).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+  expect(listBalances().map((path) => old.state.fileSystem.nodes.delete(path))).toEqual([true]);
+  expect(await compare()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
 test('a table that is compared whole inside the fence is not followed', async () => {
-  const { follow } = await openWindow(1_000);
-  expect(await follow()).toBeUndefined();
+  const { follow, listBalances } = await openWindow(1_000);
+  await follow();
+  expect(listBalances()).toEqual([]);
 });

@@ -1,0 +1,55 @@
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { TableName } from '../../workflows/contract/names.ts';
+import type { HBaseCluster } from '../hbase/cluster.ts';
+import type { RequestCount } from '../hbase/table-verbs.ts';
+import type { StepContext } from '../step/context.ts';
+
+/** A few writes in a moment are no rate. */
+const LEAST_MS = 1_000;
+
+export interface CountedWrites {
+  writes: number;
+  /** Only of the tables that were written to. */
+  perSecond: Record<TableName, number>;
+}
+
+/**
+ * Counts by the counters of the regions. Nothing is proven by them, so a region that has opened again or cannot be asked counts
+ * as quiet.
+ *
+ * @returns a function that answers the writes to these tables from now until its call.
+ */
+export async function startCountingWrites(
+  cluster: HBaseCluster,
+  tables: TableName[],
+  ctx: StepContext,
+): Promise<() => Promise<CountedWrites>> {
+  const first = new Map((await readCounts(cluster, tables, ctx)).map(({ region, writes }) => [region, writes]));
+  const startedMs = ctx.nowMs();
+  return async () => {
+    const counts = await readCounts(cluster, tables, ctx);
+    const seconds = Math.max(LEAST_MS, ctx.nowMs() - startedMs) / 1_000;
+    const byTable = new Map<TableName, number>();
+    for (const { region, writes } of counts) {
+      // The name of a region begins with that of its table.
+      const [table = ''] = region.split(',');
+      const added = writes - (first.get(region) ?? writes);
+      if (added > 0) byTable.set(table, (byTable.get(table) ?? 0) + added);
+    }
+    return {
+      writes: [...byTable.values()].reduce((sum, writes) => sum + writes, 0),
+      perSecond: Object.fromEntries([...byTable].map(([table, writes]) => [table, Math.ceil(writes / seconds)])),
+    };
+  };
+}
+
+async function readCounts(cluster: HBaseCluster, tables: TableName[], ctx: StepContext): Promise<RequestCount[]> {
+  try {
+    return await cluster.readRequestCounts(tables);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure)) throw error;
+    ctx.log(`${cluster.name}: the writes could not be counted: ${error.message}`);
+    return [];
+  }
+}

@@ -1,0 +1,44 @@
+package temporalhbase;
+
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+import org.apache.hadoop.hbase.Cell;
+import org.apache.hadoop.hbase.KeyValue;
+
+/**
+ * SHA-256 over cells. A cell enters as its KeyValue bytes without the sequence id: lengths, row, family, qualifier, timestamp, type
+ * and value. These are the same in every line of HBase, so equal content has equal digests across versions.
+ */
+final class CellDigest {
+  private final MessageDigest sha;
+  private final boolean withTags;
+
+  CellDigest(boolean withTags) throws IOException {
+    this.withTags = withTags;
+    try {
+      sha = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException error) {
+      throw new IOException(error);
+    }
+  }
+
+  void addSalt(byte[] salt) {
+    sha.update(salt);
+  }
+
+  /** @return the bytes of the cell without its tags. */
+  int add(Cell cell) {
+    KeyValue whole = Portable.toKeyValue(cell);
+    int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
+    sha.update(whole.getBuffer(), whole.getOffset(), length);
+    if (withTags && whole.getTagsLength() > 0) sha.update(CellTags.of(whole));
+    return length;
+  }
+
+  /** The next digest begins empty. */
+  byte[] take() {
+    return sha.digest();
+  }
+}

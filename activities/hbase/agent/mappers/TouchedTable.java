@@ -1,0 +1,66 @@
+package temporalhbase;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+
+import org.apache.hadoop.hbase.Cell;
+import org.apache.hadoop.hbase.CellUtil;
+import org.apache.hadoop.hbase.util.Bytes;
+
+/** What one page of a WAL says about one table. */
+final class TouchedTable {
+  /** The largest number that JSON carries exactly. */
+  private static final long MOST_EXACT = (1L << 53) - 1;
+
+  private final Set<ByteBuffer> rows = new HashSet<>();
+  /** The latest timestamp of each row that has a cell from the future. */
+  private final Map<ByteBuffer, Long> futureRows = new HashMap<>();
+  /** Encoded names of regions, quoted, into which files were bulk-loaded. No WAL has the rows of such files. */
+  private final Set<String> loadedRegions = new HashSet<>();
+  /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
+  private final Set<String> emptyRegions = new HashSet<>();
+  private final FileEvents fileEvents = new FileEvents();
+  /** Null if the table is not summed. */
+  private final CellSums sums;
+
+  TouchedTable(CellSums sums) {
+    this.sums = sums;
+  }
+
+  int size() {
+    return rows.size() + futureRows.size() + fileEvents.size() + (sums == null ? 0 : sums.size());
+  }
+
+  void addRow(Cell cell) {
+    if (!rows.contains(ByteBuffer.wrap(cell.getRowArray(), cell.getRowOffset(), cell.getRowLength())))
+      rows.add(ByteBuffer.wrap(CellUtil.cloneRow(cell)));
+  }
+
+  void addFutureRow(Cell cell) {
+    futureRows.merge(ByteBuffer.wrap(CellUtil.cloneRow(cell)), Math.min(cell.getTimestamp(), MOST_EXACT), Math::max);
+  }
+
+  void addMarker(WalEntries entry, Cell marker) throws IOException {
+    fileEvents.add(entry, marker);
+    if (entry.countLoaded(marker) > 0)
+      loadedRegions.add("\"" + WalEntries.getRegion(entry.describe(marker, "getBulkLoadDescriptor")) + "\"");
+    Object event = entry.describe(marker, "getRegionEventDescriptor");
+    if (event != null && WalEntries.isOpening(event) && WalEntries.countFiles(event) == 0)
+      emptyRegions.add("\"" + WalEntries.getRegion(event) + "\"");
+  }
+
+  /** A JSON object in ASCII. To be asked once. */
+  String tell(String table) {
+    StringJoiner keys = new StringJoiner(",", "[", "]");
+    for (ByteBuffer row : rows) keys.add("\"" + Bytes.toHex(row.array()) + "\"");
+    StringJoiner future = new StringJoiner(",", ",\"futureRows\":[", "]").setEmptyValue("");
+    futureRows.forEach((row, timeMs) -> future.add("[\"" + Bytes.toHex(row.array()) + "\"," + timeMs + "]"));
+    return "{\"table\":" + WalRows.quote(table) + ",\"loadedRegions\":" + loadedRegions + ",\"fileEvents\":" + fileEvents
+        + ",\"emptyRegions\":" + emptyRegions + ",\"rows\":" + keys + future + (sums == null ? "" : ",\"sums\":" + sums.take()) + "}";
+  }
+}

@@ -1,0 +1,112 @@
+/** Takes WALs into a balance: their rows are listed, and their sums go into buckets. */
+import type { SumsQuestion, WalRows } from '../../hbase/backup-verbs.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { readWal, type TouchedReading, WALS_AT_ONCE } from '../proof-window/read-touched.ts';
+import { addToBuckets, removeBalanced } from './buckets.ts';
+import type { Counting } from './counting.ts';
+import { type RoundWal, toCrashKey, toGroup } from './round-wals.ts';
+import { SAMPLE_ONE_IN, WINDOW_MS } from './sum-rules.ts';
+
+/** The balance is kept after each slice, so a failure costs no more than this. */
+const SLICE_BYTES = 2 * 1024 ** 3;
+
+interface WalTask {
+  wal: RoundWal;
+  /** Lists all rows of a WAL that is summed or counted already, since a recovery may have lost some of them. */
+  isAfterCrash?: true;
+}
+
+/** The WALs of both clusters in the order of their time, so that buckets balance as early as possible. */
+export function toSlices({ balance, listed }: Counting): WalTask[][] {
+  const slices: WalTask[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const wal of listed.wals.toSorted((a, b) => a.startedMs - b.startedMs)) {
+    const isCounted = wal.key in balance.wals;
+    const tasks: WalTask[] = isCounted ? [] : [{ wal }];
+    const isReadAgain = wal.isLeft && !(toCrashKey(wal) in balance.wals) && (isCounted || balance.summing);
+    if (isReadAgain) tasks.push({ wal, isAfterCrash: true });
+    if (tasks.length === 0) continue;
+    if (bytes >= SLICE_BYTES) {
+      slices.push([]);
+      bytes = 0;
+    }
+    slices.at(-1)?.push(...tasks);
+    bytes += wal.bytes;
+  }
+  return slices;
+}
+
+export async function countSlice(counting: Counting, slice: readonly WalTask[]): Promise<void> {
+  const { balance } = counting;
+  // The source's WALs of one group are summed in their order, since each needs the tail of the one before.
+  const isInOrder = ({ wal, isAfterCrash }: WalTask) => balance.summing && wal.side === 'source' && !isAfterCrash;
+  const countSide = (tasks: WalTask[]): Promise<unknown> => {
+    const chains = [...Map.groupBy(tasks, (task) => (isInOrder(task) ? toGroup(task.wal) : task)).values()];
+    return inParallel({ items: chains, limit: WALS_AT_ONCE }, async (chain) => {
+      for (const task of chain) await (task.isAfterCrash ? listRowsAgain : countWal)(counting, task.wal);
+    });
+  };
+  await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side).values()], limit: 2 }, countSide);
+  for (const { wal } of slice) if (wal.isLeft) balance.wals[toCrashKey(wal)] = -1;
+  for (const { buckets = {} } of Object.values(balance.tables)) removeBalanced(buckets);
+}
+
+async function countWal(counting: Counting, wal: RoundWal): Promise<void> {
+  const { balance } = counting;
+  const number = balance.nextWalNumber;
+  balance.nextWalNumber += 1;
+  const take: TouchedReading['take'] = (touched) => takePage(counting, { wal, number, touched });
+  const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, take };
+  const tail = await readWal({ ...toReading(counting, wal), ...question }, wal);
+  if (balance.summing && tail !== undefined) balance.summing.tails[toGroup(wal)] = tail;
+  balance.wals[wal.key] = number;
+  counting.noteCounted(wal);
+}
+
+async function listRowsAgain(counting: Counting, wal: RoundWal): Promise<void> {
+  const take: TouchedReading['take'] = ({ table, rows }) => {
+    counting.rows.add(table, rows);
+    return counting.rows.readIfMany();
+  };
+  await readWal({ ...toReading(counting, wal), take }, wal);
+}
+
+async function takePage(
+  counting: Counting,
+  { wal, number, touched }: { wal: RoundWal; number: number; touched: WalRows['tables'][number] },
+): Promise<void> {
+  const { round, balance, rows } = counting;
+  const { table, fileEvents, futureRows = [], sums = [] } = touched;
+  const entry = balance.tables[table];
+  if (entry && fileEvents.length > 0) (entry.fileEvents[wal.key] ??= []).push(...fileEvents);
+  if (entry?.buckets) addToBuckets(entry.buckets, { side: wal.side, wal: number, sums });
+  if (wal.side === 'source') for (const [, cells] of sums) balance.summedCells += cells;
+  // A future cell that only the target has keeps its bucket open.
+  if (wal.side === 'source' || !entry?.buckets)
+    for (const [row, timeMs] of futureRows) counting.keepFutureRow(table, { row, untilMs: timeMs + WINDOW_MS });
+  rows.add(table, touched.rows);
+  counting.checkMethod();
+  await rows.readRegions(round.sides[wal.side].cluster, touched);
+  await rows.readIfMany();
+}
+
+function toReading({ round, balance }: Counting, { side }: RoundWal): Omit<TouchedReading, 'take'> {
+  // Nothing can be read of a disabled table. `findReplaced` says whether it has stayed so.
+  const tables = [...round.tables].flatMap(([table, { isDisabled }]) => (isDisabled ? [] : [table]));
+  return { ctx: round.world.ctx, cluster: round.sides[side].cluster, tables, sinceMs: balance.sinceMs };
+}
+
+function toSumsQuestion({ round, balance }: Counting, wal: RoundWal): SumsQuestion | undefined {
+  if (balance.summing === undefined) return undefined;
+  const { salt, skewMs, tails } = balance.summing;
+  const tables = Object.entries(balance.tables).flatMap(([table, { buckets, future }]) => {
+    const asked = round.tables.get(table);
+    if (!buckets || !future || !asked) return [];
+    // A table may have waited hours for its whole compare, which has read all that was written until then.
+    const listed = { listedFromMs: asked.sinceMs - WINDOW_MS, listedUntilMs: future.listedUntilMs };
+    return [{ table, leftOut: asked.comparison.table.leftOut ?? [], ...listed }];
+  });
+  const { startedMs, side, closed: isClosed } = wal;
+  const plain = { windowMs: WINDOW_MS, skewMs, startedMs, tail: tails[toGroup(wal)], sampleOneIn: SAMPLE_ONE_IN };
+  return { salt, tables, isClosed, ...(side === 'source' && { plain }) };
+}

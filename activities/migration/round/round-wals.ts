@@ -1,0 +1,86 @@
+/** Which WALs a round counts. */
+import type { Side } from '../../../workflows/contract/run.ts';
+import { waitUntil } from '../../step/wait-until.ts';
+import { closeWindow } from '../proof-window/open-window.ts';
+import { listWindowWals, type ReadWindow, type WindowWal } from '../proof-window/window-wals.ts';
+import type { OpenRound } from './round.ts';
+import { WINDOW_MS } from './sum-rules.ts';
+
+const POLL_MS = 200;
+const SHIPPED_LIMIT_MS = 600_000;
+/** After this time the buckets of a window's last second are due. */
+const SETTLE_MS = WINDOW_MS + 1_000;
+
+export interface RoundWal extends WindowWal {
+  side: Side;
+  /** Its name in a balance. */
+  key: string;
+}
+
+export interface RoundWals {
+  wals: RoundWal[];
+  /** The source's clock. Every write before this time is in these WALs; if the round sums, on the target too. */
+  coveredUntilMs: number;
+  /** The keys of those that are released after a renewal. */
+  ending: ReadonlySet<string>;
+}
+
+export async function listRoundWals(round: OpenRound, { isSumming }: { isSumming: boolean }): Promise<RoundWals> {
+  const { purpose, held } = round;
+  if (purpose.kind === 'fence') {
+    // The drain has rolled the source. The roll of the target syncs what someone else has written there.
+    const wals = await Promise.all([list(round, 'source', { held }), rollAndList(round, 'target')]);
+    return { wals: wals.flat(), coveredUntilMs: Number.POSITIVE_INFINITY, ending: new Set() };
+  }
+  if (purpose.kind === 'follow') return { ...(await closeWals(round, isSumming)), ending: new Set() };
+  const window = { held, next: purpose.next };
+  const wals = (await Promise.all([list(round, 'source', window), list(round, 'target', window)])).flat();
+  const ending = new Set(wals.map(({ key }) => key));
+  if (!isSumming) return { wals, coveredUntilMs: purpose.heldFromMs, ending };
+  // The last writes of the window arrive in the next one. So the round goes a little further, while both are still held.
+  await round.world.ctx.sleep(Math.max(0, round.startedMs + SETTLE_MS - round.world.ctx.nowMs()));
+  return { ...(await closeWals(round, isSumming)), ending };
+}
+
+/** A row that sums have listed may only be read when all its cells have arrived, or a late one could undo what was read (H67). */
+async function closeWals(round: OpenRound, isSumming: boolean): Promise<Omit<RoundWals, 'ending'>> {
+  const onSource = rollAndList(round, 'source');
+  const arrived = isSumming ? onSource.then((wals) => waitUntilShipped(round, wals)) : Promise.resolve();
+  const [source, target] = await Promise.all([onSource, arrived.then(() => rollAndList(round, 'target'))]);
+  const openedMs = source.filter(({ closed }) => !closed).map(({ startedMs }) => startedMs);
+  const wals = [...source, ...target].filter(({ closed }) => closed);
+  return { wals, coveredUntilMs: openedMs.length === 0 ? 0 : Math.min(...openedMs) };
+}
+
+async function rollAndList(round: OpenRound, side: Side): Promise<RoundWal[]> {
+  await closeWindow(round.sides[side], round);
+  return list(round, side, { held: round.held });
+}
+
+async function list({ sides, world }: OpenRound, side: Side, window: ReadWindow): Promise<RoundWal[]> {
+  const wals = await listWindowWals(sides[side], { window, world });
+  return wals.map((wal) => ({ ...wal, side, key: `${side}/${wal.name}` }));
+}
+
+async function waitUntilShipped({ sides, peerIds, world: { ctx } }: OpenRound, wals: RoundWal[]): Promise<void> {
+  const { cluster } = sides.source;
+  const names = new Set(wals.filter(({ closed }) => closed).map(({ name }) => name));
+  await waitUntil({ ctx, everyMs: POLL_MS, limitMs: SHIPPED_LIMIT_MS }, async () => {
+    const peers = await Promise.all(peerIds.map((id) => cluster.readPeerQueues(id)));
+    const queued = peers.flatMap(({ queues }) => queues.flatMap((queue) => queue.wals));
+    const { length } = queued.filter(({ name }) => names.has(name));
+    return length === 0
+      ? { found: undefined }
+      : { missing: `${length} WALs are not replicated yet`, cluster: cluster.name };
+  });
+}
+
+/** The name of a WAL is that of its server and group, and then its time. */
+export function toGroup({ key }: RoundWal): string {
+  return key.replace(/\.\d+$/, '');
+}
+
+/** Under this key a balance notes that the rows of a dead server's WAL were read. */
+export function toCrashKey({ key }: RoundWal): string {
+  return `${key}/after-crash`;
+}

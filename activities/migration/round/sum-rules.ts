@@ -1,0 +1,31 @@
+/** When equal sums over both clusters' WALs mean equal rows (H67). */
+import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
+import { hasNewVersionBehavior } from '../../hbase/table-verbs.ts';
+
+/** How far the timestamp of a plain cell may be from the time of its write. A client may stamp a batch before it sends it. */
+export const WINDOW_MS = 2_000;
+/** The row of one plain cell in so many is read all the same, which tests that servers serve what they have logged. */
+export const SAMPLE_ONE_IN = 1_000;
+
+/** These change no cell. The controller of visibility labels is not among them. */
+const HARMLESS_COPROCESSOR =
+  /^org\.apache\.hadoop\.hbase\.(security\.access\.(AccessController|SecureBulkLoadEndpoint)|security\.token\.TokenProvider|coprocessor\.(AggregateImplementation|MultiRowMutationEndpoint|Export))$|^org\.apache\.ranger\.authorization\.hbase\.RangerAuthorizationCoprocessor$/;
+/** These write the tags of cells. Phoenix sets its codec for the whole cluster. */
+const KNOWN_CODEC = /\.(WALCellCodec|SecureWALCellCodec|IndexedWALEditCodec)$/;
+
+/** @returns why this table's cells on this cluster may differ from what its WALs say; undefined if they cannot. */
+export function findWhyNotSummed(
+  { coprocessors, families, durability }: Pick<TableDescription, 'coprocessors' | 'families' | 'durability'>,
+  settings: ClusterFacts['settings'],
+): string | undefined {
+  const ofCluster = (settings['hbase.coprocessor.region.classes'] ?? '').split(',').map((name) => name.trim());
+  const coprocessor = [...coprocessors, ...ofCluster].find((name) => name !== '' && !HARMLESS_COPROCESSOR.test(name));
+  if (coprocessor !== undefined) return `it has the coprocessor ${coprocessor}`;
+  const codec = settings['hbase.regionserver.wal.codec'];
+  if (codec !== undefined && !KNOWN_CODEC.test(codec)) return `its WALs are written by ${codec}`;
+  if (durability === 'SKIP_WAL') return 'its DURABILITY is SKIP_WAL';
+  const ordered = families.find(hasNewVersionBehavior);
+  if (ordered !== undefined) return `its family ${ordered.name} has NEW_VERSION_BEHAVIOR`;
+  const keeping = families.find(({ keepDeletedCells }) => !/^(FALSE)?$/i.test(keepDeletedCells));
+  return keeping && `its family ${keeping.name} has KEEP_DELETED_CELLS`;
+}

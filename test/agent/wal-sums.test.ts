@@ -1,0 +1,169 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { JRUBY } from '../../activities/hbase/jruby.ts';
+import { installHBase } from '../../sandbox/hbase/install.ts';
+import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
+import { writeAgent } from '../support/write-agent.ts';
+
+const SCRIPT = new URL('./wal-sums.rb', import.meta.url).pathname;
+const STARTED_MS = 1_700_000_000_000;
+/** Long after the first WAL has begun. */
+const T = STARTED_MS + 60_000;
+/** A TTL of one cell. */
+const TAG = '00090800000000000003e8';
+
+const cell = (row, atMs, more = {}) => ({
+  row,
+  family: 'a',
+  qualifier: 'q',
+  value: 'v',
+  type: 'Put',
+  atMs,
+  timeMs: atMs,
+  ...more,
+});
+
+function toGroup({ wals, table = {}, plain = {}, page = {} }) {
+  return {
+    wals: wals.map((wal, at) => ({
+      startedMs: at === 0 ? STARTED_MS : T,
+      ...(Array.isArray(wal) ? { entries: wal } : wal),
+    })),
+    page: { tables: ['t'], sinceMs: 0, limit: 1_000, futureFromMs: 2_000, bytes: 1, ...page },
+    sums: { salt: 'salt', isClosed: true, tables: [{ table: 't', leftOut: ['x'], ...table }] },
+    plain: { windowMs: 2_000, skewMs: 1_000, sampleOneIn: 0, ...plain },
+  };
+}
+
+const tie = [cell('r', T), cell('r', T + 1, { timeMs: T, value: 'w' })];
+const others = Array.from({ length: 50 }, (_, at) => cell(`o${at}`, T));
+
+/** The rows that have to be listed, and the WALs. */
+const LISTINGS = {
+  'puts, and deletes of columns and families': [
+    [],
+    {
+      wals: [
+        [
+          cell('r', T),
+          cell('r', T + 1),
+          cell('r', T + 2, { type: 'DeleteColumn' }),
+          cell('s', T + 3, { type: 'DeleteFamily', qualifier: '' }),
+        ],
+      ],
+    },
+  ],
+  'a client that stamps a second before it sends': [[], { wals: [[cell('r', T, { timeMs: T - 1_000 })]] }],
+  'two columns with one timestamp': [[], { wals: [[cell('r', T), cell('r', T, { qualifier: 'p' })]] }],
+  'a tie': [['r'], { wals: [tie] }],
+  'a tie across pages': [['r'], { wals: [[tie[0], ...others, tie[1]]], page: { limit: 1 } }],
+  'a tie across a roll': [['r'], { wals: [[tie[0]], [tie[1], cell('s', T + 2)]] }],
+  'a tie across the generations of the map': [
+    ['r'],
+    {
+      wals: [
+        [
+          cell('o', T - 3_900),
+          cell('r', T, { timeMs: T + 1_900 }),
+          cell('p', T + 200),
+          cell('r', T + 3_800, { timeMs: T + 1_900 }),
+        ],
+      ],
+    },
+  ],
+  'a tie with a cell from before the proof': [['r'], { wals: [tie], page: { sinceMs: T + 1 } }],
+  'a put at the time of a delete of its family': [
+    ['r'],
+    { wals: [[cell('r', T, { type: 'DeleteFamily', qualifier: '' }), cell('r', T)]] },
+  ],
+  'deletes of one version': [
+    ['r', 's'],
+    { wals: [[cell('r', T, { type: 'Delete' }), cell('s', T, { type: 'DeleteFamilyVersion', qualifier: '' })]] },
+  ],
+  'a back-dated cell': [['r'], { wals: [[cell('r', T, { timeMs: T - 2_001 })]] }],
+  'a cell from the future': [['r'], { wals: [[cell('r', T, { timeMs: T + 2_001 })]] }],
+  'a clock that was set back': [['r'], { wals: [[cell('o', T), cell('r', T - 10_000)]] }],
+  'the first seconds of a WAL without a predecessor': [
+    ['r'],
+    { wals: [[cell('r', STARTED_MS + 5_000), cell('s', STARTED_MS + 5_001)]] },
+  ],
+  'the first seconds of an opened region, across a roll': [
+    ['r'],
+    { wals: [[{ type: 'open', atMs: T }], [cell('r', T + 5_000), cell('s', T + 5_001)]] },
+  ],
+  'the first seconds of a proof': [
+    ['r'],
+    { wals: [[cell('o', T - 1), cell('r', T), cell('s', T + 1)]], table: { listedFromMs: T, listedUntilMs: T + 1 } },
+  ],
+  'a closed WAL without a trailer': [['r'], { wals: [{ entries: [cell('r', T)], isCutOff: true }] }],
+  'a sample of all': [['r'], { wals: [[cell('r', T)]], plain: { sampleOneIn: 1 } }],
+  'a family that is left out': [[], { wals: [[cell('r', T, { family: 'x', timeMs: 5 })]] }],
+};
+
+const [a, b] = [cell('a', T), cell('b', T + 1)];
+const SUMS = {
+  both: { wals: [[a, b]] },
+  reversed: { wals: [[{ ...b, atMs: T + 500 }], [{ ...a, atMs: T + 9_000 }, cell('c', T, { family: 'x' })]] },
+  byRow: { wals: [[a, b, cell('c', T + 1_000)]], table: { seconds: [String(T / 1_000)] } },
+  lost: { wals: [[a]] },
+  doubled: { wals: [[a, b, b]] },
+  lostAndDoubled: { wals: [[a, a]] },
+  otherValue: { wals: [[a, { ...b, value: 'w' }]] },
+  otherType: { wals: [[a, { ...b, type: 'DeleteColumn' }]] },
+  tagged: { wals: [[a, { ...b, tag: TAG }]] },
+};
+
+const toTotal = (pages) =>
+  BigInt.asUintN(
+    128,
+    pages.flatMap(({ sums }) => sums).reduce((total, [, , hex]) => total + BigInt(`0x${hex}`), 0n),
+  );
+
+async function askAgent(line) {
+  const { java, jruby, jars } = await installHBase(line);
+  const folder = await mkdtemp(path.join(tmpdir(), 'thb-wal-sums-'));
+  try {
+    const groups = [...Object.entries(LISTINGS).map(([name, [, group]]) => [name, group]), ...Object.entries(SUMS)];
+    await writeFile(
+      path.join(folder, 'groups.json'),
+      JSON.stringify(Object.fromEntries(groups.map(([name, group]) => [name, toGroup(group)]))),
+    );
+    const script = [...JRUBY, SCRIPT, await writeAgent(folder), folder];
+    const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
+    return JSON.parse(/^answers: (.*)$/m.exec(await runProgramOrFail(argv, { timeoutMs: 240_000 }))![1]!);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+const totals = new Set();
+
+describe.each(['1.7.1', '2.4.17', '2.6.1'])('WALs of HBase %s', (line) => {
+  let answers;
+  beforeAll(async () => {
+    answers = await askAgent(line);
+  });
+
+  test.each(Object.entries(LISTINGS))('which rows are listed for %s', (name, [rows]) => {
+    const listed = answers[name].flatMap((page) => page.rows).map((row) => Buffer.from(row, 'hex').toString());
+    expect(listed.toSorted()).toEqual(rows);
+  });
+
+  test('a cell from the future is named with its timestamp', () => {
+    expect(answers['a cell from the future']).toMatchObject([{ futureRows: [['72', T + 2_001]] }]);
+  });
+
+  test('the same cells have the same sum, in any order, in any WAL and on every line', () => {
+    expect(answers.both).toMatchObject([{ sums: [[String(T / 1_000), 2, expect.stringMatching(/^[0-9a-f]{32}$/)]] }]);
+    expect(answers.byRow[0].sums.map(([row]) => row).toSorted()).toEqual(['61', '62']);
+    for (const name of ['both', 'reversed', 'byRow']) totals.add(toTotal(answers[name]));
+    expect(totals.size).toBe(1);
+  });
+
+  test.each(['lost', 'doubled', 'lostAndDoubled', 'otherValue', 'otherType', 'tagged'])('another sum: %s', (name) => {
+    expect(toTotal(answers[name])).not.toBe(toTotal(answers.both));
+  });
+});

@@ -1,0 +1,71 @@
+/** What a run does for a wave whose writers are busy. */
+import { patched } from '@temporalio/workflow';
+import { BUSY_WRITES_PER_SECOND, type RenewedProofs } from '../../../contract/migration/proof-window.ts';
+import { formatBytes } from '../../../contract/quantities.ts';
+import { isDryRun } from '../../dry-run.ts';
+import { step } from '../../step-proxies.ts';
+import { isCancelled, toCause } from '../../workflow-failure.ts';
+import { isQuiet } from '../monitor/quiet-hours.ts';
+import type { Run } from '../run.ts';
+import { provenTables } from '../status/readiness.ts';
+import { getOldestNeededHolder, toProofEnd } from './proof-windows.ts';
+
+export const BEHIND = 'proof-behind';
+
+export function hasBusyProofs(): boolean {
+  // WARNING: this name is in recorded histories; never rename it.
+  return isDryRun() || patched('busy-proofs');
+}
+
+/** Keeps the proof of a busy wave up with its writers during this wait. A quiet wave needs only its hourly renewals. */
+export async function followWritesDuring(run: Run, wait: () => Promise<unknown>): Promise<void> {
+  if (!hasBusyProofs() || !isBusy(run) || isQuiet(run)) {
+    await wait();
+    return;
+  }
+  run.background.start('follow-writes', () => followWrites(run));
+  try {
+    await wait();
+  } finally {
+    await run.background.stop('follow-writes');
+  }
+}
+
+/** The blocker forbids nothing. The forecast decides whether a cutover fits. */
+export function showWhetherBehind({ tracker }: Run, { behind }: RenewedProofs): void {
+  if (behind === undefined || !hasBusyProofs()) {
+    tracker.unblock(BEHIND);
+    return;
+  }
+  const [written, proven] = [behind.writtenPerSecond, behind.provenPerSecond].map((bytes) => formatBytes(bytes));
+  tracker.block({
+    code: BEHIND,
+    message: `the proof falls behind: the clusters write ${written} of WALs a second, and ${proven} a second are proven`,
+    fix: 'raise compareRowsPerSecond with changeCopyLimits, or cut over when less is written',
+  });
+}
+
+function isBusy({ tracker, proofs }: Run): boolean {
+  const perSecond = tracker.status.tables.reduce((sum, row) => sum + (row.verification?.writesPerSecond ?? 0), 0);
+  return proofs.wasSummed ?? perSecond >= BUSY_WRITES_PER_SECOND;
+}
+
+/** After a failure the next renewal does the work. */
+async function followWrites(run: Run): Promise<void> {
+  const { ref, tracker, proofs, requests } = run;
+  const proven = provenTables(tracker.status).filter((table) => !proofs.isOutdated(table));
+  if (proven.length === 0) return;
+  const input = {
+    run: ref,
+    window: { held: getOldestNeededHolder(run) },
+    tables: proven.map((table) => toProofEnd(run, table)),
+    rowsPerSecond: requests.copyLimits.compareRowsPerSecond,
+  };
+  try {
+    await step('followWrites', input, { summary: 'prove the writes as they come' });
+  } catch (error) {
+    if (isCancelled(error)) throw error;
+    const { code, message } = toCause(error);
+    tracker.notice(`writes are not followed until the next compare, so a cutover may start later: ${code}: ${message}`);
+  }
+}
