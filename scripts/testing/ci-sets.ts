@@ -79,12 +79,12 @@ export const CI_SETS: readonly CiSet[] = [
   {
     name: 'compare',
     sources: [
-      ...below('activities', ['comparing/', 'migration/compare/', 'migration/proof-window/']),
+      ...below('activities', ['comparing/', 'migration/compare/', 'migration/proof-window/', 'migration/round/']),
       ...below('activities/steps', ['compare/', 'migration/compare/']),
       ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
     ],
     first: ['migrate/touched-rows'],
-    more: ['migrate/changed-files'],
+    more: ['busy/summed-table', 'migrate/changed-files'],
   },
   {
     name: 'replication',

@@ -49,6 +49,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   bucket: e2e('profiles/bucket*'),
   'large-backup': e2e('backup/large-in-bucket'),
   bound: e2e('bound/*'),
+  busy: e2e('busy/*'),
   'secure-ha': e2e('profiles/secure-ha'),
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),

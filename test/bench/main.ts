@@ -2,6 +2,8 @@ import { parseArgs } from 'node:util';
 import { BACKUP_PARTS, runBackupBench } from './backup/backup-bench.ts';
 import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
+import { BUSY_PARTS, runBusyBench } from './busy/busy-bench.ts';
+import { formatBusyBench } from './busy/busy-figures.ts';
 import { formatResult } from './figures.ts';
 import { FORECAST_PARTS, runForecastBench } from './forecast/forecast-bench.ts';
 import { formatForecastBench } from './forecast/forecast-figures.ts';
@@ -19,6 +21,8 @@ const DEFAULT_CUTOVERS = 10;
 interface Asked {
   isAsked(part: string): boolean;
   cutovers: number | undefined;
+  rate: number | undefined;
+  gateSeconds: number | undefined;
   note(text: string): void;
   /** The last answer that it gets is printed, also if a later part fails. */
   keep(answer: Answer): void;
@@ -58,6 +62,17 @@ const BENCHES = {
         parts: FORECAST_PARTS.filter(isAsked),
         note,
         keep: (result) => keep({ result, table: formatForecastBench(result) }),
+      }),
+  },
+  busy: {
+    parts: BUSY_PARTS,
+    run: ({ isAsked, rate, gateSeconds, note, keep }: Asked): Promise<void> =>
+      runBusyBench({
+        parts: BUSY_PARTS.filter(isAsked),
+        rate,
+        gateSeconds,
+        note,
+        keep: (result) => keep({ result, table: formatBusyBench(result) }),
       }),
   },
   backup: {
@@ -115,6 +130,8 @@ function parse(args: string[]) {
       json: { type: 'boolean' },
       only: { type: 'string', multiple: true },
       cutovers: { type: 'string' },
+      rate: { type: 'string' },
+      'gate-seconds': { type: 'string' },
     },
   });
   // `--only proof` does the same as `proof`, but `--only pause` is a part of `migration`.
@@ -124,11 +141,13 @@ function parse(args: string[]) {
   const names: readonly string[] = bench.parts;
   const parts = (values.only ?? []).filter((each) => each !== name);
   const only = parts.length === 0 ? names : parts;
-  const cutovers = values.cutovers === undefined ? undefined : Number(values.cutovers);
+  const counts = [values.cutovers, values.rate, values['gate-seconds']].map((text) => text && Number(text));
   const isKnown = only.every((part) => names.includes(part));
-  if (!isKnown || !Number.isSafeInteger(cutovers ?? 1) || (cutovers ?? 1) < 1)
+  if (!isKnown || !counts.every((count = 1) => Number.isSafeInteger(count) && count >= 1))
     throw new TypeError('no such part or count');
-  return { bench, json: values.json ?? false, isAsked: (part: string) => only.includes(part), cutovers };
+  const [cutovers, rate, gateSeconds] = counts;
+  const isAsked = (part: string) => only.includes(part);
+  return { bench, json: values.json ?? false, isAsked, cutovers, rate, gateSeconds };
 }
 
 function refuse(error: unknown): never {

@@ -13,7 +13,7 @@ import { formatFailures, formatRound, formatStory, formatSummary, type Played } 
 import type { Stage } from './round.ts';
 import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
 
-const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.2.0] [--no-shrink]`;
+const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.2.0] [--sums] [--no-shrink]`;
 
 const count = z.coerce.number().int().min(1);
 const optionsSchema = z.object({
@@ -29,6 +29,7 @@ const optionsSchema = z.object({
   command: z.array(z.enum(COMMAND_NAMES)).default(COMMAND_NAMES),
   without: z.array(z.string().min(1)).default([]),
   release: z.enum(Object.keys(RELEASES) as Release[]).optional(),
+  sums: z.boolean().default(false),
   'no-shrink': z.boolean().default(false),
 });
 type Options = z.output<typeof optionsSchema>;
@@ -44,6 +45,7 @@ function parseOptions(): Options {
     release: text,
     command: { ...text, multiple: true },
     without: { ...text, multiple: true },
+    sums: { type: 'boolean' },
     'no-shrink': { type: 'boolean' },
   } as const;
   const parsed = optionsSchema.safeParse(parseArgs({ options }).values);
@@ -97,7 +99,8 @@ async function main(options: Options): Promise<number> {
   const taskQueue = `lives-${options.seed}`;
   const environment = { ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
   stack.use(await product.startWorkerProcess({ stateDir: sandbox.stateDir, environment, name: taskQueue }));
-  const played = await playRounds(stack.use(await openStage(sandbox, taskQueue)), options);
+  const stage = stack.use(await openStage(sandbox, taskQueue));
+  const played = await playRounds({ ...stage, isSummed: options.sums }, options);
   console.log(formatSummary(played, options.command));
   return played.some(({ subjects }) => subjects.some(hasFailed)) ? 1 : 0;
 }

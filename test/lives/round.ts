@@ -13,6 +13,8 @@ export interface Stage {
   temporal: Client;
   taskQueue: string;
   shells: Record<ClusterName, PlainClient>;
+  /** Migrations and replications prove their writes by sums, which lives are too quiet to need. */
+  isSummed?: boolean;
 }
 
 export interface RoundPlan {

@@ -22,12 +22,14 @@ export async function start(
   types: { plan: string; run: string },
   { suffix, ...fields }: { suffix?: string; [field: string]: unknown },
 ): Promise<WorkflowHandle | undefined> {
+  const byWals = { fullInsideFenceCells: 0 };
   const toRequest = (tables: string[]) => ({
     source: round.home,
     target: round.away,
     tables: suffix ? tables.map((table) => ({ table, as: table + suffix })) : tables,
     name: round.namespace,
     ...fields,
+    ...(round.stage.isSummed && { verify: { writes: 'sums', ...(types.run === 'migrateTables' && byWals) } }),
   });
   const { report } = await insist<{ plan: Pick<MigrationStatus, 'findings'> }>(round, { type: types.plan, toRequest });
   if (report === undefined) return undefined;

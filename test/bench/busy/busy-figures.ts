@@ -1,0 +1,83 @@
+import type { HBasePair } from '../../../sandbox/index.ts';
+import type { Workload } from '../../support/busy-writer/busy-writer.ts';
+import { describeMachine, formatRows, isMet, type Machine, type Row } from '../figures.ts';
+
+export interface MovedByHand {
+  /** From the request to the switch. */
+  wholeMs: number;
+  /** The longest time that a batch of the writer took, around the cutover. */
+  stallMs: number;
+}
+
+export interface BusyMigration extends MovedByHand {
+  /** At the first approval. */
+  cutOver: boolean;
+  wrongRows: number;
+  /** Writes a second at the gate. */
+  reachedRate: number;
+  readsPerWrite: number;
+  provenWritesPerSecond: number | null;
+  firstCompareMs: number;
+  /** Plain scans of both tables, under the same writer. */
+  scanMs: number;
+  approvalToSwitchMs: number;
+  workerPeakMb: number;
+}
+
+export interface BusyFigures {
+  /** Null if the rate was given. */
+  replicationLimit: number | null;
+  rate: number;
+  hand?: MovedByHand;
+  idle?: BusyMigration;
+  workloads: Partial<Record<Workload, BusyMigration>>;
+}
+
+/** What `bench -- busy --json` prints. A ratio is null if the part that it is divided by was not asked for. */
+export interface BusyBenchResult extends BusyFigures {
+  ratios: Record<string, Record<keyof typeof TARGETS, number | null>>;
+  ok: boolean;
+  machine: Machine;
+}
+
+const TARGETS = {
+  cutOver: { target: 1, atLeast: true },
+  wrongRows: { target: 0 },
+  proofOverWrites: { target: 5, atLeast: true },
+  readsPerWrite: { target: 0.1 },
+  firstCompareOverScan: { target: 3 },
+  stallOverHand: { target: 1.25 },
+  approvalToSwitchOverIdle: { target: 2 },
+  wholeOverHand: { target: 1 },
+} as const;
+
+export function toBusyBenchResult(figures: BusyFigures, hbase: HBasePair): BusyBenchResult {
+  const { hand, idle } = figures;
+  const divide = (one, other) => (one === null || other === undefined ? null : one / other);
+  const toRatios = (moved: BusyMigration) => ({
+    cutOver: Number(moved.cutOver),
+    wrongRows: moved.wrongRows,
+    proofOverWrites: divide(moved.provenWritesPerSecond, moved.reachedRate),
+    readsPerWrite: moved.readsPerWrite,
+    firstCompareOverScan: moved.firstCompareMs / moved.scanMs,
+    stallOverHand: divide(moved.stallMs, hand?.stallMs),
+    approvalToSwitchOverIdle: divide(moved.approvalToSwitchMs, idle?.approvalToSwitchMs),
+    wholeOverHand: divide(moved.wholeMs, hand?.wholeMs),
+  });
+  const ratios = Object.fromEntries(Object.entries(figures.workloads).map(([name, moved]) => [name, toRatios(moved)]));
+  return { ...figures, ratios, ok: toRows(ratios).every(isMet), machine: describeMachine(hbase) };
+}
+
+export function formatBusyBench({ ratios, rate, machine }: BusyBenchResult): string {
+  return formatRows([{ figure: 'writes a second', value: rate, unit: '' }, ...toRows(ratios)], machine);
+}
+
+/** Sums cannot clear back-dated writes, so that workload has only to keep its rows. */
+function toRows(ratios: BusyBenchResult['ratios']): Row[] {
+  return Object.entries(ratios).flatMap(([workload, ofWorkload]) =>
+    Object.entries(ofWorkload).flatMap(([key, value]) => {
+      const target = workload !== 'back-dated' || key === 'wrongRows' ? TARGETS[key] : {};
+      return value === null ? [] : [{ figure: `${workload}: ${key}`, value, unit: '', ...target }];
+    }),
+  );
+}

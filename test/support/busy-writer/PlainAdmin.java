@@ -1,0 +1,138 @@
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import org.apache.hadoop.hbase.HConstants;
+import org.apache.hadoop.hbase.NamespaceDescriptor;
+import org.apache.hadoop.hbase.RegionMetrics;
+import org.apache.hadoop.hbase.ServerName;
+import org.apache.hadoop.hbase.TableName;
+import org.apache.hadoop.hbase.client.Admin;
+import org.apache.hadoop.hbase.client.ColumnFamilyDescriptorBuilder;
+import org.apache.hadoop.hbase.client.Connection;
+import org.apache.hadoop.hbase.client.Get;
+import org.apache.hadoop.hbase.client.Put;
+import org.apache.hadoop.hbase.client.Result;
+import org.apache.hadoop.hbase.client.ResultScanner;
+import org.apache.hadoop.hbase.client.Scan;
+import org.apache.hadoop.hbase.client.Table;
+import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
+import org.apache.hadoop.hbase.replication.ReplicationPeerConfig;
+import org.apache.hadoop.hbase.util.Bytes;
+
+/** What an operator does and measures with HBase's own client, on the writer's table. */
+final class PlainAdmin {
+  private static final int REGIONS = 16;
+
+  private final Map<String, Connection> clusters;
+  private final TableName table;
+
+  PlainAdmin(Map<String, Connection> clusters, TableName table) {
+    this.clusters = clusters;
+    this.table = table;
+  }
+
+  Object obey(String[] words) throws Exception {
+    String name = table.getQualifierAsString();
+    try (Admin source = clusters.get("old").getAdmin(); Admin target = clusters.get("new").getAdmin()) {
+      switch (words[0]) {
+        case "scan": return timeScans();
+        case "lag": return timeProbe();
+        case "lose": lose(target); break;
+        case "split": source.split(table, Bytes.toBytes(words[1])); break;
+        case "add-peer": addPeer(source, words[1]); break;
+        case "snapshot": source.snapshot(name, table); break;
+        case "clone": ensureNamespace(target); target.cloneSnapshot(name, table); break;
+        case "enable-peer": source.enableReplicationPeer(name); break;
+        case "remove-peer": source.removeReplicationPeer(name); break;
+        case "fence": source.modifyTable(TableDescriptorBuilder.newBuilder(source.getDescriptor(table)).setReadOnly(true).build()); break;
+        default: throw new IllegalArgumentException(words[0]);
+      }
+      return "ok";
+    }
+  }
+
+  void create(String cluster, int ttlSeconds) throws Exception {
+    byte[][] splits = IntStream.range(1, REGIONS).mapToObj(at -> Bytes.toBytes(Integer.toHexString(at))).toArray(byte[][]::new);
+    try (Admin admin = clusters.get(cluster).getAdmin()) {
+      ensureNamespace(admin);
+      var family = ColumnFamilyDescriptorBuilder.newBuilder(Workload.FAMILY).setTimeToLive(ttlSeconds).build();
+      admin.createTable(TableDescriptorBuilder.newBuilder(table).setColumnFamily(family).build(), splits);
+    }
+  }
+
+  String flush() throws Exception {
+    try (Admin admin = clusters.get("old").getAdmin()) {
+      admin.flush(table);
+    }
+    return "ok";
+  }
+
+  private void ensureNamespace(Admin admin) throws Exception {
+    String namespace = table.getNamespaceAsString();
+    if (!List.of(admin.listNamespaces()).contains(namespace)) admin.createNamespace(NamespaceDescriptor.create(namespace).build());
+  }
+
+  private void addPeer(Admin source, String clusterKey) throws Exception {
+    var peer = ReplicationPeerConfig.newBuilder().setClusterKey(clusterKey).setReplicateAllUserTables(false);
+    source.addReplicationPeer(table.getQualifierAsString(), peer.setTableCFsMap(Map.of(table, List.of("f"))).build(), false);
+    var family = ColumnFamilyDescriptorBuilder.newBuilder(source.getDescriptor(table).getColumnFamily(Workload.FAMILY));
+    source.modifyColumnFamily(table, family.setScope(HConstants.REPLICATION_SCOPE_GLOBAL).build());
+  }
+
+  /** Replication passes over a write that claims to come from its peer. Its column is not in the ledger. */
+  private void lose(Admin target) throws Exception {
+    try (Table open = clusters.get("old").getTable(table)) {
+      Put lost = new Put(findFirstRow(open)).addColumn(Workload.FAMILY, Bytes.toBytes("lost"), new byte[1]);
+      open.put(lost.setClusterIds(List.of(UUID.fromString(target.getClusterMetrics().getClusterId()))));
+    }
+  }
+
+  /** The time that a write to a column beside the ledger's takes to arrive. */
+  private long timeProbe() throws Exception {
+    long beganMs = System.currentTimeMillis();
+    byte[] column = Bytes.toBytes("probe-" + beganMs);
+    try (Table source = clusters.get("old").getTable(table); Table target = clusters.get("new").getTable(table)) {
+      byte[] row = findFirstRow(source);
+      source.put(new Put(row).addColumn(Workload.FAMILY, column, new byte[1]));
+      while (!target.exists(new Get(row).addColumn(Workload.FAMILY, column))) Thread.sleep(100);
+    }
+    return System.currentTimeMillis() - beganMs;
+  }
+
+  private static byte[] findFirstRow(Table open) throws Exception {
+    try (ResultScanner rows = open.getScanner(new Scan().setOneRowLimit())) {
+      return rows.next().getRow();
+    }
+  }
+
+  /** The rows that the servers of both clusters have read. */
+  long countReads() throws Exception {
+    long reads = 0;
+    for (Connection cluster : clusters.values()) {
+      try (Admin admin = cluster.getAdmin()) {
+        for (ServerName server : admin.getRegionServers())
+          for (RegionMetrics region : admin.getRegionMetrics(server, table)) reads += region.getReadRequestCount();
+      }
+    }
+    return reads;
+  }
+
+  /** Both tables at once, without the block cache. */
+  private long timeScans() {
+    long beganMs = System.currentTimeMillis();
+    var scans = clusters.values().stream().map(cluster -> CompletableFuture.runAsync(() -> scan(cluster), work -> new Thread(work).start()));
+    CompletableFuture.allOf(scans.toArray(CompletableFuture[]::new)).join();
+    return System.currentTimeMillis() - beganMs;
+  }
+
+  private void scan(Connection cluster) {
+    try (Table open = cluster.getTable(table); ResultScanner rows = open.getScanner(new Scan().setCacheBlocks(false))) {
+      for (Result row : rows) row.rawCells();
+    } catch (java.io.IOException error) {
+      throw new java.io.UncheckedIOException(error);
+    }
+  }
+}
