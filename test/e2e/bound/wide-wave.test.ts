@@ -11,6 +11,7 @@ import { DEFAULT_BOUND_MS, listTables, tellCutover, WAVE_SANDBOX } from './waves
 const LONG = { timeoutMs: 1_200_000, pollMs: 1_000 };
 const TABLES = listTables('wide', { count: 100 });
 const AT_ONCE = 16;
+const MOST_ATTEMPTS = 5;
 
 /** Returns when the fence is proven, so that every table refuses writes, or when the attempt has failed before. */
 async function approveUntilFenced(bench: Bench, workflowId: string): Promise<MigrationStatus> {
@@ -25,22 +26,29 @@ async function approveUntilFenced(bench: Bench, workflowId: string): Promise<Mig
 }
 
 /**
- * Whether 100 tables fit the default bound depends on the machine. If they do not, the attempt is refused before the fence, and
- * the test takes the bound that the product advises, as an operator would. The guard is then held to that one.
+ * Whether 100 tables fit the default bound depends on the machine, and the writer begins only when the run has measured its speed.
+ * So the test takes each bound that the product advises, as an operator would. Every attempt is held to its own bound.
  */
-async function fenceWithinAdvisedBound(bench: Bench, workflowId: string): Promise<number> {
-  const { cutovers, pauseForecast } = await approveUntilFenced(bench, workflowId);
-  if (cutovers[0]?.failure === undefined) return DEFAULT_BOUND_MS;
-  const boundMs = pauseForecast?.neededBoundMs;
-  if (boundMs === undefined)
-    throw new Error(`The attempt has failed, and no bound is advised: ${cutovers[0].failure.message}`);
-  await bench.hbase.changeCutover(workflowId, { by: 'test', maxWritePause: formatBound(boundMs) });
-  await waitForStatus(bench, workflowId, {
-    what: 'the new bound',
-    is: ({ changedCutover }) => changedCutover !== undefined,
-  });
-  expect((await approveUntilFenced(bench, workflowId)).cutovers[1]?.failure).toBeUndefined();
-  return boundMs;
+async function fenceWithinAdvisedBound(
+  bench: Bench,
+  workflowId: string,
+): Promise<{ boundMs: number; approvedMs: number }> {
+  let boundMs = DEFAULT_BOUND_MS;
+  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
+    const approvedMs = Date.now();
+    const { cutovers, pauseForecast, changedCutover } = await approveUntilFenced(bench, workflowId);
+    const { failure, writePauseMs = 0 } = cutovers[attempt];
+    if (failure === undefined) return { boundMs, approvedMs };
+    expect(writePauseMs).toBeLessThanOrEqual(boundMs);
+    if (pauseForecast?.neededBoundMs === undefined) continue;
+    boundMs = pauseForecast.neededBoundMs;
+    await bench.hbase.changeCutover(workflowId, { by: 'test', maxWritePause: formatBound(boundMs) });
+    await waitForStatus(bench, workflowId, {
+      what: 'the new bound',
+      is: (status) => status.changedCutover?.at !== changedCutover?.at,
+    });
+  }
+  throw new Error(`No fence was proven in ${MOST_ATTEMPTS} attempts.`);
 }
 
 /** Answers when each refusal has ended that the dead worker has left behind. */
@@ -77,13 +85,12 @@ test(
     });
     await writer.waitForAcknowledged(10 * TABLES.length);
 
-    const writingMs = Date.now();
-    const boundMs = await fenceWithinAdvisedBound(bench, workflowId);
+    const { boundMs, approvedMs } = await fenceWithinAdvisedBound(bench, workflowId);
     const killedMs = Date.now();
     await bench.killWorker();
     const returns = await waitForWrites(writer, { killedMs, boundMs });
     const firstMs = Math.min(
-      ...(await writer.readRefusals()).map(({ fromMs }) => fromMs).filter((ms) => ms >= writingMs),
+      ...(await writer.readRefusals()).map(({ fromMs }) => fromMs).filter((ms) => ms >= approvedMs),
     );
     const [earliestMs, latestMs] = [Math.min(...returns) - firstMs, Math.max(...returns) - firstMs];
     console.log(`bound ${boundMs} ms: writes came back ${earliestMs} to ${latestMs} ms after the first refused one`);

@@ -51,6 +51,8 @@ export interface FenceTablesInput extends FenceInput {
   provesQuietLater?: true;
   /** Absent if the attempt follows the plan. */
   decisions?: Decisions | undefined;
+  /** A fence that would take longer than this could not be undone within the bound, so it fences no further table. */
+  mostMs?: number;
 }
 
 export interface FenceResult {

@@ -18,6 +18,7 @@ import {
 import { noteBeforeFence } from '../../../migration/fencing/fenced-descriptors.ts';
 import { requireUnmarked } from '../../../migration/fencing/marks.ts';
 import { readClockMs } from '../../../facts/read-clocks.ts';
+import { createFencePace } from '../../../migration/fencing/fence-pace.ts';
 import { keepFenceTime } from '../../../migration/forecast/reopen-times.ts';
 import { noteFirstFence, wasFenced } from '../../../migration/fencing/first-fence.ts';
 
@@ -52,8 +53,8 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
   const done = await (input.fence === 'command'
     ? fenceApplication(input, cluster, world)
     : fenceInHBase({ input, cluster, record, world }));
-  // The guard may have won while the proof was under way, and have opened what was just proven.
   const time = { tables: namesOf(input), durationMs: world.ctx.nowMs() - firstMs };
+  // The guard may have won while the proof was under way, and have opened what was just proven.
   const [provenAtMs] = await Promise.all([
     readClockMs(cluster),
     requireUnmarked(record, input),
@@ -76,7 +77,7 @@ async function noteFences(record: RunRecord, { tables, fence, epoch, command }: 
 }
 
 interface HBaseFence {
-  input: FenceInput;
+  input: FenceTablesInput;
   cluster: HBaseCluster;
   record: RunRecord;
   world: StepWorld;
@@ -85,7 +86,9 @@ interface HBaseFence {
 /** Fences them in parallel, since each table's regions turn one after another and writers wait for the last (H15). */
 async function fenceInHBase({ input, cluster, record, world }: HBaseFence) {
   const markPath = record.markPath(input.epoch);
+  const requireInTime = createFencePace(input, { record, ctx: world.ctx });
   const fenced = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table }) => {
+    await requireInTime();
     const one: TableFence = { ctx: world.ctx, cluster, table, fence: 'readonly' };
     const changed = await fenceTable(one, markPath);
     return { changed, regions: await waitUntilFenced(one) };

@@ -109,7 +109,8 @@ async function fenceToMark(run: Run, attempt: Attempt, forecast: CutoverForecast
   try {
     const leftMs = (): number => Math.max(0, boundMs - (Date.now() - startedMs));
     await CancellationScope.withTimeout(boundMs + LAST_RESORT_MS, async () => {
-      await fenceAndProve(run, { attempt, leftMs });
+      const mostFenceMs = (forecast.guardDeadlineMs + forecast.predictedUnfenceMs) / 2;
+      await fenceAndProve(run, { attempt, leftMs, mostFenceMs });
       await attempt.time('mark', () => setCutOverMark(run, attempt));
     });
   } catch (error) {

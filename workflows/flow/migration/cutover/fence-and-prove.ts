@@ -17,6 +17,8 @@ interface Pause {
   attempt: Attempt;
   /** Answers the rest of the bound, all of which each step may use. */
   leftMs: () => number;
+  /** The longest fence that can still be undone within the bound. */
+  mostFenceMs: number;
 }
 
 /** Stops writes, and proves that the target has all of them. */
@@ -39,9 +41,9 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
 }
 
 /** @returns for an application's fence, from when on it has to be proven. */
-async function fence(run: Run, { attempt, leftMs }: Pause): Promise<number | undefined> {
+async function fence(run: Run, { attempt, leftMs, mostFenceMs: mostMs }: Pause): Promise<number | undefined> {
   const summary = `fence ${listLive(run).join(', ')}`;
-  const input = { ...attempt.fence, provesQuietLater: true, decisions: findDecisions(run) } as const;
+  const input = { ...attempt.fence, provesQuietLater: true, decisions: findDecisions(run), mostMs } as const;
   const { provenAtMs, quietSinceMs, ...firstFence } = await attempt.time('fence', () =>
     step('fenceTables', input, { summary, withinMs: leftMs() }),
   );

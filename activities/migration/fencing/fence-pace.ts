@@ -1,0 +1,40 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { FenceTablesInput } from '../../../workflows/contract/migration/fencing.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
+import { TABLES_AT_ONCE } from '../../fences/fence-one-table.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
+import type { StepContext } from '../../step/context.ts';
+import { keepFenceTime } from '../forecast/reopen-times.ts';
+
+/**
+ * The undo of a fence takes about as long as the fence so far. So a fence that is much slower than predicted has to stop early, or
+ * writes would come back after the bound (H15).
+ *
+ * @returns a function to call before each table is fenced. It throws Failure `cutover.too-slow` from then on.
+ */
+export function createFencePace(
+  { tables, epoch, mostMs = Number.POSITIVE_INFINITY }: FenceTablesInput,
+  { record, ctx }: { record: RunRecord; ctx: StepContext },
+): () => Promise<void> {
+  const startedMs = ctx.nowMs();
+  let begun = 0;
+  let stopped: Promise<never> | undefined;
+
+  async function stop(tookMs: number): Promise<never> {
+    // The tables that have begun are half done on average.
+    const durationMs = Math.round((tookMs * tables.length) / (begun - TABLES_AT_ONCE / 2));
+    await keepFenceTime(record, epoch, { tables: tables.map(({ table }) => table), durationMs });
+    const message =
+      `The fence was stopped after ${formatDuration(tookMs)} and ${begun} of ${tables.length} tables. All would have taken about ` +
+      `${formatDuration(durationMs)}, and a fence of more than ${formatDuration(mostMs)} cannot be undone within maxWritePause.`;
+    throw new Failure('cutover.too-slow', message);
+  }
+
+  return async () => {
+    const tookMs = ctx.nowMs() - startedMs;
+    // The tables that have begun count as done here, so a fence that can still be in time is never stopped.
+    if (begun >= TABLES_AT_ONCE && (tookMs * tables.length) / begun > mostMs) stopped ??= stop(tookMs);
+    if (stopped) await stopped;
+    begun += 1;
+  };
+}
