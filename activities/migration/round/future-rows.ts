@@ -15,6 +15,8 @@ export const MANY_FUTURE_ROWS: string = `more than ${MOST_FUTURE_ROWS} rows have
 /** A scan that takes longer than its lead also finds what is written meanwhile, and is then repeated with the next one. */
 const LEADS_MS = [3_000, 60_000];
 const FAR_LEAD_MS = 600_000;
+/** The scan takes too long if every store file has such a cell, and must not keep that table from its compare. */
+const MOST_ATTEMPTS = 3;
 const FOREVER_MS = Number.MAX_SAFE_INTEGER;
 
 export type FoundFuture = Pick<TableBalance, 'future' | 'whyNotSummed'>;
@@ -22,7 +24,7 @@ export type FoundFuture = Pick<TableBalance, 'future' | 'whyNotSummed'>;
 /**
  * Scans both clusters, which opens only the store files that have such a cell. Later ones are found in the WALs.
  *
- * @returns nothing if the run does not sum, or if a scan has failed. The next round then reads all rows, and scans again.
+ * @returns nothing if the run does not sum, or if the scan keeps failing. The next round then reads all rows, and scans again.
  */
 export async function findFutureRows(
   { run, plan, table }: { run: RunRef; plan: MigrationPlan; table: TableName },
@@ -34,7 +36,7 @@ export async function findFutureRows(
     return await scanWithLeads({ clusters, table, markerTable: await toFreeMarker(clusters[0], plan.markerTable) });
   } catch (error) {
     ctx.signal.throwIfAborted();
-    if (!(error instanceof Failure && error.retryable)) throw error;
+    if (!(error instanceof Failure) || (error.retryable && ctx.attempt < MOST_ATTEMPTS)) throw error;
     ctx.log(`${table}: all touched rows are read, since the scan for future timestamps has failed: ${error.message}`);
     return {};
   }

@@ -2,9 +2,11 @@ package temporalhbase;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
+import org.apache.hadoop.hbase.HConstants;
 import org.apache.hadoop.hbase.client.RegionLocator;
 import org.apache.hadoop.hbase.client.Scan;
 import org.apache.hadoop.hbase.filter.MultiRowRangeFilter;
@@ -35,11 +37,21 @@ public final class KeyScans {
       List<RowRange> rows = new ArrayList<>();
       do {
         byte[] row = left.pollFirst();
-        rows.add(new RowRange(row, true, Bytes.add(row, ZERO), false));
+        rows.add(new RowRange(row, true, toNextKey(row), false));
       } while (!left.isEmpty() && (endKey.length == 0 || Bytes.compareTo(left.first(), endKey) < 0));
       scans.add(toScan(rows));
     }
     return scans;
+  }
+
+  /** The smallest key after this one; empty if there is none. */
+  private static byte[] toNextKey(byte[] row) {
+    if (row.length < HConstants.MAX_ROW_LENGTH) return Bytes.add(row, ZERO);
+    int length = row.length;
+    while (length > 0 && row[length - 1] == (byte) 0xff) length--;
+    byte[] next = Arrays.copyOf(row, length);
+    if (length > 0) next[length - 1]++;
+    return next;
   }
 
   private static Scan toScan(List<RowRange> rows) throws IOException {
