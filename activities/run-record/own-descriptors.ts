@@ -3,7 +3,7 @@ import { parseDescriptorFile, readDescriptorFiles } from '../facts/table-lineage
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import type { RunRecord } from './run-record.ts';
 
-/** A descriptor that was written again outdates a proof (H53), unless the record of the proof says that a run has done it. */
+/** A descriptor that was written again outdates a proof (H53), unless the record of the proof says that it was harmless. */
 
 interface OwnChange {
   cluster: HBaseCluster;
@@ -26,10 +26,18 @@ export async function changeOwnDescriptor(
   const after = await read();
   if (before === undefined || after === undefined) return;
   const isNext = parseDescriptorFile(after).number === parseDescriptorFile(before).number + 1;
-  if (isNext && (await record.exists())) await record.keepFirst(toName(table, before), async () => after);
+  if (isNext && (await record.exists())) await noteHarmlessChange(record, { table, was: before, now: after });
 }
 
-/** The descriptor file that the changes of runs have made of this one. */
+/** Lets every proof that has seen the one descriptor file go on with the other. */
+export async function noteHarmlessChange(
+  record: RunRecord,
+  { table, was, now }: { table: TableName; was: string; now: string },
+): Promise<void> {
+  await record.keepFirst(toName(table, was), async () => now);
+}
+
+/** The descriptor file that harmless changes have made of this one. */
 export async function followOwnChanges(record: RunRecord, table: TableName, file: string): Promise<string> {
   const next = (await record.readKept(toName(table, file)))?.value as string | undefined;
   return next === undefined ? file : followOwnChanges(record, table, next);

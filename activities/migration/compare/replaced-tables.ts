@@ -1,13 +1,15 @@
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { type RunRef, type Side, sidesOf } from '../../../workflows/contract/run.ts';
-import { findChange, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
-import { followOwnChanges } from '../../run-record/own-descriptors.ts';
+import { findChange, readDescribedLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { followOwnChanges, noteHarmlessChange } from '../../run-record/own-descriptors.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { isOnlyFenced, readFencedDescriptors } from '../fencing/fenced-descriptors.ts';
 import { toActivityId } from '../../step/context.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
 import { readPlan } from './read-plan.ts';
+import { digestUntuned, isOnlyTuned, type SeenTable } from './tuned-tables.ts';
 
 /** A table that was compared whole. */
 export interface ProvenTable {
@@ -16,9 +18,8 @@ export interface ProvenTable {
   proof?: string | undefined;
 }
 
-interface KeptTable {
-  lineage?: TableLineage | undefined;
-}
+/** It is empty if the table was not there. */
+type KeptTable = Partial<SeenTable>;
 
 /**
  * Notes what the table is now, on both sides, so that `findReplaced` can find out whether it is still the same one. A further
@@ -35,8 +36,8 @@ export async function keepLineage(
   const keep = async (side: Side): Promise<KeptTable> => {
     const { cluster, record } = await openSide(run, world, side);
     return record.keepFirst(proof, async () => {
-      const [lineage] = await readLineage(cluster, { tables: [table], rootDir: plan[side].rootDir });
-      return { lineage };
+      const [seen] = await seeTables(cluster, { tables: [table], rootDir: plan[side].rootDir });
+      return { ...seen };
     });
   };
   await Promise.all(sidesOf(run).map(keep));
@@ -45,8 +46,8 @@ export async function keepLineage(
 
 /**
  * H53: tables that were truncated, created again or restored since they were compared, with the reason. No WAL has the rows that
- * went or came that way, so a compare of touched rows does not see them. Nothing tells a restore from another change of the
- * descriptor, so whatever this run has not changed counts.
+ * went or came that way, so a compare of touched rows does not see them. A descriptor that was written again counts as a restore,
+ * unless this run has written it or the table was only tuned.
  *
  * @param epoch of the attempt whose fence is set
  */
@@ -71,21 +72,40 @@ async function findOnSide(proven: ProvenSide, world: StepWorld): Promise<[TableN
   const { plan, run, side, tables, epoch } = proven;
   const { cluster, record } = await openSide(run, world, side);
   const names = tables.map(({ table }) => table);
-  const [lineages, fences] = await Promise.all([
-    readLineage(cluster, { tables: names, rootDir: plan[side].rootDir }),
+  const [seen, fences] = await Promise.all([
+    seeTables(cluster, { tables: names, rootDir: plan[side].rootDir }),
     readFencedDescriptors(record, epoch),
   ]);
   const changes = tables.map(async ({ table, proof }): Promise<[TableName, string][]> => {
-    const kept = proof === undefined ? undefined : await readKeptLineage(record, proof);
-    const [before, after] = [kept, lineages.find((one) => one.table === table)];
-    const why = before && after && judgeChange(await withOwnChanges(record, before, after), { after, fences });
+    const kept = proof === undefined ? undefined : await readKeptTable(record, proof);
+    const after = seen.find(({ lineage }) => lineage.table === table);
+    if (kept?.lineage === undefined || after === undefined) return [];
+    const before = { ...kept, lineage: await withOwnChanges(record, kept.lineage, after.lineage) };
+    if (isOnlyTuned(before, after)) {
+      await noteHarmlessChange(record, {
+        table,
+        was: before.lineage.descriptorFile!,
+        now: after.lineage.descriptorFile!,
+      });
+      return [];
+    }
+    const why = judgeChange(before.lineage, { after: after.lineage, fences });
     return why === undefined ? [] : [[table, `${cluster.name}: ${table} was replaced since it was compared: ${why}`]];
   });
   return (await Promise.all(changes)).flat();
 }
 
+async function seeTables(cluster: HBaseCluster, place: { tables: TableName[]; rootDir: string }): Promise<SeenTable[]> {
+  const found = await readDescribedLineage(cluster, place);
+  return found.map(({ lineage, description }) => ({ lineage, untuned: digestUntuned(description) }));
+}
+
+async function readKeptTable(record: RunRecord, proof: string): Promise<KeptTable | undefined> {
+  return (await record.readKept(proof))?.value as KeptTable | undefined;
+}
+
 export async function readKeptLineage(record: RunRecord, proof: string): Promise<TableLineage | undefined> {
-  return ((await record.readKept(proof))?.value as KeptTable | undefined)?.lineage;
+  return (await readKeptTable(record, proof))?.lineage;
 }
 
 async function withOwnChanges(record: RunRecord, before: TableLineage, after: TableLineage): Promise<TableLineage> {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseDescriptorFile, readDescriptorFiles } from '../../../activities/facts/table-lineage.ts';
 import type { HBaseCluster } from '../../../activities/hbase/cluster.ts';
+import { digestUntuned } from '../../../activities/migration/compare/tuned-tables.ts';
 import { newNamespace, withNamespace } from './open-clusters.ts';
 
 /** By what a restore is noticed (HB99). */
@@ -30,6 +31,24 @@ export function defineLineageTests(open: () => HBaseCluster): void {
       await cluster.enableTable(table);
       await look();
       expect(numbers).toEqual([1, 2, 4, 4, 5]);
+    });
+  });
+
+  test('a description without its tuning: stays when regions get larger, and changes with a fence, a scope or a TTL', async () => {
+    const cluster = open();
+    await withNamespace(cluster, newNamespace(), async (namespace) => {
+      const table = `${namespace}:t`;
+      await cluster.createTable({ table, families: [{ name: 'a' }], splitKeys: [] });
+      const read = async () => digestUntuned((await cluster.readTable(table))!);
+      const changesDigest = async (change) => {
+        const before = await read();
+        await cluster.alterTable(table, change);
+        return before !== (await read());
+      };
+      expect(await changesDigest({ attributes: { MAX_FILESIZE: '21474836480' } })).toBe(false);
+      expect(await changesDigest({ scopes: { a: 1 } })).toBe(true);
+      expect(await changesDigest({ ttlSeconds: { a: 86_400 } })).toBe(true);
+      expect(await changesDigest({ readOnly: true })).toBe(true);
     });
   });
 }

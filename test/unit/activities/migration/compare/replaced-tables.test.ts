@@ -80,7 +80,29 @@ async function truncate(side: 'old' | 'new', { [side]: { cluster } }: StepsFixtu
   await cluster.createTable(tableSpec(TABLE, side === 'old' ? 1 : 0));
 }
 
+async function alter({ old }: StepsFixture, ...changes) {
+  for (const change of changes) await old.cluster.alterTable(TABLE, change);
+}
+
+const LARGER_REGIONS = { attributes: { MAX_FILESIZE: '21474836480' } };
+
 test.each([
+  ['a TTL was lowered', 'old: ', (fixture) => alter(fixture, { ttlSeconds: { d: 86_400 } })],
+  [
+    'a TTL was lowered and raised again',
+    'old: ',
+    (fixture) => alter(fixture, { ttlSeconds: { d: 86_400 } }, { ttlSeconds: { d: 2_147_483_647 } }),
+  ],
+  ['an unknown attribute was set', 'old: ', (fixture) => alter(fixture, { attributes: { 'some.policy': 'fifo' } })],
+  [
+    'the source was tuned while it was disabled, which leaves the traces of a restore',
+    'old: ',
+    async (fixture) => {
+      await fixture.old.cluster.disableTable(TABLE);
+      await alter(fixture, LARGER_REGIONS);
+      await fixture.old.cluster.enableTable(TABLE);
+    },
+  ],
   ['the source was truncated', 'old: ', (fixture: StepsFixture) => truncate('old', fixture)],
   ['the target was truncated', 'new: ', (fixture: StepsFixture) => truncate('new', fixture)],
   [
@@ -120,6 +142,7 @@ test.each([
 test.each([
   ['rows were written', async ({ write }: StepsFixture) => write('05', 'ff')],
   ['an attempt to cut over has fenced the source', failToCutOver],
+  ['the size of regions was changed', (fixture) => alter(fixture, LARGER_REGIONS)],
 ])('a proof of a whole table: counts when only %s since', async (_what, change) => {
   const found = await proveAgain(await createStepsFixture(), change);
   expect(found).toEqual({ renewal: [], inside: 'proven' });
