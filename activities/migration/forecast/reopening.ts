@@ -28,7 +28,10 @@ const MASTER_MS_PER_REGION = 4;
 /** Servers work side by side, so only the busiest one counts (HB156). */
 const SERVER_MS_PER_REGION = 40;
 
-/** A fence also probes each region, and may meet a busier moment than the measurement did. */
+/** A fence also probes each table, which no change of a scope has measured. */
+const PROBE_MS_PER_TABLE = 25;
+
+/** A fence may meet a busier moment than the measurement did. */
 const MARGIN = 1.35;
 const MARGIN_OF_FENCE = 1.2;
 const MOST_CORRECTION = 3;
@@ -39,7 +42,8 @@ const SLOWEST_MS_PER_REGION = 400;
 /** @param slowdown is what `measureSlowdown` has answered. */
 export function predictReopeningMs(tables: readonly ReopenedTable[], slowdown: number): number {
   const dispatchMs = Math.ceil(tables.length / TABLES_AT_ONCE) * toDispatchMs(tables);
-  return Math.round(toPausesMs(tables) + MARGIN * (dispatchMs + slowdown * toWorkMs(tables)));
+  const probesMs = PROBE_MS_PER_TABLE * tables.length;
+  return Math.round(toPausesMs(tables) + MARGIN * (dispatchMs + probesMs + slowdown * toWorkMs(tables)));
 }
 
 /** How many times as long as the rule these changes took. It is 1 without a measurement, and below 1 on a faster cluster. */
@@ -56,7 +60,8 @@ export function measureSlowdown(changes: readonly TimedChange[]): number {
  * corrects the measurement of the scopes only so far.
  */
 export function correctSlowdown(slowdown: number, fence: TimedChange): number {
-  return Math.min((measureSlowdown([fence]) * MARGIN_OF_FENCE) / MARGIN, MOST_CORRECTION * slowdown);
+  const durationMs = fence.durationMs - PROBE_MS_PER_TABLE * fence.tables.length;
+  return Math.min((measureSlowdown([{ ...fence, durationMs }]) * MARGIN_OF_FENCE) / MARGIN, MOST_CORRECTION * slowdown);
 }
 
 function toWorkMs(tables: readonly ReopenedTable[]): number {

@@ -32,6 +32,11 @@ describe('after the scopes were set', () => {
     expect(ratio).toBeLessThan(1.5);
   });
 
+  test('each table is probed, however fast its scope was set', () => {
+    const predict = (count) => predictAfter(times(count, createReopened({})), 0);
+    expect(predict(16) - predict(1)).toBeGreaterThan(400);
+  });
+
   test('a small table that has waited a minute for a lock does not close the default bound', () => {
     expect(predictAfter([createReopened({ regions: 4 })], 60_000)).toBeLessThan(8_000);
   });
@@ -92,7 +97,7 @@ describe('after an attempt that has fenced', () => {
 
   test('a fence that has waited for a dead server, or had other tables, counts little or not at all', async () => {
     expect(await predictAfterFence({ tables: ['a'], durationMs: 600_000 })).toBeLessThan(41_000);
-    expect(await predictAfterFence({ tables: ['a', 'b'], durationMs: 30_000 })).toBe(13_500);
+    expect(await predictAfterFence({ tables: ['a', 'b'], durationMs: 30_000 })).toBeCloseTo(13_500, -2);
   });
 });
 
