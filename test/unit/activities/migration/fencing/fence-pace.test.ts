@@ -12,7 +12,9 @@ async function fenceSlowly(mostMs) {
   const fixture = await createStepsFixture();
   const { run, old, clock } = fixture;
   await fixture.settle(Promise.all(NAMES.map((name) => old.cluster.createTable(tableSpec(name)))));
-  replaceVerbs(fixture, { alterTable: (...change) => clock.sleep(5_000).then(() => old.cluster.alterTable(...change)) });
+  replaceVerbs(fixture, {
+    alterTable: (...change) => clock.sleep(5_000).then(() => old.cluster.alterTable(...change)),
+  });
   const tables = NAMES.map((table) => ({ table, readOnlyBefore: false }));
   const fencing = fenceTables.run({ run, epoch: 1, fence: 'readonly', tables, mostMs }, fixture.stepWorld);
   const answer = await fixture.settle(fencing.catch((error) => error));
