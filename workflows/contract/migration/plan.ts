@@ -86,7 +86,6 @@ export function isLive({ disabled }: Pick<PlannedTable, 'disabled'>): boolean {
   return disabled !== true;
 }
 
-/** What will be done, minted once: every name a run uses. Stored in the run record before the first other write. */
 /** How the writes after a table's whole compare are proven. */
 export interface WriteProof {
   by: 'auto' | 'rows' | 'sums';
@@ -99,6 +98,7 @@ export function toWriteProof({
   return { by: level === 'rows' ? 'rows' : writes, rowsPerSecond };
 }
 
+/** What will be done, minted once: every name a run uses. Stored in the run record before the first other write. */
 export interface MigrationPlan {
   formatVersion: 1;
   runId: RunId;
