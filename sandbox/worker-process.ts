@@ -26,7 +26,8 @@ export interface StartedWorkerProcess extends AsyncDisposable {
   kill(): Promise<void>;
 }
 
-const READY_TIMEOUT_MS = 60_000;
+/** A start takes some seconds of a core, and minutes beside six busy region servers and their jobs. */
+const READY_TIMEOUT_MS = 300_000;
 const STOP_GRACE_MS = 30_000;
 const READY_LINE = 'polling "';
 
