@@ -1,4 +1,3 @@
-import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
 import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
@@ -12,6 +11,7 @@ import {
   waitForRollback,
   WayBackIsClosed,
 } from '../flow/migration/way-back/wait-for-rollback.ts';
+import { approveAndCutOver } from './cut-over.ts';
 
 /** The recipe of a way back: a migration without a copy, from the cluster that the clients use to the one that they have left. */
 export async function keepWayBack(run: Run): Promise<Ending> {

@@ -3,7 +3,6 @@ import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
 import { copyTables } from '../flow/migration/copy/copy-tables.ts';
-import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
 import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { followQuietHours } from '../flow/migration/monitor/quiet-hours.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
@@ -12,9 +11,11 @@ import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts'
 import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
 import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { kindOf } from '../flow/migration/run-kind.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { approveAndCutOver } from './cut-over.ts';
 import { migrateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
 
@@ -29,7 +30,7 @@ export async function migrate(run: Run): Promise<Ending> {
     await copyTables(run); // Snapshot, export, DistCp and restore of each table: see bootstrap-table.ts.
     await enablePeerAndCatchUp(run); // The peer ships what was written during the copy.
     await verifyTables(run);
-    await approveAndCutOver(run); // Fence, drain, compare, and the mark: the point of no return.
+    await approveAndCutOver(run); // Fence, drain, compare, and the mark, which is the point of no return: see cut-over.ts.
   });
   return finishCutover(run); // The target opens, the clients are switched, and the peer is removed.
 }
@@ -46,6 +47,8 @@ export async function migrate(run: Run): Promise<Ending> {
 export function migrateTables(input?: unknown): Promise<MigrationReport>;
 export function migrateTables(input?: unknown, handedOver?: ContinuedRun | CarriedRun): Promise<MigrationReport> {
   return patched('migration-2')
-    ? runMigration({ input, handedOver }, (run) => (run.plan.wayBack ? keepWayBack(run) : migrate(run)))
+    ? runMigration({ input, handedOver }, (run) =>
+        kindOf(run.tracker.status).isWayBack ? keepWayBack(run) : migrate(run),
+      )
     : migrateAsReleased(input);
 }

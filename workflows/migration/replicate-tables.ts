@@ -4,7 +4,6 @@ import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
 import { isDryRun } from '../flow/dry-run.ts';
 import { copyTables } from '../flow/migration/copy/copy-tables.ts';
-import { approveAndCutOver } from '../flow/migration/cutover/approve-and-cut-over.ts';
 import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
 import { answerFailoverQuestions } from '../flow/migration/failover/answer-failover.ts';
@@ -15,12 +14,14 @@ import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts'
 import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
 import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { kindOf } from '../flow/migration/run-kind.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
 import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
 import { catchUpAndRenew } from '../flow/migration/standing/start-cutover.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { approveAndCutOver } from './cut-over.ts';
 import { failOver, waitAfterFailover } from './fail-over.ts';
 import { replicateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
@@ -70,6 +71,6 @@ export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<
 export function replicateTables(input?: unknown, handedOver?: CarriedRun | ContinuedRun): Promise<MigrationReport> {
   if (!patched('migration-2')) return replicateAsReleased(input, handedOver as CarriedRun | undefined);
   return runMigration({ input, handedOver, isStanding: true }, (run) =>
-    run.plan.wayBack ? keepWayBack(run) : replicate(run),
+    kindOf(run.tracker.status).isWayBack ? keepWayBack(run) : replicate(run),
   );
 }

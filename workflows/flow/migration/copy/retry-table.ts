@@ -4,6 +4,7 @@ import { step } from '../../step-proxies.ts';
 import { requireNotCutOver } from '../cutover/marks.ts';
 import { addPeer, catchUp, enablePeer, takeTablesFromPeer } from '../peers/peers.ts';
 import { setReplicationScope } from '../prepare/set-replication-scopes.ts';
+import { kindOf } from '../run-kind.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
 import { copyByChild } from './copy-by-child.ts';
@@ -26,7 +27,7 @@ export async function retryTable(run: Run, table: TableName, { repair }: { repai
   tracker.unblockTable(table);
   await quarantineOnFailure(run, table, async () => {
     // A way back never copies, since that would replace the only second place of the rows.
-    if (!hasOnlyCompareFailed && !repair && run.plan.wayBack === undefined) await copyAgain(run, table);
+    if (!hasOnlyCompareFailed && !repair && !kindOf(tracker.status).isWayBack) await copyAgain(run, table);
     if (tracker.status.phase === 'awaiting-approval') tracker.enter('verifying');
     await verifyTable(run, getPlannedTable(run, table), { repair });
   });

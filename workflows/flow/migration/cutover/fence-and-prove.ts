@@ -13,7 +13,7 @@ import { getOldestNeededHolder } from '../verify/proof-windows.ts';
 import { recordVerdict } from '../verify/verdicts.ts';
 import type { Attempt } from './cutover-attempt.ts';
 
-interface Pause {
+export interface Pause {
   attempt: Attempt;
   /** Answers the rest of the bound, all of which each step may use. */
   leftMs: () => number;

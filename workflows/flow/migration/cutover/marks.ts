@@ -8,6 +8,7 @@ import { describeEnded } from '../../../contract/run.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
 import { listPossibleCopies } from '../copy/forgotten-copies.ts';
+import { kindOf } from '../run-kind.ts';
 import { getWave, isClaimed, type Run, getPlannedTable } from '../run.ts';
 import { takeChangedCutover } from './change-cutover.ts';
 import { toFenceInput } from './cutover-attempt.ts';
@@ -58,7 +59,11 @@ export function hasRemovedPeers({ state }: Run): boolean {
 
 async function readAndDecide(run: Run, more: { copies?: string[] } = {}): Promise<RunMarks & { hasCutOver: boolean }> {
   const { ref, state } = run;
-  const input = { run: ref, ...more, ...(run.plan.request.standing && { mayHaveFailedOver: true as const }) };
+  const input = {
+    run: ref,
+    ...more,
+    ...(kindOf(run.tracker.status).isStanding && { mayHaveFailedOver: true as const }),
+  };
   const found = await step('readMarks', input, { summary: `what the marks of run ${ref.runId} say` });
   if (found.isGone && isClaimed(run)) throw failWith('run.ended', describeEnded(ref));
   const marked = found.marks.find(({ decision }) => decision === 'cut-over')?.epoch;

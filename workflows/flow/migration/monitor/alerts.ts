@@ -14,6 +14,7 @@ import { step } from '../../step-proxies.ts';
 import { ignoreCancellation, isCancelled, toCause } from '../../workflow-failure.ts';
 import { waitForOtherCommands } from '../background-tasks.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import { kindOf } from '../run-kind.ts';
 import { getNextDueMs, listAlarms, toEndAlarm } from './alarms.ts';
 
 /** The alert targets of a request, and the age from which a blocker is reported. */
@@ -173,9 +174,9 @@ class AlertSender {
 
 function toMessage(status: MigrationStatus, { event, alarm }: { event: AlertEvent; alarm: Alarm }): AlertMessage {
   const { code, subject, since, message } = alarm;
-  const { source, target, workflowId, standing, runId = workflowId } = status;
+  const { source, target, workflowId, runId = workflowId } = status;
   const level = event === 'recovered' ? 'ok' : alarm.level;
-  const place = `${standing ? 'replication' : 'migration'} ${workflowId} (${source} → ${target})`;
+  const place = `${kindOf(status).noun} ${workflowId} (${source} → ${target})`;
   return {
     formatVersion: 1,
     id: [runId, code satisfies AlarmCode, subject ?? '', since, event].join('/'),

@@ -2,6 +2,7 @@ import { CancellationScope, condition } from '@temporalio/workflow';
 import type { SeenEvent, WatchEvent } from '../../../contract/migration/run-watch.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
 import { failWith } from '../../workflow-failure.ts';
+import { kindOf } from '../run-kind.ts';
 import { getWave, type Run } from '../run.ts';
 import { STANDING_WHOLE_EVERY_MS } from '../verify/proofs.ts';
 
@@ -79,9 +80,9 @@ function resolveProblem(run: Run, problem: SeenEvent): void {
   else if (tracker.isBlockedBy('disk')) blockForDisk(run, others.at(-1)?.message ?? '');
   if (kind === 'disk-warning') return;
   tracker.notice(`resolved: ${problem.message}`);
-  const when = tracker.status.standing ? 'at the next compare' : 'before the cutover';
+  const when = kindOf(tracker.status).isStanding ? 'at the next compare' : 'before the cutover';
   if (mayHaveMissedWrites(problem)) {
-    if (tracker.status.standing) proofs.outdate(getWave(run).map((planned) => planned.table));
+    if (kindOf(tracker.status).isStanding) proofs.outdate(getWave(run).map((planned) => planned.table));
     else proofs.outdateAll();
     tracker.notice(`whole tables are compared again ${when}: something may have been missed in the meantime`);
   }
@@ -101,7 +102,9 @@ function mayHaveMissedWrites({ kind, key, atMs }: SeenEvent): boolean {
 
 function outdateAllProofs({ tracker, proofs }: Run, message: string): void {
   proofs.outdateAll();
-  const when = tracker.status.standing ? `within ${formatDuration(STANDING_WHOLE_EVERY_MS)}` : 'before the cutover';
+  const when = kindOf(tracker.status).isStanding
+    ? `within ${formatDuration(STANDING_WHOLE_EVERY_MS)}`
+    : 'before the cutover';
   tracker.notice(`${message}: whole tables are compared again ${when}`);
 }
 
@@ -120,7 +123,9 @@ function giveUpAtDiskLimit({ requests, tracker, plan }: Run, message: string): P
   return CancellationScope.nonCancellable(async () => {
     if (tracker.status.phase === 'cutting-over') await condition(() => tracker.status.phase !== 'cutting-over');
     if (requests.isPastNoReturn || requests.isEndingOrEnded || requests.isStopping) return;
-    const given = plan.wayBack ? 'the way back' : 'its replication peer, and undid what it had made';
+    const given = kindOf(tracker.status).isWayBack
+      ? 'the way back'
+      : 'its replication peer, and undid what it had made';
     const limit = `The limit of ${plan.request.diskLimitPercent} % is reached: the run gave up ${given}.`;
     requests.giveUp(failWith('disk.limit', `${message} ${limit}`));
   });
@@ -156,7 +161,7 @@ function showOpenProblems(run: Run, problem: SeenEvent): void {
 }
 
 function chooseFix({ tracker, ref }: Run, { kind, table }: SeenEvent, open: readonly SeenEvent[]): keyof typeof FIXES {
-  const isReplication = tracker.status.standing === true;
+  const isReplication = kindOf(tracker.status).isStanding;
   const keys = open.map(({ key }) => key);
   if (kind === 'peer-changed' && keys.some((key) => key.endsWith(':removed')))
     return isReplication ? 'peer-lost' : 'peer-removed';

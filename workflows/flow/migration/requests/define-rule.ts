@@ -3,6 +3,7 @@ import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MessageVerdict } from '../../take-message.ts';
 import type { Body } from './message-bodies.ts';
 import type { OperatorRequests } from './operator-requests.ts';
+import { kindOf } from '../run-kind.ts';
 
 /** One message that an operator may send, as a signal or as an update. A rule is synchronous, since validators cannot wait. */
 export interface MessageRule {
@@ -39,7 +40,7 @@ export const refuseAtEnd = (requests: OperatorRequests): string | undefined =>
     ? `the migration is ${requests.tracker.status.phase}`
     : requests.cancel && 'it is already being cancelled';
 export const refuseStanding = ({ tracker }: OperatorRequests): string | undefined =>
-  tracker.status.standing && tracker.status.requested === undefined
+  kindOf(tracker.status).isStanding && tracker.status.requested === undefined
     ? 'no one has asked this replication for a cutover; send startCutover first'
     : undefined;
 /** A signal that a worker of 0.3.0 or earlier has refused or ignored is in the history, and a replay must not obey it. */

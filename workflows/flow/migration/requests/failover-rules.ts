@@ -4,6 +4,7 @@ import type { FailBack, FailOver } from '../../../contract/migration/moves.ts';
 import { defineRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { readBody } from './message-bodies.ts';
 import type { OperatorRequests } from './operator-requests.ts';
+import { kindOf } from '../run-kind.ts';
 
 export const failOverRule = defineRule<FailOver>({
   description:
@@ -24,8 +25,8 @@ export const failOverRule = defineRule<FailOver>({
 });
 
 function refuseFailover(requests: OperatorRequests, { digest, switchClients }: FailOver): string | undefined {
-  const { standing, failover, phase, tables } = requests.tracker.status;
-  if (!standing) return 'only a standing replication can fail over';
+  const { failover, phase, tables } = requests.tracker.status;
+  if (!kindOf(requests.tracker.status).isStanding) return 'only a standing replication can fail over';
   if (failover?.confirmed) return `${failover.confirmed.by} has failed over already`;
   const refused = refusePastMark(requests) ?? refuseAtEnd(requests);
   if (refused !== undefined) return refused;

@@ -2,6 +2,7 @@ import type { ChangeCutover } from '../../../contract/migration/cutover-change.t
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
 import { isFencing } from '../status/readiness.ts';
+import { kindOf } from '../run-kind.ts';
 import {
   defineRule,
   type MessageRule,
@@ -21,7 +22,7 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
     body: readBody.startCutover,
     refuse: refuseCutover,
     accept: (requests, { by, ...settings }) => {
-      if (requests.tracker.status.standing) requests.moves.unchecked = settings;
+      if (kindOf(requests.tracker.status).isStanding) requests.moves.unchecked = settings;
       requests.requestMove('cutover', who({ by }));
       return 'the cutover is prepared: the run catches up and compares, and then asks for an approval';
     },
@@ -76,13 +77,13 @@ function refuseChange({ tracker, moves }: OperatorRequests): string | undefined 
 }
 
 function refuseCutover(requests: OperatorRequests, { by: _by, ...settings }: StartCutover): string | undefined {
-  const { standing, wayBack, phase } = requests.tracker.status;
+  const { wayBack, phase } = requests.tracker.status;
   if (wayBack?.isRolledBack === true) {
     const hasSettings = Object.keys(settings.cutover ?? {}).length + (settings.acceptWarnings?.length ?? 0) > 0;
     return hasSettings ? 'another cutover takes the settings of the first one' : refuseReturn(requests);
   }
   if (wayBack !== undefined) return refuseSecondMove(requests) ?? 'it has cut over already';
-  if (!standing) return 'a migration asks for its approval by itself';
+  if (!kindOf(requests.tracker.status).isStanding) return 'a migration asks for its approval by itself';
   const isReady = phase === 'replicating';
   return (
     refusePastMark(requests) ??

@@ -15,6 +15,7 @@ import type { MoveKind } from '../../../contract/migration/status.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { stuckTables } from '../status/readiness.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import { kindOf } from '../run-kind.ts';
 
 /** On the command line this is `cancel --give-up`. */
 export const HOW_TO_GIVE_UP =
@@ -159,7 +160,7 @@ export class OperatorRequests {
       this.tracker.setTable(table, { leftOutBy: by });
       this.tracker.unblockTable(table);
     }
-    const how = this.tracker.status.standing ? 'replicates' : 'cuts over';
+    const how = kindOf(this.tracker.status).isStanding ? 'replicates' : 'cuts over';
     this.tracker.notice(`${by} ${how} without ${tables.join(', ')}`);
     // A table that cannot continue has closed the gate already.
     if (tables.some((table) => !stuck.includes(table))) this.#outdateEvidence('the wave has changed');
@@ -219,7 +220,8 @@ export class OperatorRequests {
       this.tracker.notice('cancel was refused: the mark was set first, the clients move now');
     this.endCutoverChange({ code: 'message.refused', message: 'The move that it was meant for has ended.' });
     // The next `startCutover` of a replication brings its own settings.
-    if (this.tracker.status.standing && !this.isPastNoReturn) this.tracker.update({ changedCutover: undefined });
+    if (kindOf(this.tracker.status).isStanding && !this.isPastNoReturn)
+      this.tracker.update({ changedCutover: undefined });
     this.moves = { ...this.moves, unchecked: undefined, withdrawnBy: undefined };
     this.tracker.update({ requested: undefined });
   }

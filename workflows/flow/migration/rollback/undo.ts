@@ -5,6 +5,7 @@ import type { OperatorRequests } from '../requests/operator-requests.ts';
 import { endForgottenCopies } from '../copy/forgotten-copies.ts';
 import { findForgottenCopies } from '../cutover/marks.ts';
 import { describeOpenWork, type OpenWork } from '../../open-work.ts';
+import { kindOf } from '../run-kind.ts';
 import { isClaimed, type Run } from '../run.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
@@ -41,7 +42,8 @@ async function undoUnlessCutOver(run: Run, error: unknown): Promise<Error | unde
   const forgotten = await retryOnResume(tracker, { what, policy }, () => findForgottenCopies(run));
   if (forgotten === 'cut-over') return undefined;
   tracker.update({ blockers: [], canCutOver: false, paused: false });
-  const isClosing = run.plan.wayBack !== undefined && (error instanceof WayBackIsClosed || error === requests.givenUp);
+  const isClosing =
+    kindOf(tracker.status).isWayBack && (error instanceof WayBackIsClosed || error === requests.givenUp);
   if (isClosing) endOffer(run);
   else recordFailure(requests, error);
   tracker.enter(isClosing ? 'completing' : 'undoing');
@@ -62,8 +64,7 @@ export function toEnding(requests: OperatorRequests, error: unknown): Error {
     return rethrowable(toCause(error), tracker.toReport());
   }
   tracker.enter('cancelled');
-  const what = tracker.status.standing ? 'replication' : 'migration';
-  const message = `The ${what} was cancelled; everything it had made was undone.`;
+  const message = `The ${kindOf(tracker.status).noun} was cancelled; everything it had made was undone.`;
   // Temporal shows `Cancelled` only if the cancel came through Temporal, and then keeps no details.
   if (requests.isCancelledFromOutside) return new CancelledFailure(message, [tracker.toReport()]);
   return failWith('cancelled', message, tracker.toReport());
@@ -90,7 +91,7 @@ async function undoAll(run: Run): Promise<Error | undefined> {
     const { residues, failures } = await settleAll(ref, { outcome: 'undone', dropTargetTables, mayGoOn });
     if (hanging.length > 0) return toHangingFailure(run, hanging);
     const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'undone'));
-    const ofCutover = run.plan.wayBack === undefined ? [] : tracker.status.residues;
+    const ofCutover = kindOf(tracker.status).isWayBack ? tracker.status.residues : [];
     tracker.update({ residues: uniqueResidues([...ofCutover, ...audit.residues, ...residues]) });
     const leaks = audit.leaks.length > 0 ? toLeaksFailure(ref.runId, { leaks: audit.leaks, failures }) : undefined;
     if (leaks !== undefined || tracker.status.leaks !== undefined) tracker.update({ leaks: audit.leaks });
@@ -126,7 +127,7 @@ function toStoppedFailure(run: Run, error: unknown): Error {
 /** A lost source still has the peers. When it is back, it ships its last writes into tables that clients use by then. */
 function toReturnOfSource(run: Run): string {
   const { tracker, ref } = run;
-  if (!tracker.status.standing) return '';
+  if (!kindOf(tracker.status).isStanding) return '';
   const names = getPeerIds(run).join(', ');
   return (
     ` ${ref.source} still has the peer ${names} to ${ref.target}. If clients use ${ref.target} now, close the network between ` +

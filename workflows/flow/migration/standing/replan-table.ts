@@ -2,11 +2,12 @@ import { type ReplannedTable, withTable } from '../../../contract/migration/plan
 import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
+import { kindOf } from '../run-kind.ts';
 import { type Run, toWaitingTable } from '../run.ts';
 
 /** Whether a retry of this table has to plan it first: it is new, has another schema, or may not be disabled any more. */
 export function needsNewPlan({ plan, tracker, state }: Run, table: TableName): boolean {
-  if (!plan.request.standing) return false;
+  if (!kindOf(tracker.status).isStanding) return false;
   const planned = plan.tables.find((one) => one.table === table);
   if (planned === undefined || (planned.disabled && tracker.getTable(table)?.failure !== undefined)) return true;
   return state.watched.seen.some(

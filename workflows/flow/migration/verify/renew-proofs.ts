@@ -7,6 +7,7 @@ import { step } from '../../step-proxies.ts';
 import { isStopped, toCause } from '../../workflow-failure.ts';
 import { mayStartWork } from '../monitor/quiet-hours.ts';
 import { checkClustersNow, forgetUnloggedWrites } from '../monitor/watch.ts';
+import { kindOf } from '../run-kind.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 import { provenTables } from '../status/readiness.ts';
 import { showWhetherBehind } from './follow-writes.ts';
@@ -67,7 +68,7 @@ export async function renewProofs(run: Run, { areAllWhole = false, keepsWals = f
   await forgetUnloggedWrites(run);
   // A client may never stop writing without WAL, so whole compares have to rest.
   const spreadMs = (plan.request.cutover.approvalExpiresMs * plan.tables.length) / MOST_COMPARES;
-  const leastMs = plan.request.standing ? STANDING_WHOLE_EVERY_MS : getPeriodMs(run);
+  const leastMs = kindOf(run.tracker.status).isStanding ? STANDING_WHOLE_EVERY_MS : getPeriodMs(run);
   proofs.restFromWholeComparesUntil(Date.now() + Math.max(REST_FACTOR * (Date.now() - startedMs), spreadMs, leastMs));
 }
 
@@ -102,7 +103,7 @@ async function compareSinceProofs(
     proofs.recordRenewal();
     const cause = toCause(error);
     // Over the years a replication loses a WAL now and then, and no operator is waiting for it.
-    if (tracker.status.standing && cause.code === 'verify.unreadable') {
+    if (kindOf(tracker.status).isStanding && cause.code === 'verify.unreadable') {
       proofs.outdate(byWals);
       tracker.notice(`${cause.message} So ${byWals.length} tables are compared whole at the next compare.`);
     } else blockAsUnproven(tracker, tables, cause);

@@ -5,6 +5,7 @@ import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
 import { checkClustersNow } from '../monitor/watch.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
+import { kindOf } from '../run-kind.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
 import { waveTables } from '../status/readiness.ts';
 import { openFirstWindow } from '../verify/proof-windows.ts';
@@ -75,8 +76,7 @@ const OF_ROLLBACK: readonly PhaseName[] = ['open-to-sink', 'catch-up', 'verify']
 
 /** The clients of a table that is left out stay where they are, so its old place must refuse writes (H9). */
 export async function fenceLeftOut(run: Run): Promise<void> {
-  const isFailback = run.tracker.status.moves?.at(-1)?.failover !== undefined;
-  if (run.plan.wayBack === undefined && !isFailback) return;
+  if (!kindOf(run.tracker.status).leadsBack) return;
   for (const { table, leftOutBy } of run.tracker.status.tables)
     if (leftOutBy !== undefined)
       await retryOnResume(run.tracker, { what: `fence ${table}` }, () => fenceAgain(run, table));

@@ -1,0 +1,83 @@
+/** Between the approval and the fence, while clients still write: whatever makes the write pause shorter, or refuses it. */
+import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
+import { runSideBySide } from '../../bounded.ts';
+import { step } from '../../step-proxies.ts';
+import { failWith } from '../../workflow-failure.ts';
+import { checkClustersNow } from '../monitor/watch.ts';
+import { needsBandwidthChange, setPeerBandwidth } from '../peers/peer-bandwidth.ts';
+import { catchUp } from '../peers/peers.ts';
+import { retryOnResume } from '../retry-on-resume.ts';
+import { getWave, type Run } from '../run.ts';
+import { hasBusyProofs } from '../verify/follow-writes.ts';
+import { renewProofs } from '../verify/renew-proofs.ts';
+import type { Attempt } from './cutover-attempt.ts';
+import { followWals } from './fence-and-prove.ts';
+import { getBoundMs } from './guarded-pause.ts';
+import { predictPause } from './predict-pause.ts';
+
+/** A region server that sleeps for its limit finishes that sleep (HB90), so the peers catch up before the fence (H15). */
+export async function liftBandwidthLimit(run: Run): Promise<void> {
+  run.bandwidth.isLifted = true;
+  if (!needsBandwidthChange(run)) return;
+  await setPeerBandwidth(run);
+  await retryOnResume(run.tracker, { what: 'catch up without a limit' }, () => catchUp(run, run.ref.target));
+}
+
+/**
+ * Renews the proofs, so that the fence only has to prove what is written from now on. Writes without WAL lead to one whole
+ * compare for each approval at most, or a client that always writes so would prevent every cutover.
+ */
+export async function proveAgain(run: Run, compares: { wasWhole: boolean }): Promise<void> {
+  run.tracker.enter('verifying');
+  const needsWhole = (): boolean => run.proofs.areAllOutdated && !(compares.wasWhole && hasBusyProofs());
+  const areAllWhole = needsWhole();
+  // To remove a holder takes seconds, in which more rows are written. The clean-up after the mark removes it anyway.
+  await renewProofs(run, { areAllWhole, keepsWals: !areAllWhole });
+  await checkClustersNow(run);
+  compares.wasWhole ||= areAllWhole;
+  if (areAllWhole || !needsWhole()) return;
+  compares.wasWhole = true;
+  await renewProofs(run, { areAllWhole: true });
+  await checkClustersNow(run);
+}
+
+export interface ApprovalChecks {
+  findLapse: () => string | undefined;
+  proveAgain: () => Promise<void>;
+}
+
+/** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
+export async function preparePause(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
+  const forecast = await attempt.time('predict', () => predictShortest(run, checks));
+  run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
+  if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
+  await runSideBySide(
+    () => checkSwitch(run, attempt),
+    () => attempt.time('follow', () => followWals(run)),
+  );
+  return forecast;
+}
+
+async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
+  const { switchClients: command } = run.plan.request.cutover;
+  if (command === undefined) return;
+  const input = { run: run.ref, command, tables: getWave(run).map(({ table }) => table) };
+  await attempt.time('check-switch', () =>
+    step('checkClientSwitch', input, { summary: `could ${command} switch now?` }),
+  );
+}
+
+/**
+ * Rows written since the last compare are compared while writes are stopped. If that would take too long, this compares
+ * once more and predicts again. It stops when that has made the prediction less than 10 % shorter.
+ */
+async function predictShortest(run: Run, checks: ApprovalChecks): Promise<CutoverForecast> {
+  for (let beforeMs = Number.POSITIVE_INFINITY; ;) {
+    const forecast = await predictPause(run);
+    const { fits, predictedPauseMs } = forecast;
+    if (fits || predictedPauseMs > 0.9 * beforeMs || checks.findLapse() !== undefined) return forecast;
+    beforeMs = predictedPauseMs;
+    await checks.proveAgain();
+    run.tracker.enter('cutting-over');
+  }
+}

@@ -1,0 +1,38 @@
+import { checkClustersNow } from '../monitor/watch.ts';
+import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../requests/requested-work.ts';
+import { retryOnResume } from '../retry-on-resume.ts';
+import type { Run } from '../run.ts';
+import { isProven } from '../status/readiness.ts';
+import { waitAndRenew } from '../verify/renew-proofs.ts';
+import { dropApproval } from './approval.ts';
+import { EXPIRED, type Evidence, sealEvidence } from './gate.ts';
+import { requireNotCutOver } from './marks.ts';
+import { predictPauseForGate } from './predict-pause.ts';
+
+/** Carries out retries and leaves out tables, until nothing forbids the cutover. */
+export async function waitUntilProven(run: Run): Promise<Evidence> {
+  const { tracker } = run;
+  const isReady = (): boolean => isProven(tracker.status);
+  for (;;) {
+    run.history.stopIfLong();
+    if (!isReady()) {
+      dropApproval(run);
+      if (tracker.status.phase === 'cutting-over') tracker.enter('awaiting-approval');
+      // A run that was reset past its mark takes the writes of the clients, and its own clean-up, for damage.
+      await retryOnResume(tracker, { what: 'read the marks' }, () => requireNotCutOver(run));
+    }
+    if (!tracker.status.canCutOver) await waitAndRenew(run, () => mayDoRequestedWork(run));
+    if (await doRequestedWork(run)) continue;
+    if (!isReady()) {
+      tracker.enter('awaiting-approval');
+      await waitAndRenew(run, () => hasRequestedWork(run) || isReady());
+      continue;
+    }
+    await checkClustersNow(run);
+    await predictPauseForGate(run);
+    if (!isReady()) continue;
+    if (!tracker.isBlockedBy(EXPIRED)) return sealEvidence(run);
+    await run.background.stop('warm-guard');
+    await waitAndRenew(run, () => !tracker.isBlockedBy(EXPIRED) || hasRequestedWork(run) || !isReady());
+  }
+}

@@ -1,0 +1,110 @@
+/** The cutover of a migration, of a replication and of a rollback: from the gate to the mark. */
+import type { Approval } from '../contract/migration/messages.ts';
+import { type ApprovedWave, dropApproval, findLapse } from '../flow/migration/cutover/approval.ts';
+import { openAttempt } from '../flow/migration/cutover/cutover-attempt.ts';
+import { fenceAndProve } from '../flow/migration/cutover/fence-and-prove.ts';
+import { waitForApproval } from '../flow/migration/cutover/gate.ts';
+import { giveBack, setCutOverMark, withinGuardedPause } from '../flow/migration/cutover/guarded-pause.ts';
+import { hasCutOverBefore } from '../flow/migration/cutover/marks.ts';
+import {
+  type ApprovalChecks,
+  liftBandwidthLimit,
+  preparePause,
+  proveAgain,
+} from '../flow/migration/cutover/prepare-pause.ts';
+import { waitUntilProven } from '../flow/migration/cutover/wait-until-proven.ts';
+import { definePhase, type Phase } from '../flow/migration/define-phase.ts';
+import { retryOnResume } from '../flow/migration/retry-on-resume.ts';
+import { getLiveWave, type Run } from '../flow/migration/run.ts';
+import { BEHIND } from '../flow/migration/verify/follow-writes.ts';
+import { releaseComparedWals } from '../flow/migration/verify/proof-windows.ts';
+import { dropUnusedWayBack, prepareWayBack } from '../flow/migration/way-back/prepare-way-back.ts';
+import { failWith, isCancelled } from '../flow/workflow-failure.ts';
+
+/**
+ * Waits until every table is proven and an operator approves, and then tries to cut over. An attempt that fails gives writes
+ * back to the source, and the next attempt needs a new approval. The phase ends when an attempt has set the mark.
+ */
+export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approval, and cut over' }, async (run) => {
+  try {
+    for (;;) {
+      const evidence = await waitUntilProven(run);
+      const approval = await waitForApproval(run, evidence.digest);
+      if (approval !== undefined && (await tryCutover(run, { evidence, approval }))) return;
+      dropApproval(run, { isSilent: approval !== undefined });
+    }
+  } catch (error) {
+    // A new run of the workflow keeps the approval, but an attempt that ended by a defect of ours has used it.
+    if (!isCancelled(error)) {
+      dropApproval(run, { isSilent: true });
+      run.bandwidth.isLifted = false;
+    }
+    await run.recorder.stop();
+    throw error;
+  } finally {
+    await run.background.stop('warm-guard');
+  }
+});
+
+/** @returns true when the mark is set. */
+async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
+  const { tracker, bandwidth } = run;
+  // The clients of a run that was reset past its mark write to the target, so no proof would ever succeed.
+  if (await retryOnResume(tracker, { what: 'read the marks before the cutover' }, () => hasCutOverBefore(run)))
+    return true;
+  await prepareWayBack(run);
+  await liftBandwidthLimit(run);
+  run.recorder.start(
+    run.ref,
+    getLiveWave(run).map(({ table }) => table),
+  );
+  const compares = { wasWhole: false };
+  await proveAgain(run, compares);
+  await run.background.stop('warm-guard');
+  const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run, compares) };
+  const lapse = checks.findLapse();
+  if (lapse !== undefined)
+    tracker.notice(`the approval by ${approved.approval.by} is no longer valid: ${lapse}; approve again`);
+  else if ((await cutOver(run, approved.approval, checks)) === 'cut-over') return true;
+  bandwidth.isLifted = false;
+  await dropUnusedWayBack(run);
+  await releaseComparedWals(run);
+  await run.recorder.stop();
+  return false;
+}
+
+/**
+ * One attempt to cut over. It predicts the pause, arms the guard, fences the source, drains the peers, compares, and sets the
+ * mark, all within `maxWritePause`. Any failure before the mark gives writes back to the source.
+ *
+ * @param checks `findLapse` is called right before the fence, since the approval can lapse during a forecast of minutes.
+ * @throws CancelledFailure when the migration was cancelled before the mark; the source takes writes again then.
+ */
+async function cutOver(run: Run, approval: Approval, checks: ApprovalChecks): Promise<'cut-over' | 'unfenced'> {
+  run.tracker.enter('cutting-over');
+  const attempt = openAttempt(run, approval.by);
+  let isGuarded = false;
+  try {
+    const forecast = await preparePause(run, attempt, checks);
+    // No `await` lies between this check and the guard, from which on messages are refused. So each accepted one is obeyed.
+    const why = checks.findLapse();
+    if (why !== undefined)
+      throw failWith(
+        'cutover.failed',
+        `Nothing was fenced: the approval by ${approval.by} is no longer valid: ${why}.`,
+      );
+    isGuarded = true;
+    run.tracker.unblock(BEHIND);
+    await withinGuardedPause(run, { attempt, forecast }, async (pause) => {
+      await fenceAndProve(run, pause);
+      await attempt.time('mark', () => setCutOverMark(run, attempt)); // The point of no return.
+    });
+    return 'cut-over';
+  } catch (error) {
+    if (isGuarded && (await giveBack(run, attempt)) === 'cut-over') return 'cut-over';
+    attempt.fail(error);
+    // A cancelled migration is undone. After any other failure the run goes back to the gate.
+    if (isCancelled(error) && (run.requests.cancel ?? run.requests.moves.withdrawnBy) !== undefined) throw error;
+    return 'unfenced';
+  }
+}
