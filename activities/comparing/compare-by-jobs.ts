@@ -3,21 +3,19 @@ import type { RunRef, Side } from '../../workflows/contract/run.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { digestOf } from '../digest.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
-import { inParallel } from '../in-parallel.ts';
 import type { Jobs, JobSpec } from '../jobs/jobs.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import { toActivityId, withEnd } from '../step/context.ts';
 import type { StepWorld } from '../step/define-step.ts';
 import { endOf, reasonIn, runJob } from '../step/run-job.ts';
-import { compareRanges, compareWhole } from './compare-ranges.ts';
+import { compareDigests, type DigestsPlace } from './compare-digests.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from './comparison.ts';
-import { type DigestPlan, keepDigestPlan, onlyCellsSince } from './digest-plan.ts';
-import { alignChunks, type ChunkDigest, parseChunks, toRangeWork } from './range-digests.ts';
+import { type DigestPlan, compareNewerCells, keepDigestPlan } from './digest-plan.ts';
+import { toRangeWork } from './range-digests.ts';
 
 const JOB_LIMIT_MS = 7 * 24 * 3_600_000;
-/** What the agents read again where something differs: some ten milliseconds of scanning. */
+/** What the agents read again where very many rows differ: some ten milliseconds of scanning. */
 const CHUNK_BYTES = 4 << 20;
-const RANGES_AT_ONCE = 8;
 
 export interface JobsInput {
   run: RunRef;
@@ -49,7 +47,7 @@ interface DigestSide {
 
 /**
  * Each cluster reads its own side where the data is, as a MapReduce job that leaves digests; only these are brought
- * together. The agents look at what differs, since a digest cannot tell a row on its way from one that is lost.
+ * together. The agents look at the rows that differ, since a digest cannot tell a row on its way from one that is lost.
  */
 export async function compareByJobs(
   input: JobsInput,
@@ -61,13 +59,12 @@ export async function compareByJobs(
   const [source, target] = await Promise.all([openSide(compare, 'source'), openSide(compare, 'target')]);
   for (const side of [source, target]) await forgetOthers(compare, side);
   const plan = await keepDigestPlan(comparison, { record: source.record, name: toPlanName(generation) });
-  const newer = plan.untilMs === undefined ? undefined : await compareWhole(onlyCellsSince(comparison, plan.untilMs));
+  const newer = plan.newer ?? (await compareNewerCells(comparison, plan.untilMs));
   await runBoth(compare, plan, [source, target]);
-  const older = await compareDigests(compare, plan, { source, target });
+  const toPlace = ({ cluster, folder }: DigestSide): DigestsPlace => ({ cluster, folder: `${folder}/${generation}` });
+  const older = await compareDigests(comparison, plan.ranges, { source: toPlace(source), target: toPlace(target) });
   // Rows with newer cells were counted among the older ones.
-  const tally = sumTallies([older, { ...emptyTally(), suspects: newer?.suspects ?? [] }]);
-  const moreSuspects = tally.moreSuspects + (newer?.moreSuspects ?? 0);
-  return { tally: { ...tally, moreSuspects }, provenUntilMs: plan.provenUntilMs };
+  return { tally: sumTallies([older, { ...emptyTally(), ...newer }]), provenUntilMs: plan.provenUntilMs };
 }
 
 async function openSide({ input: { run }, comparison, world }: JobsCompare, side: Side): Promise<DigestSide> {
@@ -145,37 +142,6 @@ async function runDigests(
   const message = `The job that reads ${table} on ${cluster} ended with exit code ${finished.exitCode}. ${reasonIn(finished.logTail)}`;
   const place = { cluster, table, logTail: endOf(finished.logTail) };
   throw new Failure('job.failed', message.trimEnd(), place);
-}
-
-async function compareDigests(
-  { comparison, generation }: JobsCompare,
-  { ranges }: DigestPlan,
-  sides: Record<Side, DigestSide>,
-): Promise<Tally> {
-  const aligned = await inParallel({ items: ranges, limit: RANGES_AT_ONCE }, async (range) => {
-    const [onSource, onTarget] = await Promise.all([
-      readChunks(sides.source, `${generation}/${range.name}`),
-      readChunks(sides.target, `${generation}/${range.name}`),
-    ]);
-    return alignChunks(range, { onSource, onTarget });
-  });
-  const different = aligned.flatMap((range) => range.different);
-  const equal = aligned.map(({ equal: { rows, cells } }) => ({
-    ...emptyTally(),
-    rowsSource: rows,
-    rowsTarget: rows,
-    cells,
-  }));
-  return sumTallies([...equal, await compareRanges(comparison, different)]);
-}
-
-/** @throws Failure `job.failed` when it is missing: what was not read is never taken for empty. */
-async function readChunks({ cluster, folder }: DigestSide, name: string): Promise<ChunkDigest[]> {
-  const text = await cluster.files.read(`${folder}/${name}`);
-  if (text !== undefined) return parseChunks(text);
-  throw new Failure('job.failed', `${folder}/${name} does not exist on ${cluster.name}, although its job has ended.`, {
-    cluster: cluster.name,
-  });
 }
 
 /** Both clusters may share a gateway; and `shop.orders` is another table than `shop:orders`. */

@@ -1,6 +1,7 @@
 import type { RunRecord } from '../run-record/run-record.ts';
 import type { CellBounds } from '../hbase/cluster.ts';
-import { type Comparison, listRanges, raiseBounds } from './comparison.ts';
+import { compareWhole } from './compare-ranges.ts';
+import { type Comparison, listRanges, raiseBounds, type Tally } from './comparison.ts';
 import type { KeyRange } from './key-ranges.ts';
 
 /** What both clusters read of a table, kept on the source: a second worker goes on with the same. */
@@ -13,7 +14,11 @@ export interface DigestPlan extends Omit<CellBounds, 'beforeMs'> {
    * compare the newer ones. Absent for all cells.
    */
   untilMs?: number;
+  /** The rows whose newer cells differed. Hours later the agents would have all writes since then to read. Absent in plans of 0.3.0. */
+  newer?: Suspects;
 }
+
+type Suspects = Pick<Tally, 'suspects' | 'moreSuspects'>;
 
 /** Tables whose clients stamp by nanoseconds have all their cells there. */
 const FAR_AHEAD_MS = 24 * 3_600_000;
@@ -28,12 +33,19 @@ export function keepDigestPlan(
     const { beforeMs = Infinity, ...bounds } = comparison.bounds().source;
     const ranges = (await listRanges(comparison)).map((range, at) => ({ name: `range-${at}`, ...range }));
     const untilMs = Math.min(beforeMs, (await canReadUntil(comparison)) ? provenUntilMs : Infinity);
-    return { ranges, provenUntilMs, ...(untilMs === Infinity ? {} : { untilMs }), ...bounds };
+    const plan = { ranges, provenUntilMs, ...(untilMs !== Infinity && { untilMs }), ...bounds };
+    return { ...plan, newer: await compareNewerCells(comparison, plan.untilMs) };
   });
 }
 
+export async function compareNewerCells(comparison: Comparison, untilMs: number | undefined): Promise<Suspects> {
+  if (untilMs === undefined) return { suspects: [], moreSuspects: 0 };
+  const { suspects, moreSuspects } = await compareWhole(onlyCellsSince(comparison, untilMs));
+  return { suspects, moreSuspects };
+}
+
 /** The same table and level, but only cells from `fromMs` on; store files without such a cell are not opened. */
-export function onlyCellsSince(comparison: Comparison, fromMs: number): Comparison {
+function onlyCellsSince(comparison: Comparison, fromMs: number): Comparison {
   const since = ({ ignoreBeforeMs, ...bounds }: CellBounds): CellBounds => ({
     ...bounds,
     ignoreBeforeMs: raiseBounds(comparison.table.families, { bounds: ignoreBeforeMs, fromMs }),

@@ -3,18 +3,23 @@ import type { CellData } from '../../activities/hbase/cluster.ts';
 import { digestFiles } from './backup-roots.ts';
 import type { ProcessHandle } from './jobs.ts';
 import type { ProgramWorld } from './programs.ts';
+import { toSketch } from './row-sketch.ts';
 import { readCells, requireReadable } from './row-verbs.ts';
 import { digestOf } from './rows.ts';
 
 type Row = [row: string, cells: CellData[]];
 
+/** `publish` leaves a file beside that of the task. */
+type MapperWorld = ProgramWorld & { name: string; publish(name: string, text: string): Promise<unknown> };
+
 /** What a mapper writes for a task, by the words of the task. */
-type ModelMapper = (world: ProgramWorld, own: Record<string, string>, words: string[]) => string | Promise<string>;
+type ModelMapper = (world: MapperWorld, own: Record<string, string>, words: string[]) => string | Promise<string>;
 
 const MAPPERS: Record<MapperWork['mapper'], ModelMapper> = {
   RangeDigests: digestRange,
   FileDigests: digestPaths,
   WalCopies: copyOne,
+  WalSummaries: summarizeChain,
 };
 
 /** What `mapper_job.rb` does: a file for each task that has none, written whole. */
@@ -28,7 +33,8 @@ export async function runMapper(
     if ((await world.cluster.files.read(path)) !== undefined) continue;
     do await handle.sleep(world.state.random.between(200, 2_000));
     while (world.state.traits.yarnIsFull);
-    await world.cluster.files.create(path, await MAPPERS[mapper](world, own, words));
+    const publish = (file: string, text: string) => world.cluster.files.create(`${folder}/${file}`, text);
+    await publish(name, await MAPPERS[mapper]({ ...world, name, publish }, own, words));
   }
   return 0;
 }
@@ -38,11 +44,34 @@ async function copyOne({ cluster }: ProgramWorld, _own: unknown, words: string[]
   return JSON.stringify(await cluster.copyWal({ from, toUri, draftsUri, bytes: Number(bytes) }));
 }
 
-function digestRange(
-  { state }: ProgramWorld,
+async function summarizeChain({ cluster, publish }: MapperWorld, own: Record<string, string>, words: string[]) {
+  const summed = own['summed'].split(',').map((told) => {
+    const [table, fromMs, untilMs, ...leftOut] = told.split(' ');
+    return { table, listedFromMs: Number(fromMs), listedUntilMs: Number(untilMs), leftOut: leftOut.map(fromHex) };
+  });
+  const [windowMs, skewMs, sampleOneIn] = own['plain']?.split(' ').map(Number) ?? [];
+  const asked = {
+    tables: own['tables'].split(','),
+    sinceMs: Number(own['since']),
+    futureFromMs: Number(own['future']),
+  };
+  let tail: string | undefined;
+  for (let at = 0; at < words.length; at += 4) {
+    const [file, uri, bytes, startedMs] = words.slice(at);
+    const plain = own['plain'] ? { windowMs, skewMs, sampleOneIn, startedMs: Number(startedMs), tail } : undefined;
+    const sums = { salt: own['salt'], tables: summed, isClosed: true, plain };
+    const page = await cluster.readWalRows({ ...asked, uri, bytes: Number(bytes), sums, fromEntry: 0, limit: 100_000 });
+    if (page.nextEntry === undefined) await publish(file, JSON.stringify(page));
+    ({ tail } = page);
+  }
+  return '';
+}
+
+async function digestRange(
+  { state, name: task, publish }: MapperWorld,
   { table: name = '', until = 'Infinity', from = '', expiring: told, versions }: Record<string, string>,
   [startRow = '', stopRow = '']: string[],
-): string {
+): Promise<string> {
   const bounds = from.split(',').map((bound) => bound.split(' '));
   const ignoreBeforeMs = Object.fromEntries(bounds.map(([family = '', ms]) => [fromHex(family), Number(ms)]));
   const rules = told?.split(',').map((rule) => rule.split(' ')) ?? [];
@@ -55,6 +84,13 @@ function digestRange(
     const cells = readCells(state, table, row, bounds);
     return cells.length === 0 ? [] : [[row, cells]];
   });
+  await publish(
+    `${task}.sketch`,
+    toSketch(
+      rows.map((row) => [row[0], digestOf([row])]),
+      8,
+    ),
+  );
   return toChunks(rows).map(toLine).join('');
 }
 

@@ -48,14 +48,20 @@ module TemporalHBase
 
     def submit(tasks)
       lines = HadoopFs::Path.new(@folder, 'tasks')
-      # Neighbours in the file may share a mapper, so those of a host are together.
-      placed = hosts(tasks).zip(tasks.map { |task| line(task) }).each_with_index.sort_by { |(host, _), at| [host, at] }
-      placed = placed.map(&:first)
+      placed = in_order(hosts(tasks).zip(tasks.map { |task| line(task) }))
       write(lines, placed.map(&:last).join("\n") + "\n")
       configure(lines, placed.map(&:first))
       job = org.apache.hadoop.mapreduce.Job.getInstance(@conf)
       Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.initCredentials(job)
       job.waitForCompletion(true)
+    end
+
+    # Neighbours in the file share a mapper, so those of a host are together. The mappers keep the order of their tasks, so
+    # that two clusters read a range at about the same time.
+    def in_order(placed)
+      size = @settings['tasksPerMapper'] || 1
+      mappers = placed.each_with_index.sort_by { |(host, _), at| [host, at] }.each_slice(size)
+      mappers.sort_by { |own| [-own.size, own.first.last] }.flatten(1).map(&:first)
     end
 
     def line(task)
@@ -92,7 +98,7 @@ module TemporalHBase
       @conf.set('mapreduce.job.outputformat.class', 'org.apache.hadoop.mapreduce.lib.output.NullOutputFormat')
       @conf.set('mapreduce.job.reduces', '0')
       Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.addHBaseDependencyJars(@conf)
-      ShippedJars.add_wal_readers(@conf) if @settings['mapper'] == 'WalCopies'
+      ShippedJars.add_wal_readers(@conf) if @settings['mapper'].start_with?('Wal')
     end
 
     def limits

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { parseChunks, type RangesToRead, toRangeWork } from '../../../activities/comparing/range-digests.ts';
+import { findSketchedDifferences } from '../../../activities/comparing/row-sketch.ts';
 import { WHOLE_FAMILY } from '../../../activities/hbase/row-verbs.ts';
 import { createPlainContext } from '../../support/plain-context.ts';
 import { runJob } from '../../../activities/step/run-job.ts';
@@ -59,12 +60,20 @@ test.each(['old', 'new'])('range digests of %s: the mapper and the agent read th
     });
     expect(whole[at]).toEqual([{ rows, cells, digest, lastRow }]);
   }
+  const sketches = [await cluster.files.read(`${folder}/second.sketch`)];
   // A range that was read is not read again, a missing one is, alone.
   await cluster.files.remove(`${folder}/second`);
   const [first, second] = await read('again', 10_000);
   expect(first).toEqual(whole[0]);
   expect(second!.length).toBeGreaterThan(5);
   expect(second!.reduce((sum, { rows }) => sum + rows, 0)).toBe(whole[1]![0]!.rows);
+
+  const changed = [whole[1]![0]!.lastRow, 'ff'.repeat(30_000)];
+  for (const row of changed) await cluster.putRow(TABLE, { row, family: 'a', qualifier: 'new', value: '01' });
+  for (const file of ['second', 'second.sketch']) await cluster.files.remove(`${folder}/${file}`);
+  await read('changed', 10_000);
+  sketches.push(await cluster.files.read(`${folder}/second.sketch`));
+  expect(findSketchedDifferences(sketches[0]!, sketches[1]!)?.toSorted()).toEqual(changed);
 
   await cluster.files.remove(`${folder}/first`);
   const untilMs = Date.now() + 3_600_000;

@@ -18,7 +18,7 @@ import org.apache.hadoop.hbase.util.Bytes;
 
 /**
  * Reads ranges of a table where its data is. Words: start row, stop row, in hex; '' is open. The file has a line for each
- * chunk: "lastRow rows cells bytes sha256".
+ * chunk: "lastRow rows cells bytes sha256". The file NAME.sketch has the {@link RowSketch} of the range.
  */
 public final class RangeDigests extends TaskMapper {
   /** As a bound: no cell of the family is read. */
@@ -26,22 +26,25 @@ public final class RangeDigests extends TaskMapper {
   private static final String PLAIN_CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodec";
 
   @Override
-  void run(String[] words, Writer out, Context context) throws IOException {
+  void run(String name, String[] words, Writer out, Context context) throws IOException {
     Configuration conf = new Configuration(context.getConfiguration());
     // Without this codec no cell comes with tags, and so none is digested.
     conf.set("hbase.client.rpc.codec", conf.getBoolean(PREFIX + "tags", false) ? CellTags.CODEC : PLAIN_CODEC);
     try (Connection connection = ConnectionFactory.createConnection(conf);
         Table table = connection.getTable(TableName.valueOf(conf.get(PREFIX + "table")))) {
+      Chunks chunks;
       try {
-        out.write(digest(table, toScan(words[0], words[1], conf), context));
+        chunks = digest(table, toScan(words[0], words[1], conf), context);
       } catch (RowTooBigException tooBig) {
         // A server refuses a part that is larger than the table allows a row to be (HB129).
-        out.write(digest(table, toScan(words[0], words[1], conf).setBatch(1), context));
+        chunks = digest(table, toScan(words[0], words[1], conf).setBatch(1), context);
       }
+      out.write(chunks.finish());
+      publish(name + ".sketch", chunks.sketch.tell(), context);
     }
   }
 
-  private static String digest(Table table, Scan scan, Context context) throws IOException {
+  private static Chunks digest(Table table, Scan scan, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
     Chunks chunks = new Chunks(conf.getLong(PREFIX + "chunk.bytes", 0));
     ExpiringCells expiring = new ExpiringCells(conf.getStrings(PREFIX + "expiring", new String[0]));
@@ -52,7 +55,7 @@ public final class RangeDigests extends TaskMapper {
         context.progress();
       }
     }
-    return chunks.finish();
+    return chunks;
   }
 
   private static Scan toScan(String startRow, String stopRow, Configuration conf) throws IOException {
@@ -84,6 +87,8 @@ public final class RangeDigests extends TaskMapper {
 
     private final StringBuilder lines = new StringBuilder();
     private final CellDigest digest = new CellDigest(true);
+    private final CellDigest rowDigest = new CellDigest(true);
+    private final RowSketch sketch = new RowSketch();
     private double averageBytes;
     private int written;
     private long rows;
@@ -98,6 +103,7 @@ public final class RangeDigests extends TaskMapper {
 
     void beginPart(byte[] key) {
       if (Arrays.equals(key, row)) return;
+      if (row != null) sketch.add(row, rowDigest.take());
       if (row != null && toFraction(row) < (bytes - bytesBeforeRow) / averageBytes) endChunk();
       row = key;
       rows += 1;
@@ -106,10 +112,12 @@ public final class RangeDigests extends TaskMapper {
 
     void add(Cell cell) {
       bytes += digest.add(cell);
+      rowDigest.add(cell);
       cells += 1;
     }
 
     String finish() {
+      if (row != null) sketch.add(row, rowDigest.take());
       if (rows > 0) endChunk();
       return lines.toString();
     }

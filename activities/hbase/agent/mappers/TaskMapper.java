@@ -2,6 +2,7 @@ package temporalhbase;
 
 import java.io.IOException;
 import java.io.OutputStreamWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable
   static final String PREFIX = "temporalhbase.";
 
   /** Does one task; what it writes becomes its file when it returns. */
-  abstract void run(String[] words, Writer out, Context context) throws IOException, InterruptedException;
+  abstract void run(String name, String[] words, Writer out, Context context) throws IOException, InterruptedException;
 
   /** A task that fails does not keep the others of this mapper from being done. */
   @Override
@@ -51,19 +52,32 @@ public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable
   protected void map(LongWritable at, Text line, Context context) throws IOException, InterruptedException {
     String[] words = line.toString().split(" ", -1);
     for (int word = 0; word < words.length; word++) words[word] = URLDecoder.decode(words[word], "UTF-8");
+    // An earlier attempt may have done it.
+    if (exists(words[0], context)) return;
+    StringWriter out = new StringWriter();
+    run(words[0], Arrays.copyOfRange(words, 1, words.length), out, context);
+    publish(words[0], out.toString(), context);
+  }
+
+  private static boolean exists(String name, Context context) throws IOException {
+    Configuration conf = context.getConfiguration();
+    Path file = new Path(conf.get(PREFIX + "folder"), name);
+    return file.getFileSystem(conf).exists(file);
+  }
+
+  /** Leaves a file in the folder of the job, whole or not at all. A file of another attempt stays. */
+  static void publish(String name, String text, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
     Path folder = new Path(conf.get(PREFIX + "folder"));
     FileSystem files = folder.getFileSystem(conf);
-    Path done = new Path(folder, words[0]);
-    // An earlier attempt has done it.
-    if (files.exists(done)) return;
     Path draft = new Path(folder, "." + context.getTaskAttemptID());
     // Never brings back the folder of a run that was closed meanwhile.
     try (Writer out = new OutputStreamWriter(
         files.createNonRecursive(draft, true, 65536, files.getDefaultReplication(folder), files.getDefaultBlockSize(folder), null),
         StandardCharsets.UTF_8)) {
-      run(Arrays.copyOfRange(words, 1, words.length), out, context);
+      out.write(text);
     }
+    Path done = new Path(folder, name);
     if (!files.rename(draft, done) && !files.exists(done)) throw new IOException("cannot write " + done);
   }
 

@@ -4,7 +4,7 @@ import { compareTable } from '../../../../../../activities/steps/migration/compa
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
 
 import type { Mutation } from '../../../../../model/writes.ts';
-import { createStepsFixture, PEER_ID, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
+import { createStepsFixture, PEER_ID, replaceVerbs, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
 import type { CompareTableInput } from '../../../../../../workflows/contract/migration/compare.ts';
 
 function compareInput({ run, table }: StepsFixture, change: Partial<CompareTableInput> = {}): CompareTableInput {
@@ -38,6 +38,19 @@ async function provenFixture(): Promise<StepsFixture> {
 
 const RUN_FOLDER = '/user/hbase/.temporal-hbase/runs/run0001';
 const byJob = (fixture: StepsFixture) => compareInput(fixture, { method: 'jobs' });
+
+function watchReads(fixture: StepsFixture) {
+  const read = { rows: [], ranges: [] };
+  const { cluster } = fixture.old;
+  replaceVerbs(fixture, {
+    digestRange: (range) => (read.ranges.push(range), cluster.digestRange(range)),
+    digestRows: (asked) => (
+      asked.rows ? read.rows.push(...asked.rows) : read.ranges.push(asked),
+      cluster.digestRows(asked)
+    ),
+  });
+  return read;
+}
 
 const inside = (fixture: StepsFixture, cells: number) => ({
   run: fixture.run,
@@ -207,6 +220,37 @@ describe('compareTable, by jobs', () => {
     const verdict = await fixture.call(compareTable, byJob(fixture));
     expect(verdict).toMatchObject({ result: 'different', method: 'jobs', differentRows: 3 });
     expect(verdict.exampleKeys).toEqual([toRow(3), toRow(30), 'fe01'].toSorted());
+  });
+
+  test('rows that are deleted between the two readings: the agents read those rows, and no range', async () => {
+    const fixture = await replicatedFixture(200);
+    const read = watchReads(fixture);
+    fixture.new.state.traits.yarnIsFull = true;
+    const comparing = compareTable.run(byJob(fixture), fixture.stepWorld);
+    await fixture.clock.runFor(120_000);
+    const deleted = [3, 50, 120, 199].map(toRow);
+    for (const row of deleted) fixture.old.mutate(TABLE, { row, family: 'd', qualifier: '', type: 'delete-family' });
+    await fixture.clock.runFor(10_000);
+    Object.assign(read, { rows: [], ranges: [] });
+    fixture.new.state.traits.yarnIsFull = false;
+    expect(await fixture.settle(comparing)).toMatchObject({ result: 'equal', rowsSource: 200, recomparedRows: 4 });
+    expect([new Set(read.rows), read.ranges]).toEqual([new Set(deleted), []]);
+  });
+
+  test('more rows differ than a sketch can name: all are found by their ranges', async () => {
+    const fixture = await replicatedFixture(250);
+    for (let at = 0; at < 250; at += 1)
+      mutateTarget(fixture, { row: toRow(at), type: 'delete-family', timestampMs: fixture.clock.nowMs() });
+    await fixture.clock.runFor(10_000);
+    expect(await fixture.call(compareTable, byJob(fixture))).toMatchObject({ result: 'different', differentRows: 250 });
+  });
+
+  test('a second attempt: the agents do not scan what was written since the first one', async () => {
+    const fixture = await replicatedFixture();
+    await fixture.call(compareTable, byJob(fixture));
+    const read = watchReads(fixture);
+    expect(await fixture.call(compareTable, byJob(fixture))).toMatchObject({ result: 'equal' });
+    expect(read).toEqual({ rows: [], ranges: [] });
   });
 
   test('a cell stamped in the future: found too', async () => {

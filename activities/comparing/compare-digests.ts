@@ -1,0 +1,98 @@
+/** Brings together what the jobs of both clusters have left of a table. */
+import pLimit from 'p-limit';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { Side } from '../../workflows/contract/run.ts';
+import type { HBaseCluster } from '../hbase/cluster.ts';
+import { inParallel } from '../in-parallel.ts';
+import { compareRanges } from './compare-ranges.ts';
+import { type Comparison, emptyTally, sumTallies, type Tally } from './comparison.ts';
+import type { DigestPlan } from './digest-plan.ts';
+import type { KeyRange } from './key-ranges.ts';
+import { alignChunks, type ChunkDigest, parseChunks } from './range-digests.ts';
+import { findSketchedDifferences } from './row-sketch.ts';
+import { createSecondLook, type SecondLook } from './second-look.ts';
+
+const RANGES_AT_ONCE = 8;
+/** A pair of sketches takes some ten MB of the worker's memory. */
+const SKETCHES_AT_ONCE = 2;
+/** A second look counts the rows beyond `MOST_SUSPECTS` as different, so it is given a few at a time. */
+const ROWS_AT_ONCE = 5_000;
+
+export interface DigestsPlace {
+  cluster: HBaseCluster;
+  folder: string;
+}
+
+type Places = Record<Side, DigestsPlace>;
+
+/**
+ * The two jobs read a range at different times. Meanwhile clients delete, cells expire, and compactions drop overwritten versions,
+ * so under a writer most chunks differ in a few rows. The sketches name those rows, and the agents read only them again.
+ */
+export async function compareDigests(
+  comparison: Comparison,
+  ranges: DigestPlan['ranges'],
+  places: Places,
+): Promise<Tally> {
+  const { ctx, table } = comparison;
+  const secondLook = createSecondLook(comparison);
+  const withSketches = pLimit(SKETCHES_AT_ONCE);
+  let sketchedRows = 0;
+  const compared = await inParallel({ items: ranges, limit: RANGES_AT_ONCE }, async (range) => {
+    const [onSource, onTarget] = await Promise.all([
+      readChunks(places.source, range.name),
+      readChunks(places.target, range.name),
+    ]);
+    const { equal, different } = alignChunks(range, { onSource, onTarget });
+    const rows = different.length > 0 && (await withSketches(() => findRows(comparison, places, range.name)));
+    if (rows) await takeRows(secondLook, rows);
+    sketchedRows += rows ? rows.length : 0;
+    ctx.progress({ table: table.table, phase: 'comparing the digests of the jobs', unit: 'rows' });
+    return rows ? toCompared(sumChunks(onSource), sumChunks(onTarget), []) : toCompared(equal, equal, different);
+  });
+  const unexplained = compared.flatMap(({ different }) => different);
+  ctx.log(`${table.table}: the agents read ${sketchedRows} rows and ${unexplained.length} chunks again`);
+  const tallies = compared.map(({ tally }) => tally);
+  return sumTallies([...tallies, secondLook.end(), await compareRanges(comparison, unexplained)]);
+}
+
+/** @returns undefined if the sketches do not explain why the range differs. The mappers of 0.3.0 left none. */
+async function findRows({ table }: Comparison, places: Places, name: string): Promise<string[] | undefined> {
+  // A sketch does not say which side has a row, and rows that only the target has do not count in this scope.
+  if (table.scope?.rows === 'of-source') return undefined;
+  const [onSource, onTarget] = await Promise.all(
+    [places.source, places.target].map(({ cluster, folder }) => cluster.files.read(`${folder}/${name}.sketch`)),
+  );
+  const rows = onSource && onTarget ? findSketchedDifferences(onSource, onTarget) : undefined;
+  return rows?.length === 0 ? undefined : rows;
+}
+
+async function takeRows(secondLook: SecondLook, rows: string[]): Promise<void> {
+  for (let at = 0; at < rows.length; at += ROWS_AT_ONCE)
+    await secondLook.take({ ...emptyTally(), suspects: rows.slice(at, at + ROWS_AT_ONCE) });
+}
+
+type Counts = Pick<ChunkDigest, 'rows' | 'cells'>;
+
+function sumChunks(chunks: readonly ChunkDigest[]): Counts {
+  const sum = (key: keyof Counts): number => chunks.reduce((total, chunk) => total + chunk[key], 0);
+  return { rows: sum('rows'), cells: sum('cells') };
+}
+
+function toCompared(
+  onSource: Counts,
+  onTarget: Counts,
+  different: KeyRange[],
+): { tally: Tally; different: KeyRange[] } {
+  const counts = { rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };
+  return { tally: { ...emptyTally(), ...counts }, different };
+}
+
+/** @throws Failure `job.failed` when it is missing: what was not read is never taken for empty. */
+async function readChunks({ cluster, folder }: DigestsPlace, name: string): Promise<ChunkDigest[]> {
+  const text = await cluster.files.read(`${folder}/${name}`);
+  if (text !== undefined) return parseChunks(text);
+  throw new Failure('job.failed', `${folder}/${name} does not exist on ${cluster.name}, although its job has ended.`, {
+    cluster: cluster.name,
+  });
+}

@@ -1,0 +1,56 @@
+package temporalhbase;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+
+import org.apache.hadoop.conf.Configuration;
+
+/**
+ * Sums closed WALs of one group in their order. Words: "file uri bytes startedMs" for each WAL. That file gets the one page that
+ * {@link WalRows} tells of the whole WAL. A WAL that lists too many rows for one page gets no file. wal-summaries.ts has the settings.
+ */
+public final class WalSummaries extends TaskMapper {
+  private static final int WORDS_OF_WAL = 4;
+  private static final int MOST_ROWS = 100_000;
+  private static final int MOST_CHARS = 8 << 20;
+
+  @Override
+  void run(String name, String[] words, Writer out, Context context) throws IOException {
+    Configuration conf = context.getConfiguration();
+    String tail = null;
+    for (int at = 0; at < words.length; at += WORDS_OF_WAL) {
+      try (WalRows reading = open(conf, words[at + 1], Long.parseLong(words[at + 2]))) {
+        PlainCells plain = askForPlain(reading, conf, Long.parseLong(words[at + 3]), tail);
+        String page = reading.read(MOST_ROWS, context);
+        if (!reading.hasMore() && page.length() <= MOST_CHARS) publish(words[at], page, context);
+        tail = plain == null || reading.hasMore() ? null : plain.tellTail();
+      }
+    }
+  }
+
+  private static WalRows open(Configuration conf, String uri, long bytes) throws IOException {
+    WalRows reading = new WalRows(conf, uri, bytes, conf.getStrings(PREFIX + "tables"), conf.getLong(PREFIX + "since", 0));
+    reading.nameFutureRows(conf.getLong(PREFIX + "future", Long.MAX_VALUE));
+    // "table listedFromMs listedUntilMs", and then the families that are left out, in hex.
+    for (String summed : conf.getStrings(PREFIX + "summed")) {
+      String[] words = summed.split(" ");
+      String[] leftOut = new String[words.length - 3];
+      for (int at = 0; at < leftOut.length; at++) leftOut[at] = new String(RangeDigests.toBytes(words[3 + at]), StandardCharsets.UTF_8);
+      reading.sum(words[0], new CellSums(conf.get(PREFIX + "salt"), leftOut), Long.parseLong(words[1]), Long.parseLong(words[2]));
+    }
+    reading.listAllIfCutOff();
+    return reading;
+  }
+
+  /** @return null on the target. */
+  private static PlainCells askForPlain(WalRows reading, Configuration conf, long startedMs, String tail) {
+    String rules = conf.get(PREFIX + "plain");
+    if (rules == null) return null;
+    // "windowMs skewMs sampleOneIn"
+    String[] words = rules.split(" ");
+    PlainCells plain = new PlainCells(Long.parseLong(words[0]), Long.parseLong(words[1]), startedMs, tail);
+    reading.listUnlessPlain(plain, Long.parseLong(words[2]));
+    return plain;
+  }
+}
