@@ -3,9 +3,11 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
-import { readNewestClockMs } from '../../facts/read-clocks.ts';
+import type { CountedWrites } from '../../facts/count-writes.ts';
+import { readClockBounds, readNewestClockMs } from '../../facts/read-clocks.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { toFreeMarker } from '../../replication/marker-takers.ts';
+import type { StepContext } from '../../step/context.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { TableBalance } from './balance.ts';
 import { WINDOW_MS } from './sum-rules.ts';
@@ -40,6 +42,26 @@ export async function findFutureRows(
     ctx.log(`${table}: all touched rows are read, since the scan for future timestamps has failed: ${error.message}`);
     return {};
   }
+}
+
+/** With fewer writes a second, the rows are read in less time than the wait would take. */
+const WAITED_WRITES_PER_SECOND = 2_000;
+const LONGEST_WAIT_MS = 15_000;
+
+/** The first round reads every row that is written from the start of a whole compare until `listedUntilMs`, so a busy one starts later. */
+export async function waitOutListedWrites(
+  { future }: FoundFuture,
+  {
+    cluster,
+    ctx,
+    measureWrites,
+  }: { cluster: HBaseCluster; ctx: StepContext; measureWrites: () => Promise<CountedWrites> },
+): Promise<void> {
+  if (future === undefined) return;
+  const { perSecond } = await measureWrites();
+  if (Object.values(perSecond).every((writes) => writes < WAITED_WRITES_PER_SECOND)) return;
+  const { oldestMs } = await readClockBounds(cluster);
+  await ctx.sleep(Math.max(0, Math.min(LONGEST_WAIT_MS, future.listedUntilMs + WINDOW_MS - oldestMs)));
 }
 
 interface Scanned {

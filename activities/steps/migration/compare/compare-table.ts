@@ -1,7 +1,7 @@
 import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
 import { startCountingWrites } from '../../../facts/count-writes.ts';
-import { findFutureRows } from '../../../migration/round/future-rows.ts';
+import { findFutureRows, waitOutListedWrites } from '../../../migration/round/future-rows.ts';
 import { keepProofStart } from '../../../migration/round/open-balance.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
@@ -48,14 +48,15 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const repair = input.repair === true ? { repair: () => requireClientsOnSource(run, world), mostRows } : {};
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
-  const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
   const source = await openSide(run, world);
+  const measureWrites = await startCountingWrites(source.cluster, [table.table], world.ctx);
+  const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
   // A further attempt may attach to the jobs of the first one, so the first scan counts.
   const future = await source.record.keepFirst(`${proof}-future`, () =>
     findFutureRows({ run, plan, table: table.table }, world),
   );
+  await waitOutListedWrites(future, { cluster: source.cluster, ctx: world.ctx, measureWrites });
   const comparison = await startProof(input, world);
-  const measureWrites = await startCountingWrites(comparison.source, [table.table], world.ctx);
   const look = await lookOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
