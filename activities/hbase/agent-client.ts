@@ -16,6 +16,8 @@ export interface AgentClientOptions {
   /** Time from the remote command to the hello; a cold JVM needs 2–11 s. Default 90,000. */
   startTimeoutMs?: number;
   script?: AgentScript;
+  /** The gateway that it runs on. By default that is the first one that answers. */
+  host?: string | undefined;
 }
 
 export interface CallOptions {
@@ -45,14 +47,25 @@ const LAUNCH = [
 export class AgentClient implements Agent {
   readonly cluster: string;
   readonly #gateway: Gateway;
-  readonly #options: Required<AgentClientOptions>;
+  readonly #options: Required<Omit<AgentClientOptions, 'host'>> & Pick<AgentClientOptions, 'host'>;
   #process: Promise<AgentProcess> | undefined;
+  #started: AgentProcess | undefined;
   #closed = false;
 
   constructor(gateway: Gateway, options: AgentClientOptions = {}) {
     this.cluster = gateway.cluster.name;
     this.#gateway = gateway;
-    this.#options = { idleMinutes: 15, startTimeoutMs: 90_000, script: loadAgentScript('agent'), ...options };
+    this.#options = {
+      idleMinutes: 15,
+      startTimeoutMs: 90_000,
+      script: loadAgentScript('agent'),
+      ...options,
+    };
+  }
+
+  /** A request now would not wait for the start of a JVM. */
+  get isRunning(): boolean {
+    return this.#started?.alive === true;
   }
 
   /**
@@ -94,6 +107,7 @@ export class AgentClient implements Agent {
     const current = (this.#process ??= this.#start());
     try {
       const agent = await current;
+      this.#started = agent;
       if (agent.alive) return agent;
     } catch (error) {
       this.#forget(current);
@@ -111,22 +125,23 @@ export class AgentClient implements Agent {
   async #start(): Promise<AgentProcess> {
     const agent = await this.#launch();
     if ((await agent.waitUntilReady(this.#options.startTimeoutMs)) === 'ready') return agent;
-    const { script } = this.#options;
-    await this.#gateway.upload(
-      { path: this.#scriptPath, content: script.content, mode: 0o600 },
-      { host: this.#gateway.hostInUse },
-    );
+    const { script, host = this.#gateway.hostInUse } = this.#options;
+    await this.#gateway.upload({ path: this.#scriptPath, content: script.content, mode: 0o600 }, { host });
     const second = await this.#launch();
     if ((await second.waitUntilReady(this.#options.startTimeoutMs)) === 'ready') return second;
-    const message = `${this.#scriptPath} is not readable on ${this.#gateway.hostInUse} right after it was written.`;
-    throw new Failure('agent.misconfigured', message, { cluster: this.cluster, host: this.#gateway.hostInUse });
+    const message = `${this.#scriptPath} is not readable on ${host} right after it was written.`;
+    throw new Failure('agent.misconfigured', message, { cluster: this.cluster, host });
   }
 
   async #launch(): Promise<AgentProcess> {
     const { cluster } = this.#gateway;
+    const { host } = this.#options;
     const sentinel = `@${randomBytes(8).toString('hex')}`;
     const parameters = [this.#scriptPath, cluster.programs.hbase, sentinel, String(this.#options.idleMinutes)];
-    const channel = await this.#gateway.open(['sh', '-c', LAUNCH, 'sh', ...parameters]);
+    const channel = await this.#gateway.open(
+      ['sh', '-c', LAUNCH, 'sh', ...parameters],
+      host === undefined ? {} : { host },
+    );
     return new AgentProcess(channel, { cluster: this.cluster, sentinel });
   }
 

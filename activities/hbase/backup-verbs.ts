@@ -74,6 +74,12 @@ export interface BackupVerbs {
    * that is still written to is read to where it was synced. A WAL that moves meanwhile is followed.
    */
   readWalRows(page: WalRowsPage): Promise<WalRows>;
+  /** The other gateways that can read WALs too. While writers wait, only those whose agent is running. */
+  listWalReaders(): Promise<WalReader[]>;
+}
+
+export interface WalReader extends Pick<BackupVerbs, 'readWalRows'> {
+  host: string;
 }
 
 export interface FileToCopy {

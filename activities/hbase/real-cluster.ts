@@ -10,6 +10,7 @@ import type { FenceVerbs } from './fence-verbs.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
 import { parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
+import { OtherGateways } from './other-gateways.ts';
 import { getSchemaDigest } from './schema-digest.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
@@ -31,6 +32,7 @@ export function createRealCluster(
 ): HBaseCluster {
   const agent = new AgentClient(gateway, options);
   const call = createCall(neighbours === undefined ? agent : withNeighbours(agent, neighbours));
+  const others = new OtherGateways(gateway, options);
   return {
     name: gateway.cluster.name,
     ...createFactVerbs(call, { ...gateway.cluster, readClusterKey }),
@@ -40,10 +42,10 @@ export function createRealCluster(
     ...createRowVerbs(call),
     ...createSurroundingVerbs(call),
     ...createFenceVerbs(call),
-    ...createBackupVerbs(call),
+    ...createBackupVerbs(call, others),
     ...createHdfsVerbs(call),
     files: createFileStore(call),
-    close: () => agent.close(),
+    close: async () => void (await Promise.all([agent.close(), others.close()])),
   };
 }
 
@@ -205,7 +207,7 @@ function createFenceVerbs(call: Call): FenceVerbs {
   };
 }
 
-function createBackupVerbs(call: Call): BackupVerbs {
+function createBackupVerbs(call: Call, others: OtherGateways): BackupVerbs {
   return {
     listSnapshotFiles: (place) => call('listSnapshotFiles', place),
     describeSnapshot: (place) => describeSnapshot(call, place),
@@ -220,6 +222,7 @@ function createBackupVerbs(call: Call): BackupVerbs {
     copyFile: (copy) => call('copyFile', copy),
     copyWal: (copy) => call('copyWal', copy),
     readWalRows: (page) => call('readWalRows', page),
+    listWalReaders: async () => others.list(),
   };
 }
 

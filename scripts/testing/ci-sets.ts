@@ -24,7 +24,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'forecast/', 'way-back/']),
       ...below('activities/steps/migration', ['cutover/', 'failover/', 'way-back/']),
       ...below('workflows/flow/migration', ['cutover/', 'failover/', 'rollback/', 'way-back/']),
-      ...below('workflows/migration', ['fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),
+      ...below('workflows/migration', ['cut-over.ts', 'fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),
       'workflows/flow/urgent-queue.ts',
       'worker/urgent-workers.ts',
     ],
@@ -84,7 +84,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
     ],
     first: ['migrate/touched-rows'],
-    more: ['busy/summed-table', 'migrate/changed-files'],
+    more: ['busy/summed-table', 'busy/beyond-one-gateway', 'migrate/changed-files'],
   },
   {
     name: 'replication',

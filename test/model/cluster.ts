@@ -139,6 +139,7 @@ function createBackupVerbs(world: snapshots.SnapshotWorld) {
     copyFile: (copy) => copyFile(world, copy),
     copyWal: (copy) => copyWal(world, copy),
     readWalRows: async (page) => readWalRows(world, page),
+    listWalReaders: async () => [],
   } satisfies Partial<HBaseCluster>;
 }
 

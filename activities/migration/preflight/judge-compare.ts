@@ -49,7 +49,7 @@ function judgeWriteRate(facts: PreflightFacts): PreflightFinding[] {
   const [most] = read;
   const ofRead = most ? ` ${sum(read)} of them have to be read, most in ${most.table}, since ${most.whyRead}.` : '';
   const message =
-    `The tables take ${sum(written)} writes a second.${ofRead} The proof sums about ${SUMMED_WRITES_PER_SECOND} writes ` +
+    `The tables take ${sum(written)} writes a second.${ofRead} With one gateway the proof sums about ${SUMMED_WRITES_PER_SECOND} writes ` +
     `or reads about ${mostRows} rows a second, so it ${keepsUp ? 'keeps up' : 'may fall behind'}. ` +
     'Writes with old timestamps and deletes of one version are always read, and the plan cannot see them.';
   return [preflightFinding(keepsUp ? 'compare.write-rate' : 'compare.falls-behind', { cluster: source.name, message })];

@@ -1,11 +1,14 @@
 /** Takes WALs into a balance: their rows are listed, and their sums go into buckets. */
-import type { SumsQuestion, WalRows } from '../../hbase/backup-verbs.ts';
+import type { Side } from '../../../workflows/contract/run.ts';
+import type { WalRows } from '../../hbase/backup-verbs.ts';
 import { inParallel } from '../../in-parallel.ts';
-import { readWal, type TouchedReading, WALS_AT_ONCE } from '../proof-window/read-touched.ts';
+import { countWalsAtOnce, readWal, type TouchedReading } from '../proof-window/read-touched.ts';
 import { addToBuckets, removeBalanced } from './buckets.ts';
 import type { Counting } from './counting.ts';
 import { type RoundWal, toCrashKey, toGroup } from './round-wals.ts';
-import { SAMPLE_ONE_IN, WINDOW_MS } from './sum-rules.ts';
+import { WINDOW_MS } from './sum-rules.ts';
+import type { Summaries } from './summarize-backlog.ts';
+import { toReading, toSumsQuestion } from './wal-question.ts';
 
 /** The balance is kept after each slice, so a failure costs no more than this. */
 const SLICE_BYTES = 2 * 1024 ** 3;
@@ -36,28 +39,35 @@ export function toSlices({ balance, listed }: Counting): WalTask[][] {
   return slices;
 }
 
-export async function countSlice(counting: Counting, slice: readonly WalTask[]): Promise<void> {
-  const { balance } = counting;
+export async function countSlice(counting: Counting, slice: readonly WalTask[], summaries: Summaries): Promise<void> {
+  const { round, balance } = counting;
   // The source's WALs of one group are summed in their order, since each needs the tail of the one before.
   const isInOrder = ({ wal, isAfterCrash }: WalTask) => balance.summing && wal.side === 'source' && !isAfterCrash;
-  const countSide = (tasks: WalTask[]): Promise<unknown> => {
+  const countSide = async ([side, tasks]: [Side, WalTask[]]): Promise<void> => {
     const chains = [...Map.groupBy(tasks, (task) => (isInOrder(task) ? toGroup(task.wal) : task)).values()];
-    return inParallel({ items: chains, limit: WALS_AT_ONCE }, async (chain) => {
-      for (const task of chain) await (task.isAfterCrash ? listRowsAgain : countWal)(counting, task.wal);
+    const limit = await countWalsAtOnce(
+      round.sides[side].cluster,
+      tasks.map(({ wal }) => wal),
+    );
+    await inParallel({ items: chains, limit }, async (chain) => {
+      for (const { wal, isAfterCrash } of chain)
+        await (isAfterCrash ? listRowsAgain(counting, wal) : countWal(counting, wal, summaries));
     });
   };
-  await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side).values()], limit: 2 }, countSide);
+  await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side)], limit: 2 }, countSide);
   for (const { wal } of slice) if (wal.isLeft) balance.wals[toCrashKey(wal)] = -1;
   for (const { buckets = {} } of Object.values(balance.tables)) removeBalanced(buckets);
 }
 
-async function countWal(counting: Counting, wal: RoundWal): Promise<void> {
+async function countWal(counting: Counting, wal: RoundWal, summaries: Summaries): Promise<void> {
   const { balance } = counting;
   const number = balance.nextWalNumber;
   balance.nextWalNumber += 1;
   const take: TouchedReading['take'] = (touched) => takePage(counting, { wal, number, touched });
   const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, take };
-  const tail = await readWal({ ...toReading(counting, wal), ...question }, wal);
+  const summary = await summaries.read(wal);
+  for (const touched of summary?.tables ?? []) await take(touched);
+  const tail = summary ? summary.tail : await readWal({ ...toReading(counting, wal), ...question }, wal);
   if (balance.summing && tail !== undefined) balance.summing.tails[toGroup(wal)] = tail;
   balance.wals[wal.key] = number;
   counting.noteCounted(wal);
@@ -88,25 +98,4 @@ async function takePage(
   counting.checkMethod();
   await rows.readRegions(round.sides[wal.side].cluster, touched);
   await rows.readIfMany();
-}
-
-function toReading({ round, balance }: Counting, { side }: RoundWal): Omit<TouchedReading, 'take'> {
-  // Nothing can be read of a disabled table. `findReplaced` says whether it has stayed so.
-  const tables = [...round.tables].flatMap(([table, { isDisabled }]) => (isDisabled ? [] : [table]));
-  return { ctx: round.world.ctx, cluster: round.sides[side].cluster, tables, sinceMs: balance.sinceMs };
-}
-
-function toSumsQuestion({ round, balance }: Counting, wal: RoundWal): SumsQuestion | undefined {
-  if (balance.summing === undefined) return undefined;
-  const { salt, skewMs, tails } = balance.summing;
-  const tables = Object.entries(balance.tables).flatMap(([table, { buckets, future }]) => {
-    const asked = round.tables.get(table);
-    if (!buckets || !future || !asked) return [];
-    // A table may have waited hours for its whole compare, which has read all that was written until then.
-    const listed = { listedFromMs: asked.sinceMs - WINDOW_MS, listedUntilMs: future.listedUntilMs };
-    return [{ table, leftOut: asked.comparison.table.leftOut ?? [], ...listed }];
-  });
-  const { startedMs, side, closed: isClosed } = wal;
-  const plain = { windowMs: WINDOW_MS, skewMs, startedMs, tail: tails[toGroup(wal)], sampleOneIn: SAMPLE_ONE_IN };
-  return { salt, tables, isClosed, ...(side === 'source' && { plain }) };
 }

@@ -5,7 +5,7 @@ import { toRates } from '../proof-window/predict-window.ts';
 import type { Balance } from './balance.ts';
 import { type Method, requireFitMethod } from './choose-method.ts';
 import { type FoundFuture, MANY_FUTURE_ROWS, MOST_FUTURE_ROWS } from './future-rows.ts';
-import { type RoundWal, type RoundWals, toCrashKey, toGroup } from './round-wals.ts';
+import { type RoundWal, type RoundWals, sumBytes, toCrashKey, toGroup } from './round-wals.ts';
 import type { OpenRound, RoundCost } from './round.ts';
 import { createPace, TouchedRows } from './touched-rows.ts';
 
@@ -105,8 +105,4 @@ export class Counting {
       this.#futureCounts.set(table, left.length);
     }
   }
-}
-
-function sumBytes(wals: readonly RoundWal[]): number {
-  return wals.reduce((sum, { bytes }) => sum + bytes, 0);
 }

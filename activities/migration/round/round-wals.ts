@@ -84,3 +84,7 @@ export function toGroup({ key }: RoundWal): string {
 export function toCrashKey({ key }: RoundWal): string {
   return `${key}/after-crash`;
 }
+
+export function sumBytes(wals: readonly RoundWal[]): number {
+  return wals.reduce((sum, { bytes }) => sum + bytes, 0);
+}

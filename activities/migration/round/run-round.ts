@@ -19,6 +19,7 @@ import { createKeeper, type KeepBalance } from './keep-round.ts';
 import { openBalance } from './open-balance.ts';
 import { listRoundWals } from './round-wals.ts';
 import type { OpenRound, Round, RoundCost } from './round.ts';
+import { summarizeBacklog } from './summarize-backlog.ts';
 import type { TableOutcome } from './touched-rows.ts';
 
 const TABLES_AT_ONCE = 8;
@@ -71,12 +72,14 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   const counting = new Counting({ round, balance, listed, method, futures });
   const keep = createKeeper(counting, opened.number);
   const slices = toSlices(counting);
+  const summaries = await summarizeBacklog(counting);
   for (const slice of slices) {
-    await countSlice(counting, slice);
+    await countSlice(counting, slice, summaries);
     if (slice === slices.at(-1)) break;
     await counting.rows.readAll();
     await keep();
   }
+  await summaries.remove();
   await explainBuckets(counting);
   counting.checkMethod();
   await counting.rows.readAll();

@@ -56,6 +56,25 @@ describe('the method', () => {
     expect(await proof.fence()).toMatchObject({ result: 'equal', rowsSource: 100 });
   });
 
+  test.each([
+    { perCall: 0, isRead: true },
+    { perCall: 100_000, isRead: false },
+  ])(
+    'rows written right after a whole compare, with $perCall writes counted before it: read $isRead',
+    async ({ perCall, isRead }) => {
+      let writes = 0;
+      const readRequestCounts = async () => [{ region: `${TABLE},,1`, writes: (writes += perCall) }];
+      const whileHeld = async (fixture) => {
+        await fixture.clock.runFor(20_000);
+        replaceVerbs(fixture, { readRequestCounts });
+      };
+      const { writeMany, renew, read } = await startProof({ whileHeld, restMs: 0 });
+      await writeMany(100);
+      expect(await renew()).toMatchObject(EQUAL);
+      expect(read.includes(toKey(1_050))).toBe(isRead);
+    },
+  );
+
   test('rows are read no faster than the limit, unless a cutover waits', async () => {
     const timeRenewal = async (pace) => {
       const { writeMany, openNext, endRenewal } = await startProof({ writeProof: { ...SLOW, by: 'rows' } });
@@ -162,6 +181,8 @@ describe('the balance', () => {
     let failsAt = 4;
     const enlarge = (queue) => ({ ...queue, wals: queue.wals.map((wal) => ({ ...wal, bytes: 2 ** 31 })) });
     replaceVerbs(proof, {
+      // Without YARN the gateway reads the whole backlog.
+      readFacts: async () => ({ ...(await cluster.readFacts()), settings: {} }),
       listHeldWals: async (id) => (await cluster.listHeldWals(id)).map(enlarge),
       readWalRows: (page) =>
         asked.push(page.uri.split('/').at(-1)) === failsAt
