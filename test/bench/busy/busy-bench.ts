@@ -5,9 +5,16 @@ import { installBusyWriter, type Workload, WORKLOADS } from '../../support/busy-
 import type { PartsOptions } from '../figures.ts';
 import { type BusyBenchResult, type BusyFigures, toBusyBenchResult } from './busy-figures.ts';
 import { findReplicationLimit, moveByHand } from './by-hand.ts';
-import { measureMigration } from './measure-migration.ts';
+import { LARGE, moveLargeTable } from './large-table.ts';
+import { findHighestRate, measureMigration } from './measure-migration.ts';
 
-export const BUSY_PARTS = ['hand', 'idle', ...WORKLOADS] as const;
+export const BUSY_PARTS = [
+  'hand',
+  'idle',
+  ...WORKLOADS,
+  ...WORKLOADS.map((name) => `highest-${name}` as const),
+  'large',
+] as const;
 type BusyPart = (typeof BUSY_PARTS)[number];
 
 const ROWS = 1_000_000;
@@ -22,46 +29,53 @@ interface BusyOptions extends PartsOptions<BusyPart, BusyBenchResult> {
 
 /** Each part has a new pair of clusters with HBase's default timings, so that none pays for the tables of another. */
 export async function runBusyBench({ parts, note, keep, ...asked }: BusyOptions): Promise<void> {
-  const figures: BusyFigures = { replicationLimit: null, rate: asked.rate ?? 0, workloads: {} };
-  if (asked.rate === undefined) {
+  const figures: BusyFigures = { replicationLimit: null, rate: asked.rate ?? 0, workloads: {}, highest: {} };
+  if (asked.rate === undefined && parts.some((part) => part !== 'large')) {
     await using stage = await openStage('uniform', note);
     figures.replicationLimit = await findReplicationLimit(stage);
     figures.rate = figures.replicationLimit / 2;
   }
+  const gateSeconds = asked.gateSeconds ?? GATE_SECONDS;
   for (const part of parts) {
-    await using stage = await openStage(part === 'hand' || part === 'idle' ? 'uniform' : part, note);
-    if (part === 'hand') figures.hand = await moveByHand(stage, figures.rate);
-    else if (part === 'idle') figures.idle = await migrate(stage, { rate: 0, gateSeconds: 30 });
-    else
-      figures.workloads[part] = await migrate(stage, {
-        rate: figures.rate,
-        gateSeconds: asked.gateSeconds ?? GATE_SECONDS,
-      });
+    const workload = WORKLOADS.find((name) => part.endsWith(name)) ?? 'uniform';
+    await using stage = await openStage(workload, note, part === 'large' ? LARGE : undefined);
+    const { rate } = figures;
+    if (part === 'hand') figures.hand = await moveByHand(stage, rate);
+    else {
+      await using served = await serve(stage);
+      if (part === 'idle') figures.idle = await measureMigration(served, { rate: 0, gateSeconds: 30 });
+      else if (part === 'large') figures.large = await moveLargeTable(served, gateSeconds);
+      else if (part === workload) figures.workloads[part] = await measureMigration(served, { rate, gateSeconds });
+      else figures.highest[workload] = await findHighestRate(served, 2 * rate);
+    }
     keep(toBusyBenchResult(figures, stage.sandbox.pair));
   }
 }
 
-export type Stage = Awaited<ReturnType<typeof openStage>>;
+type Stage = Awaited<ReturnType<typeof openStage>>;
 
-async function openStage(workload: Workload, note: (text: string) => void) {
+async function openStage(workload: Workload, note: (text: string) => void, { rows = ROWS, sandbox = {} } = {}) {
   await using opening = new AsyncDisposableStack();
-  const started = opening.use(await startSandbox({ defaultTimings: true, isLarge: true }));
+  const started = opening.use(await startSandbox({ defaultTimings: true, isLarge: true, ...sandbox }));
   const installed = await installBusyWriter(started.description);
-  note(`${workload}: loading ${ROWS} rows`);
-  const writer = opening.use(await installed.start({ name: 'busy:rows', workload, rows: ROWS }));
+  note(`${workload}: loading ${rows} rows`);
+  const writer = opening.use(await installed.start({ name: 'busy:rows', workload, rows }));
   const opened = opening.move();
-  return { sandbox: installed.sandbox, writer, note, [Symbol.asyncDispose]: () => opened.disposeAsync() };
+  const { clusters } = started;
+  return { sandbox: installed.sandbox, clusters, writer, note, [Symbol.asyncDispose]: () => opened.disposeAsync() };
 }
 
-async function migrate(stage: Stage, load: { rate: number; gateSeconds: number }) {
-  await using worker = await startWorkerProcess(stage.sandbox);
+/** Adds a worker and a client of Temporal. */
+async function serve(stage: Stage) {
+  await using opening = new AsyncDisposableStack();
+  const startWorker = (name = 'second-worker') => startWorkerProcess({ ...stage.sandbox, name });
+  const worker = opening.use(await startWorker('worker'));
   const connection = await Connection.connect({ address: stage.sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
-  try {
-    const hbase = new MigrationClient({ client: new Client({ connection }) });
-    // As operators do before a migration; a worker that runs for weeks has its agents warm.
-    await hbase.checkClusters();
-    return await measureMigration({ ...stage, hbase, worker }, load);
-  } finally {
-    await connection.close();
-  }
+  opening.defer(() => connection.close());
+  const client = new Client({ connection });
+  const hbase = new MigrationClient({ client });
+  // As operators do before a migration; a worker that runs for weeks has its agents warm.
+  await hbase.checkClusters();
+  const opened = opening.move();
+  return { ...stage, client, hbase, worker, startWorker, [Symbol.asyncDispose]: () => opened.disposeAsync() };
 }

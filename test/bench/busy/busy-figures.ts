@@ -24,6 +24,18 @@ export interface BusyMigration extends MovedByHand {
   workerPeakMb: number;
 }
 
+export interface HighestRate {
+  /** 0 if no rate has cut over. */
+  rate: number;
+  wrongRows: number;
+}
+
+export interface LargeMove extends Pick<BusyMigration, 'cutOver' | 'wrongRows' | 'reachedRate' | 'workerPeakMb'> {
+  rolledBack: boolean;
+  /** After each minute at the gate. */
+  workerMb: number[];
+}
+
 export interface BusyFigures {
   /** Null if the rate was given. */
   replicationLimit: number | null;
@@ -31,6 +43,8 @@ export interface BusyFigures {
   hand?: MovedByHand;
   idle?: BusyMigration;
   workloads: Partial<Record<Workload, BusyMigration>>;
+  highest: Partial<Record<Workload, HighestRate>>;
+  large?: LargeMove;
 }
 
 /** What `bench -- busy --json` prints. A ratio is null if the part that it is divided by was not asked for. */
@@ -65,11 +79,33 @@ export function toBusyBenchResult(figures: BusyFigures, hbase: HBasePair): BusyB
     wholeOverHand: divide(moved.wholeMs, hand?.wholeMs),
   });
   const ratios = Object.fromEntries(Object.entries(figures.workloads).map(([name, moved]) => [name, toRatios(moved)]));
-  return { ...figures, ratios, ok: toRows(ratios).every(isMet), machine: describeMachine(hbase) };
+  return {
+    ...figures,
+    ratios,
+    ok: [...toRows(ratios), ...toOtherRows(figures)].every(isMet),
+    machine: describeMachine(hbase),
+  };
 }
 
-export function formatBusyBench({ ratios, rate, machine }: BusyBenchResult): string {
-  return formatRows([{ figure: 'writes a second', value: rate, unit: '' }, ...toRows(ratios)], machine);
+export function formatBusyBench(result: BusyBenchResult): string {
+  const { ratios, rate, machine } = result;
+  return formatRows(
+    [{ figure: 'writes a second', value: rate, unit: '' }, ...toRows(ratios), ...toOtherRows(result)],
+    machine,
+  );
+}
+
+function toOtherRows({ highest, large }: BusyFigures): Row[] {
+  const ofHighest = Object.entries(highest).flatMap(([workload, { rate, wrongRows }]) => [
+    { figure: `${workload}: the highest rate that cuts over`, value: rate, unit: '' },
+    { figure: `${workload}: wrongRows at that rate`, value: wrongRows, unit: '', ...TARGETS.wrongRows },
+  ]);
+  if (large === undefined) return ofHighest;
+  return [
+    ...ofHighest,
+    { figure: 'large: cutOver and rolledBack', value: Number(large.rolledBack), unit: '', ...TARGETS.cutOver },
+    { figure: 'large: wrongRows', value: large.wrongRows, unit: '', ...TARGETS.wrongRows },
+  ];
 }
 
 /** Sums cannot clear back-dated writes, so that workload has only to keep its rows. */

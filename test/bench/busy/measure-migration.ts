@@ -1,19 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MigrationClient } from '../../../client/migration/migration-client.ts';
-import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { type BusyWriter, SWITCH_COMMAND } from '../../support/busy-writer/busy-writer.ts';
-import { ACCEPTED } from '../migration.ts';
-import type { BusyMigration } from './busy-figures.ts';
+import type { BusyMigration, HighestRate } from './busy-figures.ts';
+import { approve, follow, type MigrationStage, readWorkerMb, startMigration } from './drive-migration.ts';
 
-interface MigrationStage {
-  hbase: MigrationClient;
-  worker: { pid: number; logFile: string };
-  writer: BusyWriter;
-  note(text: string): void;
-}
-
-const LIMIT_MS = 15 * 60_000;
 const UNIT_MS = { ms: 1, s: 1_000, min: 60_000 };
 
 /** With all defaults of the product, and one approval. */
@@ -21,26 +10,19 @@ export async function measureMigration(
   stage: MigrationStage,
   { rate, gateSeconds }: { rate: number; gateSeconds: number },
 ): Promise<BusyMigration> {
-  const { hbase, writer, worker, note } = stage;
+  const { writer, worker, note } = stage;
   await writer.setRate(rate);
   const startedMs = Date.now();
-  const request = { source: 'old', target: 'new', tables: [writer.table], acceptWarnings: ACCEPTED };
-  const { workflowId } = await hbase.startMigration({ ...request, cutover: { switchClients: SWITCH_COMMAND } });
+  const workflowId = await startMigration(stage);
   const gate = await follow(stage, workflowId, ({ canCutOver }) => canCutOver);
   const toGateMs = Date.now() - startedMs;
   const { startedAt, finishedAt } = gate.tables[0].verification;
   const atGate = await waitAtGate(stage, gateSeconds);
 
   const approvedMs = Date.now();
-  await hbase.approveCutover(workflowId, { by: 'bench', digest: gate.evidenceDigest });
-  const isDecided = ({ cutovers: [attempt], tables }: MigrationStatus) =>
-    tables[0].phase === 'mismatch' || (attempt?.failure ?? attempt?.writePauseMs) !== undefined;
-  const { cutovers, pauseForecast } = await follow(stage, workflowId, isDecided);
+  const cutOver = await approve(stage, gate);
   const approvalToSwitchMs = Date.now() - approvedMs;
-  note(`forecast: ${pauseForecast?.reason} ${cutovers[0]?.failure?.message ?? ''}`);
-  note(`cutover: ${cutovers[0]?.steps.map(({ name, durationMs }) => `${name} ${durationMs}`).join(', ')}`);
   await writer.setRate(0);
-  const cutOver = cutovers[0]?.outcome === 'cut-over';
   const measured = {
     cutOver,
     wrongRows: await writer.countWrongRows(cutOver ? 'new' : 'old'),
@@ -49,25 +31,46 @@ export async function measureMigration(
     approvalToSwitchMs,
     wholeMs: toGateMs + approvalToSwitchMs,
     stallMs: (await writer.readCounts()).longestStallMs,
-    provenWritesPerSecond: await readProvenRate(stage),
-    workerPeakMb: Math.round(
-      Number(/VmHWM:\s+(\d+)/.exec(await readFile(`/proc/${worker.pid}/status`, 'utf8'))[1]) / 1_024,
-    ),
+    workerPeakMb: await readWorkerMb(worker, 'VmHWM'),
   };
+  await noteSlowSteps(stage, workflowId, approvedMs);
   note(JSON.stringify(measured));
   return measured;
 }
 
-/** Reads are counted by the region servers of both clusters. The plain scans come last, since they would count too. */
-async function waitAtGate({ writer }: MigrationStage, seconds: number) {
+/**
+ * Reads are counted by the region servers of both clusters. The plain scans come last, since they would count too. They also slow
+ * replication and proof down, so both get time to recover.
+ */
+async function waitAtGate(stage: MigrationStage, seconds: number) {
+  const { writer } = stage;
   const readCounts = async () => ({ reads: Number(await writer.ask('reads')), ...(await writer.readCounts()) });
   const before = await readCounts();
   await sleep(seconds * 1_000);
   const after = await readCounts();
+  const provenWritesPerSecond = await readProvenRate(stage);
   const scanMs = Number(await writer.ask('scan'));
+  await sleep(scanMs / 2);
   await writer.readCounts();
   const written = after.written - before.written;
-  return { reachedRate: Math.round(written / seconds), readsPerWrite: (after.reads - before.reads) / written, scanMs };
+  return {
+    reachedRate: Math.round(written / seconds),
+    readsPerWrite: (after.reads - before.reads) / written,
+    scanMs,
+    provenWritesPerSecond,
+  };
+}
+
+async function noteSlowSteps({ client, note }: MigrationStage, workflowId: string, sinceMs: number): Promise<void> {
+  const { events } = await client.workflow.getHandle(workflowId).fetchHistory();
+  const toMs = ({ eventTime }) => Number(eventTime.seconds) * 1_000 + Math.round(eventTime.nanos / 1e6);
+  const steps = events.flatMap((event) => {
+    const ended = event.activityTaskCompletedEventAttributes;
+    const begun = ended && events[Number(ended.scheduledEventId) - 1];
+    if (!begun || toMs(begun) < sinceMs || toMs(event) - toMs(begun) < 1_000) return [];
+    return `${begun.activityTaskScheduledEventAttributes.activityType.name} ${toMs(event) - toMs(begun)}`;
+  });
+  note(`steps of more than a second after the approval: ${steps.join(', ')}`);
 }
 
 /** By the lines that each round logs. Null if no round has summed. */
@@ -83,17 +86,31 @@ async function readProvenRate({ worker, note }: MigrationStage): Promise<number 
   return cells === 0 ? null : Math.round((1_000 * cells) / ms);
 }
 
-async function follow(
-  { hbase, note }: MigrationStage,
-  workflowId: string,
-  isThere: (status: MigrationStatus) => boolean,
-) {
-  const deadlineMs = Date.now() + LIMIT_MS;
-  for (let phase = ''; ; await sleep(1_000)) {
-    const status = await hbase.readStatus(workflowId);
-    if (status.phase !== phase) note((phase = status.phase));
-    if (isThere(status)) return status;
-    if (phase === 'failed' || Date.now() > deadlineMs)
-      throw new Error(`The migration is stuck: ${JSON.stringify(status)}`);
+/** Each attempt has this share of the rate before it. */
+const LOWER = 0.7;
+const SEARCH_SECONDS = 60;
+
+/**
+ * The table is copied under a light writer. At the gate the writer then keeps a rate for a minute, and through the approval. After a
+ * refusal the proof catches up, and a lower rate is tried.
+ *
+ * @returns the rate that the writer has reached in that minute.
+ */
+export async function findHighestRate(stage: MigrationStage, limit: number): Promise<HighestRate> {
+  const { writer, note } = stage;
+  await writer.setRate(1_000);
+  const workflowId = await startMigration(stage);
+  for (let rate = limit; rate >= 1_000; rate = Math.round(rate * LOWER)) {
+    const gate = await follow(stage, workflowId, ({ canCutOver }) => canCutOver);
+    await writer.setRate(rate);
+    const before = await writer.readCounts();
+    await sleep(SEARCH_SECONDS * 1_000);
+    const reachedRate = Math.round(((await writer.readCounts()).written - before.written) / SEARCH_SECONDS);
+    const cutOver = await approve(stage, gate);
+    await writer.setRate(0);
+    note(`${rate} writes a second asked, ${reachedRate} reached, cut over: ${cutOver}`);
+    if (cutOver) return { rate: reachedRate, wrongRows: await writer.countWrongRows('new') };
+    while (Number(await writer.ask('lag')) > 3_000) continue;
   }
+  return { rate: 0, wrongRows: await writer.countWrongRows('old') };
 }
