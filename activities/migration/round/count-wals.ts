@@ -70,7 +70,7 @@ async function countWal(counting: Counting, wal: RoundWal, summaries: Summaries)
   const tail = summary ? summary.tail : await readWal({ ...toReading(counting, wal), ...question }, wal);
   if (balance.summing && tail !== undefined) balance.summing.tails[toGroup(wal)] = tail;
   balance.wals[wal.key] = number;
-  counting.noteCounted(wal);
+  counting.noteCounted(wal, { byJob: summary !== undefined });
 }
 
 async function listRowsAgain(counting: Counting, wal: RoundWal): Promise<void> {

@@ -31,6 +31,8 @@ export class Counting {
   readonly #uncountedBytes: number;
   readonly #summedBefore: number;
   readonly #counted: RoundWal[] = [];
+  /** The speed of a job says nothing of the fence, in which the gateways read. */
+  readonly #sidesOfJobs = new Set<Side>();
   readonly #readMs: Partial<Record<Side, number>> = {};
   readonly #futureCounts = new Map<TableName, number>();
 
@@ -69,9 +71,10 @@ export class Counting {
     requireFitMethod(this.round, { balance: this.balance, method: this.#method, listedRows });
   }
 
-  noteCounted(wal: RoundWal): void {
+  noteCounted(wal: RoundWal, { byJob }: { byJob: boolean }): void {
     const { ctx } = this.round.world;
     this.#counted.push(wal);
+    if (byJob) this.#sidesOfJobs.add(wal.side);
     this.#readMs[wal.side] = ctx.nowMs() - this.#startedMs;
     const phase = this.balance.summing ? 'summing the WALs' : 'reading which rows were touched';
     ctx.progress({ phase, done: sumBytes(this.#counted), total: this.#uncountedBytes, unit: 'bytes' });
@@ -79,7 +82,8 @@ export class Counting {
 
   /** Logs what the round has done. */
   finish(): RoundCost {
-    const sides = [...Map.groupBy(this.#counted, ({ side }) => side)].map(([side, wals]) => ({ side: { side }, wals }));
+    const timed = this.#counted.filter(({ side }) => !this.#sidesOfJobs.has(side));
+    const sides = [...Map.groupBy(timed, ({ side }) => side)].map(([side, wals]) => ({ side: { side }, wals }));
     const lookMs = this.round.world.ctx.nowMs() - this.#startedMs;
     const walBytes = sumBytes(this.#counted);
     const summed = `${this.balance.summedCells - this.#summedBefore} cells summed`;

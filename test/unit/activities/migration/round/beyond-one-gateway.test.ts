@@ -40,6 +40,12 @@ describe('a backlog', () => {
     expect([...listLeft(proof), ...(await proof.settle(proof.old.jobs.list('run0001')))]).toEqual([]);
   });
 
+  test('does not give the forecast the speed of its job', async () => {
+    const [large, small] = [await startWithWals(GB), await startWithWals(GB / 100)];
+    expect((await large.renew()).rates).not.toHaveProperty('source');
+    expect((await small.renew()).rates).toHaveProperty('source');
+  });
+
   test('a lost write is found', async () => {
     const proof = await startWithWals(GB);
     await proof.clock.runFor(20_000);
