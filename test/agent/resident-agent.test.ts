@@ -122,6 +122,12 @@ describe.each(JRUBY_VERSIONS)('the agent under JRuby %s', (version) => {
   });
 
   describe('JSON', () => {
+    test('a file of 12 MB with many quotes is read within the heap', async () => {
+      const text = `"${'ab'.repeat(28)}",\n`.repeat(200_000);
+      await writeFile(`${folder}/large`, text);
+      expect((await files.read(`${folder}/large`)) === text).toBe(true);
+    });
+
     test('any text reaches the disk as UTF-8, and comes back unchanged', async () => {
       const examples: [string][] = [[''], ['"\\/\b\f\n\r\t\0\x7f'], ['Größe 表 😀'], ['#{1} \\u0041 %s'], ['a\n']];
       const property = fc.asyncProperty(fc.string({ unit: 'binary' }), async (text) => {

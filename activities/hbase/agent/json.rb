@@ -4,7 +4,8 @@ module TemporalHBase
   # A codec of our own, since a 1.x host may have no `json` library (HB70). Output is ASCII only, so that no locale of the
   # host's JVM can change it.
   module Json
-    PLAIN = /\A[ !#-\[\]-~]*\z/
+    # A pattern that matches a whole text, or a string for each character, takes hundreds of MB for a file of a few.
+    ESCAPED = /[^ !#-\[\]-~]+/
 
     # What is JSON already, in ASCII.
     Written = Struct.new(:text)
@@ -32,8 +33,7 @@ module TemporalHBase
     end
 
     def self.string(text)
-      return '"' + text + '"' if text =~ PLAIN
-      '"' + text.unpack('U*').map { |code| escape(code) }.join + '"'
+      '"' + text.gsub(ESCAPED) { |run| run.unpack('U*').map { |code| escape(code) }.join } + '"'
     rescue ArgumentError
       '"' + text.unpack('C*').map { |byte| escape(byte) }.join + '"'
     end
