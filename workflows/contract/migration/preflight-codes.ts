@@ -533,7 +533,7 @@ export const PREFLIGHT_CODES = {
   'compare.falls-behind': row(
     'info',
     'The tables took more writes while they were planned than the proof may keep up with. The cutover would then be refused',
-    'Cut over when less is written, add gateways to `ssh.hosts`, or migrate the busiest tables in waves of their own',
+    'Cut over when less is written, or migrate the busiest tables in waves of their own',
   ),
   'wal.read-limit': row(
     'warn',
