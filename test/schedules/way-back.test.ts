@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { TouchedRows } from '../../activities/migration/round/touched-rows.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { listAlarms } from '../../workflows/flow/migration/monitor/alarms.ts';
@@ -48,6 +49,27 @@ test('a rollback and a second cutover compare only the rows that were written si
   expect(report).toMatchObject({ source: 'old', target: 'new', wayBack: { isRolledBack: false }, leaks: [] });
   expect(report.moves!.map(({ source }) => source)).toEqual(['old', 'new']);
   expect(report.residues.map(({ cluster }) => cluster)).toEqual(['old', 'old']);
+});
+
+test.each([
+  { after: 'watchWayBack', on: 'old', isRead: false },
+  { after: 'compareInsideFence', on: 'new', isRead: true },
+] as const)('a rollback reads the rows written on $on after $after: $isRead', async ({ after, on, isRead }) => {
+  const rows = Array.from({ length: 50 }, (_, at) => (0x1000 + at).toString(16));
+  const writeAfter = async (input, real) => {
+    const answer = await real(input);
+    for (const row of rows) run[on].mutate('shop:orders', put(row));
+    return answer;
+  };
+  const run = await startSteeredRun({ sabotage: { [after]: writeAfter } });
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  const added = vi.spyOn(TouchedRows.prototype, 'add');
+  onTestFinished(() => added.mockRestore());
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  const read = new Set(added.mock.calls.flatMap(([, listed]) => [...listed]));
+  expect(rows.filter((row) => read.has(row))).toHaveLength(isRead ? rows.length : 0);
 });
 
 test.each([{ fence: 'disable' }, { fence: 'command', fenceCommand: FENCE_COMMAND }] as const)(

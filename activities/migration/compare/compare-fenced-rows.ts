@@ -3,7 +3,8 @@ import { type CompareInsideFenceInput, isComparedWhole } from '../../../workflow
 import { isLive } from '../../../workflows/contract/migration/plan.ts';
 import type { VerificationVerdict } from '../../../workflows/contract/migration/status.ts';
 import { inParallel } from '../../in-parallel.ts';
-import type { StepWorld } from '../../step/define-step.ts';
+import { openSide, type StepWorld } from '../../step/define-step.ts';
+import { keepFencedWals } from '../round/fenced-wals.ts';
 import type { Round } from '../round/round.ts';
 import { type RoundLook, runRound } from '../round/run-round.ts';
 import { judgeTable } from './judge-table.ts';
@@ -25,11 +26,15 @@ export async function compareFencedRows(
   world: StepWorld,
 ): Promise<VerificationVerdict[]> {
   if (input.tables.length === 0) return [];
-  const comparing = prepareRound(input, world).then((round) =>
-    runRound({ ...round, purpose: { kind: 'fence' } }, world),
-  );
-  const [{ looks }] = await Promise.all([comparing, requireSameTables(input, world)]);
-  return inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) => judge(input, { look, world }));
+  const preparing = prepareRound(input, world);
+  const comparing = preparing.then((round) => runRound({ ...round, purpose: { kind: 'fence' } }, world));
+  const [{ plan }, { looks, wals }] = await Promise.all([preparing, comparing, requireSameTables(input, world)]);
+  const verdicts = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) => judge(input, { look, world }));
+  if (plan.request.cutover.rollbackWindowMs !== undefined) {
+    const tables = verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table);
+    await keepFencedWals((await openSide(input.run, world, 'target')).record, { epoch: input.epoch, tables, wals });
+  }
+  return verdicts;
 }
 
 /** A round of a cutover attempt. */

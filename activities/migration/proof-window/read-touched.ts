@@ -7,7 +7,7 @@ import { inParallel } from '../../in-parallel.ts';
 import { toUnreadable, type WindowWal } from './window-wals.ts';
 
 /** On each gateway. */
-export const WALS_AT_ONCE = 4;
+const WALS_AT_ONCE = 4;
 /** A smaller WAL is not worth an agent on another gateway. */
 const DEALT_BYTES = 4 * 1024 ** 2;
 /** Most rows in one reply of the agent, which keeps it at some MB. */

@@ -39,7 +39,12 @@ export interface TableBalance {
   /** By second. Present while the table is summed. */
   buckets?: Record<string, Bucket> | undefined;
   whyNotSummed?: string | undefined;
+  /** Only until the first renewal of a way back. */
+  provenWals?: ProvenWals | undefined;
 }
+
+/** By WAL group: the cutover has proven the rows of every WAL that began before this time. Their markers still count. */
+export type ProvenWals = Record<string, number>;
 
 /** A cell from the future decides what an ordinary write does to its row, so sums do not clear such a row (H67). */
 export interface FutureRows {

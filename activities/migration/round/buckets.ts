@@ -4,7 +4,7 @@ import type { TableName } from '../../../workflows/contract/names.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import type { CellSum } from '../../hbase/backup-verbs.ts';
 import { inParallel } from '../../in-parallel.ts';
-import { readWal, WALS_AT_ONCE } from '../proof-window/read-touched.ts';
+import { countWalsAtOnce, readWal } from '../proof-window/read-touched.ts';
 import type { Bucket } from './balance.ts';
 import type { Counting } from './counting.ts';
 import type { RoundWal } from './round-wals.ts';
@@ -135,7 +135,8 @@ async function sumByRow(
   take: (wal: RoundWal, table: TableName, sums: CellSum[]) => Promise<void>,
 ): Promise<void> {
   const salt = balance.summing?.salt ?? '';
-  await inParallel({ items: listed.wals, limit: WALS_AT_ONCE }, async (wal) => {
+  const limit = await countWalsAtOnce(round.sides.source.cluster, listed.wals);
+  await inParallel({ items: listed.wals, limit }, async (wal) => {
     const own = buckets.filter(({ wals }) => wals.includes(balance.wals[wal.key] ?? -1));
     const tables = [...Map.groupBy(own, ({ table }) => table)].map(([table, ofTable]) => ({
       table,

@@ -86,15 +86,17 @@ async function takePage(
   { wal, number, touched }: { wal: RoundWal; number: number; touched: WalRows['tables'][number] },
 ): Promise<void> {
   const { round, balance, rows } = counting;
-  const { table, fileEvents, futureRows = [], sums = [] } = touched;
+  const { table, fileEvents, futureRows = [] } = touched;
   const entry = balance.tables[table];
+  const isProven = wal.startedMs < (entry?.provenWals?.[toGroup(wal)] ?? 0);
+  const { rows: listed, sums = [] } = isProven ? { rows: [] } : touched;
   if (entry && fileEvents.length > 0) (entry.fileEvents[wal.key] ??= []).push(...fileEvents);
   if (entry?.buckets) addToBuckets(entry.buckets, { side: wal.side, wal: number, sums });
   if (wal.side === 'source') for (const [, cells] of sums) balance.summedCells += cells;
   // A future cell that only the target has keeps its bucket open.
   if (wal.side === 'source' || !entry?.buckets)
     for (const [row, timeMs] of futureRows) counting.keepFutureRow(table, { row, untilMs: timeMs + WINDOW_MS });
-  rows.add(table, touched.rows);
+  rows.add(table, listed);
   counting.checkMethod();
   await rows.readRegions(round.sides[wal.side].cluster, touched);
   await rows.readIfMany();

@@ -43,8 +43,11 @@ function toNextBalance({ round, balance }: Counting, tables: ReadonlyMap<TableNa
     const next = tables.get(table);
     if (next === undefined) return [];
     const { sinceMs = 0 } = round.tables.get(table) ?? {};
-    const provenUntilMs = next.provenUntilMs === undefined ? entry.provenUntilMs : [sinceMs, next.provenUntilMs];
-    return [[table, { ...entry, carried: next.carried, provenUntilMs }]];
+    const renewed = next.provenUntilMs !== undefined && {
+      provenUntilMs: [sinceMs, next.provenUntilMs],
+      provenWals: undefined,
+    };
+    return [[table, { ...entry, carried: next.carried, ...renewed }]];
   });
   return { ...balance, tables: Object.fromEntries(entries) };
 }

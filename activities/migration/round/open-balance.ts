@@ -15,7 +15,7 @@ export interface ProofEnd {
   sinceMs: number;
 }
 
-export type ProofStart = Pick<TableBalance, 'carried' | 'future' | 'whyNotSummed'>;
+export type ProofStart = Pick<TableBalance, 'carried' | 'future' | 'whyNotSummed' | 'provenWals'>;
 
 /** Keeps what the first round after a whole compare starts from. */
 export function keepProofStart(source: RunSide, { table, proof, sinceMs }: ProofEnd, start: ProofStart): Promise<void> {

@@ -76,7 +76,7 @@ async function waitUntilShipped({ sides, peerIds, world: { ctx } }: OpenRound, w
 }
 
 /** The name of a WAL is that of its server and group, and then its time. */
-export function toGroup({ key }: RoundWal): string {
+export function toGroup({ key }: Pick<RoundWal, 'key'>): string {
   return key.replace(/\.\d+$/, '');
 }
 

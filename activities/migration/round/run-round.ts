@@ -17,7 +17,7 @@ import { Counting } from './counting.ts';
 import { findFutureRows, type FoundFuture } from './future-rows.ts';
 import { createKeeper, type KeepBalance } from './keep-round.ts';
 import { openBalance } from './open-balance.ts';
-import { listRoundWals } from './round-wals.ts';
+import { listRoundWals, type RoundWal } from './round-wals.ts';
 import type { OpenRound, Round, RoundCost } from './round.ts';
 import { summarizeBacklog } from './summarize-backlog.ts';
 import type { TableOutcome } from './touched-rows.ts';
@@ -34,6 +34,7 @@ export interface RoundLook {
 export interface RoundResult extends RoundCost {
   looks: RoundLook[];
   isSummed: boolean;
+  wals: RoundWal[];
   keep: KeepBalance;
 }
 
@@ -87,7 +88,7 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   for (const [table, found] of futures) Object.assign(balance.tables[table] ?? {}, found);
   if (round.purpose.kind === 'renewal') endWindow(round, balance);
   const looks = [...round.tables.values()].map(({ comparison }) => toLook(counting, comparison));
-  return { looks, isSummed, ...cost, keep };
+  return { looks, isSummed, wals: listed.wals, ...cost, keep };
 }
 
 /** These tables have all their touched rows read in this round, and can be summed from the next one on. */

@@ -2,6 +2,7 @@ import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts
 import { inParallel } from '../../../in-parallel.ts';
 import { keepFilesNow } from '../../../migration/compare/changed-files.ts';
 import { findReplaced, keepLineage } from '../../../migration/compare/replaced-tables.ts';
+import { readFencedWals } from '../../../migration/round/fenced-wals.ts';
 import { findFutureRows } from '../../../migration/round/future-rows.ts';
 import { keepProofStart } from '../../../migration/round/open-balance.ts';
 import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
@@ -26,6 +27,7 @@ export const handOverProofs = defineActivity({
     const wayBack = toMigrationRef(plan);
     const [source, target] = await Promise.all([openSide(wayBack, world), openSide(wayBack, world, 'target')]);
     const sinceMs = Number((await source.record.readKept(HELD_SINCE))?.value ?? 0);
+    const fenced = await readFencedWals((await openSide(run, world, 'target')).record, epoch);
     // An application's fence proves nothing about the days that follow, and a disabled table shows no files.
     const isGuarded = plan.wayBack?.fenceCommand === undefined && plan.request.cutover.fence === 'readonly';
     const proofs = await inParallel({ items: plan.tables, limit: 4 }, async ({ table }) => {
@@ -33,7 +35,8 @@ export const handOverProofs = defineActivity({
       if (isGuarded) {
         await keepFilesNow({ ...target, table }, sinceMs);
         const future = await findFutureRows({ run: wayBack, plan, table }, world);
-        await keepProofStart(source, { table, proof, sinceMs }, { carried: [], ...future });
+        const provenWals = fenced?.tables.includes(table) ? fenced.provenWals : undefined;
+        await keepProofStart(source, { table, proof, sinceMs }, { carried: [], provenWals, ...future });
       }
       return [table, await keepLineage({ run: wayBack, table }, world, proof)] as const;
     });
