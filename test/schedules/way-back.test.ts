@@ -1,5 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { TouchedRows } from '../../activities/migration/round/touched-rows.ts';
+import { expect, test } from 'vitest';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { listAlarms } from '../../workflows/flow/migration/monitor/alarms.ts';
@@ -54,22 +53,24 @@ test('a rollback and a second cutover compare only the rows that were written si
 test.each([
   { after: 'watchWayBack', on: 'old', isRead: false },
   { after: 'compareInsideFence', on: 'new', isRead: true },
-] as const)('a rollback reads the rows written on $on after $after: $isRead', async ({ after, on, isRead }) => {
-  const rows = Array.from({ length: 50 }, (_, at) => (0x1000 + at).toString(16));
+] as const)('a rollback reads a row written on $on after $after: $isRead', async ({ after, on, isRead }) => {
+  // It is the table's first row, so a span of rows names it too.
+  const row = '0000000001';
   const writeAfter = async (input, real) => {
     const answer = await real(input);
-    for (const row of rows) run[on].mutate('shop:orders', put(row));
+    run[on].mutate('shop:orders', put(row));
     return answer;
   };
   const run = await startSteeredRun({ sabotage: { [after]: writeAfter } });
   await run.approve();
   await run.until(isOfferedFrom('new'));
-  const added = vi.spyOn(TouchedRows.prototype, 'add');
-  onTestFinished(() => added.mockRestore());
+  const reads: string[] = [];
+  run.workers.onCall = ({ verb, args }) => {
+    if (verb.startsWith('digest')) reads.push(JSON.stringify(args));
+  };
   await run.send('rollBack');
   await run.until(({ canCutOver }) => canCutOver);
-  const read = new Set(added.mock.calls.flatMap(([, listed]) => [...listed]));
-  expect(rows.filter((row) => read.has(row))).toHaveLength(isRead ? rows.length : 0);
+  expect(reads.some((asked) => asked.includes(row))).toBe(isRead);
 });
 
 test.each([{ fence: 'disable' }, { fence: 'command', fenceCommand: FENCE_COMMAND }] as const)(
