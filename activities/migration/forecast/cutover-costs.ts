@@ -30,6 +30,8 @@ export interface ForecastInput {
   cells?: Record<TableName, number>;
   /** What the last window of the slowest table took just before. */
   windowCompareMs?: number;
+  /** For a wave that is summed: the time of a round, divided by the time in which its WALs were written. */
+  proofShare?: number | undefined;
 }
 
 /** What a rehearsal has measured just now. */
@@ -55,6 +57,7 @@ const COMPARE_MS_PER_TABLE = 40;
 const WINDOW_COMPARE_MS = 1_000;
 /** The proof of an application's fence, which runs beside the drain. */
 const QUIET_MS = 1_500;
+const ARM_GUARD_MS = 1_000;
 const OPEN_MS = 500;
 /** Fixed and per-region cost of a disable, a snapshot and a clone. */
 const RENAME_COSTS = [4_000, 200] as const;
@@ -72,7 +75,7 @@ export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): Cutove
     fenceMs,
     drainMs: request.cutover.fence === 'command' ? Math.max(rehearsed.drainMs, QUIET_MS) : rehearsed.drainMs,
     clocksMs: Math.max(rehearsed.clocksMs, 0),
-    compareMs: predictCompareMs(input),
+    compareMs: predictCompareMs(input, predictLastRoundMs(input, { fenceMs, drainMs: rehearsed.drainMs })),
     openMs: OPEN_MS,
     ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
     unfenceMs: fenceMs,
@@ -97,8 +100,21 @@ export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'
   return Math.max(RENAME_COSTS[0] + RENAME_COSTS[1] * countWithReplicas(table), 2 * clonedMs);
 }
 
-function predictCompareMs(input: ForecastInput): number {
-  const { tables, cells = {}, request, windowCompareMs = 0 } = input;
+/**
+ * One more round runs before the fence. It leaves only what is written during its wait for replication, during its own work,
+ * and until the guard is armed and the average region is fenced.
+ */
+function predictLastRoundMs(
+  { windowCompareMs = 0, proofShare }: ForecastInput,
+  { fenceMs, drainMs }: Pick<CutoverCosts, 'fenceMs' | 'drainMs'>,
+): number {
+  if (proofShare === undefined) return windowCompareMs;
+  const writtenMs = drainMs + windowCompareMs + ARM_GUARD_MS + fenceMs / 2;
+  return Math.min(windowCompareMs, Math.round(WINDOW_COMPARE_MS + proofShare * writtenMs));
+}
+
+function predictCompareMs(input: ForecastInput, lastRoundMs: number): number {
+  const { tables, cells = {}, request } = input;
   const counted = tables.map((table) => ({ table, cells: cells[table.table] ?? table.sizeBytes / BYTES_PER_CELL }));
   const whole = counted.filter((one) => isComparedWhole(one, request.verify.fullInsideFenceCells));
   const seconds = whole.map((one) =>
@@ -108,7 +124,7 @@ function predictCompareMs(input: ForecastInput): number {
   const furtherTablesMs = COMPARE_MS_PER_TABLE * Math.max(0, tables.length - 1);
   // No WAL is read inside the fence if all tables are compared whole.
   if (whole.length === tables.length) return wholeMs + furtherTablesMs;
-  return Math.max(wholeMs + furtherTablesMs + WINDOW_COMPARE_MS, windowCompareMs);
+  return Math.max(wholeMs + furtherTablesMs + WINDOW_COMPARE_MS, lastRoundMs);
 }
 
 /** Servers report the size of a region in whole MB, so many regions with a few rows each would count as a large table. */

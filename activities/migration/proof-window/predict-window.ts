@@ -1,5 +1,6 @@
 import type { WindowCost } from '../../../workflows/contract/migration/proof-window.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
+import type { HeldQueue } from '../../hbase/backup-verbs.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { openSides, type WindowSide } from './window-holders.ts';
 
@@ -29,6 +30,37 @@ export async function predictWindowMs(
   );
   // Side by side, each by its own agent.
   return Math.max(...costs);
+}
+
+/**
+ * How many milliseconds of proof one millisecond of writes costs, by the last round. Asked after a roll of the source.
+ *
+ * @returns undefined unless the wave is summed, since the rounds of a quiet wave are mostly round trips.
+ */
+export async function measureProofShare(
+  { run, window }: { run: RunRef; window: WindowCost },
+  world: StepWorld,
+): Promise<number | undefined> {
+  const { isSummed, walBytes, lookMs } = window;
+  if (!isSummed || !walBytes || lookMs === undefined) return undefined;
+  const [source = 0, target = 0] = await Promise.all(
+    (await openSides(run, world)).map(async ({ cluster, holders }) => {
+      const id = holders.find(({ number }) => number === window.held)?.id;
+      return id === undefined ? 0 : toWrittenPerMs(await cluster.listHeldWals(id));
+    }),
+  );
+  // The target has not been rolled, and logs at least what it is sent.
+  return ((source + Math.max(source, target)) * lookMs) / walBytes;
+}
+
+/** Each WAL group counts by its own time, since the WAL of an idle server may be an hour old. */
+function toWrittenPerMs(queues: readonly HeldQueue[]): number {
+  const groups = queues.flatMap(({ wals }) => [...Map.groupBy(wals, ({ group }) => group).values()]);
+  return groups.reduce((sum, wals) => {
+    const times = wals.map(({ startedMs }) => startedMs);
+    const spanMs = Math.max(...times) - Math.min(...times);
+    return spanMs === 0 ? sum : sum + wals.reduce((bytes, wal) => bytes + wal.bytes, 0) / spanMs;
+  }, 0);
 }
 
 export function toReadMs(bytes: number, bytesPerMs = BYTES_PER_MS): number {

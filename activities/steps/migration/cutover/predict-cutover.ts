@@ -7,7 +7,7 @@ import { defineActivity, openSide, type StepWorld } from '../../../step/define-s
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { BULK_LOAD_LOOKBACK_MS } from '../../../migration/draining/bulk-loads.ts';
-import { predictWindowMs } from '../../../migration/proof-window/predict-window.ts';
+import { measureProofShare, predictWindowMs } from '../../../migration/proof-window/predict-window.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
@@ -46,7 +46,9 @@ export const predictCutover = defineActivity({
     const rehearsed = await rehearse(input, world);
     if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
     const windowCompareMs = isPreview ? 0 : Math.max(input.windowCompareMs, await predictWindowMs(input, world));
-    return toForecast(predictCosts({ ...input, reopening, clonedMs, windowCompareMs }, rehearsed), maxWritePauseMs);
+    const proofShare = isPreview ? undefined : await measureProofShare(input, world);
+    const costs = predictCosts({ ...input, reopening, clonedMs, windowCompareMs, proofShare }, rehearsed);
+    return toForecast(costs, maxWritePauseMs);
   },
 });
 

@@ -4,6 +4,7 @@ import { predictCosts, UNREHEARSED } from '../../../../../activities/migration/f
 import { toForecast } from '../../../../../activities/migration/forecast/forecast.ts';
 import { readReopening } from '../../../../../activities/migration/forecast/read-reopening.ts';
 import { predictReopenPausesMs } from '../../../../../activities/migration/forecast/reopening.ts';
+import { mintHolderId } from '../../../../../activities/migration/proof-window/window-holders.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { predictCutover } from '../../../../../activities/steps/migration/cutover/predict-cutover.ts';
 import { createStepsFixture, PEER_ID, REQUEST, TABLE, toRow } from '../../steps/steps-fixture.ts';
@@ -182,6 +183,32 @@ describe('predictCutover', () => {
     expect(await predictPauseMs(0.01)).toBeGreaterThan(quickMs + REQUEST.cutover.maxWritePauseMs);
     // An approval renews the proofs first, so these WALs are not left for the fence.
     expect(await predictPauseMs(0.01, { isPreview: true })).toBeLessThan(REQUEST.cutover.maxWritePauseMs);
+  });
+
+  test.each([
+    { provenInMs: 4_000, fits: true },
+    { provenInMs: 25_000, fits: false },
+  ])('summed WALs of 25 s that are proven in $provenInMs ms: only the last seconds count', async (asked) => {
+    const fixture = await createStepsFixture();
+    const { run, old, settle } = fixture;
+    const table = { ...fixture.table, sizeBytes: 1e10 };
+    await fixture.replicate();
+    await settle(old.cluster.rollWals());
+    await fixture.call(openProofWindow, { run, window: { next: 1 } });
+    for (let at = 0; at < 100; at += 1) {
+      fixture.write(toRow(at), 'cd');
+      await fixture.clock.runFor(250);
+    }
+    await settle(old.cluster.rollWals());
+    await fixture.clock.runFor(1_000);
+    const held = await settle(old.cluster.listHeldWals(mintHolderId(run.runId, 1)));
+    const walBytes = 2 * held.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
+    // A long flush has left far more to prove than the bound allows.
+    const input = { run, tables: [table], ...ASKED, windowCompareMs: 28_000 };
+    const window = { held: 1, walBytes, lookMs: asked.provenInMs };
+    expect(await fixture.call(predictCutover, { ...input, window })).toMatchObject({ fits: false });
+    const forecast = await fixture.call(predictCutover, { ...input, window: { ...window, isSummed: true } });
+    expect(forecast).toMatchObject({ fits: asked.fits });
   });
 
   test('a peer that ships nothing: refused, and says what is left', async () => {
