@@ -84,11 +84,18 @@ export async function attend(
       throw await toHang(handle, { phase: status.phase, blockers: status.blockers, refusal });
     for (const subject of round.subjects)
       refusal = (await answerBlockers({ handle, status, answered }, subject)) ?? refusal;
-    if (approves && status.canCutOver)
-      refusal = await send(handle, 'approveCutover', { by: BY, digest: status.evidenceDigest });
+    if (approves && status.canCutOver) refusal = await answerGate(handle, status);
     if (sends) refusal = await send(handle, ...sends(status));
     await delay(POLL_MS);
   }
+}
+
+/** A round of many tables first needs the bound that the forecast advises. */
+function answerGate(handle: WorkflowHandle, status: MigrationStatus): Promise<string | undefined> {
+  const neededMs = status.pauseForecast?.neededBoundMs;
+  return neededMs === undefined
+    ? send(handle, 'approveCutover', { by: BY, digest: status.evidenceDigest })
+    : send(handle, 'changeCutover', { by: BY, maxWritePause: `${neededMs / 1_000}s` });
 }
 
 interface Look {
@@ -115,7 +122,9 @@ async function answerBlockers({ handle, status, answered }: Look, subject: Subje
       own.map(({ code, message, fix }) => `${code}: ${message} → ${fix}`),
     );
     if (advice) await subject.follow(advice);
-    answered.set(subject, { blockers, followedBefore, wantsRetry: advice !== undefined && !advice.changesBack });
+    // A schema that is changed back lifts its own blocker, but not a quarantine.
+    const liftsItself = advice?.changesBack && own.every(({ code }) => code !== 'table-quarantined');
+    answered.set(subject, { blockers, followedBefore, wantsRetry: advice !== undefined && !liftsItself });
   }
   if (subject.outcome !== undefined) return send(handle, 'cutOverWithout', { by: BY, tables: [table] });
   const answer = answered.get(subject);
