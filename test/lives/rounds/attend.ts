@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type WorkflowHandle, WorkflowUpdateFailedError } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { Truth } from '../judge.ts';
 import { answerComplaints, insist, RUN_LIMIT_MS, startRun, toHang, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
 import type { Subject } from '../subject.ts';
@@ -11,7 +12,7 @@ export const BY = 'lives';
 const POLL_MS = 2_000;
 /** A run sets the scope on the source, where the judge sees it after each event, and the hold of delete markers on the target. */
 export const SCOPE = /:REPLICATION_SCOPE$/;
-export const OF_THE_RUN = /:REPLICATION_SCOPE$|^hbase\.hstore\.time\.to\.purge\.deletes$/;
+const OF_THE_RUN = /:REPLICATION_SCOPE$|^hbase\.hstore\.time\.to\.purge\.deletes$/;
 export const FENCED = /:REPLICATION_SCOPE$|^READONLY$/;
 /** Rounds that share the clusters can cause these warnings between the plan and the run. */
 const OF_OTHER_ROUNDS = ['cluster.regions-in-transition', 'peer.buffers'];
@@ -151,7 +152,15 @@ export async function cancel(handle: WorkflowHandle): Promise<void> {
   }
 }
 
-export const toCopyTruth = ({ last }: Subject) => ({ states: [last], mayDiffer: OF_THE_RUN });
+/** A copy keeps the switch of compactions that its snapshot had (docs/migration.md). */
+export function toTruthOfCopy({ last, story }: Subject, mayDiffer: RegExp): Truth {
+  const sinceStart = story.slice(story.findIndex((line) => /^# (?:migrate|replicate)Tables$/.test(line)));
+  const wasSwitched = sinceStart.some((line) => /^alter .*COMPACTION_ENABLED/.test(line));
+  const test = (key: string) => mayDiffer.test(key) || (wasSwitched && key === 'COMPACTION_ENABLED');
+  return { states: [last], mayDiffer: { test } };
+}
+
+export const toCopyTruth = (subject: Subject) => toTruthOfCopy(subject, OF_THE_RUN);
 
 export const isCalm = ({ phase, blockers }: MigrationStatus): boolean =>
   phase === 'replicating' && blockers.every(({ table }) => table === undefined);

@@ -6,12 +6,12 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { RUN_LIMIT_MS, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
 import type { Subject } from '../subject.ts';
-import { attend, BY, cancel, FENCED, isCalm, liveOn, send, start } from './attend.ts';
+import { attend, BY, cancel, FENCED, isCalm, liveOn, send, start, toTruthOfCopy } from './attend.ts';
 
 const SWITCH = { switchClients: 'switch-writers' };
 /** A table keeps the scopes and the file tracker of its own cluster. */
 const OF_ITS_CLUSTER = /:REPLICATION_SCOPE$|^hbase\.store\.file-tracker\.impl$/;
-const toEndTruth = ({ last }: Subject) => ({ states: [last], mayDiffer: OF_ITS_CLUSTER });
+const toEndTruth = (subject: Subject) => toTruthOfCopy(subject, OF_ITS_CLUSTER);
 
 /** `during` happens at home from the start on, and `after` on the other cluster, when the clients are there. */
 export async function rollBack(round: Round): Promise<void> {
