@@ -21,6 +21,8 @@ export interface BusyMigration extends MovedByHand {
   /** Plain scans of both tables, under the same writer. */
   scanMs: number;
   approvalToSwitchMs: number;
+  /** After each minute at the gate. */
+  workerMb: number[];
   workerPeakMb: number;
 }
 
@@ -30,10 +32,11 @@ export interface HighestRate {
   wrongRows: number;
 }
 
-export interface LargeMove extends Pick<BusyMigration, 'cutOver' | 'wrongRows' | 'reachedRate' | 'workerPeakMb'> {
+export interface LargeMove extends Pick<
+  BusyMigration,
+  'cutOver' | 'wrongRows' | 'reachedRate' | 'workerMb' | 'workerPeakMb'
+> {
   rolledBack: boolean;
-  /** After each minute at the gate. */
-  workerMb: number[];
 }
 
 export interface BusyFigures {

@@ -70,6 +70,16 @@ export async function follow(
   }
 }
 
+/** Waits that long. @returns the worker's memory after each minute. */
+export async function watchWorkerMb(worker: { pid: number }, seconds: number): Promise<number[]> {
+  const samples: number[] = [];
+  for (let left = seconds; left > 0; left -= 60) {
+    await sleep(Math.min(left, 60) * 1_000);
+    samples.push(await readWorkerMb(worker, 'VmRSS'));
+  }
+  return samples;
+}
+
 export async function readWorkerMb({ pid }: { pid: number }, figure: 'VmHWM' | 'VmRSS'): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   return Math.round(Number(new RegExp(`${figure}:\\s+(\\d+)`).exec(status)[1]) / 1_024);

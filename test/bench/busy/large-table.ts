@@ -2,7 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StartedSandbox, StartedWorkerProcess } from '../../../sandbox/index.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { LargeMove } from './busy-figures.ts';
-import { approve, follow, type MigrationStage, readWorkerMb, startMigration } from './drive-migration.ts';
+import {
+  approve,
+  follow,
+  type MigrationStage,
+  readWorkerMb,
+  startMigration,
+  watchWorkerMb,
+} from './drive-migration.ts';
 
 /** Six region servers share the machine. On two cores three of HBase's batches of 64 MB time out, and are repeated for ever. */
 const SMALL_BATCHES = { 'replication.source.size.capacity': 4 * 1024 ** 2 };
@@ -45,11 +52,7 @@ export async function moveLargeTable(stage: LargeStage, gateSeconds: number): Pr
   note('a region server of the source is killed');
   await writer.ask('split 88');
   await clusters.old.killRegionServer(1);
-  const workerMb: number[] = [];
-  for (let seconds = 0; seconds < gateSeconds; seconds += 60) {
-    await sleep(60_000);
-    workerMb.push(await readWorkerMb(worker, 'VmRSS'));
-  }
+  const workerMb = await watchWorkerMb(worker, gateSeconds);
   while (Number(await writer.ask('lag')) > 5_000) continue;
   const cutOver = await approve(stage, await waitFor(({ canCutOver }) => canCutOver));
   let rolledBack = false;

@@ -1,7 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BusyMigration, HighestRate } from './busy-figures.ts';
-import { approve, follow, type MigrationStage, readWorkerMb, startMigration } from './drive-migration.ts';
+import {
+  approve,
+  follow,
+  type MigrationStage,
+  readWorkerMb,
+  startMigration,
+  watchWorkerMb,
+} from './drive-migration.ts';
 
 const UNIT_MS = { ms: 1, s: 1_000, min: 60_000 };
 
@@ -46,7 +53,7 @@ async function waitAtGate(stage: MigrationStage, seconds: number) {
   const { writer } = stage;
   const readCounts = async () => ({ reads: Number(await writer.ask('reads')), ...(await writer.readCounts()) });
   const before = await readCounts();
-  await sleep(seconds * 1_000);
+  const workerMb = await watchWorkerMb(stage.worker, seconds);
   const after = await readCounts();
   const provenWritesPerSecond = await readProvenRate(stage);
   const scanMs = Number(await writer.ask('scan'));
@@ -57,6 +64,7 @@ async function waitAtGate(stage: MigrationStage, seconds: number) {
     reachedRate: Math.round(written / seconds),
     readsPerWrite: (after.reads - before.reads) / written,
     scanMs,
+    workerMb,
     provenWritesPerSecond,
   };
 }
