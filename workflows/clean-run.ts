@@ -1,5 +1,6 @@
 import type { Requests } from './contract/both/requests.ts';
 import { FAILOVER_EPOCH, toUnshippedResidues } from './contract/migration/failover.ts';
+import type { ClusterName } from './contract/names.ts';
 import type { CleanReport, AuditResult, NoteKind } from './contract/notes.ts';
 import type { Outcome, RunRef } from './contract/run.ts';
 import type { RunOverview } from './contract/both/run-overview.ts';
@@ -28,14 +29,18 @@ export function cleanRun(input?: unknown): Promise<CleanReport> {
   return runShortWorkflow({ type: 'cleanRun', input }, clean);
 }
 
-async function clean({ runId, dryRun, dropTargetTables, force }: Requests['cleanRun']): Promise<CleanReport> {
+async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests['cleanRun']): Promise<CleanReport> {
   if (!dryRun) requireFresh(`clean run ${runId}`);
-  const overview = await readRun(runId);
+  const overview = await readRun(runId, lost);
   requireEnded(overview, { force: force || dryRun });
-  const { run, operation } = overview;
+  const { operation } = overview;
+  const run = lost === undefined ? overview.run : withoutCluster(overview.run, lost);
   const isOperation = operation !== undefined;
-  const outcome = dryRun ? toOutcome(overview) : await decide(overview);
-  const late = outcome === 'completed' && !dryRun ? await finishForward(overview) : [];
+  // The tables of the only cluster that is left are never undone: its clients may use them.
+  const isSourceLost = lost === overview.run.source;
+  const outcome = isSourceLost ? 'completed' : dryRun ? toOutcome(overview) : await decide({ ...overview, run });
+  const isFinished = outcome === 'completed' && !dryRun && lost === undefined;
+  const late = isFinished ? await finishForward(overview) : toLostResidues(overview.run, lost);
   const isTargetAway = overview.targetAway !== undefined;
   const how = { outcome, dropTargetTables, dryRun, isOperation, isTargetAway };
   const { settled, residues, failures } = await settleAll(run, how);
@@ -52,19 +57,34 @@ async function clean({ runId, dryRun, dropTargetTables, force }: Requests['clean
     settled,
     residues: uniqueResidues([...late, ...audit.residues, ...residues]),
     leaks: failures,
-    foreign: audit.foreign,
+    foreign: isSourceLost ? [] : audit.foreign,
   };
 }
 
 function toLeftOnTarget({ run, targetAway = '' }: RunOverview): string {
-  return `everything on ${run.target}, which does not answer (${targetAway}): clean the run again when it does`;
+  return `everything on ${run.target}, which does not answer (${targetAway}): clean the run again when it does, or with --lost ${run.target} if it never will`;
+}
+
+/** Steps treat it as a run on one cluster, so none of them asks the lost one. */
+function withoutCluster(run: RunRef, lost: ClusterName): RunRef {
+  const left = lost === run.source ? run.target : run.source;
+  return { ...run, source: left, target: left };
+}
+
+function toLostResidues({ runId, source, target }: RunRef, lost: ClusterName | undefined): CleanReport['residues'] {
+  if (lost === undefined) return [];
+  const what =
+    lost === source
+      ? `its peers to ${target}, whose tables may be incomplete: if ${source} ever runs again, keep the network to ${target} closed until they are removed`
+      : `what the run has made there, if ${target} ever runs again`;
+  return [{ cluster: lost, what, command: `temporal-hbase clean ${runId}` }];
 }
 
 /** What a dry run may not look for: everything it would remove is still there. */
 const NOTHING: AuditResult = { leaks: [], foreign: [], residues: [] };
 
-async function readRun(runId: string): Promise<RunOverview> {
-  const runs = await step('listRuns', { runId }, { summary: `record of run ${runId}` });
+async function readRun(runId: string, lost: ClusterName | undefined): Promise<RunOverview> {
+  const runs = await step('listRuns', { runId, lost }, { summary: `record of run ${runId}` });
   const found = runs.find(({ run }) => run.runId === runId);
   if (found === undefined) throw failWith('run.unknown', `No cluster has a record of run ${runId}.`);
   return found;
@@ -110,9 +130,9 @@ async function finishForward({ run, plan, notes, marks }: RunOverview): Promise<
   if (marks.some(({ epoch }) => epoch === FAILOVER_EPOCH)) return peerIds.length === 0 ? [] : finishFailover(run);
   const { markerTable } = plan;
   const fenced = new Set(onSource('fence'));
-  const wave = plan.tables.filter(({ table }) => fenced.has(table));
-  const tables = wave.map(({ table }) => table);
-  const renamed = wave.filter(isRenamed);
+  // plan.json lacks the tables that were added later.
+  const tables = [...fenced];
+  const renamed = plan.tables.filter(({ table }) => fenced.has(table)).filter(isRenamed);
   // Peers are the first that a completion removes, after this very proof.
   if (peerIds.length === 0) return finishRenames(run, renamed).then(() => []);
   const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }), ...toUnfence(plan) };

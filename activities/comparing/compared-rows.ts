@@ -11,7 +11,7 @@ export interface JudgedRows {
 }
 
 export function toComparedRows({ comparison, tally, recheck }: JudgedRows): ComparedRows {
-  const { different, healed, repairedRows, whyNotRepaired } = recheck;
+  const { different, healed, repairedRows, whyNotRepaired, failsafe } = recheck;
   const differentRows = different.length + tally.moreSuspects;
   return {
     result: differentRows === 0 ? 'equal' : 'different',
@@ -24,5 +24,6 @@ export function toComparedRows({ comparison, tally, recheck }: JudgedRows): Comp
     differentRows,
     ...(repairedRows === undefined ? {} : { repairedRows }),
     ...(whyNotRepaired === undefined ? {} : { whyNotRepaired }),
+    ...(failsafe && { failsafe }),
   };
 }

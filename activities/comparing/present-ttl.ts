@@ -3,8 +3,8 @@ import type { RunRef } from '../../workflows/contract/run.ts';
 import type { StepWorld } from '../step/define-step.ts';
 
 /**
- * The table with the TTL of now, the shorter one of both sides. In a standing replication the plan may be years old: by a TTL
- * that was raised since, most of the table would be left out as expired.
+ * The table with the TTL of now, the shorter one of both sides. A run follows a schema that changes on both clusters:
+ * by a TTL that was raised since the plan, most of the table would be left out as expired.
  */
 export async function withPresentTtl<T extends ComparedTable>(
   table: T,

@@ -1,4 +1,5 @@
 import type { DifferentRow } from '../../workflows/contract/comparing/compare-tables.ts';
+import type { Failsafe, WithFailsafe } from '../../workflows/contract/failsafe.ts';
 import type { StoredCell } from '../hbase/cluster.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
 import { inParallel } from '../in-parallel.ts';
@@ -16,13 +17,19 @@ export interface RepairOptions extends JudgeOptions {
   mostRows?: number | undefined;
   /** Called before each write: throws when the target may not be changed any more. */
   requireWritable?(): Promise<void>;
+  /** Called once, before the first write. */
+  takeFailsafe(): Promise<Failsafe>;
+  /** Set if no one has asked for this repair. It gets the rows that only the target has, and counts those that would be lost. */
+  countLost?: ((rows: string[]) => Promise<number>) | undefined;
 }
 
-export interface RepairedRows extends Recheck {
+export interface RepairedRows extends Recheck, WithFailsafe {
   /** Were different, and are proven equal now. */
   repairedRows: number;
   /** Why none was repaired. */
   whyNotRepaired?: string;
+  /** Only their number has prevented it. */
+  isTooLarge?: true;
 }
 
 /** Judges rows, repairs on the target what stays different, and judges these rows again. The source is right. */
@@ -30,23 +37,47 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   const found = await judgeSuspects(tally, options);
   const { different } = found;
   if (different.length === 0) return { ...found, repairedRows: 0 };
-  const whyNotRepaired = await whyNotRepair(options, different.length + tally.moreSuspects);
+  const whyNotRepaired = (await whyNotWrite(options)) ?? (await whyNotDelete(options, { tally, different }));
   if (whyNotRepaired !== undefined) return { ...found, repairedRows: 0, whyNotRepaired };
+  const { mostRows = MOST_ROWS } = options;
+  const rows = different.length + tally.moreSuspects;
+  if (rows > mostRows) {
+    const tooMany = `${rows} rows differ, and at most ${mostRows} are repaired: copy the table again`;
+    return { ...found, repairedRows: 0, whyNotRepaired: tooMany, isTooLarge: true };
+  }
+
+  await options.requireWritable?.();
+  const failsafe = await options.takeFailsafe();
   await inParallel({ items: different, limit: ROWS_AT_ONCE }, (one) => repairRow(options, one));
   // Whatever was compared before, these rows were written cell by cell.
   const comparison: Comparison = { ...options.comparison, level: 'cells' };
   const suspects = different.map(({ row }) => row);
   const left = await judgeSuspects({ ...emptyTally(), suspects }, { ...options, comparison });
   const repairedRows = different.length - left.different.length;
-  return { different: left.different, healed: found.healed, moving: [...found.moving, ...left.moving], repairedRows };
+  return {
+    different: left.different,
+    healed: found.healed,
+    moving: [...found.moving, ...left.moving],
+    repairedRows,
+    failsafe,
+  };
 }
 
-async function whyNotRepair(
-  { comparison, mostRows = MOST_ROWS }: RepairOptions,
-  rows: number,
+async function whyNotDelete(
+  { comparison, countLost }: RepairOptions,
+  { tally, different }: { tally: Tally; different: readonly DifferentRow[] },
 ): Promise<string | undefined> {
+  if (countLost === undefined) return undefined;
+  const known = await countLost(different.flatMap(({ row, kind }) => (kind === 'onlyOnTarget' ? [row] : [])));
+  // The rows beyond the suspects were only counted.
+  const isPartial = tally.moreSuspects > 0;
+  const lost = Math.max(known, isPartial ? tally.rowsTarget - tally.rowsSource : 0);
+  if (lost === 0) return undefined;
+  return `a repair would delete ${isPartial ? 'at least ' : ''}${lost} rows that only ${comparison.target.name} has, and that are in no export`;
+}
+
+async function whyNotWrite({ comparison }: RepairOptions): Promise<string | undefined> {
   const { source, target, table, targetTable } = comparison;
-  if (rows > mostRows) return `${rows} rows differ, and at most ${mostRows} are repaired: copy the table again`;
   const [here, there] = await Promise.all([source.readTable(table.table), target.readTable(targetTable)]);
   if (here?.readOnly)
     return `${table.table} is READONLY on ${source.name}, as it is after a cutover: then the target is right`;

@@ -3,6 +3,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { readMove } from './moved-table.ts';
 import { parseDescriptorFile, readDescriptorFiles } from './table-lineage.ts';
 
 /** A server's clock is known from its last report, which may be this old. */
@@ -15,13 +16,18 @@ export interface StaleCopy {
   isUnwritten: boolean;
 }
 
+/** A table that has moved is such a copy too, until someone lifts its fence. */
+export function isLabelledCopy(found: TableDescription): boolean {
+  return STALE_ATTRIBUTE in found.attributes || (found.readOnly && readMove(found) !== undefined);
+}
+
 /** @returns undefined if the table has no label. */
 export async function readStaleCopy(
   cluster: HBaseCluster,
   { found, rootDir }: { found: TableDescription; rootDir: string },
 ): Promise<StaleCopy | undefined> {
-  const { table, attributes } = found;
-  if (attributes[STALE_ATTRIBUTE] === undefined) return undefined;
+  const { table } = found;
+  if (!isLabelledCopy(found)) return undefined;
   const file = (await readDescriptorFiles(cluster, { tables: [table], rootDir }))[table];
   if (file === undefined) return { isUnwritten: false };
   const sinceMs = parseDescriptorFile(file).writtenMs;

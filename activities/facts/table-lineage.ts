@@ -150,6 +150,12 @@ export function findChange(was: TableLineage, now: TableLineage): LineageChange 
   return undefined;
 }
 
+/** Fences and rollbacks alter a table, after which splits alone look like a truncate. But a truncate begins at 1 again (HB99). */
+export function isCreatedAgain(was: TableLineage, now: TableLineage): boolean {
+  const toNumber = ({ descriptorFile = '' }: TableLineage): number => parseDescriptorFile(descriptorFile).number;
+  return findChange(was, now)?.kind === 're-created' && !(toNumber(now) > toNumber(was));
+}
+
 /** HBase 1.x has no time of a table's state. There every rewritten descriptor counts, except one that a fence or a scope explains. */
 function wasDisabled(was: TableLineage, now: TableLineage): boolean {
   return was.stateMs === undefined || now.stateMs === undefined

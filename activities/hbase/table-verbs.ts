@@ -18,8 +18,8 @@ export interface TableVerbs {
   listStoreFiles(table: TableName): Promise<RegionFiles[] | undefined>;
   /** Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB148). */
   findBorrowedMobCell(page: RegionFamily & { startRow: string; stopRow: string }): Promise<MobPage>;
-  /** Asks for a major compaction, unless the region is compacting, and does not wait for it. */
-  compactFamily(store: RegionFamily): Promise<void>;
+  /** Asks for a major compaction, unless the region is compacting, and does not wait for it. @returns whether it was compacting. */
+  compactFamily(store: RegionFamily): Promise<boolean>;
   listNamespaces(): Promise<string[]>;
   createNamespace(namespace: string, properties?: Record<string, string>): Promise<void>;
   deleteNamespace(namespace: string): Promise<void>;

@@ -75,7 +75,7 @@ export const VERBS = {
   listRegionFolders: bulk(z.array(regionFolder)),
   listStoreFiles: bulk(z.array(regionFiles).optional()),
   findBorrowedMobCell: bulk(mobPage),
-  compactFamily: change,
+  compactFamily: { ...change, reply: flag },
   isEveryRegionOpen: read(flag),
   listNamespaces: read(texts),
   createNamespace: change,

@@ -25,7 +25,7 @@ export function runOfSnapshot(name: string): RunId | undefined {
   return bare.startsWith(OWN_PREFIX) ? /^([a-z0-9]+)_/.exec(bare.slice(OWN_PREFIX.length))?.[1] : undefined;
 }
 
-/** What a restore keeps of a table that it has overwritten; it stays when the run has ended. */
+/** What a run keeps of a table that it has overwritten or repaired; it stays when the run has ended. */
 export function isKeptFailsafe(name: string): boolean {
   return new RegExp(`^${OWN_PREFIX}[a-z0-9]+_failsafe_`).test(name);
 }
@@ -44,3 +44,6 @@ export function isFailsafeOf(name: string, snapshot: string): boolean {
 
 /** Table attribute on a copy that no one keeps current any more; its value is the run. */
 export const STALE_ATTRIBUTE = 'thb_stale';
+
+/** Table attribute on a table whose clients a run has moved to another cluster; see `formatMove`. */
+export const MOVED_ATTRIBUTE = 'thb_moved';

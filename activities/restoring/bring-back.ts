@@ -1,15 +1,17 @@
 import type { RestoreTableInput } from '../../workflows/contract/migration/bootstrap.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import { toLiftedFence } from '../facts/moved-table.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
-import { requireUnwritten } from '../facts/stale-copy.ts';
+import { isLabelledCopy, requireUnwritten } from '../facts/stale-copy.ts';
+import type { StepContext } from '../step/context.ts';
 import { isRestoredFrom, type RestoreTarget } from './restored-state.ts';
 import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
 import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
 import { setLimits } from './table-limits.ts';
 import { isPlaceholder } from './placeholder.ts';
-import { STALE_ATTRIBUTE } from '../names/own-names.ts';
 import type { LiftedFence } from '../run-record/note-values.ts';
+import { type RiskyChange, takeFailsafe } from './take-failsafe.ts';
 
 type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
 
@@ -19,13 +21,17 @@ type BringBack = Omit<RestoreTableInput, 'table'> & RestoreTarget;
  *
  * @throws Failure `target.has-data` when the table is not the run's and not empty: it is never overwritten.
  */
-export async function bringBack(input: BringBack): Promise<void> {
+export async function bringBack(input: BringBack, ctx: StepContext): Promise<void> {
   const { cluster, record, table: planned, snapshot } = input;
   const { table } = planned;
   const found = await cluster.readTable(table);
   if (found) await requireOurs(input, found);
-  await noteTargetTable(input);
+  await noteTargetTable(
+    input,
+    found?.readOnly && isLabelledCopy(found) ? { ...toLiftedFence(found), isCopy: true } : undefined,
+  );
   if (found?.enabled) await cluster.disableTable(table);
+  if (found && mayHaveOwnCells(found, input)) await takeFailsafe(input, toReplacement(input), ctx);
   if (found && (await canRestoreInPlace(cluster, { table, snapshot: { name: snapshot } })))
     await cluster.restoreSnapshot(snapshot);
   else {
@@ -33,6 +39,16 @@ export async function bringBack(input: BringBack): Promise<void> {
     await cluster.cloneSnapshot(snapshot, table);
   }
   await setLimits(cluster, table, await readDroppedLimits(record, { table }));
+}
+
+export function toReplacement({ run, table: { table }, snapshot }: RestoreTableInput): RiskyChange {
+  return { run, table, kind: 'copy', id: snapshot };
+}
+
+/** A finished copy has been open to writers, and the source may have lost rows since. A restore that was cut off has no mark. */
+function mayHaveOwnCells(found: TableDescription, input: BringBack): boolean {
+  const earlier = listOwnSnapshots(input).filter((one) => one !== input.snapshot);
+  return isLabelledCopy(found) || earlier.some((one) => isRestoredFrom(found, one));
 }
 
 /** Only a table that the run has created is ever dropped. */
@@ -47,8 +63,7 @@ export async function noteTargetTable(
 async function requireOurs(input: BringBack, found: TableDescription): Promise<void> {
   const { cluster, record, table: planned, snapshot } = input;
   if (isPlaceholder(found, input.run.runId)) return;
-  if (planned.targetBefore === 'copy' && found.attributes[STALE_ATTRIBUTE] !== undefined)
-    return requireUnwritten(cluster, found, planned);
+  if (planned.targetBefore === 'copy' && isLabelledCopy(found)) return requireUnwritten(cluster, found, planned);
   // A try before this one has its own snapshot, and what it restored is held for that one.
   const snapshots = (await record.readNotes('imported-snapshot')).map(({ subject }) => subject);
   const ours = [...new Set([snapshot, ...snapshots])];
@@ -62,7 +77,7 @@ async function requireOurs(input: BringBack, found: TableDescription): Promise<v
   await record.removeNote('target-table', planned.table);
   throw new Failure(
     'target.has-data',
-    `${planned.table} on ${cluster.name} was not created by this run and may hold data: it is not overwritten.`,
+    `${planned.table} on ${cluster.name} was not created by this run and may hold data: it is not overwritten. Save the rows that you need from it, and drop it.`,
     { cluster: cluster.name, table: planned.table },
   );
 }

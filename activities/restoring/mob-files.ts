@@ -1,4 +1,4 @@
-import type { SnapshotName } from '../../workflows/contract/names.ts';
+import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
 import type { FamilyDescription, HBaseCluster } from '../hbase/cluster.ts';
 import { isBefore } from '../hbase/versions.ts';
 
@@ -33,4 +33,26 @@ export function findMobObstacle({ from, to }: { from: string; to: string }): str
 export async function lendsMobFiles(cluster: HBaseCluster, snapshot: SnapshotName): Promise<boolean> {
   if (((await cluster.readSnapshotFiles(snapshot))?.mobFiles ?? 0) === 0) return false;
   return keepsMobFilesByRegion((await cluster.readFacts()).version);
+}
+
+/** WARNING: the name under which a record keeps that the table of this snapshot has its own MOB files; never rename it. */
+export function toMobRewritten(snapshot: SnapshotName): string {
+  return `mob-rewritten-${snapshot}`;
+}
+
+/** A region that is not open cannot be asked, so it may borrow them too. */
+export async function mayBorrowMobFiles(cluster: HBaseCluster, table: TableName): Promise<boolean> {
+  const families = (await cluster.readTable(table))?.families.filter(({ mob }) => mob) ?? [];
+  if (families.length === 0) return false;
+  for (const { encodedName: region, startKey, endKey: stopRow, online } of await cluster.listRegions(table)) {
+    if (!online) return true;
+    for (const { name: family } of families) {
+      for (let startRow: string | undefined = startKey; startRow !== undefined;) {
+        const page = await cluster.findBorrowedMobCell({ table, region, family, startRow, stopRow });
+        if (page.isBorrowed) return true;
+        startRow = page.nextRow;
+      }
+    }
+  }
+  return false;
 }

@@ -3,7 +3,7 @@ import type { FamilyName, SnapshotName } from '../../workflows/contract/names.ts
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
-import { STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
 
 /** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
 const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
@@ -56,9 +56,16 @@ export async function keepTombstonesAndMark({
     ...(left.length > 0 ? { dropFamilies: left } : {}),
     attributes: {
       ...hold,
-      ...(STALE_ATTRIBUTE in found.attributes && { [STALE_ATTRIBUTE]: null }),
+      ...removeLabels(found),
     },
   });
+}
+
+/** @returns the changes of attributes for a table that is kept current again. */
+export function removeLabels({ attributes }: TableDescription): Record<string, null> {
+  return Object.fromEntries(
+    [STALE_ATTRIBUTE, MOVED_ATTRIBUTE].filter((name) => name in attributes).map((name) => [name, null]),
+  );
 }
 
 /** @returns the attribute that the caller has to set. */

@@ -19,8 +19,8 @@ export interface NoteValues {
   peer: PeerRef;
   /** Subject: the table. REPLICATION_SCOPE of every family before the change. */
   scope: { table: TableName; scopes: Record<FamilyName, number> };
-  /** Subject: the snapshot. `scratchUri`: the folder of links by which its files are read. */
-  snapshot: { snapshot: SnapshotName; table: TableName; scratchUri?: string };
+  /** Subject: the snapshot. `scratchUri`: the folder of links by which its files are read. `holds`: it is a `Failsafe`. */
+  snapshot: { snapshot: SnapshotName; table: TableName; scratchUri?: string; holds?: string };
   /** Subject: the snapshot exported there. `uri` is the run's own folder. */
   staging: { uri: string };
   /** Subject: the snapshot, on the target. */
@@ -91,6 +91,8 @@ export interface LiftedFence {
   enabled: boolean;
   /** It was labelled as stale too, so that a replication may continue from it. */
   isCopy?: true;
+  /** The value of its label `thb_moved`. */
+  moved?: string | undefined;
 }
 
 export interface FenceNote {

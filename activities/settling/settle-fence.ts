@@ -2,7 +2,8 @@ import type { FenceNote, GuardNote } from '../run-record/note-values.ts';
 import { callFenceCommand } from '../migration/fencing/fence-application.ts';
 import { giveBack, type TableFence } from '../fences/fence-one-table.ts';
 import { requireUnfenceMark } from '../migration/fencing/marks.ts';
-import type { Leftover, Look, Settling } from './settling.ts';
+import { findMovedLabel } from './label-moved.ts';
+import { alterAsOwn, type Leftover, type Look, type Settling } from './settling.ts';
 import { readEndMs } from '../migration/fencing/guard-jobs.ts';
 import { readResult, stopGuard } from '../migration/fencing/stop-guard.ts';
 
@@ -17,19 +18,24 @@ export const lookAtFence: Look<FenceNote> = async ({ value }, settling) => {
   return value.fence === 'command' ? lookAtCommandFence(value, settling) : lookAtTableFence(value, settling);
 };
 
-async function lookAtLastingFence(note: FenceNote, { cluster }: Settling): Promise<Leftover> {
+async function lookAtLastingFence(note: FenceNote, settling: Settling): Promise<Leftover> {
+  const { cluster } = settling;
   const { table, fence, command, readOnlyBefore } = note;
   const now = await cluster.readTable(table);
   const unfence = `temporal-hbase unfence ${cluster.name} ${table}`;
+  const label = async (): Promise<void> => {
+    const attributes = now && (await findMovedLabel(now, settling));
+    if (attributes) await alterAsOwn(settling, table, { attributes });
+  };
   if (fence === 'command') {
     const why = 'its application stays fenced from the source';
     return now?.readOnly === true && !readOnlyBefore
-      ? { state: 'kept', why: `${why}, and it is READONLY`, command: `${unfence} && ${command} unfence` }
-      : { state: 'kept', why, command: `${command} unfence` };
+      ? { state: 'kept', why: `${why}, and it is READONLY`, command: `${unfence} && ${command} unfence`, label }
+      : { state: 'kept', why, command: `${command} unfence`, label };
   }
   if (!now || (now.enabled && !now.readOnly)) return { state: 'settled' };
   const why = 'it stays fenced, so that a client that still writes there gets an error';
-  return { state: 'kept', why, command: unfence };
+  return { state: 'kept', why, command: unfence, label };
 }
 
 async function lookAtTableFence(note: FenceNote, { cluster, world, dryRun }: Settling): Promise<Leftover> {

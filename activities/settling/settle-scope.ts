@@ -3,6 +3,7 @@ import type { PeerInfo, TableDescription } from '../hbase/cluster.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { doesPeerMatch } from '../hbase/peer-match.ts';
 import { isOwnName } from '../names/own-names.ts';
+import { findMovedLabel } from './label-moved.ts';
 import { alterAsOwn, type Leftover, type Look, type Settling } from './settling.ts';
 import { waitUntil } from '../step/wait-until.ts';
 
@@ -27,7 +28,11 @@ export const lookAtScope: Look<NoteValues['scope']> = async ({ value: { table, s
   return {
     state: 'there',
     action: 'set REPLICATION_SCOPE back',
-    act: () => alterAsOwn(settling, table, { scopes: ours }),
+    act: async () => {
+      // The label of the fence comes with this change, so that the regions reopen only once.
+      const attributes = await findMovedLabel(now, settling);
+      await alterAsOwn(settling, table, { scopes: ours, ...(attributes && { attributes }) });
+    },
   };
 };
 

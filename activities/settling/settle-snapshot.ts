@@ -1,6 +1,7 @@
 import type { SnapshotName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { deleteSnapshotIfThere } from '../hbase/delete-snapshot.ts';
+import { lendsMobFiles, mayBorrowMobFiles, toMobRewritten } from '../restoring/mob-files.ts';
 import { hasKept } from '../run-record/record-files.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { isFailsafeOf } from '../names/own-names.ts';
@@ -18,7 +19,11 @@ const LONGEST_TAKING_MS = 60_000;
  */
 export const lookAtSnapshot: Look<NoteValues['snapshot']> = async ({ subject, value }, settling) => {
   const { cluster, record, outcome } = settling;
-  const { scratchUri } = value;
+  const { scratchUri, holds } = value;
+  if (holds !== undefined) {
+    const isTaken = (await cluster.findSnapshots(subject)).includes(subject);
+    return isTaken ? { state: 'kept', why: holds, command: `delete_snapshot '${subject}'` } : { state: 'settled' };
+  }
   if (scratchUri !== undefined && (await cluster.files.list(scratchUri)).length > 0) {
     const act = async (): Promise<void> => {
       await cluster.closeSnapshotReading(scratchUri);
@@ -29,6 +34,8 @@ export const lookAtSnapshot: Look<NoteValues['snapshot']> = async ({ subject, va
   if (outcome === 'completed' && hasKept(await record.readKeptSnapshots(), subject)) return { state: 'settled' };
   const taking = await waitWhileTaken(subject, settling);
   const found = await lookAtListed(cluster, subject);
+  // A snapshot without a record may be one that an undo has kept for its copy.
+  if (found.state === 'there' && value.table === '') return (await lookAtLender(subject, settling)) ?? found;
   if (found.state !== 'settled' || taking === undefined) return found;
   const why = `it has been unfinished in ${taking} for more than a minute; the next start of the master removes it`;
   return { state: 'kept', why, command: `delete_snapshot '${subject}', or hdfs dfs -rm -r ${taking}` };
@@ -53,12 +60,38 @@ async function waitWhileTaken(snapshot: SnapshotName, { cluster, dryRun, world: 
 /** An export that was killed before its manifest was whole leaves a folder that no Admin call removes (HB98). */
 export const lookAtImportedSnapshot: Look<NoteValues['imported-snapshot']> = async (note, settling) => {
   const found = await lookAtListed(settling.cluster, note.subject);
-  if (found.state !== 'settled') return found;
+  if (found.state !== 'settled') return (await lookAtImportedLender(note.value, settling)) ?? found;
   const leftover = await findFolder(settling.cluster, { below: '.hbase-snapshot', snapshot: note.subject });
   if (leftover === undefined) return found;
   const why = `a killed export left ${leftover}, which HBase cannot read: until it is removed, HBase may delete no old files`;
   return { state: 'kept', why, command: `hdfs dfs -rm -r ${leftover}` };
 };
+
+/** A run that has cut over has written all MOB values again, and the undo of a restore takes its table away. */
+async function lookAtImportedLender(
+  { snapshot, table }: NoteValues['imported-snapshot'],
+  settling: Settling,
+): Promise<Leftover | undefined> {
+  const { cluster, record, run, outcome, dropTargetTables } = settling;
+  if (outcome === 'completed' && run.source !== run.target) return undefined;
+  if (!(await lendsMobFiles(cluster, snapshot)) || (await record.readKept(toMobRewritten(snapshot)))) return undefined;
+  const [ofRestore, ofCopy] = await Promise.all([
+    record.readNote('restored-table', table),
+    record.readNote('target-table', table),
+  ]);
+  const { before } = (ofCopy?.value ?? {}) as Partial<NoteValues['target-table']>;
+  const isDropped = outcome === 'undone' && dropTargetTables && before === 'absent';
+  return ofRestore !== undefined || isDropped ? undefined : lookAtLender(snapshot, settling);
+}
+
+/** A table that still borrows the MOB files of its snapshot would lose these values with the snapshot (H60). */
+async function lookAtLender(snapshot: SnapshotName, { cluster }: Settling): Promise<Leftover | undefined> {
+  if (!(await lendsMobFiles(cluster, snapshot))) return undefined;
+  const table = (await cluster.listSnapshots()).find(({ name }) => name === snapshot)?.table;
+  if (table === undefined || !(await mayBorrowMobFiles(cluster, table))) return undefined;
+  const why = `${table} still reads its MOB files. It can go when the table is dropped, or another run has continued from it`;
+  return { state: 'kept', why, command: `delete_snapshot '${snapshot}'` };
+}
 
 async function listSnapshotAndFailsafes(cluster: HBaseCluster, snapshot: SnapshotName): Promise<SnapshotName[]> {
   const names = await cluster.findSnapshots(snapshot);

@@ -9,7 +9,7 @@ import type { LiftedFence, NoteValues } from '../run-record/note-values.ts';
 import { alterAsOwn, type Leftover, type Look, mergeSettled, settleEach, type Settling } from './settling.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { isMigration } from '../run-record/record-files.ts';
-import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { isOwnName, MOVED_ATTRIBUTE, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { closeWals, readWalFolders } from '../replication/close-wals.ts';
 import { listMarkerTakers } from '../replication/marker-takers.ts';
 
@@ -44,10 +44,15 @@ const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ value }, se
 function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster, run }: Settling): Leftover {
   const { table } = now;
   const [lacksReadOnly, lacksDisable] = [fence.readOnly && !now.readOnly, !fence.enabled && now.enabled];
-  if (!lacksReadOnly && !lacksDisable) return { state: 'settled' };
+  const lacksLabel = fence.moved !== undefined && now.attributes[MOVED_ATTRIBUTE] !== fence.moved;
+  if (!lacksReadOnly && !lacksDisable && !lacksLabel) return { state: 'settled' };
   const act = async (): Promise<void> => {
-    const label = fence.isCopy && { attributes: { [STALE_ATTRIBUTE]: run.runId } };
-    if (lacksReadOnly) await cluster.alterTable(table, { readOnly: true, ...label });
+    const attributes = {
+      ...(fence.isCopy && { [STALE_ATTRIBUTE]: run.runId }),
+      ...(lacksLabel && { [MOVED_ATTRIBUTE]: fence.moved ?? null }),
+    };
+    if (lacksReadOnly || lacksLabel)
+      await cluster.alterTable(table, { ...(lacksReadOnly && { readOnly: true }), attributes });
     if (lacksDisable) await cluster.disableTable(table);
   };
   return { state: 'there', action: 'fence it again', act };

@@ -10,7 +10,7 @@ import { requireWorker } from '../temporal/require-worker.ts';
 import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
 import { formatColumns } from '../render/columns.ts';
-import { flag } from '../terminal/flags.ts';
+import { flag, text } from '../terminal/flags.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { formatArchiveUse } from '../render/backup/archive-use.ts';
 
@@ -82,6 +82,7 @@ interface CleanFlags {
   dryRun?: boolean;
   dropTargetTables?: boolean;
   force?: boolean;
+  lost?: string;
   yes?: boolean;
 }
 
@@ -92,6 +93,7 @@ export const cleanCommand = defineCommand<CleanFlags>({
     dryRun: flag('Only list what would be done'),
     dropTargetTables: flag('Also drop target tables that the run created'),
     force: flag('Also if Temporal does not know the workflow of the run; never while it is running'),
+    lost: text('A cluster of the run that is lost for good; only the other one is cleaned', 'cluster'),
     yes: flag('Do not ask'),
   },
   arguments: [{ placeholder: 'run-id', brief: 'As `leaks` names it' }],
@@ -103,7 +105,12 @@ async function clean({ flags, arguments: [runId = ''], context, output }: Comman
   await using connected = await context.connect(flags);
   await requireWorker(connected);
   const client = new ClusterClient(toClientOptions(connected, output));
-  const input = { runId, dropTargetTables: flags.dropTargetTables === true, force: flags.force === true };
+  const input = {
+    runId,
+    dropTargetTables: flags.dropTargetTables === true,
+    force: flags.force === true,
+    ...(flags.lost !== undefined && { lost: flags.lost }),
+  };
   const cleanRun = (dryRun: boolean): Promise<CleanReport> =>
     client.cleanRun({ ...input, dryRun }).catch(async (error: unknown) => {
       const { toReportedFailure } = await import('../temporal/reported-failure.ts');

@@ -1,3 +1,4 @@
+import { toFailsafeResidue } from '../../workflows/contract/failsafe.ts';
 import { formatFailed } from './failed.ts';
 import type {
   CompareReport,
@@ -61,6 +62,9 @@ export function formatCompareReport({ source, target, result, tables, unread }: 
     ...tables.flatMap(({ whyNotRepaired }) =>
       whyNotRepaired === undefined ? [] : [`  not repaired: ${whyNotRepaired}`],
     ),
+    ...tables
+      .flatMap(({ failsafe }) => (failsafe ? [toFailsafeResidue(target, failsafe)] : []))
+      .map(({ what, command }) => `  kept on ${target}: ${what} (${command})`),
     ...unread.map(({ why }) => `  not compared: ${why}`),
   ];
 }

@@ -15,9 +15,10 @@ export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBor
     compactFamily: async (store) => {
       const region = requireOpen(store);
       const { readOnly, attributes } = requireTable(state, store.table);
-      if (readOnly || attributes['COMPACTION_ENABLED'] === 'false') return;
+      if (readOnly || attributes['COMPACTION_ENABLED'] === 'false' || state.areCompactionsOff) return false;
       region.storeFiles = [`compacted-${state.clock.nowMs()}`];
       region.borrowsMob &&= attributes['hbase.mob.compaction.type'] === 'optimized';
+      return false;
     },
   };
 }

@@ -46,6 +46,8 @@ export interface ClusterState {
   readonly hfileRefs: Map<string, number>;
   /** Nothing of it reaches another cluster. */
   isCutOff?: boolean;
+  /** As after `compaction_switch false`. */
+  areCompactionsOff?: boolean;
   /** The cluster a peer's key names. */
   findCluster(clusterKey: string): ClusterState | undefined;
   /** Something has changed that a waiting shipper of any cluster may go on with. */

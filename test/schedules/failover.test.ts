@@ -1,48 +1,11 @@
 import { expect, test } from 'vitest';
 import { STALE_ATTRIBUTE } from '../../activities/names/own-names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { SWITCH_COMMAND } from '../model/model-deps.ts';
-import { readCells } from '../model/row-verbs.ts';
 import { clean } from './harness/ending.ts';
+import { ask, bringSourceBack, CUTOVER, failOver, hasRow, loseSource, replicate } from './harness/moves.ts';
 import { compareVisible } from './harness/properties.ts';
-import { isBlockedBy, isFenced, put, startSteeredRun, type SteeredRun, TABLES } from './harness/steered-run.ts';
+import { isFenced, TABLES } from './harness/steered-run.ts';
 import type { Sabotage } from './harness/steps.ts';
-
-const CUTOVER = { switchClients: SWITCH_COMMAND, maxWritePause: '2m' };
-
-async function replicate(steering: Parameters<typeof startSteeredRun>[0] = {}) {
-  const run = await startSteeredRun({ ...steering, isStanding: true });
-  await run.until(({ phase }) => phase === 'replicating');
-  await run.clock.runFor(420_000);
-  return run;
-}
-
-/** One write is acknowledged that can never arrive. */
-function loseSource(run: SteeredRun) {
-  run.old.state.isCutOff = true;
-  run.old.mutate('shop:orders', put('77'));
-  run.setReachable('old', false);
-}
-
-async function ask(run: SteeredRun) {
-  await run.send('failOver', { switchClients: SWITCH_COMMAND });
-  return (await run.until(({ failover }) => failover)).failover!;
-}
-
-async function failOver(run: SteeredRun) {
-  await run.send('failOver', { digest: (await ask(run)).digest });
-  await run.until(isBlockedBy('old-source'), 30_000);
-}
-
-async function bringSourceBack(run: SteeredRun) {
-  run.setReachable('old', true);
-  const status = await run.until(({ phase, leaks }) => phase === 'failed-over' && leaks);
-  run.old.state.isCutOff = false;
-  return status;
-}
-
-const hasRow = ({ state }: SteeredRun['old'], row: string) =>
-  readCells(state, state.tables.get('shop:orders')!, row).length > 0;
 
 test.each([
   ['one WAL on each server', 1, 60_000],

@@ -5,24 +5,8 @@ import { listAlarms } from '../../workflows/flow/migration/monitor/alarms.ts';
 import { FENCE_COMMAND } from '../model/model-deps.ts';
 import { truncateRegion } from '../model/writes.ts';
 import { judgeLeftovers, judgeMoves, toHome } from './harness/journey.ts';
+import { cutOver, isOfferedFrom, rollBack, truncate } from './harness/moves.ts';
 import { isBlockedBy, isFenced, put, startSteeredRun, type SteeredRun } from './harness/steered-run.ts';
-
-const isOfferedFrom = (cluster: string) => (status: MigrationStatus) =>
-  status.phase === 'way-back' && status.source === cluster && status.requested === undefined;
-
-async function cutOver(...steering: Parameters<typeof startSteeredRun>) {
-  const run = await startSteeredRun(...steering);
-  await run.approve();
-  await run.until(isOfferedFrom('new'));
-  await run.clock.runFor(30_000);
-  return run;
-}
-
-async function rollBack(run: SteeredRun) {
-  await run.send('rollBack');
-  await run.approve();
-  await run.until(isOfferedFrom('old'));
-}
 
 /** Closes the way back, and judges both clusters. */
 async function complete(run: SteeredRun) {
@@ -183,13 +167,6 @@ test.each([
   expect([run.countSteps('takeSnapshot'), run.marks.flatMap(({ broken }) => broken)]).toEqual([2, []]);
 });
 
-async function truncate({ cluster, state }: SteeredRun['new'], table: string) {
-  const families = [...state.tables.get(table)!.families.values()];
-  await cluster.disableTable(table);
-  await cluster.deleteTable(table);
-  await cluster.createTable({ table, families, splitKeys: [] });
-}
-
 test.each([
   [
     'schema-changed',
@@ -202,7 +179,7 @@ test.each([
   const status = await run.until(isBlockedBy(code), 30_000);
   const alarms = listAlarms(status, { blockerAfterMs: 600_000, nowMs: run.clock.nowMs() });
   expect(alarms).toContainEqual(expect.objectContaining({ subject: `${code} shop:items` }));
-  await expect(run.send('rollBack')).rejects.toThrow('cutOverWithout');
+  await expect(run.send('retryTable', { table: 'shop:items' })).rejects.toThrow('send rollBack first');
   await run.send('cutOverWithout', { tables: ['shop:items'] });
   await rollBack(run);
   expect(['shop:orders', 'shop:items'].map((table) => run.clients.homeOf(table))).toEqual(['old', 'new']);

@@ -27,14 +27,14 @@ export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> 
 
   await copy.waitWhilePaused();
   copy.enter('restore', { copiedBytes: sizeBytes });
-  await step(
+  const { failsafe } = await step(
     'restoreTable',
     { run, table: planned, snapshot, again },
     { summary: `restore ${table} on ${run.target}`, holdsOn },
   );
   await rewriteMobFiles(run, { ...planned, snapshot }, { holdsOn });
   copy.enter('restored');
-  return { table, sizeBytes, copiedBytes, checksum, durationMs: Date.now() - startedMs, loadedUntilMs };
+  return { table, sizeBytes, copiedBytes, checksum, durationMs: Date.now() - startedMs, loadedUntilMs, failsafe };
 }
 
 /**

@@ -1,12 +1,17 @@
 import { CancellationScope } from '@temporalio/workflow';
 import { cleanUpAfterFailover } from '../flow/migration/cutover/remove-peer-and-clean-up.ts';
 import { openAfterFailover } from '../flow/migration/failover/open-after-failover.ts';
-import { cleanUpWithoutSource, secureOldSource } from '../flow/migration/failover/secure-old-source.ts';
+import {
+  cleanUpWithoutSource,
+  isCompletedWhileHeld,
+  secureOldSource,
+} from '../flow/migration/failover/secure-old-source.ts';
 import { waitForFailback } from '../flow/migration/failover/wait-for-failback.ts';
 import { HistoryIsLong } from '../flow/migration/history-limit.ts';
 import { MUST_FINISH } from '../flow/migration/retry-on-resume.ts';
 import { startAgeTimer } from '../flow/migration/run-age.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
+import { unless } from '../flow/migration/unless.ts';
 import { dropWayBack } from '../flow/migration/way-back/prepare-way-back.ts';
 import { ignoreCancellation } from '../flow/workflow-failure.ts';
 
@@ -34,9 +39,16 @@ async function settleOldSource(run: Run, abandoned: Promise<unknown>): Promise<b
   const dropped = dropping.run(() => dropWayBack(run, MUST_FINISH)).catch(ignoreCancellation);
   const source = await secureOldSource(run, abandoned); // Its peers are disabled, and its tables fenced.
   if (source !== 'secured') dropping.cancel();
+  const cleanUp = async (): Promise<true> => {
+    await Promise.race([dropped, CancellationScope.current().cancelRequested]);
+    await cleanUpAfterFailover(run);
+    return true;
+  };
+  const isCleanedUp = source === 'secured' && (await unless(() => isCompletedWhileHeld(run), cleanUp)) === true;
+  dropping.cancel();
   await dropped;
   if (source === 'still-away') throw new HistoryIsLong();
-  await (source === 'secured' ? cleanUpAfterFailover(run) : cleanUpWithoutSource(run));
+  if (!isCleanedUp) await cleanUpWithoutSource(run);
   run.state.finishedPhases.push('old-source');
-  return source === 'secured';
+  return isCleanedUp;
 }

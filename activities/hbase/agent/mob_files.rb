@@ -54,9 +54,10 @@ module TemporalHBase
     def compact_family(request)
       region, family = %w[region family].map { |name| Descriptors.bytes(request.fetch(name)) }
       @cluster.admin do |admin|
-        request.change { admin.majorCompactRegion(region, family) } if admin.getCompactionStateForRegion(region).to_s == 'NONE'
+        busy = admin.getCompactionStateForRegion(region).to_s != 'NONE'
+        request.change { admin.majorCompactRegion(region, family) } unless busy
+        busy
       end
-      nil
     end
 
     private

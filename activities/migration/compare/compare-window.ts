@@ -75,7 +75,7 @@ async function startProofs(
   const started = await inParallel(
     { items: tables, limit: TABLES_AT_ONCE },
     async ({ table: planned, sinceMs, proof }) => {
-      const table = plan.request.standing ? await withPresentTtl(planned, { run, world }) : planned;
+      const table = await withPresentTtl(planned, { run, world });
       const begun = await startProof({ run, table, level }, world);
       const comparison = { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
       return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;

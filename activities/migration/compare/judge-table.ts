@@ -4,7 +4,13 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { StepDeps } from '../../step/deps.ts';
 import { isCaughtUp } from './caught-up.ts';
 import type { Comparison, Tally } from '../../comparing/comparison.ts';
-import { EXACT_RULES, judgeSuspects, LIVE_RULES, type RecheckRules } from '../../comparing/recheck-rows.ts';
+import {
+  EXACT_RULES,
+  type JudgeOptions,
+  judgeSuspects,
+  LIVE_RULES,
+  type RecheckRules,
+} from '../../comparing/recheck-rows.ts';
 import { judgeAndRepair, type RepairOptions } from '../../comparing/repair-rows.ts';
 import { toVerdict } from './verdict.ts';
 
@@ -17,9 +23,8 @@ export interface FirstLook {
   showKeys: boolean;
   /** Absent inside the fence: nothing is on its way there. */
   live?: { peerId: PeerId; markerTable?: TableName | undefined };
-  /** Repair the target, as long as this does not throw. */
-  repair?: RepairOptions['requireWritable'];
-  mostRows?: RepairOptions['mostRows'];
+  /** Set if the target is repaired. */
+  repair?: Omit<RepairOptions, keyof JudgeOptions> | undefined;
 }
 
 export interface JudgedLook {
@@ -38,9 +43,7 @@ export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<Judge
     rules: live ? liveRules : EXACT_RULES,
     isCaughtUp: () => (live ? isCaughtUp({ comparison, ...live }) : Promise.resolve(true)),
   };
-  const recheck = repair
-    ? await judgeAndRepair(tally, { ...options, requireWritable: repair, mostRows: look.mostRows })
-    : await judgeSuspects(tally, options);
+  const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
   const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
   return { verdict: await toVerdict({ ...look, recheck }, deps), carried };
 }

@@ -6,14 +6,14 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import { openSide, type RunSide } from '../../step/define-step.ts';
 import { inParallel } from '../../in-parallel.ts';
 
-/** The plan as the run record on the source holds it, with the tables that a standing replication has planned again since. */
+/** The plan as the run record on the source holds it, with the tables that were planned since. */
 export async function readPlan(run: RunRef, deps: StepDeps): Promise<MigrationPlan> {
   const { runId, source } = run;
-  const plan = await (await deps.runs(source)).of(runId).readPlan();
+  const side = await openSide(run, { deps });
+  const [plan, replanned] = await Promise.all([side.record.readPlan(), readReplanned(side)]);
   if (!isMigration(plan))
     throw new Failure('run.unknown', `Run ${runId} on ${source} is not a migration.`, { cluster: source });
-  if (!plan.request.standing) return plan;
-  return { ...plan, tables: (await readReplanned(await openSide(run, { deps }))).reduce(withTable, plan.tables) };
+  return { ...plan, tables: replanned.reduce(withTable, plan.tables) };
 }
 
 /** plan.json never changes, so each table that is planned later is a file with the next number. */

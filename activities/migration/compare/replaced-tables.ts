@@ -1,13 +1,15 @@
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { type RunRef, type Side, sidesOf } from '../../../workflows/contract/run.ts';
-import { findChange, readDescribedLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import { findChange, readDescribedLineage, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { inParallel } from '../../in-parallel.ts';
 import { followOwnChanges, noteHarmlessChange } from '../../run-record/own-descriptors.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { isOnlyFenced, readFencedDescriptors } from '../fencing/fenced-descriptors.ts';
 import { toActivityId } from '../../step/context.ts';
-import { openSide, type StepWorld } from '../../step/define-step.ts';
+import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
+import { keepNewestProof } from './newest-proofs.ts';
 import { readPlan } from './read-plan.ts';
 import { digestUntuned, isOnlyTuned, type SeenTable } from './tuned-tables.ts';
 
@@ -33,12 +35,13 @@ export async function keepLineage(
   proof = `proof-${table}-${toActivityId(world.ctx)}`,
 ): Promise<string> {
   const plan = await readPlan(run, world.deps);
-  const keep = async (side: Side): Promise<KeptTable> => {
-    const { cluster, record } = await openSide(run, world, side);
-    return record.keepFirst(proof, async () => {
-      const [seen] = await seeTables(cluster, { tables: [table], rootDir: plan[side].rootDir });
+  const keep = async (side: Side): Promise<void> => {
+    const opened = await openSide(run, world, side);
+    await opened.record.keepFirst(proof, async (): Promise<KeptTable> => {
+      const [seen] = await seeTables(opened.cluster, { tables: [table], rootDir: plan[side].rootDir });
       return { ...seen };
     });
+    await keepNewestProof(opened, { table, proof });
   };
   await Promise.all(sidesOf(run).map(keep));
   return proof;
@@ -52,11 +55,35 @@ export async function keepLineage(
  * @param epoch of the attempt whose fence is set
  */
 export async function findReplaced(
-  { run, tables, epoch }: { run: RunRef; tables: readonly ProvenTable[]; epoch?: number },
+  {
+    run,
+    tables,
+    epoch,
+    sides = sidesOf(run),
+  }: { run: RunRef; tables: readonly ProvenTable[]; epoch?: number; sides?: readonly Side[] },
   world: StepWorld,
 ): Promise<Map<TableName, string>> {
   const plan = await readPlan(run, world.deps);
-  const found = await Promise.all(sidesOf(run).map((side) => findOnSide({ plan, run, side, tables, epoch }, world)));
+  const found = await Promise.all(sides.map((side) => findOnSide({ plan, run, side, tables, epoch }, world)));
+  return new Map(found.flat());
+}
+
+/** The tables of one side that may have lost rows since their proofs, with the reason. It needs no other cluster. */
+export async function findEmptied(
+  { cluster, record }: RunSide,
+  tables: readonly ProvenTable[],
+): Promise<Map<TableName, string>> {
+  const { rootDir } = await cluster.readFacts();
+  const present = await readLineage(cluster, { tables: tables.map(({ table }) => table), rootDir });
+  const found = await inParallel({ items: present, limit: 8 }, async (now): Promise<[TableName, string][]> => {
+    const proof = tables.find(({ table }) => table === now.table)?.proof;
+    const was = proof === undefined ? undefined : await readKeptLineage(record, proof);
+    if (was === undefined) return [];
+    // A family that has come takes no row away.
+    const families = now.families.filter((name) => was.families.includes(name));
+    const change = findChange(await withOwnChanges(record, was, now), { ...now, families });
+    return change === undefined ? [] : [[now.table, change.why]];
+  });
   return new Map(found.flat());
 }
 

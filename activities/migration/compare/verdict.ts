@@ -19,6 +19,7 @@ export async function toVerdict(judged: JudgedTable, deps: StepDeps): Promise<Ve
   const { table, level } = comparison;
   const rows = toComparedRows(judged);
   const { result, differentRows } = rows;
+  const onlyOnTarget = recheck.different.filter(({ kind }) => kind === 'onlyOnTarget').length;
   const { examplesFile, exampleRows } = await keepExamples({ ...judged, different: recheck.different }, deps);
   return {
     table: table.table,
@@ -26,6 +27,8 @@ export async function toVerdict(judged: JudgedTable, deps: StepDeps): Promise<Ve
     scope,
     provenUntilMs: comparison.provenUntilMs,
     ...rows,
+    ...(onlyOnTarget > 0 && { onlyOnTarget }),
+    ...(recheck.isTooLarge && { needsCopy: true }),
     ...(examplesFile && { examplesFile }),
     ...(exampleRows && { exampleKeys: exampleRows.map(({ row }) => row) }),
     digest: digestVerdict({ table: table.table, level, result, differentRows }),

@@ -1,15 +1,15 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { FailoverStatus, FailoverTable } from '../../../workflows/contract/migration/failover.ts';
+import type { FailoverStatus } from '../../../workflows/contract/migration/failover.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
 
 /** WARNING: the name under which the records of runs in flight keep their failover; never rename it. */
 export const FAILOVER = 'failover';
 
-/** The tables whose clients a failover has switched, with their times. */
-export async function readFailedOver(run: RunRef, world: StepWorld): Promise<FailoverTable[]> {
+/** The failover with the tables whose clients it has switched. */
+export async function readFailover(run: RunRef, world: StepWorld): Promise<FailoverStatus> {
   const { record } = await openSide(run, world, 'target');
   const kept = (await record.readKept(FAILOVER))?.value as FailoverStatus | undefined;
   if (kept === undefined) throw new Failure('run.unknown', `Run ${run.runId} has no failover on ${run.target}.`);
-  return kept.tables.filter(({ isMissing }) => !isMissing);
+  return { ...kept, tables: kept.tables.filter(({ isMissing }) => !isMissing) };
 }

@@ -25,6 +25,7 @@ interface Pair {
   source: HBaseCluster;
   target: RunSide;
   ctx: StepContext;
+  watch: Pick<RunWatch, 'clearAtMs'>;
 }
 
 /** Runs beside the watch of a standing replication. While a cluster fails, the times on the target just become older. */
@@ -34,7 +35,7 @@ export async function keepProvingArrivals(watch: RunWatch, pause: (ms: number) =
   const { ctx, deps } = world;
   for (let rolledMs = ctx.nowMs(); ; await pause(EVERY_MS)) {
     try {
-      const pair = { source: await deps.cluster(run.source), target: await openSide(run, world, 'target'), ctx };
+      const pair = { source: await deps.cluster(run.source), target: await openSide(run, world, 'target'), ctx, watch };
       const proven = await proveByProbes(pair, { peerIds, planned: arrival?.markerTable });
       watch.arrivedUntilMs = await readOldestArrivalMs(pair.target, peerIds);
       const others = peerIds.filter((id) => id !== proven);
@@ -56,21 +57,22 @@ async function readOldestArrivalMs(target: RunSide, peerIds: readonly PeerId[]):
 }
 
 /**
- * A server ships its WAL in order. So a probe row that has arrived proves all earlier writes of its server, if that server has
- * one WAL and no queue of another server (H7).
+ * A server ships one batch after the other, but the parts of a batch in any order. So a probe row proves all earlier writes of its
+ * server once a second one, written after its arrival, has arrived too. The server must have one WAL and no queue of another (H7).
  *
  * @returns the peer whose time was renewed.
  */
 async function proveByProbes(
-  { source, target, ctx }: Pair,
+  pair: Pair,
   { peerIds, planned }: { peerIds: PeerId[]; planned: TableName | undefined },
 ): Promise<PeerId | undefined> {
+  const { source } = pair;
   const markerTable = await toFreeMarker(source, planned);
   const ships = ({ id, enabled, tables }: PeerInfo): boolean =>
     enabled && peerIds.includes(id) && tables.some(({ table }) => table === markerTable);
   const peerId = (await source.listPeers()).find(ships)?.id;
   if (markerTable === undefined || peerId === undefined) return undefined;
-  const untilMs = await readOldestClockMs(source);
+  const keep = await startArrival(pair);
   const readPlaces = async (): Promise<string | undefined> => {
     const [regions, queues] = await Promise.all([source.listRegions(markerTable), source.readPeerQueues(peerId)]);
     const hosts = regions.map(({ server }) => server);
@@ -79,24 +81,46 @@ async function proveByProbes(
   };
   const before = await readPlaces();
   if (before === undefined) return undefined;
-  const sentinels: Sentinels = new Map();
-  await putSentinels({ source, markerTable }, { sentinels, value: `arrival ${ctx.nowMs()}` });
-  const waiting = { ctx: withProgress(ctx, () => undefined), everyMs: POLL_MS, limitMs: PROBE_LIMIT_MS };
-  const haveArrived = await waitUntil<boolean>({ ...waiting, late: () => false }, async () => {
-    const { length } = await listMissingSentinels({ target: target.cluster, markerTable }, sentinels);
-    return length === 0 ? { found: true } : { missing: `${length} probe rows are on their way` };
-  });
+  const haveArrived = (await sendProbes(pair, markerTable, 'first')) && (await sendProbes(pair, markerTable, 'second'));
   if (!haveArrived || (await readPlaces()) !== before) return undefined;
-  await keepArrival(target, { peerId, untilMs });
+  await keep(peerId);
   return peerId;
 }
 
-async function proveByRoll({ source, target, ctx }: Pair, peerIds: PeerId[]): Promise<void> {
-  const untilMs = await readOldestClockMs(source);
+/** @returns whether the probe rows of all servers have arrived in time. */
+async function sendProbes({ source, target, ctx }: Pair, markerTable: TableName, name: string): Promise<boolean> {
+  const sentinels: Sentinels = new Map();
+  await putSentinels({ source, markerTable }, { sentinels, value: `arrival ${ctx.nowMs()} ${name}` });
+  const waiting = { ctx: withProgress(ctx, () => undefined), everyMs: POLL_MS, limitMs: PROBE_LIMIT_MS };
+  return waitUntil<boolean>({ ...waiting, late: () => false }, async () => {
+    const { length } = await listMissingSentinels({ target: target.cluster, markerTable }, sentinels);
+    return length === 0 ? { found: true } : { missing: `${length} probe rows are on their way` };
+  });
+}
+
+/**
+ * A peer passes over a truncate, a bulk load and a write without a scope. So a time is never later than the last checks of the
+ * watch that would have found them, and have found nothing new (H66).
+ *
+ * @returns what keeps the present time for a peer, once all earlier writes are known to be shipped.
+ */
+async function startArrival({ source, target, ctx, watch }: Pair): Promise<(peerId: PeerId) => Promise<void>> {
+  const clockMs = await readOldestClockMs(source);
+  const readAtMs = ctx.nowMs();
+  return async (peerId) => {
+    const { schemas, writes } = watch.clearAtMs;
+    if (schemas === undefined || writes === undefined) return;
+    await keepArrival(target, { peerId, untilMs: clockMs - Math.max(0, readAtMs - Math.min(schemas, writes)) });
+  };
+}
+
+async function proveByRoll(pair: Pair, peerIds: PeerId[]): Promise<void> {
+  const { source, target, ctx } = pair;
+  const keep = await startArrival(pair);
   const quiet = withProgress(ctx, () => undefined);
   const enabled = (await source.listPeers()).filter((peer) => peer.enabled && peerIds.includes(peer.id));
   if (enabled.length === 0) return;
   const drain = { ctx: quiet, source, target: target.cluster, timeLimitMs: DRAIN_LIMIT_MS };
   if ((await measureDrain({ ...drain, peerIds: enabled.map(({ id }) => id) })) === undefined) return;
-  for (const { id } of enabled) await keepArrival(target, { peerId: id, untilMs });
+  for (const { id } of enabled) await keep(id);
 }

@@ -21,7 +21,7 @@ import { planMobRewrite } from '../../restoring/mob-files.ts';
 import { countReplicas } from '../preflight/judge-tables.ts';
 import { planTargetSchema, isEarlierCopy } from './target-schema.ts';
 
-export interface PlanParts {
+export interface PlanParts extends Pick<MigrationPlan, 'unshippedFolder' | 'newTables'> {
   runId: RunId;
   workflowId: string;
   firstRunId?: string;
@@ -40,7 +40,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
   const { runId, facts, request, inventory } = parts;
   const source = toPlannedCluster(facts.source, inventory);
   const target = toPlannedCluster(facts.target, inventory);
-  const { stagingRoot, wayBack } = parts;
+  const { stagingRoot, wayBack, unshippedFolder, newTables } = parts;
   const plan: Omit<MigrationPlan, 'digest'> = {
     formatVersion: 1,
     runId,
@@ -57,6 +57,8 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     findings: parts.findings,
     writeProof: toWriteProof(request),
     ...(wayBack && { wayBack }),
+    ...(unshippedFolder !== undefined && { unshippedFolder }),
+    ...(newTables && { newTables }),
     inventoryDigest: parts.inventoryDigest,
   };
   return { ...plan, digest: digestOf(plan) };

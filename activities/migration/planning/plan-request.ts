@@ -10,10 +10,13 @@ import { digestUse } from '../../inventory/digest.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { runPreflight } from '../preflight/run-preflight.ts';
 import { foreseeWayBack } from '../way-back/way-back-facts.ts';
-import { buildPlan } from './build-plan.ts';
+import { buildPlan, type PlanParts } from './build-plan.ts';
 import { refuse, toUse } from './check-request.ts';
 
-interface Planning extends Pick<PlanMigrationInput, 'workflowId' | 'firstRunId' | 'isPreview'> {
+interface Planning
+  extends
+    Pick<PlanMigrationInput, 'workflowId' | 'firstRunId' | 'isPreview'>,
+    Pick<PlanParts, 'unshippedFolder' | 'newTables'> {
   facts: PreflightFacts;
 }
 
@@ -47,7 +50,7 @@ export async function planByFacts({ facts, isPreview, ...names }: Planning, worl
   });
 }
 
-function toStagingRoot({ copy }: MigrationRequest, { deps }: StepWorld): string | undefined {
+export function toStagingRoot({ copy }: MigrationRequest, { deps }: StepWorld): string | undefined {
   return deps.inventory.storageRoots.get(copy.staging ?? '')?.uri;
 }
 

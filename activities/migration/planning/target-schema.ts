@@ -1,4 +1,5 @@
 import type { MigrationRequest, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
+import { isLabelledCopy } from '../../facts/stale-copy.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { fitTracker } from '../../restoring/fitted-schema.ts';
 import { toTargetSchema } from '../../facts/table-classes.ts';
@@ -40,7 +41,7 @@ export function isLikeSource(
  * someone has written to, as the former source is after a failover. Pure.
  */
 export function isEarlierCopy(table: TableFacts, facts: Pick<PreflightFacts, 'request' | 'target'>): boolean {
-  const isLabelled = table.target?.attributes[STALE_ATTRIBUTE] !== undefined;
+  const isLabelled = table.target !== undefined && isLabelledCopy(table.target);
   const mayRepair = facts.request.standing !== undefined || table.staleCopy?.isUnwritten === true;
   return isLabelled && mayRepair && isLikeSource(table, facts);
 }

@@ -83,6 +83,11 @@ export async function listNewestWals(
 ): Promise<WindowWal[]> {
   const side = await openWindowSide(run, world, 'source');
   const wals = await listWindowWals(side, { window: { held: side.holders.at(-1)?.number ?? 0 }, world });
+  return selectWalsFrom(wals, fromMs);
+}
+
+/** Leaves out each WAL whose successor began before that time. */
+export function selectWalsFrom(wals: readonly WindowWal[], fromMs: number): WindowWal[] {
   return wals.filter(({ server, group, startedMs }) =>
     wals.every(
       (next) =>

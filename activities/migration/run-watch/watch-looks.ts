@@ -2,7 +2,6 @@ import type { PeerId } from '../../../workflows/contract/names.ts';
 import type { HeldWals, ReplicationBacklog } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
-import type { TableLineage } from '../../facts/table-lineage.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster, PeerInfo, PeerQueues } from '../../hbase/cluster.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
@@ -22,10 +21,10 @@ import {
 import { isHolderOf } from '../proof-window/window-holders.ts';
 import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
+import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
 import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
 import type { LookKind } from './watch-sight.ts';
-import { watchTruncates } from './watch-truncates.ts';
 import { startWritesWatch, watchWrites, type WritesWatch } from './watch-writes.ts';
 
 const LAGS_EVERY_MS = 30_000;
@@ -57,8 +56,9 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch {
   /** The metrics of the two clusters have values of this watch. */
   hasSetPair?: boolean;
   writes?: WritesWatch;
-  /** What the tables of a way back were at the last look. */
-  lineages: Partial<Record<Side, TableLineage[]>>;
+  provenTables: ProvenWatch['provenTables'];
+  /** When the last look of each kind began that has found nothing new. */
+  clearAtMs: Partial<Record<LookKind, number>>;
 }
 
 /** Nothing is asked of a cluster here, not even who it is: what fails is to be seen as a look that failed. */
@@ -78,6 +78,8 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     ]),
     scoped: new Set([...listSeen((table) => `schema-changed:${run.source}:${table}:scope`), ...(input.scoped ?? [])]),
     standing,
+    newTables: input.newTables,
+    readSide: (side) => world.deps.cluster(run[side]),
     described: {},
     plain: new Set(),
     brokenLinks: new Set(),
@@ -89,7 +91,8 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     samples: { source: [], target: [] },
     refs: new Map(),
     nextWals: [],
-    lineages: {},
+    provenTables: { source: new Map(), target: new Map() },
+    clearAtMs: {},
   };
 }
 
@@ -107,14 +110,11 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
 async function lookAtSourceSchemas(watch: RunWatch): Promise<WatchEvent[]> {
   const source = await open(watch, 'source');
   const changes = [...(await watchSourceSchemas(watch, source)), ...(await watchPhoenix(watch, source))];
-  return [...changes, ...(await watchTruncates(watch, 'source'))];
+  return [...changes, ...(await watchReplaced(watch, 'source'))];
 }
 
 async function lookAtTargetSchemas(watch: RunWatch): Promise<WatchEvent[]> {
-  return [
-    ...(await watchTargetSchemas(watch, await open(watch, 'target'))),
-    ...(await watchTruncates(watch, 'target')),
-  ];
+  return [...(await watchTargetSchemas(watch, await open(watch, 'target'))), ...(await watchReplaced(watch, 'target'))];
 }
 
 function open({ world, run }: RunWatch, side: Side): Promise<HBaseCluster> {

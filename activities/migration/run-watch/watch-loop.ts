@@ -82,9 +82,11 @@ async function watchOn(state: WatchLoop): Promise<WatchEvent> {
 async function keepLooking(state: WatchLoop, sight: Sight): Promise<WatchEvent> {
   const { everyMs } = LOOKS[sight.kind];
   for (;;) {
+    const startedMs = state.world.ctx.nowMs();
     const hasSeen = await tryLook(state, sight);
     const event = toAnswer(hasSeen ? findNew(state, sight) : []);
     if (event !== undefined) return event;
+    if (hasSeen) state.watch.clearAtMs[sight.kind] = startedMs;
     if (sight.kind === 'peers' && hasSeen && mayHaveMissedEnabling(state)) return NOTHING_NEW;
     if (sight.kind === 'disk' && hasSeen && !state.isOver) showFigures(state.watch);
     await sleepOn(state, hasSeen ? everyMs : Math.min(everyMs, SOON_MS));

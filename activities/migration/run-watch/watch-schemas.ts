@@ -1,14 +1,12 @@
-import type { ClusterName, TableName } from '../../../workflows/contract/names.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { ClusterName, FamilyName, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import type { PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { StandingWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
-import { isSameCluster } from '../../facts/endpoints.ts';
-import { withoutStatistics } from '../../facts/phoenix.ts';
-import { resolveTables } from '../../facts/resolve-tables.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
-import { doesPeerMatch } from '../../hbase/peer-match.ts';
 import { getSchemaDigest, GROUP_ATTRIBUTE, withoutFamilies } from '../../hbase/schema-digest.ts';
 import { inParallel } from '../../in-parallel.ts';
+import { watchNewTables } from './watch-new-tables.ts';
 
 export interface SchemaWatch {
   run: Pick<RunRef, Side>;
@@ -20,6 +18,8 @@ export interface SchemaWatch {
   /** Source tables that were seen with the scope that the run sets: the watch begins before that. */
   scoped: Set<TableName>;
   standing?: StandingWatch | undefined;
+  newTables?: StandingWatch | undefined;
+  readSide?(side: Side): Promise<HBaseCluster>;
   /** What the last look at each side found. */
   described: Partial<Record<Side, Descriptions>>;
 }
@@ -29,14 +29,33 @@ type Descriptions = ReadonlyMap<TableName, TableDescription | undefined>;
 /** Dropped tables, changed descriptors and new tables of the source. A target that is away hides none of them. */
 export async function watchSourceSchemas(watch: SchemaWatch, source: HBaseCluster): Promise<WatchEvent[]> {
   const found = await describeAll(watch, 'source', source);
+  await describeOtherIfNeeded(watch, 'source');
   const events = watch.tables.flatMap((table) => watchSource(watch, table, found.get(table.table)));
-  return watch.standing ? [...events, ...(await findNewTables(source, watch.standing))] : events;
+  return [...events, ...(await watchNewTables(source, watch))];
 }
 
 /** The same of the target: a family that it lacks blocks the sink. */
 export async function watchTargetSchemas(watch: SchemaWatch, target: HBaseCluster): Promise<WatchEvent[]> {
   const found = await describeAll(watch, 'target', target);
+  await describeOtherIfNeeded(watch, 'target');
   return watch.tables.flatMap((table) => watchTarget(watch, table, found.get(table.table)));
+}
+
+/** A schema that differs from the plan is judged by the other side, whose first look may not have ended yet. */
+async function describeOtherIfNeeded(watch: SchemaWatch, side: Side): Promise<void> {
+  const other = side === 'source' ? 'target' : 'source';
+  const isChanged = (planned: PlannedTable): boolean => {
+    const now = watch.described[side]?.get(planned.table);
+    const shipped = now && side === 'source' ? withoutFamilies(now, planned.leftOut) : now;
+    return shipped !== undefined && shipped.schemaDigest !== toPlannedDigest(planned, side);
+  };
+  if (!watch.readSide || watch.described[other] || !watch.tables.some(isChanged)) return;
+  try {
+    await describeAll(watch, other, await watch.readSide(other));
+  } catch (error) {
+    // The look at that side meets this failure too, and reports it.
+    if (!(error instanceof Failure && error.retryable)) throw error;
+  }
 }
 
 async function describeAll(watch: SchemaWatch, side: Side, cluster: HBaseCluster): Promise<Descriptions> {
@@ -72,62 +91,53 @@ function toPlannedDigest({ schemaDigest, targetSchemaDigest = schemaDigest }: Pl
   return side === 'source' ? schemaDigest : targetSchemaDigest;
 }
 
-/** On a bad day no one wants to learn which tables came later. A peer counts, no matter who set it up. */
-async function findNewTables(source: HBaseCluster, standing: StandingWatch): Promise<WatchEvent[]> {
-  const { patterns, known, clusterKey } = standing;
-  const { tables } = resolveTables(withoutStatistics(patterns), {
-    existing: await source.listTables(),
-    cluster: source.name,
-  });
-  const later = tables.filter((table) => !known.includes(table));
-  const peers = later.length === 0 ? [] : await source.listPeers();
-  const toTarget = peers.filter((peer) => isSameCluster(peer.clusterKey, clusterKey));
-  const left = later.filter((table) => !toTarget.some((peer) => doesPeerMatch(peer, table)));
-  if (left.length === 0) return [];
-  const names = `${left.slice(0, 5).join(', ')}${left.length > 5 ? ` and ${left.length - 5} more` : ''}`;
-  const message = `New tables of ${source.name} match this replication and are not replicated: ${names}.`;
-  return [{ key: `not-replicated:${names}`, kind: 'not-replicated', message }];
-}
-
 /**
- * The schema that both sides should have: the one they do have, as long as the families are those that the peer ships.
- * Undefined while the other side was not seen: what was told of this one stays then.
+ * Whether both sides have one schema, with the families that the peer ships. A run follows such a change by itself.
+ *
+ * @returns undefined while one side was not seen.
  */
-function toWantedDigest({ described }: SchemaWatch, planned: PlannedTable): string | undefined {
-  const { schemaDigest: before, families: shipped, leftOut, table } = planned;
+function isFollowed(
+  { described }: SchemaWatch,
+  { families: shipped, leftOut, table }: PlannedTable,
+): boolean | undefined {
   const { source, target } = described;
   const here = source?.get(table);
-  if (source && !here) return before;
+  if (source && !here) return false;
   const now = here && withoutFamilies(here, leftOut);
   const isShipped = (name: string): boolean => shipped.some((family) => family.name === name);
   if (now && (now.families.length !== shipped.length || !now.families.every(({ name }) => isShipped(name))))
-    return before;
-  if (!now || !target) return undefined;
-  return now.schemaDigest === target.get(table)?.schemaDigest ? now.schemaDigest : before;
+    return false;
+  return now && target && now.schemaDigest === target.get(table)?.schemaDigest;
 }
 
 function findDrift(
   watch: SchemaWatch,
   planned: PlannedTable,
-  { side, digest }: { side: Side; digest: string },
+  { side, now }: { side: Side; now: TableDescription },
 ): WatchEvent[] {
-  const changed = toChanged(watch.run[side], planned.table);
-  const wanted = watch.standing ? toWantedDigest(watch, planned) : toPlannedDigest(planned, side);
-  const isSo = wanted === undefined ? watch.seen.includes(changed.key) : digest !== wanted;
-  return isSo ? [changed] : [];
+  if (now.schemaDigest === toPlannedDigest(planned, side)) return [];
+  const cluster = watch.run[side];
+  const changed = toChanged(cluster, planned, now);
+  const followed = (watch.standing ?? watch.newTables) ? isFollowed(watch, planned) : false;
+  if (followed ?? !watch.seen.includes(changed.key)) return [];
+  const lacking = listRemoved(planned, now);
+  if (side === 'source' || lacking.length === 0 || !watch.newTables) return [changed];
+  const message = `No write to ${lacking.join(', ')} can be shipped to it.`;
+  return [changed, { ...changed, key: `${changed.key}:lacks`, message }];
 }
 
 function watchSource(watch: SchemaWatch, planned: PlannedTable, found: TableDescription | undefined): WatchEvent[] {
   const { run, scoped } = watch;
   const { table, leftOut } = planned;
   if (!found) return [toDropped(run.source, table)];
-  const { families, schemaDigest } = withoutFamilies(found, leftOut);
+  const now = withoutFamilies(found, leftOut);
+  const { families } = now;
   // A family that came later never had the scope, and another copy does not help with it.
   const isPlanned = (name: string): boolean => planned.families.some((family) => family.name === name);
   const unshipped = families.filter(({ name, scope }) => scope === 0 && isPlanned(name)).map(({ name }) => name);
   if (unshipped.length === 0) scoped.add(table);
   return [
-    ...findDrift(watch, planned, { side: 'source', digest: schemaDigest }),
+    ...findDrift(watch, planned, { side: 'source', now }),
     ...(unshipped.length === 0 || !scoped.has(table) || planned.disabled
       ? []
       : [toUnshipped(run.source, table, unshipped)]),
@@ -137,20 +147,42 @@ function watchSource(watch: SchemaWatch, planned: PlannedTable, found: TableDesc
 function watchTarget(watch: SchemaWatch, planned: PlannedTable, now: TableDescription | undefined): WatchEvent[] {
   const { run, settledOnTarget } = watch;
   const { table } = planned;
-  const drift = now && findDrift(watch, planned, { side: 'target', digest: now.schemaDigest });
+  const drift = now && findDrift(watch, planned, { side: 'target', now });
   if (drift?.length === 0) settledOnTarget.add(table);
   if (!settledOnTarget.has(table)) return [];
   return drift ?? [toDropped(run.target, table)];
 }
 
-function toDropped(cluster: ClusterName, table: TableName): WatchEvent {
+export function toDropped(cluster: ClusterName, table: TableName): WatchEvent {
   const message = `${cluster}: table ${table} was dropped or renamed.`;
   return { key: `table-dropped:${cluster}:${table}`, kind: 'table-dropped', table, message };
 }
 
-function toChanged(cluster: ClusterName, table: TableName): WatchEvent {
-  const message = `${cluster}: the schema of ${table} was changed since the plan.`;
-  return { key: `schema-changed:${cluster}:${table}`, kind: 'schema-changed', table, message };
+function toChanged(cluster: ClusterName, planned: PlannedTable, now: TableDescription): WatchEvent {
+  const { table, families, leftOut = [] } = planned;
+  const known = new Set([...families.map(({ name }) => name), ...leftOut]);
+  const added = now.families.map(({ name }) => name).filter((name) => !known.has(name));
+  const removed = listRemoved(planned, now);
+  const keepsMore = now.families.filter(({ name, maxVersions, ttlSeconds }) =>
+    families.some((was) => was.name === name && (maxVersions > was.maxVersions || ttlSeconds > was.ttlSeconds)),
+  );
+  const message = [
+    `${cluster}: the schema of ${table} was changed since the plan.`,
+    added.length > 0 && `It has the new family ${added.join(', ')}; a change back would delete its cells.`,
+    removed.length > 0 && `It has no family ${removed.join(', ')} any more.`,
+    keepsMore.length > 0 &&
+      `${keepsMore.map(({ name }) => name).join(', ')} keeps more versions or older cells, which a change back would delete.`,
+  ];
+  return {
+    key: `schema-changed:${cluster}:${table}`,
+    kind: 'schema-changed',
+    table,
+    message: message.filter(Boolean).join(' '),
+  };
+}
+
+function listRemoved({ families }: PlannedTable, now: TableDescription): FamilyName[] {
+  return families.map(({ name }) => name).filter((name) => !now.families.some((family) => family.name === name));
 }
 
 /** What was written since is on one side only: the next compare finds it, and another copy sets the scope again. */

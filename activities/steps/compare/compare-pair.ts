@@ -8,6 +8,7 @@ import { pickSample } from '../../comparing/pick-sample.ts';
 import { judgeSuspects, type RecheckRules } from '../../comparing/recheck-rows.ts';
 import { judgeAndRepair } from '../../comparing/repair-rows.ts';
 import { isShipped } from '../../replication/shipped.ts';
+import { takeRepairFailsafe } from '../../restoring/take-failsafe.ts';
 import { defineActivity, type StepInput, type StepWorld } from '../../step/define-step.ts';
 
 /**
@@ -41,7 +42,9 @@ async function compare(input: Input, world: StepWorld): Promise<TableComparison>
   );
   const tally = await look(input, comparison, world);
   const options = { comparison, rules: RULES, isCaughtUp: () => isNothingOnItsWay(comparison) };
-  const recheck = await (repair ? judgeAndRepair : judgeSuspects)(tally, options);
+  const recheck = repair
+    ? await judgeAndRepair(tally, { ...options, takeFailsafe: () => takeRepairFailsafe(run, targetTable, world) })
+    : await judgeSuspects(tally, options);
   const { different } = recheck;
   const count = (kind: DifferenceKind): number => different.filter((one) => one.kind === kind).length;
   return {

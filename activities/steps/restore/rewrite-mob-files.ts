@@ -1,9 +1,12 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FamilyName, TableName } from '../../../workflows/contract/names.ts';
 import type { RewriteMobInput } from '../../../workflows/contract/operation.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { StepResult } from '../../../workflows/contract/run.ts';
+import { digestOf } from '../../digest.ts';
 import type { HBaseCluster, RegionInfo } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
+import { toMobRewritten } from '../../restoring/mob-files.ts';
 import type { StepContext } from '../../step/context.ts';
 import { defineActivity, openSide, type StepWorld } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
@@ -13,6 +16,8 @@ const STORES_AT_ONCE = 4;
 const LONGEST_PAUSE_MS = 30_000;
 /** A compaction that HBase has begun by itself can come in between, and leaves the values where they are. */
 const MOST_COMPACTIONS = 5;
+/** A server ignores requests while its compactions are switched off. Its queue may also be long, so the step is only held. */
+const IDLE_LIMIT_MS = 10 * 60_000;
 
 /**
  * A table that is made from a snapshot only borrows its MOB files, and loses them when the snapshot is deleted (H60). So each
@@ -31,12 +36,12 @@ export const rewriteMobFiles = defineActivity({
 
 async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWorld): Promise<StepResult> {
   const target = await openSide(run, world, 'target');
-  return whileCompacting(target, { table, name: snapshot }, async (found) => {
+  const changed = await whileCompacting(target, { table, name: snapshot }, (found) => {
     const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
-    return {
-      changed: await compactUntilOwn({ cluster: target.cluster, table, families, stores: new Map() }, world.ctx),
-    };
+    return compactUntilOwn({ cluster: target.cluster, table, families, stores: new Map() }, world.ctx);
   });
+  await target.record.keepFirst(toMobRewritten(snapshot), async () => true);
+  return { changed };
 }
 
 interface Rewriting {
@@ -53,6 +58,8 @@ interface StoreProgress {
   /** The files of the region when a compaction was last asked for. */
   askedWith?: string[];
   compactions: number;
+  /** The region was compacting when it was last asked. */
+  isBusy?: boolean;
 }
 
 const toPauseMs = (look: number): number => Math.min(look * 500, LONGEST_PAUSE_MS);
@@ -60,6 +67,7 @@ const toPauseMs = (look: number): number => Math.min(look * 500, LONGEST_PAUSE_M
 /** @returns whether a compaction was needed. */
 async function compactUntilOwn(rewriting: Rewriting, ctx: StepContext): Promise<boolean> {
   const { cluster, table, families } = rewriting;
+  let moved = { state: '', atMs: ctx.nowMs() };
   return waitUntil<boolean>({ ctx, everyMs: toPauseMs }, async (look) => {
     const [regions, listed = []] = await Promise.all([cluster.listRegions(table), cluster.listStoreFiles(table)]);
     const files = new Map(listed.map((one) => [one.region, one.files ?? []]));
@@ -69,6 +77,10 @@ async function compactUntilOwn(rewriting: Rewriting, ctx: StepContext): Promise<
     const areOwn = await inParallel({ items: stores, limit: STORES_AT_ONCE }, (store) => advance(rewriting, store));
     const done = areOwn.filter(Boolean).length;
     if (done === stores.length) return { found: look > 1 };
+    const state = digestOf([done, [...files]]);
+    const isBusy = [...rewriting.stores.values()].some((store) => store.nextRow !== undefined && store.isBusy === true);
+    if (isBusy || state !== moved.state) moved = { state, atMs: ctx.nowMs() };
+    if (ctx.nowMs() - moved.atMs > IDLE_LIMIT_MS) throw toNeverBegun(cluster, table);
     const missing = `waiting for major compactions of ${table} on ${cluster.name}, which write its MOB files`;
     return { missing, table, done, total: stores.length };
   });
@@ -92,7 +104,7 @@ async function advance(
     if (progress.askedWith?.some((file) => !files.includes(file))) progress.compactions += 1;
     if (progress.compactions >= MOST_COMPACTIONS * families.length) throw toNotRewritten(cluster, table);
     progress.askedWith = files;
-    await cluster.compactFamily(store);
+    progress.isBusy = await cluster.compactFamily(store);
     return false;
   }
   return true;
@@ -102,5 +114,12 @@ function toNotRewritten({ name }: HBaseCluster, table: TableName): Failure {
   const message =
     `${table} on ${name} still reads MOB files of its snapshot after several compactions, and would lose them with it. ` +
     'With hbase.mob.compaction.type=optimized, HBase does not write large MOB files again.';
+  return new Failure('hbase.refused', message, { cluster: name, table });
+}
+
+function toNeverBegun({ name }: HBaseCluster, table: TableName): Failure {
+  const message =
+    `No compaction of ${table} has begun on ${name} within ${formatDuration(IDLE_LIMIT_MS)}, so it still reads the MOB files of ` +
+    'its snapshot. If compactions are switched off there, run `compaction_switch true`.';
   return new Failure('hbase.refused', message, { cluster: name, table });
 }

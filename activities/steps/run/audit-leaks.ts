@@ -38,11 +38,12 @@ export const auditLeaks = defineActivity({
 });
 
 async function auditSide(input: AuditInput, side: Side, world: StepWorld): Promise<AuditResult> {
-  const [noted, named, foreign] = await Promise.all([
+  const [noted, ofRestore, foreign] = await Promise.all([
     auditNotes(input, side, world),
-    findKeptSnapshots(input, side, world).then((kept) => findByPrefix(input.run, { side, kept }, world)),
+    findKeptSnapshots(input, side, world),
     findForeignChanges(input.run, side, world),
   ]);
+  const named = await findByPrefix(input.run, { side, kept: [...ofRestore, ...noted.snapshots] }, world);
   return { leaks: [...noted.leaks, ...named], foreign, residues: noted.residues };
 }
 
@@ -70,7 +71,12 @@ async function auditNotes({ run, outcome }: AuditInput, side: Side, world: StepW
     return {
       leaks: settled.map(({ subject, action }) => `${cluster}: ${kind} ${subject}: ${action}`),
       residues: kept.map(({ subject, why, command }) => ({ cluster, what: `${kind} ${subject}: ${why}`, command })),
+      snapshots: kind === 'snapshot' || kind === 'imported-snapshot' ? kept.map(({ subject }) => subject) : [],
     };
   });
-  return { leaks: found.flatMap(({ leaks }) => leaks), residues: found.flatMap(({ residues }) => residues) };
+  return {
+    leaks: found.flatMap(({ leaks }) => leaks),
+    residues: found.flatMap(({ residues }) => residues),
+    snapshots: found.flatMap(({ snapshots }) => snapshots),
+  };
 }

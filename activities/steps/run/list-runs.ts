@@ -2,7 +2,7 @@ import type { ClusterName, RunId, SnapshotName } from '../../../workflows/contra
 import type { RunOverview, WorkflowState } from '../../../workflows/contract/both/run-overview.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { defineActivity, type StepWorld } from '../../step/define-step.ts';
+import { defineActivity, type StepInput, type StepWorld } from '../../step/define-step.ts';
 import { digestUse } from '../../inventory/digest.ts';
 import { hasKept } from '../../run-record/record-files.ts';
 import type { RunSummary } from '../../run-record/run-record.ts';
@@ -30,19 +30,21 @@ export const listRuns = defineActivity({
   run: list,
 });
 
-async function list({ runId }: { runId?: RunId }, world: StepWorld): Promise<RunOverview[]> {
+async function list({ runId, lost }: StepInput<'listRuns'>, world: StepWorld): Promise<RunOverview[]> {
   const { deps, ctx } = world;
   const names = [...deps.inventory.clusters.keys()];
   const perCluster = await Promise.all(names.map((name) => readCluster(name, world)));
-  const unread = perCluster.filter(({ failure }) => failure !== undefined);
+  const unread = perCluster.filter(({ cluster, failure }) => failure !== undefined && cluster !== lost);
   const recorded = perCluster.flatMap(({ found }) => found);
   const orphans = perCluster.flatMap((one) => findOrphans(one, new Set(recorded.map((summary) => summary.runId))));
   const all = [...recorded, ...orphans];
   const summaries = all.filter((summary) => runId === undefined || summary.runId === runId);
+  if (lost !== undefined) requireLost(summaries, { lost, perCluster });
+  else if (runId !== undefined) requireKnown(summaries, names);
   if (runId !== undefined) requireClustersOf(summaries, unread, world.ctx.attempt);
   const ids = [...new Set(summaries.map((summary) => summary.runId))].toSorted();
   // A record goes at the end of its run; one may be on a cluster that was not read.
-  const closed = new Set(unread.length === 0 ? orphans.map((orphan) => orphan.runId) : []);
+  const closed = new Set(unread.length === 0 && lost === undefined ? orphans.map((orphan) => orphan.runId) : []);
   const runs = await inParallel({ items: ids, limit: ASKED_AT_ONCE }, async (id) => {
     const own = summaries.filter((summary) => summary.runId === id);
     // Today's digest, not the plan's: cleaning up works with the clusters file as it is now.
@@ -87,7 +89,36 @@ function requireClustersOf(summaries: RunSummary[], unread: ClusterRuns[], attem
   // A gateway that starts again is back within a minute.
   if (!isCutOver && isSourceKnown && attempt >= LAST_ATTEMPTS) return;
   const missing = unread.find(({ cluster }) => !isKnown || cluster === source || cluster === target);
-  if (missing?.failure !== undefined) throw missing.failure;
+  if (missing?.failure === undefined) return;
+  const { code, message, place } = missing.failure;
+  const advice =
+    isKnown && source !== target
+      ? ` If ${missing.cluster} is lost for good, clean the run with --lost ${missing.cluster}.`
+      : '';
+  throw new Failure(code, `${message}${advice}`, place, { cause: missing.failure });
+}
+
+function requireKnown(summaries: RunSummary[], known: readonly ClusterName[]): void {
+  const { runId, source, target } = toRunRef(summaries, '');
+  const unknown = [source, target].find((name) => !known.includes(name));
+  if (summaries.length === 0 || unknown === undefined || source === target) return;
+  const message = `${unknown} of run ${runId} is not in the clusters file. If it is lost for good, clean the run with --lost ${unknown}.`;
+  throw new Failure('cluster.unknown', message);
+}
+
+/** The word of an operator is checked as far as it can be. */
+function requireLost(
+  summaries: RunSummary[],
+  { lost, perCluster }: { lost: ClusterName; perCluster: ClusterRuns[] },
+): void {
+  const { runId, source, target } = toRunRef(summaries, '');
+  if (perCluster.some(({ cluster, failure }) => cluster === lost && failure === undefined))
+    throw new Failure('request.invalid', `lost: "${lost}" answers, so clean the run without it.`, { cluster: lost });
+  if (summaries.length > 0 && (source === target || ![source, target].includes(lost)))
+    throw new Failure(
+      'request.invalid',
+      `lost: "${lost}" must be one of the two clusters of run ${runId}, ${source} and ${target}.`,
+    );
 }
 
 function toUnreadable({ cluster, failure }: ClusterRuns): RunOverview {

@@ -34,13 +34,13 @@ export const resumeCommand = defineMessage<{ what?: string }>({
 });
 
 export const retryCommand = defineMessage<{ repair?: boolean }>({
-  brief: 'Copy a table again that is quarantined or different, or repair its rows',
+  brief: 'Copy a table again that is quarantined or different, repair its rows, or add a new table',
   examples: [
     'temporal-hbase retry migrate-dc-exit-1 shop:items',
     'temporal-hbase retry migrate-dc-exit-1 shop:items --repair',
   ],
   flags: {
-    repair: flag('Repair up to 1,000 rows that differ instead of copying the table again'),
+    repair: flag('Repair the rows that differ, after a snapshot; the table is copied only if they are too many'),
   },
   arguments: [{ placeholder: 'table', brief: 'The table as `status` names it' }],
   send: (client, { workflowId, rest: [table = ''], flags: { repair } }) =>

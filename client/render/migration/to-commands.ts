@@ -20,6 +20,7 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/send rollBack/g, 'temporal-hbase rollback {id}'],
   [/send startCutover/g, 'temporal-hbase cutover {id}'],
   [/send completeMigration/g, 'temporal-hbase complete {id}'],
+  [/retryTable with "repair"/g, 'temporal-hbase retry {id} {table} --repair'],
   [/with "repair"/g, 'with --repair'],
   [/retryTable/g, 'temporal-hbase retry {id} {table}'],
   [/cutOverWithout/g, 'temporal-hbase without {id} --tables {table}'],

@@ -29,7 +29,7 @@ export interface Steps
   describePlan(input: { acts: PlannedAct[] }): Promise<PlannedStep[]>;
   checkClusters(input: { clusters?: ClusterName[]; root?: string }): Promise<ClusterReport[]>;
   /** Everything records on all clusters say, or of one run. */
-  listRuns(input: { runId?: RunId }): Promise<RunOverview[]>;
+  listRuns(input: { runId?: RunId; lost?: ClusterName | undefined }): Promise<RunOverview[]>;
   /**
    * Undoes, or completes, everything of one kind that the run noted on one cluster, in parallel, from the record
    * alone. Idempotent; the notes go when it is proven gone.

@@ -1,3 +1,4 @@
+import type { Failsafe } from '../failsafe.ts';
 import type { Blocker } from '../findings.ts';
 import type { ClusterName, FamilyName, RunId, TableName } from '../names.ts';
 import type { CompareRequest } from '../requests/compare-tables.ts';
@@ -119,6 +120,8 @@ export interface ComparedRows {
   repairedRows?: number;
   /** Why no row was repaired. */
   whyNotRepaired?: string;
+  /** The snapshot that has the target's table as it was before the repair. */
+  failsafe?: Failsafe;
   /** File on the gateway of the source with the keys of the first different rows, which are data of customers. */
   examplesFile?: string;
 }

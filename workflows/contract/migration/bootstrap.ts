@@ -1,4 +1,5 @@
 import type { CopyWay } from '../copy.ts';
+import type { WithFailsafe } from '../failsafe.ts';
 import type { RunRef } from '../run.ts';
 import type { TablePhase } from './status.ts';
 import type { SnapshotName } from '../names.ts';
@@ -33,7 +34,7 @@ export interface CopyRoots {
   };
 }
 
-export interface BootstrapTableResult {
+export interface BootstrapTableResult extends WithFailsafe {
   table: string;
   sizeBytes: number;
   copiedBytes: number;

@@ -15,6 +15,8 @@ export interface CompareTableInput {
   showKeys: boolean;
   /** Repair the rows that stay different, and compare them again. */
   repair?: boolean;
+  /** No operator has asked for the repair, so it is not made if it would lose rows. */
+  isUnasked?: true;
 }
 
 /** A few large cells take as long as many small ones, so a table that is compared whole has few cells, and as many KB at most. */

@@ -1,4 +1,4 @@
-import type { FailoverTable } from './failover.ts';
+import { APPLY_EXPORT_FIRST, type FailoverTable } from './failover.ts';
 import type { MigrationStatus } from './status.ts';
 
 /** The lines about a failover that `status`, the question of `failover` and the Web UI share. */
@@ -14,10 +14,14 @@ export function describeFailover({ failover, source, target }: MigrationStatus):
       const exported = rows.has(one.table) ? `; ${rows.get(one.table)} rows exported` : '';
       return `${one.table}: ${describeTime(one, target)}${exported}`;
     }),
+    ...(unshipped ? [] : tables).flatMap(({ table, doubts = [] }) =>
+      doubts.map((doubt) => `${table} may differ: ${doubt}`),
+    ),
     ...(returned?.wasCutOff === false
       ? [`${source} reached ${target} at ${returned.at}: late writes may have arrived`]
       : []),
     ...(unshipped?.gaps ?? []).map((gap) => `the export may lack writes: ${gap}`),
+    ...(unshipped?.tables.some((one) => one.rows > 0) ? [APPLY_EXPORT_FIRST] : []),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { PeerId, TableName } from '../names.ts';
 import type { RunRef, StepResult } from '../run.ts';
 import { toShellWord } from '../shell-words.ts';
-import type { MigrationPlan } from './plan.ts';
+import type { MigrationPlan, NewTablesWatch } from './plan.ts';
 import type { MigrationRequest } from './requests/migrate-tables.ts';
 import type { CutoverInput } from './requests/start-cutover.ts';
 
@@ -9,6 +9,8 @@ export interface FailoverTable {
   table: TableName;
   /** Source clock, ISO: every write that was acknowledged before is on the target. Absent if nothing is proven. */
   provenUntil?: string;
+  /** What may make the copy differ in ways that no time and no export covers. Absent if nothing was seen. */
+  doubts?: string[] | undefined;
   /** The target does not have the table, so its clients are not switched. */
   isMissing?: true;
 }
@@ -52,7 +54,11 @@ export const FAILBACK_REFUSED = 'the failback was refused';
 export interface ProvenTimesInput {
   run: RunRef;
   /** `peerId` is set if all that is known of the table says that its peer has shipped every write. */
-  tables: { table: TableName; comparedUntilMs?: number | undefined; peerId?: PeerId | undefined }[];
+  tables: (Omit<FailoverTable, 'provenUntil'> & {
+    comparedUntilMs?: number | undefined;
+    peerId?: PeerId | undefined;
+    proof?: string | undefined;
+  })[];
   switchClients?: string | undefined;
 }
 
@@ -73,11 +79,16 @@ export interface FailoverSteps {
     request: MigrationRequest;
     settings: CutoverInput;
     tables: TableName[];
+    newTables?: NewTablesWatch;
   }): Promise<MigrationPlan>;
 }
 
 /** On the command line this is `failback --give-up-unshipped`. */
 export const HOW_TO_GIVE_UP_WRITES = 'send failBack with {"giveUpUnshipped": true}';
+
+/** A repair removes a cell by a delete marker at its timestamp, which also hides that cell when it is written again. */
+export const APPLY_EXPORT_FIRST =
+  'apply the exported writes before the failback, or later with new timestamps: its repair hides cells with their exported ones';
 
 export function toUnshippedResidues(
   { source }: RunRef,

@@ -122,12 +122,28 @@ export interface MigrationPlan {
   pauseForecast?: PauseForecast;
   /** Absent in plans of releases before 0.4.0, whose runs read every touched row without a limit. */
   writeProof?: WriteProof;
-  /** Set if this run is the way back of another one: its source is that run's target, and nothing is copied (H65). */
+  /** Set if this run is the way back of another one: its source is that run's target (H65). */
   wayBack?: PlannedWayBack;
+  /** Of a failback: where the failover has exported the writes that never arrived, on this run's target. */
+  unshippedFolder?: string | undefined;
+  /** Of a way back and a failback, whose request names each table. */
+  newTables?: NewTablesWatch | undefined;
   /** Digest of the clusters file without secrets; a worker whose file differs refuses the step. */
   inventoryDigest: string;
   /** sha256 over everything above. */
   digest: string;
+}
+
+/** Which tables of the source a run reports as new. */
+export interface NewTablesWatch {
+  /** Those of the first request. */
+  patterns: string[];
+  /** Tables that match, and are known to stay. */
+  others: TableName[];
+}
+
+export function getNewTablesWatch({ newTables, request }: MigrationPlan): NewTablesWatch {
+  return newTables ?? { patterns: request.tables, others: [] };
 }
 
 export function toMigrationRef({ runId, workflowId, source, target, inventoryDigest }: MigrationPlan): RunRef {

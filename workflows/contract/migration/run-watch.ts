@@ -20,8 +20,10 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   accepted: string[];
   /** Use of the source's disk at which the run gives itself up. */
   diskLimitPercent?: number;
-  /** Nothing is cut over: schemas change over the years, and new tables come. */
+  /** Only from a replication of 0.3.0 or earlier, which gets one event for all new tables. */
   standing?: StandingWatch;
+  /** Absent if the workflow code of 0.3.0 or earlier has asked, which would not obey all events about tables. */
+  newTables?: StandingWatch;
   /** Look at everything now, and answer with all that is new, instead of watching on. */
   once?: boolean;
   /** Mutations without WAL, by server, that are proven already; without it those before the run. */
@@ -30,7 +32,7 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   links?: WatchedLink[];
   /** The peers that the run has enabled. One of them may have been disabled before this watch began. */
   shippingIds?: PeerId[];
-  /** No proof is renewed while a way back waits, so the watch itself looks for tables that were truncated. */
+  /** A way back is told of truncates even without `newTables`. */
   isWayBack?: boolean;
   /** Keep on the target up to which time everything has arrived, for a failover. */
   arrival?: { markerTable: TableName | undefined };
@@ -67,11 +69,13 @@ export interface WatchClustersInput extends Pick<
   notBegun: TableName[];
   /** Tables whose copy is not on the target. */
   notRestored: TableName[];
+  /** New tables that stay on the source. Absent if the workflow code of 0.3.0 or earlier has asked. */
+  leftBehind?: TableName[];
   /** A cutover is near, whose drain needs the marker table for itself. */
   isMoving?: true;
 }
 
-/** What the request of a standing replication names, and what it found then. */
+/** What the request of a run names, and the tables that are not new. */
 export interface StandingWatch {
   patterns: string[];
   known: TableName[];
@@ -97,7 +101,9 @@ export type WatchEvent = {
     | 'unlogged-writes'
     | 'metrics-unreadable'
     | 'table-dropped'
-    /** New tables match the request of a standing replication, and no peer ships them. */
+    /** The descriptor of a table was written again, as by a restore. */
+    | 'table-rewritten'
+    /** A new table matches the request, and no peer ships it. */
     | 'not-replicated'
     /** The worker does not reach a gateway, or a gateway does not reach a cluster. */
     | 'link'

@@ -87,6 +87,10 @@ export interface VerificationVerdict extends ComparedRows {
   proof?: string;
   /** How many writes a second the source's table took during its whole compare. Absent for none. */
   writesPerSecond?: number;
+  /** How many of the different rows exist only on the target. A repair or a new copy deletes them. Absent for none. */
+  onlyOnTarget?: number;
+  /** A repair cannot make the table equal, so the run copies it again. */
+  needsCopy?: true | undefined;
 }
 
 export interface CutoverStep {
@@ -139,7 +143,10 @@ export interface WayBackStatus {
 }
 
 /** A cutover, a rollback or a failover that was completed before the present one. */
-export interface FinishedMove extends Pick<MigrationStatus, 'runId' | 'source' | 'target' | 'cutovers' | 'failover'> {
+export interface FinishedMove extends Pick<
+  MigrationStatus,
+  'runId' | 'source' | 'target' | 'cutovers' | 'failover' | 'leftBehind'
+> {
   /** Only the newest one keeps its tables. */
   tables: TableStatus[];
 }
@@ -161,6 +168,8 @@ export interface MigrationStatus {
   /** True for a standing replication, which cuts over only after `startCutover`. Otherwise absent. */
   standing?: true;
   tables: TableStatus[];
+  /** New tables that match the request, and that an operator has left on the source. */
+  leftBehind?: { table: string; by: string }[];
   /** What the preflight found, also the accepted warnings (docs/preflight.md). */
   findings: Finding[];
   paused: boolean;

@@ -1,3 +1,4 @@
+import type { WithFailsafe } from '../failsafe.ts';
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
 import type { MoveSteps } from './moves.ts';
@@ -114,14 +115,14 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
 
   // --- one table's bootstrap
   /** Makes the table that the target has already the run's copy, as if it were restored from `snapshot`. */
-  adoptCopy(input: Omit<RestoreTableInput, 'again'>): Promise<StepResult>;
+  adoptCopy(input: Omit<RestoreTableInput, 'again'>): Promise<StepResult & WithFailsafe>;
   exportSnapshot(input: CopySnapshotInput): Promise<CopyResult>;
   /** DistCp (or JindoDistCp) of the staging folder to the target's side, run on the target's gateway. */
   transferStaging(input: CopySnapshotInput): Promise<CopyResult>;
   /** ExportSnapshot `-copy-from` staging, run on the target's gateway. */
   importSnapshot(input: CopySnapshotInput): Promise<CopyResult>;
   /** Namespace; clone, or disable → restore → enable of a table that is ours or empty; scope back; tombstones held. */
-  restoreTable(input: RestoreTableInput): Promise<StepResult>;
+  restoreTable(input: RestoreTableInput): Promise<StepResult & WithFailsafe>;
 
   /**
    * Loads into the target the files that were bulk-loaded into the source since `sinceMs`, at least up to the load at `seenMs`.

@@ -22,6 +22,11 @@ const cleanSchema = z.strictObject({
   dryRun: flag.default(false).describe('Only list what would be done.'),
   dropTargetTables: flag.default(false).describe('Also drop target tables that the run created.'),
   force: flag.default(false).describe('Also if Temporal does not know the workflow of the run.'),
+  lost: z
+    .string({ error: 'must be the name of a cluster' })
+    .min(1, { error: 'must be the name of a cluster' })
+    .optional()
+    .describe('A cluster of the run that is lost for good. Only the other one is cleaned.'),
 });
 export type CleanRunInput = z.input<typeof cleanSchema>;
 export const CLEAN = defineShortRequest(

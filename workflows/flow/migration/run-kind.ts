@@ -8,7 +8,7 @@ export interface RunKind {
   isStanding: boolean;
   /** It leads back to the tables that clients have left, which are fenced. */
   leadsBack: boolean;
-  /** It is only an offer, and never copies a table. */
+  /** It is only an offer, and copies a table only where no repair helps. */
   isWayBack: boolean;
 }
 

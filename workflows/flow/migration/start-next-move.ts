@@ -2,9 +2,13 @@ import type { Run } from './run.ts';
 
 /** Call it before the workflow continues with a run in the other direction. The move that has ended goes into `status.moves`. */
 export function startNextMove({ tracker, requests }: Run): void {
-  const { runId, source, target, cutovers, failover, tables, moves = [] } = tracker.status;
+  const { runId, source, target, cutovers, failover, tables, leftBehind, moves = [] } = tracker.status;
   tracker.update({
-    moves: [...moves.map((move) => ({ ...move, tables: [] })), { runId, source, target, cutovers, failover, tables }],
+    moves: [
+      ...moves.map((move) => ({ ...move, tables: [] })),
+      { runId, source, target, cutovers, failover, tables, leftBehind },
+    ],
+    leftBehind: undefined,
     cutovers: [],
     blockers: [],
     standing: undefined,

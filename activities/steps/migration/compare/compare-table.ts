@@ -1,16 +1,17 @@
 import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
 import { startCountingWrites } from '../../../facts/count-writes.ts';
+import { toRepairOptions } from '../../../migration/compare/plan-repair.ts';
 import { findFutureRows, waitOutListedWrites } from '../../../migration/round/future-rows.ts';
 import { keepProofStart } from '../../../migration/round/open-balance.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
-import { type Comparison, MOST_SUSPECTS } from '../../../comparing/comparison.ts';
+import type { Comparison } from '../../../comparing/comparison.ts';
 import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
 import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
-import { explainByMark, requireClientsOnSource } from '../../../migration/fencing/marks.ts';
+import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
 import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
@@ -38,14 +39,10 @@ export const compareTable = defineActivity({
 async function compareOneTable(asked: CompareTableInput, world: StepWorld): Promise<VerificationVerdict> {
   const { run, peerId, showKeys } = asked;
   const plan = await readPlan(run, world.deps);
-  const { markerTable, request, wayBack } = plan;
-  const table = request.standing ? await withPresentTtl(asked.table, { run, world }) : asked.table;
+  const { markerTable } = plan;
+  const table = await withPresentTtl(asked.table, { run, world });
   const input = { ...asked, table };
-  // A copy that is replaced is away for a while, and may be the only second one. So a replication repairs all rows that it
-  // knows. So does a way back, which never copies, and a migration that has taken over a stale copy.
-  const repairsAll = (request.standing ?? wayBack) !== undefined || table.targetBefore === 'copy';
-  const mostRows = repairsAll ? MOST_SUSPECTS : undefined;
-  const repair = input.repair === true ? { repair: () => requireClientsOnSource(run, world), mostRows } : {};
+  const repair = input.repair === true ? toRepairOptions(input, { plan, world }) : undefined;
   const proof = await keepLineage({ run, table: input.table.table }, world);
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const source = await openSide(run, world);
@@ -60,15 +57,21 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const look = await lookOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
-  const { verdict, carried } = await judgeTable(
-    { run, scope: 'table', showKeys, live, ...look, ...repair },
-    world.deps,
-  );
+  const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...look, repair }, world.deps);
   const sinceMs = verdict.provenUntilMs;
   await keepFiles(sinceMs);
   await keepProofStart(source, { table: table.table, proof, sinceMs }, { carried, ...future });
   const writesPerSecond = (await measureWrites()).perSecond[table.table];
-  return { ...verdict, proof, lookMs, ...(writesPerSecond !== undefined && { writesPerSecond }) };
+  // A delete on the target hides what a repair writes, and `retryTable` alone does not copy on a way back.
+  const hasRepairFailed =
+    plan.wayBack !== undefined && verdict.failsafe !== undefined && verdict.result === 'different';
+  return {
+    ...verdict,
+    ...(hasRepairFailed && { needsCopy: true }),
+    proof,
+    lookMs,
+    ...(writesPerSecond !== undefined && { writesPerSecond }),
+  };
 }
 
 async function lookOnce(

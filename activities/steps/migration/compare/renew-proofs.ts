@@ -1,5 +1,6 @@
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { compareWindow } from '../../../migration/compare/compare-window.ts';
+import { ensureNewestProofs } from '../../../migration/compare/newest-proofs.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
@@ -21,6 +22,7 @@ export const renewProofs = defineActivity({
       const one = byName.get(table.table);
       return one === undefined ? [] : [{ ...one, table }];
     });
+    await ensureNewestProofs(run, asked, world);
     const comparing = compareWindow({ run, window, tables, level, showKeys, ...pace }, world);
     const { verdicts, ...rest } = await explainByMark(run, world, comparing);
     const equal = Map.groupBy(

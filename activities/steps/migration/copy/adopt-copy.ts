@@ -1,9 +1,11 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { requireUnwritten } from '../../../facts/stale-copy.ts';
+import { toLiftedFence } from '../../../facts/moved-table.ts';
+import { isLabelledCopy, requireUnwritten } from '../../../facts/stale-copy.ts';
 import { noteTargetTable } from '../../../restoring/bring-back.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
-import { defineStep, observeOpen } from '../../../step/define-step.ts';
+import { readFailsafe, type RiskyChange, takeFailsafe } from '../../../restoring/take-failsafe.ts';
+import { defineStep, observeOpen, type StepInput } from '../../../step/define-step.ts';
 import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 
 /** The table keeps its rows. From here on it keeps delete markers like a restored one, and a retry may replace it (H63). */
@@ -11,31 +13,39 @@ export const adoptCopy = defineStep({
   name: 'adoptCopy',
   on: ({ run }) => run.target,
   plan: ({ table: { table } }) => ({
-    command: `alter '${table}', METHOD => 'table_att_unset', NAME => '${STALE_ATTRIBUTE}'`,
+    command: `snapshot '${table}', which stays; alter '${table}', METHOD => 'table_att_unset', NAME => '${STALE_ATTRIBUTE}'`,
     undo: 'the table is kept, and labelled as stale again',
     doneWhen: 'the table keeps its delete markers, and every region is open',
   }),
-  observe: async (input, { cluster }) => {
+  observe: async (input, { cluster, record }) => {
     const { table, disabled, group, grants } = input.table;
     const why = findUnrestored(await cluster.readTable(table), input);
     if (why !== undefined) return { done: false, why };
     const lacking = await findLostLimits(cluster, table, { group, grants });
     if (lacking.length > 0) return { done: false, why: `${table} lacks its group or permissions` };
-    return disabled ? { done: true, result: {} } : observeOpen(cluster, table);
+    const seen = disabled ? undefined : await observeOpen(cluster, table);
+    if (seen?.done === false) return seen;
+    return { done: true, result: { failsafe: await readFailsafe({ cluster, record }, toChange(input)) } };
   },
-  apply: async (input, { cluster, record }) => {
+  apply: async (input, { cluster, record, ctx }) => {
     const { table, group, grants } = input.table;
     const [found, note] = await Promise.all([cluster.readTable(table), record.readNote('target-table', table)]);
-    const isLabelled = found?.attributes[STALE_ATTRIBUTE] !== undefined;
+    const isLabelled = found !== undefined && isLabelledCopy(found);
     if (!found || (!isLabelled && note === undefined)) {
       const message = `${table} on ${cluster.name} is not the copy that the plan has found any more: it is not changed.`;
       throw new Failure('target.has-data', message, { cluster: cluster.name, table });
     }
     if (isLabelled) await requireUnwritten(cluster, found, input.table);
     const target = { ...input, cluster, record };
+    // Replicated writes push older versions out, so the snapshot cannot wait for the repair.
+    if (isLabelled) await takeFailsafe(target, toChange(input), ctx);
     // The copies of a failback are fenced, and must be so again if their clients do not come back (H9).
-    await noteTargetTable(target, found.readOnly ? { readOnly: true, enabled: true, isCopy: true } : undefined);
+    await noteTargetTable(target, found.readOnly ? { ...toLiftedFence(found), isCopy: true } : undefined);
     if (findUnrestored(found, input) !== undefined) await keepTombstonesAndMark(target);
     await setLimits(cluster, table, { group, grants });
   },
 });
+
+function toChange({ run, table: { table }, snapshot }: StepInput<'adoptCopy'>): RiskyChange {
+  return { run, table, kind: 'adoption', id: snapshot };
+}

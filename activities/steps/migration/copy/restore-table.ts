@@ -1,8 +1,9 @@
 import type { RestoreTableInput } from '../../../../workflows/contract/migration/bootstrap.ts';
 import type { CarriedLimits, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
+import { readFailsafe } from '../../../restoring/take-failsafe.ts';
 import { defineStep, observeOpen } from '../../../step/define-step.ts';
 import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
-import { bringBack } from '../../../restoring/bring-back.ts';
+import { bringBack, toReplacement } from '../../../restoring/bring-back.ts';
 import { ensureNamespace } from '../../../restoring/ensure-namespace.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
@@ -25,14 +26,17 @@ export const restoreTable = defineStep({
       ? 'the table is restored, and disabled as on the source'
       : 'the table is enabled, every region is open, and replication scopes and delete markers are kept as planned',
   }),
-  observe: async ({ table, snapshot }, { cluster }) => {
+  observe: async (input, { cluster, record }) => {
+    const { table, snapshot } = input;
     const found = await cluster.readTable(table.table);
     const why = findUnrestored(found, { table, snapshot });
     if (why !== undefined) return { done: false, why };
     const lacking = await findLostLimits(cluster, table.table, toEarly(table));
     if (lacking.length > 0) return { done: false, why: `${table.table} lacks its group or permissions` };
-    if (!table.disabled) return observeOpen(cluster, table.table);
-    return found?.enabled ? { done: false, why: `${table.table} is not disabled` } : { done: true, result: {} };
+    if (table.disabled && found?.enabled) return { done: false, why: `${table.table} is not disabled` };
+    const seen = table.disabled ? undefined : await observeOpen(cluster, table.table);
+    if (seen?.done === false) return seen;
+    return { done: true, result: { failsafe: await readFailsafe({ cluster, record }, toReplacement(input)) } };
   },
   apply: async (input, { cluster, record, deps, ctx }) => {
     const { run, table, snapshot } = input;
@@ -43,7 +47,7 @@ export const restoreTable = defineStep({
       if (table.targetAttributes) await cluster.alterSnapshot(snapshot, { attributes: table.targetAttributes });
       if (table.renamed) await ensureNamespace({ ...target, table: { table: table.renamed.as } });
       const startedMs = ctx.nowMs();
-      await bringBack({ ...input, ...target });
+      await bringBack({ ...input, ...target }, ctx);
       if (table.renamed) await keepReopenMs(record, table.table, ctx.nowMs() - startedMs);
       await keepTombstonesAndMark({ ...target, snapshot });
     }

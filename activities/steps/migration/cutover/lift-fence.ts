@@ -1,4 +1,6 @@
 import type { ClusterName, TableName } from '../../../../workflows/contract/names.ts';
+import { readMove } from '../../../facts/moved-table.ts';
+import { MOVED_ATTRIBUTE } from '../../../names/own-names.ts';
 import { defineStep } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { RunRecords } from '../../../run-record/run-record.ts';
@@ -16,12 +18,15 @@ export const liftFence = defineStep({
       throw new Failure('hbase.not-found', `${name}: the table ${table} does not exist.`, { cluster: name, table });
     if (!now.enabled) return { done: false, why: 'the table is disabled' };
     if (now.readOnly) return { done: false, why: 'the table is READONLY' };
+    if (readMove(now)) return { done: false, why: 'the table is labelled as moved' };
     const { regions, writable } = await cluster.probeFence(table);
     if (writable.length === regions) return { done: true, result: {} };
     return { done: false, why: `${regions - writable.length} of ${regions} regions take no writes` };
   },
   apply: async ({ cluster: name, table }, { cluster, deps }) => {
     await requireUnclaimed(await deps.runs(name), { cluster: name, table });
+    const now = await cluster.readTable(table);
+    if (now && readMove(now)) await cluster.alterTable(table, { attributes: { [MOVED_ATTRIBUTE]: null } });
     await cluster.giveBack(table, { readOnly: false, enable: true });
   },
 });

@@ -1,14 +1,16 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { UnshippedWrites } from '../../../../workflows/contract/migration/failover.ts';
-import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { PeerId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { HELD_UP_MS } from '../../../facts/read-clocks.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { readFailedOver } from '../../../migration/failover/failover-record.ts';
+import { readFailover } from '../../../migration/failover/failover-record.ts';
+import { toUnshippedFolder, toUnshippedPrefix } from '../../../migration/failover/unshipped-files.ts';
 import { readTouched } from '../../../migration/proof-window/read-touched.ts';
-import { listUnshippedWals } from '../../../migration/proof-window/window-wals.ts';
+import { openWindowSide } from '../../../migration/proof-window/window-holders.ts';
+import { listUnshippedWals, selectWalsFrom } from '../../../migration/proof-window/window-wals.ts';
 import { readNotedPeers } from '../../../replication/retired-peers.ts';
-import { encodePathName } from '../../../run-record/record-paths.ts';
 import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
 
@@ -16,7 +18,7 @@ const ROWS_IN_A_FILE = 1_000;
 const ROWS_AT_ONCE = 8;
 
 /**
- * The queues of the disabled peers name every row with a write that has not arrived. Each of these rows that differs becomes a
+ * The WALs since the proven times name every row with a write that has not arrived. Each of these rows that differs becomes a
  * line with its cells on both clusters. The files stay on the source, so no data leaves a cluster (I6).
  */
 export const exportUnshipped = defineActivity({
@@ -40,40 +42,75 @@ interface Export extends UnshippedWrites {
 }
 
 async function exportAll(run: RunRef, source: RunSide, world: StepWorld): Promise<Export> {
-  const folder = `${source.record.folder.replace(/\/runs\/[^/]+$/, '')}/unshipped/${run.runId}`;
+  const folder = toUnshippedFolder(source.record, run.runId);
   const { touched, gaps } = await listTouched(run, source, world);
   const suffix = `.${world.deps.mintId()}.jsonl`;
   const pair = { source: source.cluster, target: await world.deps.cluster(run.target), ctx: world.ctx, folder, suffix };
   const tables: UnshippedWrites['tables'] = [];
-  for (const [table, rows] of touched)
-    tables.push({ table, rows: await exportTable(pair, table, [...rows].toSorted()) });
+  for (const [table, rows] of touched) {
+    const found = await source.cluster.readTable(table);
+    if (found === undefined) gaps.push(`${table} was dropped on ${run.source}`);
+    else if (!found.enabled && rows.size > 0) throw toDisabled(run, table);
+    else tables.push({ table, rows: await exportTable(pair, table, [...rows].toSorted()) });
+  }
   return { folder, suffix, tables, ...(gaps.length > 0 && { gaps }) };
 }
 
-async function listTouched(run: RunRef, { cluster, record }: RunSide, world: StepWorld) {
+function toDisabled({ source: cluster }: RunRef, table: TableName): Failure {
+  const message = `${table} is disabled on ${cluster}, so its rows cannot be read. Run \`enable '${table}'\` there: it stays READONLY.`;
+  return new Failure('hbase.refused', message, { cluster, table });
+}
+
+async function listTouched(run: RunRef, source: RunSide, world: StepWorld) {
   const { ctx } = world;
-  const failedOver = await readFailedOver(run, world);
-  const [noted, listed] = await Promise.all([readNotedPeers(record), cluster.listPeers()]);
-  const peerIds = noted.map(({ id }) => id).filter((id) => listed.some((peer) => peer.id === id));
+  const { cluster } = source;
+  const { tables } = await readFailover(run, world);
+  const { peerIds, removed } = await listKeepers(run, source, world);
   const gaps = new Set([
-    ...noted.filter(({ id }) => !peerIds.includes(id)).map(({ id }) => `peer ${id} was removed with its queues`),
-    ...failedOver.filter(({ provenUntil }) => !provenUntil).map(({ table }) => `${table} was not proven equal`),
+    ...removed.map((id) => `peer ${id} was removed with its queues`),
+    ...tables.filter(({ provenUntil }) => !provenUntil).map(({ table }) => `${table} was not proven equal`),
+    ...tables.flatMap(({ table, doubts = [] }) => doubts.map((doubt) => `${table}: ${doubt}`)),
   ]);
-  const touched = new Map(failedOver.map(({ table }) => [table, new Set<string>()]));
-  const provenMs = failedOver.map(({ provenUntil }) => (provenUntil === undefined ? 0 : Date.parse(provenUntil)));
-  await readTouched({
-    ctx,
-    cluster,
-    wals: await listUnshippedWals({ cluster, ctx }, peerIds),
-    tables: [...touched.keys()],
-    sinceMs: Math.max(0, Math.min(...provenMs) - HELD_UP_MS),
-    take: async ({ table, rows, loadedRegions }) => {
-      ctx.progress({ table, phase: 'reading which rows were not shipped' });
-      for (const row of rows) touched.get(table)?.add(row);
-      if (loadedRegions.length > 0) gaps.add(`files were bulk-loaded into ${table}`);
-    },
-  });
+  const touched = new Map(tables.map(({ table }) => [table, new Set<string>()]));
+  const wals = await listUnshippedWals({ cluster, ctx }, peerIds);
+  // One table with an old time must not make the others read every row of the last hour.
+  for (const group of Map.groupBy(tables, ({ doubts, provenUntil }) => !doubts && provenUntil !== undefined).values()) {
+    const provenMs = group.map(({ provenUntil }) => (provenUntil === undefined ? 0 : Date.parse(provenUntil)));
+    const sinceMs = Math.max(0, Math.min(...provenMs) - HELD_UP_MS);
+    await readTouched({
+      ctx,
+      cluster,
+      wals: selectWalsFrom(wals, sinceMs),
+      tables: group.map(({ table }) => table),
+      sinceMs,
+      take: async ({ table, rows, loadedRegions }) => {
+        ctx.progress({ table, phase: 'reading which rows were not shipped' });
+        for (const row of rows) touched.get(table)?.add(row);
+        if (loadedRegions.length > 0) gaps.add(`files were bulk-loaded into ${table}`);
+      },
+    });
+  }
   return { touched, gaps: [...gaps] };
+}
+
+/** A peer releases a WAL whose entries it has passed over, as those without a scope. The holders of the proof still have it. */
+async function listKeepers(
+  run: RunRef,
+  { cluster, record }: RunSide,
+  world: StepWorld,
+): Promise<{ peerIds: PeerId[]; removed: PeerId[] }> {
+  const [peers, { holders }, listed] = await Promise.all([
+    readNotedPeers(record),
+    openWindowSide(run, world, 'source'),
+    cluster.listPeers(),
+  ]);
+  const isListed = (id: PeerId): boolean => listed.some((peer) => peer.id === id);
+  // A holder is noted before it is added, and until it is removed. So one that is left is enough.
+  const lostHolders = holders.some(({ id }) => isListed(id)) ? [] : holders;
+  return {
+    peerIds: [...peers, ...holders].map(({ id }) => id).filter(isListed),
+    removed: [...peers, ...lostHolders].map(({ id }) => id).filter((id) => !isListed(id)),
+  };
 }
 
 interface Pair {
@@ -99,7 +136,7 @@ async function exportTable(
       return isEqual ? [] : [`${JSON.stringify({ table, row, source: here, target: there })}\n`];
     });
     const lines = read.flat();
-    const path = `${folder}/${encodePathName(table)}-${done / ROWS_IN_A_FILE}${suffix}`;
+    const path = `${folder}/${toUnshippedPrefix(table)}${done / ROWS_IN_A_FILE}${suffix}`;
     if (lines.length > 0) await source.files.create(path, lines.join(''), { isPrivate: true });
     exported += lines.length;
     ctx.progress({ phase: 'exporting rows', table, done: done + items.length, total: rows.length, unit: 'rows' });

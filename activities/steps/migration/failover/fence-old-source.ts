@@ -1,7 +1,10 @@
 import { FAILOVER_EPOCH } from '../../../../workflows/contract/migration/failover.ts';
+import { toIso } from '../../../../workflows/contract/quantities.ts';
+import { formatMove, readMove } from '../../../facts/moved-table.ts';
 import { waitUntilFenced } from '../../../fences/fence-one-table.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { readFailedOver } from '../../../migration/failover/failover-record.ts';
+import { readFailover } from '../../../migration/failover/failover-record.ts';
+import { MOVED_ATTRIBUTE } from '../../../names/own-names.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /** A client that has missed the switch must get an error, since no peer ships its writes any more (H9). */
@@ -10,13 +13,17 @@ export const fenceOldSource = defineActivity({
   on: ({ run }) => run.source,
   run: async ({ run }, world) => {
     const { cluster, record } = await openSide(run, world);
-    const fenced = await inParallel({ items: await readFailedOver(run, world), limit: 8 }, async ({ table }) => {
+    const { tables, confirmed } = await readFailover(run, world);
+    const moved = formatMove({ runId: run.runId, to: run.target, at: confirmed?.at ?? toIso(world.ctx.nowMs()) });
+    const fenced = await inParallel({ items: tables, limit: 8 }, async ({ table }) => {
       const found = await cluster.readTable(table);
-      if (!found?.enabled) return false;
+      if (!found) return false;
       await record.note('fence', table, { table, epoch: FAILOVER_EPOCH, fence: 'readonly', readOnlyBefore: false });
-      if (!found.readOnly) await cluster.alterTable(table, { readOnly: true });
-      await waitUntilFenced({ ctx: world.ctx, cluster, table, fence: 'readonly' });
-      return !found.readOnly;
+      // A disabled table is fenced too, since someone may enable it.
+      const isFenced = found.readOnly && readMove(found)?.runId === run.runId;
+      if (!isFenced) await cluster.alterTable(table, { readOnly: true, attributes: { [MOVED_ATTRIBUTE]: moved } });
+      if (found.enabled) await waitUntilFenced({ ctx: world.ctx, cluster, table, fence: 'readonly' });
+      return !isFenced;
     });
     return { changed: fenced.includes(true) };
   },

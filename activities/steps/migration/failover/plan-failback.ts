@@ -1,15 +1,16 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { inParallel } from '../../../in-parallel.ts';
+import { toUnshippedFolder } from '../../../migration/failover/unshipped-files.ts';
 import { withCutover } from '../../../migration/planning/check-request.ts';
 import { planByFacts, readRequestFacts } from '../../../migration/planning/plan-request.ts';
 import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
-import { defineActivity } from '../../../step/define-step.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /** A replication continues from a copy that is labelled as stale, and repairs the rows that differ (H63). */
 export const planFailback = defineActivity({
   name: 'planFailback',
   evenEnded: true,
-  run: async ({ run, firstRunId, request: before, settings, tables }, world) => {
+  run: async ({ run, firstRunId, request: before, settings, tables, newTables }, world) => {
     const { source: target, target: source } = run;
     // What was carried to the new cluster, or left out there, is on the old one as it was.
     const { carry: _carry, coprocessors: _coprocessors, ...kept } = before;
@@ -30,9 +31,8 @@ export const planFailback = defineActivity({
     for (const { table, attributes } of found)
       if (attributes[STALE_ATTRIBUTE] === undefined)
         await old.alterTable(table, { attributes: { [STALE_ATTRIBUTE]: run.runId } });
-    return planByFacts(
-      { facts: await readRequestFacts(request, world), workflowId: run.workflowId, firstRunId },
-      world,
-    );
+    const unshippedFolder = toUnshippedFolder((await openSide(run, world)).record, run.runId);
+    const facts = await readRequestFacts(request, world);
+    return planByFacts({ facts, workflowId: run.workflowId, firstRunId, unshippedFolder, newTables }, world);
   },
 });

@@ -2,6 +2,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { FailoverTable } from '../../../../workflows/contract/migration/failover.ts';
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
+import { findEmptied } from '../../../migration/compare/replaced-tables.ts';
 import { readArrivals } from '../../../migration/failover/arrivals.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
@@ -20,11 +21,18 @@ export const readProvenTimes = defineActivity({
       );
     }
     const target = await openSide(run, world, 'target');
-    const [arrivals, existing] = await Promise.all([readArrivals(target), target.cluster.listTables()]);
-    const tables = asked.map(({ table, comparedUntilMs, peerId = '' }): FailoverTable => {
-      if (!existing.includes(table)) return { table, isMissing: true };
-      if (comparedUntilMs === undefined) return { table };
-      return { table, provenUntil: toIso(Math.max(comparedUntilMs, arrivals.get(peerId) ?? 0)) };
+    const [arrivals, existing, emptied] = await Promise.all([
+      readArrivals(target),
+      target.cluster.listTables(),
+      findEmptied(target, asked),
+    ]);
+    const tables = asked.map(({ table, comparedUntilMs, peerId = '', isMissing, doubts }): FailoverTable => {
+      if (isMissing || !existing.includes(table)) return { table, isMissing: true };
+      const why = emptied.get(table);
+      if (why !== undefined) return { table, doubts: [`its copy has changed since it was compared: ${why}`] };
+      if (comparedUntilMs === undefined) return { table, ...(doubts && { doubts }) };
+      const provenUntil = toIso(Math.max(comparedUntilMs, arrivals.get(peerId) ?? 0));
+      return { table, provenUntil, ...(doubts && { doubts }) };
     });
     return { tables, switchClients, digest: digestOf({ runId: run.runId, tables, switchClients }) };
   },

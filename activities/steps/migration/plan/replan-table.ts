@@ -1,6 +1,10 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { Finding } from '../../../../workflows/contract/findings.ts';
-import type { MigrationPlan, PlannedTable } from '../../../../workflows/contract/migration/plan.ts';
+import {
+  getNewTablesWatch,
+  type MigrationPlan,
+  type PlannedTable,
+} from '../../../../workflows/contract/migration/plan.ts';
 import type { RunId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import type { PreflightFacts, SideFacts } from '../../../facts/facts.ts';
@@ -8,33 +12,43 @@ import { withoutStatistics } from '../../../facts/phoenix.ts';
 import { readPreflightFacts } from '../../../facts/read-facts.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { resolveTables } from '../../../facts/resolve-tables.ts';
+import { forgetNewestProof } from '../../../migration/compare/newest-proofs.ts';
 import { keepReplanned, readPlan } from '../../../migration/compare/read-plan.ts';
 import { planTable } from '../../../migration/planning/build-plan.ts';
+import { toStagingRoot } from '../../../migration/planning/plan-request.ts';
 import { isLikeSource } from '../../../migration/planning/target-schema.ts';
 import { MOST_TABLES } from '../../../migration/preflight/judge-tables.ts';
 import { runPreflight } from '../../../migration/preflight/run-preflight.ts';
 import { isOwnName } from '../../../names/own-names.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 
-/** The preflight of one table of a standing replication. Its warnings count as accepted only if the request has accepted them. */
+/**
+ * The preflight of one table that is new, has another schema, or is copied on a way back.
+ * Its warnings count as accepted only if the request has accepted them.
+ */
 export const replanTable = defineActivity({
   name: 'replanTable',
   run: async ({ run, table }, world) => {
     const plan = await readPlan(run, world.deps);
     const { request } = plan;
     await requireWanted(plan, table, world);
-    const stagingRoot = world.deps.inventory.storageRoots.get(request.copy.staging ?? '')?.uri;
-    const read = await readPreflightFacts({ request, tables: [table], stagingRoot }, world);
     const before = plan.tables.find((one) => one.table === table);
+    if (plan.wayBack) requireCopyBack(plan, before);
+    const stagingRoot = toStagingRoot(request, world);
+    const read = await readPreflightFacts({ request, tables: [table], stagingRoot }, world);
     const facts = withoutOwn(read, { runId: run.runId, hasCopy: before !== undefined });
-    const findings = runPreflight(facts).filter((finding) => isAbout(finding, { table, isNew: before === undefined }));
-    requireAcceptable(findings, { refusal: `This replication cannot take ${table} as it is now`, ...request });
+    const findings = runPreflight(facts).filter(
+      (finding) =>
+        isAbout(finding, { table, isNew: before === undefined }) || (plan.wayBack && finding.code.startsWith('path.')),
+    );
+    requireAcceptable(findings, { refusal: `This run cannot take ${table} as it is now`, ...request });
     const [found] = read.tables;
     const [judged] = facts.tables;
     if (!found || !judged) throw new Failure('internal', `The facts of ${table} were not read.`);
     const now = planTable(judged, { facts, runId: run.runId });
     if (!before) await claim(run, { plan, table }, world);
     const planned = before ? withPast(now, before) : now;
+    await forgetNewestProof(run, table, world);
     await keepReplanned(await openSide(run, world), planned);
     return { planned, isOnTarget: before ? isLikeSource(found, read) : now.targetBefore === 'copy' };
   },
@@ -45,15 +59,29 @@ function isAbout({ code, table }: Finding, wanted: { table: TableName; isNew: bo
   return table === wanted.table || code === 'cells.labels-differ' || (wanted.isNew && code === 'disk.target-full');
 }
 
-async function requireWanted({ request, tables }: MigrationPlan, table: TableName, { deps }: StepWorld): Promise<void> {
+/** A copy has the source's schema, so it would take away what only the table that the clients have left has. */
+function requireCopyBack({ request, stagingUri }: MigrationPlan, before: PlannedTable | undefined): void {
+  const { target: cluster } = request;
+  if (request.copy.via === 'staging' && stagingUri === undefined)
+    throw new Failure('preflight.failed', 'This way back was planned by a release that gave it no staging folder.');
+  if (before === undefined) return;
+  const { table, leftOut = [], schemaDigest, targetSchemaDigest = schemaDigest } = before;
+  if (leftOut.length === 0 && targetSchemaDigest === schemaDigest) return;
+  const message = `${table} has families or settings on ${cluster} that were not migrated, and a copy would replace them.`;
+  throw new Failure('preflight.failed', message, { cluster, table });
+}
+
+async function requireWanted(plan: MigrationPlan, table: TableName, { deps }: StepWorld): Promise<void> {
+  const { request, tables } = plan;
+  const { patterns } = getNewTablesWatch(plan);
   const cluster = request.source;
   const existing = await (await deps.cluster(cluster)).listTables();
-  if (!resolveTables(withoutStatistics(request.tables), { existing, cluster }).tables.includes(table)) {
-    const message = `${cluster} has no table ${table} that matches ${request.tables.join(', ')}.`;
+  if (!resolveTables(withoutStatistics(patterns), { existing, cluster }).tables.includes(table)) {
+    const message = `${cluster} has no table ${table} that matches ${patterns.join(', ')}.`;
     throw new Failure('request.invalid', message, { cluster, table });
   }
   if (tables.length < MOST_TABLES || tables.some((one) => one.table === table)) return;
-  const message = `This replication has ${MOST_TABLES} tables already. Start another one for ${table}.`;
+  const message = `This run has ${MOST_TABLES} tables already. Start another one for ${table}.`;
   throw new Failure('preflight.failed', message, { cluster, table });
 }
 

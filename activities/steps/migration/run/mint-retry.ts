@@ -1,3 +1,4 @@
+import { forgetNewestProof } from '../../../migration/compare/newest-proofs.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { mintRetryNames } from '../../../names/mint-names.ts';
 
@@ -8,6 +9,7 @@ export const mintRetry = defineActivity({
     const names = mintRetryNames(run.runId, { table, attempt });
     const { record } = await openSide(run, world);
     await record.note('snapshot', names.snapshot, { snapshot: names.snapshot, table });
+    await forgetNewestProof(run, table, world);
     return names;
   },
 });

@@ -1,4 +1,4 @@
-import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { getNewTablesWatch, type MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
@@ -30,12 +30,14 @@ async function readOpenPlan(run: RunRef, deps: StepDeps): Promise<MigrationPlan>
 }
 
 function withPlan(
-  { leftOut, notBegun, notRestored, isMoving, ...input }: WatchClustersInput,
+  { leftOut, notBegun, notRestored, isMoving, leftBehind, ...input }: WatchClustersInput,
   plan: MigrationPlan,
 ): WatchRunInput {
   const { request, tables, target, findings, createdAt } = plan;
   const names = tables.map(({ table }) => table);
   const allBut = (others: readonly TableName[]): TableName[] => names.filter((table) => !others.includes(table));
+  const { patterns, others } = getNewTablesWatch(plan);
+  const wanted = { patterns, known: [...names, ...others, ...(leftBehind ?? [])], clusterKey: target.clusterKey };
   return {
     ...input,
     tables: tables.filter(({ table }) => !leftOut.includes(table)),
@@ -47,6 +49,6 @@ function withPlan(
     ...(request.standing && !isMoving && { arrival: { markerTable: plan.markerTable } }),
     ...(plan.wayBack && { isWayBack: true }),
     diskLimitPercent: request.diskLimitPercent,
-    ...(request.standing && { standing: { patterns: request.tables, known: names, clusterKey: target.clusterKey } }),
+    ...(leftBehind ? { newTables: wanted } : request.standing && { standing: wanted }),
   };
 }

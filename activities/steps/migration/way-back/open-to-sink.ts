@@ -1,9 +1,9 @@
-import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
+import { toLiftedFence } from '../../../facts/moved-table.ts';
 import type { TableDescription } from '../../../hbase/table-verbs.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { mintSnapshotName } from '../../../names/mint-names.ts';
-import { isRestoredFrom, notePurgeHold } from '../../../restoring/restored-state.ts';
+import { isRestoredFrom, notePurgeHold, removeLabels } from '../../../restoring/restored-state.ts';
 import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
 import { defineStep, observeOpen, openSide } from '../../../step/define-step.ts';
 
@@ -13,23 +13,22 @@ export const openToSink = defineStep({
   on: ({ run }) => run.target,
   observe: async ({ run, table }, { cluster }) => {
     const found = await cluster.readTable(table);
-    if (found === undefined || !isOpen(found, run)) return { done: false, why: `${table} is fenced` };
+    // The watch reports a table that was dropped, and a retry copies it.
+    if (found === undefined) return { done: true, result: {} };
+    if (!isOpen(found, run)) return { done: false, why: `${table} is fenced` };
     return observeOpen(cluster, table);
   },
   apply: async ({ run, table }, { cluster, record, deps }) => {
     // A run that was reset past its mark comes here again, and its undo must find no fence to set.
     await requireNotCutOver((await openSide(run, { deps })).record, run);
     const found = await cluster.readTable(table);
-    if (found === undefined)
-      throw new Failure('hbase.not-found', `${table} does not exist on ${cluster.name} any more.`, { table });
-    if (isOpen(found, run)) return;
-    const { readOnly, enabled } = found;
-    await record.note('target-table', table, { table, before: 'empty', fence: { readOnly, enabled } });
-    const attributes = await notePurgeHold(record, { found, snapshot: mintSnapshotName(run.runId, { table }) });
+    if (found === undefined || isOpen(found, run)) return;
+    await record.note('target-table', table, { table, before: 'empty', fence: toLiftedFence(found) });
+    const hold = await notePurgeHold(record, { found, snapshot: mintSnapshotName(run.runId, { table }) });
     await changeOwnDescriptor({ cluster, table, record }, () =>
-      cluster.alterTable(table, { readOnly: false, attributes }),
+      cluster.alterTable(table, { readOnly: false, attributes: { ...hold, ...removeLabels(found) } }),
     );
-    if (!enabled) await cluster.enableTable(table);
+    if (!found.enabled) await cluster.enableTable(table);
   },
 });
 

@@ -1,10 +1,12 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { getNewTablesWatch, type MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
+import { resolveTables } from '../../../facts/resolve-tables.ts';
 import { digestUse } from '../../../inventory/digest.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { buildPlan } from '../../../migration/planning/build-plan.ts';
 import { toUse } from '../../../migration/planning/check-request.ts';
+import { toStagingRoot } from '../../../migration/planning/plan-request.ts';
 import { judgeWayBack } from '../../../migration/preflight/judge-way-back.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { readWayBackFacts } from '../../../migration/way-back/way-back-facts.ts';
@@ -42,13 +44,18 @@ async function planNow(input: StepInput<'planWayBack'>, world: StepWorld): Promi
   // No one can accept a warning any more, so only one that would send the rows to a third cluster stops the run (I6).
   const binding = findings.filter(({ level, code }) => level === 'error' || code.startsWith('peer.matches-table:'));
   requireAcceptable(binding, { refusal: `There is no way back from ${run.target} to ${run.source}`, ...request });
-  const { firstRunId } = await readPlan(run, deps);
+  const ofRun = await readPlan(run, deps);
+  const { firstRunId } = ofRun;
+  const { patterns } = getNewTablesWatch(ofRun);
+  const matching = resolveTables(patterns, { existing: facts.source.tableNames, cluster: run.target }).tables;
   const { fence, fenceCommand } = ofCutover.cutover;
   return buildPlan({
     runId: toWayBackId(run.runId),
     workflowId: run.workflowId,
     firstRunId,
     wayBack: { of: run.runId, ...(fence === 'command' && { fenceCommand }) },
+    newTables: { patterns, others: matching.filter((table) => !input.tables.includes(table)) },
+    stagingRoot: toStagingRoot(request, world),
     request,
     facts,
     findings,

@@ -2,6 +2,7 @@ import type { SeenEvent } from '../../../contract/migration/run-watch.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
+import { getAdvice } from '../monitor/open-events.ts';
 import { restartWatch } from '../monitor/watch.ts';
 import type { Run } from '../run.ts';
 
@@ -41,7 +42,7 @@ async function carry(run: Run, { key, table, message }: SeenLoad): Promise<boole
     if (endsTheRun(error)) throw error;
     watched.seen = watched.seen.map((seen) => (seen.key === key ? { ...seen, isRefused: true } : seen));
     const why = `${message} They could not be loaded on ${ref.target}: ${toCause(error).message}`;
-    tracker.block({ code: 'bulk-load', table, message: why, fix: 'retryTable copies it again, or cutOverWithout' });
+    tracker.block({ code: 'bulk-load', table, message: why, fix: getAdvice(run, 'bulk-load-lost') });
     tracker.recordMilestone('wait');
     return false;
   }

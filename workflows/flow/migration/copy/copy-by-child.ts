@@ -51,6 +51,7 @@ export async function copyByChild(
   try {
     const result = await (run.copyInDryRun?.(input) ?? run.history.protect(() => runChild(run, input)));
     markRestored();
+    tracker.showFailsafe(result.failsafe);
     if (result.loadedUntilMs !== undefined) state.loadedUntilMs[table] = result.loadedUntilMs;
     // The job's own count leaves out the files that an earlier job has copied.
     const { sizeBytes } = result;

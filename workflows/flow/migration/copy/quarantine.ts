@@ -1,6 +1,8 @@
+import type { TableStatus } from '../../../contract/migration/status.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import type { Run } from '../run.ts';
+import { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** Runs the work of one table. If it fails, the table waits for an operator, and the other tables continue. */
 export async function quarantineOnFailure(
@@ -13,9 +15,17 @@ export async function quarantineOnFailure(
   } catch (error) {
     if (endsTheRun(error)) throw error;
     const { code, message, details } = toCause(error);
-    tracker.setTable(table, { phase: 'quarantined', failure: { code, message, logTail: details.logTail } });
-    const fix = 'fix the cause, then retryTable, or cutOverWithout, or cancelMigration';
-    tracker.block({ code: 'table-quarantined', table, message: `${code}: ${message}`, fix });
-    tracker.recordMilestone('wait');
+    quarantine(tracker, table, { code, message, logTail: details.logTail });
   }
+}
+
+export function quarantine(
+  tracker: MigrationStatusTracker,
+  table: TableName,
+  failure: NonNullable<TableStatus['failure']>,
+): void {
+  tracker.setTable(table, { phase: 'quarantined', failure });
+  const fix = 'fix the cause, then retryTable, or cutOverWithout, or cancelMigration';
+  tracker.block({ code: 'table-quarantined', table, message: `${failure.code}: ${failure.message}`, fix });
+  tracker.recordMilestone('wait');
 }

@@ -2,43 +2,59 @@ import type { Peer } from '../../../contract/migration/run-state.ts';
 import type { TableName, PeerId, SnapshotName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { requireNotCutOver } from '../cutover/marks.ts';
+import { stopsQueue } from '../monitor/open-events.ts';
 import { addPeer, catchUp, enablePeer, takeTablesFromPeer } from '../peers/peers.ts';
 import { setReplicationScope } from '../prepare/set-replication-scopes.ts';
 import { kindOf } from '../run-kind.ts';
 import { getPlannedTable, type Run } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
+import { listLeftOnSource } from '../status/readiness.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
 import { copyByChild } from './copy-by-child.ts';
 import { quarantineOnFailure } from './quarantine.ts';
 import { adoptCopy } from './adopt-copy.ts';
-import { needsNewPlan, replanTable } from '../standing/replan-table.ts';
+import { needsNewPlan, replanTable } from './replan-table.ts';
 import { restartWatch } from '../monitor/watch.ts';
 
 /**
- * Carries out `retryTable` after the peer has shipped: it copies the table again, repairs its rows, or only compares it. A
- * standing replication also takes a new table, or a new schema, this way.
+ * Carries out `retryTable` after the peer has shipped: it copies the table again, repairs its rows, or only compares it. A run
+ * also takes a new table, or a new schema, this way.
  */
 export async function retryTable(run: Run, table: TableName, { repair }: { repair: boolean }): Promise<void> {
   const { tracker } = run;
-  if (needsNewPlan(run, table)) return followSource(run, table);
   const row = tracker.getTable(table);
+  const { isWayBack } = kindOf(tracker.status);
+  // The copy of a way back was never checked. It replaces the only second place of the rows, so it comes last.
+  const isBeyondRepair =
+    row?.phase === 'quarantined' || row?.verification?.needsCopy === true || stopsQueue(run, table);
+  if (isWayBack && !repair && isBeyondRepair && hasSafeRecovery()) return followSource(run, table, { mustCopy: true });
+  if (needsNewPlan(run, table)) return followSource(run, table);
   if (row === undefined || row.leftOutBy !== undefined) return;
   const isBlockedByWatch = tracker.status.blockers.some((one) => one.table === table && one.code !== 'verification');
   const hasOnlyCompareFailed = row.phase === 'restored' && row.failure !== undefined && !isBlockedByWatch;
+  const mendsWayBack = isWayBack && isBlockedByWatch && hasSafeRecovery();
   tracker.unblockTable(table);
   await quarantineOnFailure(run, table, async () => {
-    // A way back never copies, since that would replace the only second place of the rows.
-    if (!hasOnlyCompareFailed && !repair && !kindOf(tracker.status).isWayBack) await copyAgain(run, table);
+    if (!hasOnlyCompareFailed && !repair && !isWayBack) await copyAgain(run, table);
     if (tracker.status.phase === 'awaiting-approval') tracker.enter('verifying');
-    await verifyTable(run, getPlannedTable(run, table), { repair });
+    // The scope may be what someone has removed.
+    if (mendsWayBack) await setReplicationScope(run, getPlannedTable(run, table));
+    await verifyTable(run, getPlannedTable(run, table), { repair: repair ? 'asked' : mendsWayBack && 'unasked' });
   });
 }
 
-async function followSource(run: Run, table: TableName): Promise<void> {
+async function followSource(run: Run, table: TableName, { mustCopy = false } = {}): Promise<void> {
   const { tracker } = run;
-  if (tracker.getTable(table)?.leftOutBy !== undefined) return;
+  if (listLeftOnSource(tracker.status).includes(table)) return;
   const replanned = await replanTable(run, table);
-  if (replanned === undefined) return;
-  const { planned, isOnTarget } = replanned;
+  if (replanned === undefined) {
+    // The next retry compares again, since an operator may have made the tables equal by then.
+    const verification = tracker.getTable(table)?.verification;
+    if (verification?.needsCopy) tracker.setTable(table, { verification: { ...verification, needsCopy: undefined } });
+    return;
+  }
+  const { planned } = replanned;
+  const isOnTarget = replanned.isOnTarget && !mustCopy;
   await quarantineOnFailure(run, table, async () => {
     // The watch that is running has the former plan, and would report the new schema.
     await run.background.stop('watch');
@@ -50,7 +66,7 @@ async function followSource(run: Run, table: TableName): Promise<void> {
       await restartWatch(run, { copiedAgain: table });
     }
     await (isOnTarget ? keepCopy(run, table) : copyAgain(run, table));
-    await verifyTable(run, planned, { repair: isOnTarget });
+    await verifyTable(run, planned, { repair: isOnTarget && 'unasked' });
   });
 }
 

@@ -39,7 +39,7 @@ export async function sealEvidence(run: Run): Promise<Evidence> {
 
 /** The evidence has no times, or its digest would be stale before an operator has pasted it (H36). */
 export function toEvidenceText({ plan, tracker }: Run): string {
-  const { tables, cutovers, changedCutover } = tracker.status;
+  const { tables, cutovers, changedCutover, leftBehind } = tracker.status;
   const schemas = new Map(plan.tables.map(({ table, schemaDigest }) => [table, schemaDigest]));
   return JSON.stringify({
     plan: plan.digest,
@@ -51,6 +51,7 @@ export function toEvidenceText({ plan, tracker }: Run): string {
       method: verification?.method,
     })),
     leftOut: tables.flatMap(({ table, leftOutBy }) => (leftOutBy === undefined ? [] : [{ table, leftOutBy }])),
+    leftBehind,
     // An approval that is sent again after its attempt has failed must not start the next attempt.
     failedAttempts: cutovers.filter(({ outcome }) => outcome !== undefined).length,
     // Its time stays the same, and tells two changes with the same values apart.

@@ -1,11 +1,14 @@
 import { condition } from '@temporalio/workflow';
 import { FAILOVER_REFUSED, type ProvenTimesInput } from '../../../contract/migration/failover.ts';
+import type { TableStatus } from '../../../contract/migration/status.ts';
+import { type FailoverEffect, WATCHED_EVENTS } from '../../../contract/migration/watched-events.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
+import { listOpenEvents } from '../monitor/open-events.ts';
 import { getPeerOf } from '../peers/peers.ts';
 import type { Run } from '../run.ts';
-import { provenTables, waveTables } from '../status/readiness.ts';
+import { listLeftOnSource, listNewTables, provenTables, waveTables } from '../status/readiness.ts';
 
 /** Answers each first `failOver` beside the phases, which may all be waiting for the source. It changes nothing. */
 export function answerFailoverQuestions(run: Run): void {
@@ -28,13 +31,29 @@ export function answerFailoverQuestions(run: Run): void {
   });
 }
 
+/** The tables that no peer of the run ships are listed too, since their clients cannot be switched. */
 function listProofs(run: Run): ProvenTimesInput['tables'] {
+  const { status } = run.tracker;
+  const unshipped = [...listLeftOnSource(status), ...listNewTables(status)];
+  return [
+    ...waveTables(status).map((row) => toProof(run, row)),
+    ...unshipped.map((table) => ({ table, isMissing: true as const })),
+  ];
+}
+
+function toProof(run: Run, { table, verification }: TableStatus): ProvenTimesInput['tables'][number] {
   const { tracker, proofs } = run;
-  const proven = new Set(provenTables(tracker.status));
-  const hasLostPeer = tracker.isBlockedBy('peer-changed');
-  return waveTables(tracker.status).map(({ table, verification }) => {
-    const isShipped = proven.has(table) && !proofs.isOutdated(table) && !hasLostPeer;
-    const comparedUntilMs = verification?.result === 'equal' ? verification.provenUntilMs : undefined;
-    return { table, comparedUntilMs, peerId: isShipped ? getPeerOf(run, table)?.id : undefined };
-  });
+  const events = listOpenEvents(run, table).map((event) => ({ ...event, effect: WATCHED_EVENTS[event.name].failover }));
+  const has = (...effects: FailoverEffect[]): boolean => events.some(({ effect }) => effects.includes(effect));
+  const isCompared = verification?.result === 'equal' && !has('no time');
+  const isCurrent = provenTables(tracker.status).includes(table) && !proofs.isOutdated(table);
+  const doubts = events.flatMap(({ effect, message }) => (['continues', 'waits'].includes(effect) ? [] : [message]));
+  if (isCompared && !isCurrent && doubts.length === 0) doubts.push('It waits for a whole compare.');
+  return {
+    table,
+    comparedUntilMs: isCompared ? verification.provenUntilMs : undefined,
+    peerId: isCurrent && !has('stops', 'waits') ? getPeerOf(run, table)?.id : undefined,
+    proof: verification?.proof,
+    ...(doubts.length > 0 && { doubts }),
+  };
 }

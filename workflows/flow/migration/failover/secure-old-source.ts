@@ -1,10 +1,11 @@
-import { CancellationScope, condition } from '@temporalio/workflow';
+import { CancellationScope } from '@temporalio/workflow';
 import { HOW_TO_GIVE_UP_WRITES, toUnshippedResidues } from '../../../contract/migration/failover.ts';
 import { step } from '../../step-proxies.ts';
-import { ignoreCancellation } from '../../workflow-failure.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { isRunOld } from '../run-age.ts';
 import type { Run } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
+import { unless } from '../unless.ts';
 import { getFailover, insist } from './open-after-failover.ts';
 
 const WAITING = 'old-source';
@@ -45,8 +46,14 @@ export async function secureOldSource(run: Run, abandoned: Promise<unknown>): Pr
       ? `the peers of ${ref.source} are disabled: the network to ${ref.target} may be opened`
       : `the network to ${ref.target} was open when ${ref.source} answered: its last writes may have reached the tables in use before its peers were disabled`,
   );
-  await abandoned;
-  await insist(run, `fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
+  const fenced = await unless(
+    () => isCompletedWhileHeld(run),
+    async () => {
+      await Promise.race([abandoned, CancellationScope.current().cancelRequested]);
+      return insist(run, `fence ${ref.source}`, (summary) => step('fenceOldSource', { run: ref }, { summary }));
+    },
+  );
+  if (fenced === undefined) return 'given-up';
   await exportOrGiveUp(run);
   return 'secured';
 }
@@ -55,29 +62,22 @@ async function exportOrGiveUp(run: Run): Promise<void> {
   const { tracker, requests, ref } = run;
   const isGivenUp = (): boolean => requests.moves.failback?.giveUpUnshipped === true;
   const summary = `export the writes that never reached ${ref.target}`;
-  const policy = { fix: `fix the cause, then send resume; or ${HOW_TO_GIVE_UP_WRITES}` };
+  const policy = { fix: `fix the cause, then send resume; or ${HOW_TO_GIVE_UP_WRITES}; or send completeMigration` };
   const unshipped = await unless(
-    () => isGivenUp() && tracker.isBlockedBy('held'),
+    () => (isGivenUp() && tracker.isBlockedBy('held')) || isCompletedWhileHeld(run),
     () => retryOnResume(tracker, { what: summary, policy }, () => step('exportUnshipped', { run: ref }, { summary })),
   );
-  if (unshipped === undefined) return;
+  if (unshipped === undefined)
+    return tracker.notice(
+      `the writes that never arrived were not exported; they are in the fenced tables of ${ref.source}`,
+    );
   const residues = [...tracker.status.residues, ...toUnshippedResidues(ref, unshipped)];
   tracker.update({ failover: { ...getFailover(run), unshipped }, residues });
 }
 
-/** @returns undefined if the work was cancelled since `isOver` came true. */
-async function unless<T>(isOver: () => boolean, work: () => Promise<T>): Promise<T | undefined> {
-  const scope = new CancellationScope();
-  const working = scope.run(work);
-  void scope.run(() => condition(isOver).then(() => scope.cancel())).catch(ignoreCancellation);
-  try {
-    return await working;
-  } catch (error) {
-    ignoreCancellation(error);
-    return undefined;
-  } finally {
-    scope.cancel();
-  }
+/** The source may be lost again, or a WAL may be damaged. So `completeMigration` ends each wait that only an operator can end. */
+export function isCompletedWhileHeld({ requests, tracker }: Run): boolean {
+  return requests.moves.completedBy !== undefined && tracker.isBlockedBy('held') && hasSafeRecovery();
 }
 
 /** What the run has made on the target. Its tables stay. */

@@ -1,12 +1,13 @@
 import { condition, workflowInfo } from '@temporalio/workflow';
 import { FAILBACK_REFUSED } from '../../../contract/migration/failover.ts';
-import type { MigrationPlan } from '../../../contract/migration/plan.ts';
+import { getNewTablesWatch, type MigrationPlan } from '../../../contract/migration/plan.ts';
 import { step } from '../../step-proxies.ts';
 import { toCause } from '../../workflow-failure.ts';
 import { HistoryIsLong } from '../history-limit.ts';
 import { isRunOld } from '../run-age.ts';
 import { createRun, type Run } from '../run.ts';
 import { startNextMove } from '../start-next-move.ts';
+import { listLeftOnSource } from '../status/readiness.ts';
 import { getFailover, listFailedOver } from './open-after-failover.ts';
 
 /** @returns the replication in the other direction; undefined if an operator has ended the workflow instead. */
@@ -23,7 +24,8 @@ export async function waitForFailback(run: Run): Promise<Run | undefined> {
     if (giveUpUnshipped === true) tracker.update({ failover: { ...getFailover(run), givenUpBy: by } });
     tracker.enter('planning');
     const { firstExecutionRunId: firstRunId } = workflowInfo();
-    const input = { run: ref, firstRunId, request: plan.request, settings, tables: listFailedOver(run) };
+    const newTables = { patterns: getNewTablesWatch(plan).patterns, others: listLeftOnSource(tracker.status) };
+    const input = { run: ref, firstRunId, request: plan.request, settings, tables: listFailedOver(run), newTables };
     try {
       return toFailback(
         run,

@@ -1,7 +1,7 @@
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { type Blocker, type Health, needsPerson } from '../../../contract/findings.ts';
 import type { Alarm, AlarmCode } from '../../../contract/alerts.ts';
-import { toShownStatus, WAY_BACK_FIXES } from '../status/shown-status.ts';
+import { toShownStatus } from '../status/shown-status.ts';
 
 interface AlarmTiming {
   blockerAfterMs: number;
@@ -17,6 +17,9 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   held: { code: 'held', level: 'error' },
   'old-source': { code: 'blocked', level: 'error' },
 };
+/** These make a rollback slower or impossible, which no one should learn on the day that it is needed. */
+const THREATENS_WAY_BACK = new Set(['schema-changed', 'table-dropped', 'bulk-load', 'peer-changed', 'disk']);
+
 const FULL_SOON_MS = 86_400_000;
 
 export function listAlarms(status: MigrationStatus, timing: AlarmTiming): Alarm[] {
@@ -57,7 +60,7 @@ function getDueMs(
 ): number {
   if (!needsPerson(code)) return Number.POSITIVE_INFINITY;
   if (alertAt !== undefined) return Date.parse(alertAt);
-  const isUrgent = AT_ONCE[code] !== undefined || (wayBack !== undefined && WAY_BACK_FIXES[code] !== undefined);
+  const isUrgent = AT_ONCE[code] !== undefined || (wayBack !== undefined && THREATENS_WAY_BACK.has(code));
   return Date.parse(since) + (isUrgent ? 0 : blockerAfterMs);
 }
 

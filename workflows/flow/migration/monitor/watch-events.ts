@@ -1,10 +1,12 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
 import type { SeenEvent, WatchEvent } from '../../../contract/migration/run-watch.ts';
+import { toEventName, type WatchedEventName } from '../../../contract/migration/watched-events.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
 import { failWith } from '../../workflow-failure.ts';
 import { kindOf } from '../run-kind.ts';
 import { getWave, type Run } from '../run.ts';
 import { STANDING_WHOLE_EVERY_MS } from '../verify/proofs.ts';
+import { getAdvice } from './open-events.ts';
 
 /** HBase keeps shipped WALs for ten minutes by default. After a longer blind time, a bulk load may have gone with them. */
 const MAY_BE_MISSED_MS = 5 * 60_000;
@@ -46,15 +48,11 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
       );
     case 'metrics-unreadable':
       return outdateAllProofs(run, message);
+    case 'table-rewritten':
+      return compareWholeSoon(run, problem);
     case 'bulk-load':
-      return tracker.block({
-        code: kind,
-        table,
-        message,
-        fix: 'wait: the run loads them on the target too, which lifts this; or retryTable, or cutOverWithout',
-      });
+      return tracker.block({ code: kind, table, message, fix: getAdvice(run, kind) });
     case 'table-dropped':
-      return tracker.block({ code: kind, table, message, fix: 'cutOverWithout, or cancelMigration' });
     case 'hfile-refs':
     case 'schema-changed':
     case 'peer-changed':
@@ -74,11 +72,11 @@ function resolveProblem(run: Run, problem: SeenEvent): void {
   const { kind, table } = problem;
   const others = listOpenLike(run, problem);
   if (others.length === 0) tracker.unblock(kind === 'disk-hold' ? 'disk' : kind, table);
-  else if (kind === 'disk-warning' || kind === 'peer-lags') return;
+  else if (kind === 'disk-warning' || kind === 'peer-lags' || kind === 'table-rewritten') return;
   else if (kind !== 'disk-hold') showOpenProblems(run, problem);
   // The other cluster's disk is still full. A blocker that an operator has lifted stays lifted.
   else if (tracker.isBlockedBy('disk')) blockForDisk(run, others.at(-1)?.message ?? '');
-  if (kind === 'disk-warning') return;
+  if (kind === 'disk-warning' || kind === 'table-rewritten') return;
   tracker.notice(`resolved: ${problem.message}`);
   const when = kindOf(tracker.status).isStanding ? 'at the next compare' : 'before the cutover';
   if (mayHaveMissedWrites(problem)) {
@@ -108,10 +106,16 @@ function outdateAllProofs({ tracker, proofs }: Run, message: string): void {
   tracker.notice(`${message}: whole tables are compared again ${when}`);
 }
 
-function blockForDisk({ tracker }: Run, message: string): void {
-  const fix =
-    'free space, which lifts this; or send resume to copy anyway; or send cancelMigration to release the WALs';
-  tracker.block({ code: 'disk', message, fix });
+/** The table's time for a failover stops until that compare. */
+function compareWholeSoon({ tracker, proofs, state }: Run, { table, message }: SeenEvent): void {
+  if (table === undefined) return;
+  proofs.outdate([table]);
+  state.comparedAtMs &&= 0;
+  tracker.notice(`${message} The table is compared whole again.`);
+}
+
+function blockForDisk(run: Run, message: string): void {
+  run.tracker.block({ code: 'disk', message, fix: getAdvice(run, 'disk') });
 }
 
 /**
@@ -131,41 +135,18 @@ function giveUpAtDiskLimit({ requests, tracker, plan }: Run, message: string): P
   });
 }
 
-const FIXES = {
-  'schema-changed': 'change it back, which lifts this, or retryTable to copy it again, or cutOverWithout',
-  // Another copy would have the new schema, which no preflight has checked and no approver has seen.
-  'source-schema-changed': 'change it back, which lifts this; or cutOverWithout, and migrate the table in another run',
-  'peer-changed': 'set it back, which lifts this, or cancelMigration and start again',
-  'schema-differs':
-    'make both sides equal again, which lifts this; if the column families are others now, then send retryTable',
-  'peer-lost': 'send resume to add it again; or cancelMigration',
-  'peer-removed': 'cancelMigration and start again: the WALs that the peer held are lost',
-  'hfile-refs':
-    'let the target fetch them, which lifts this; or cancelMigration, which removes the queue, and start again',
-  'marker-taken': 'exclude the table from that peer, which lifts this; the cutover does not wait for it',
-  'not-replicated': 'send retryTable for each of them, which adds it; or start another replication for them',
-  'tables-taken': 'exclude the tables from that peer until the migration has ended, which lifts this',
-  link: 'repair the network, or start what is down; the run continues by itself',
-  'watch-blind': 'fix the cause; this is lifted as soon as the watch can read everything again',
-};
-
 function listOpenLike({ state }: Run, { kind, table }: SeenEvent): SeenEvent[] {
   return state.watched.seen.filter((seen) => seen.kind === kind && seen.table === table);
 }
 
+/** The advice for one of these covers the other problems of its blocker. */
+const GRAVEST: readonly WatchedEventName[] = ['schemas-differ', 'peer-removed'];
+
 /** All open problems of one kind and table share a blocker. */
 function showOpenProblems(run: Run, problem: SeenEvent): void {
   const open = listOpenLike(run, problem);
+  const names = open.flatMap((one) => toEventName(one, run.ref) ?? []);
+  const name = GRAVEST.find((one) => names.includes(one)) ?? names.at(-1);
   const message = open.map((one) => one.message).join(' ');
-  run.tracker.block({ code: problem.kind, table: problem.table, message, fix: FIXES[chooseFix(run, problem, open)] });
-}
-
-function chooseFix({ tracker, ref }: Run, { kind, table }: SeenEvent, open: readonly SeenEvent[]): keyof typeof FIXES {
-  const isReplication = kindOf(tracker.status).isStanding;
-  const keys = open.map(({ key }) => key);
-  if (kind === 'peer-changed' && keys.some((key) => key.endsWith(':removed')))
-    return isReplication ? 'peer-lost' : 'peer-removed';
-  if (kind !== 'schema-changed') return kind as keyof typeof FIXES;
-  if (isReplication) return keys.every((key) => key.endsWith(':scope')) ? kind : 'schema-differs';
-  return keys.includes(`schema-changed:${ref.source}:${table}`) ? 'source-schema-changed' : kind;
+  run.tracker.block({ code: problem.kind, table: problem.table, message, fix: name && getAdvice(run, name) });
 }

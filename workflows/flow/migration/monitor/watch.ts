@@ -143,6 +143,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     peerIds: run.state.peers.filter(({ isBeingAdded }) => !isBeingAdded).map(({ id }) => id),
     shippingIds: run.state.peers.filter(({ state }) => state === 'shipping').map(({ id }) => id),
     leftOut: listTables(({ leftOutBy }) => leftOutBy !== undefined),
+    leftBehind: run.tracker.status.leftBehind?.map(({ table }) => table) ?? [],
     notBegun: listTables(({ attempts }) => attempts === 0),
     notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),
     seen: watched.seen.map(({ key }) => key),

@@ -1,7 +1,13 @@
+import type { Peer } from '../../../contract/migration/run-state.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { quarantine } from '../copy/quarantine.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
+import { stopsQueue } from '../monitor/open-events.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
-import { waitWhilePaused } from '../run.ts';
-import { catchUp, enablePeer, listLeftOut, setPeerTables } from './peers.ts';
+import { type Run, waitWhilePaused } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
+import { unless } from '../unless.ts';
+import { catchUp, enablePeer, listLeftOut, setPeerTables, takeTablesFromPeer } from './peers.ts';
 import { isLive } from '../../../contract/migration/plan.ts';
 import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
 
@@ -21,6 +27,22 @@ export const enablePeerAndCatchUp: Phase = definePhase(
         await retryOnResume(tracker, { what: `tables of peer ${peer.id}` }, () => setPeerTables(run, peer.id, leftOut));
       await retryOnResume(tracker, { what: `enable peer ${peer.id}` }, () => enablePeer(run, peer.id));
     }
-    await retryOnResume(tracker, { what: `catch up with ${ref.target}` }, () => catchUp(run, ref.target));
+    await retryOnResume(tracker, { what: `catch up with ${ref.target}` }, () => catchUpPastRefusals(run));
   },
 );
+
+/** No operator's request is carried out in this phase, so the run itself takes out a table that stops the queue (HB16). */
+async function catchUpPastRefusals(run: Run): Promise<void> {
+  const { state, tracker, ref } = run;
+  const listRefused = (peer: Peer): TableName[] => peer.tables.filter((table) => stopsQueue(run, table));
+  const isStopped = (): boolean => state.peers.some((peer) => listRefused(peer).length > 0) && hasSafeRecovery();
+  const tryToCatchUp = (): Promise<true> => catchUp(run, ref.target).then(() => true);
+  while (isStopped() || !(await unless(isStopped, tryToCatchUp))) {
+    for (const peer of state.peers.filter((one) => listRefused(one).length > 0)) {
+      const tables = listRefused(peer);
+      const message = `${ref.target} cannot take its writes, so it was taken out of the peer.`;
+      for (const table of tables) quarantine(tracker, table, { code: 'hbase.not-found', message });
+      await retryOnResume(tracker, { what: `tables of peer ${peer.id}` }, () => takeTablesFromPeer(run, peer, tables));
+    }
+  }
+}

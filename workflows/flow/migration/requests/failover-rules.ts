@@ -44,8 +44,10 @@ export const failBackRule = defineRule<FailBack>({
   refuse: refuseFailback,
   accept: (requests, message) => {
     requests.moves.failback = message;
-    const { source, target } = requests.tracker.status;
-    return `the failback is checked; then ${target} is replicated to ${source}, and the run asks for an approval`;
+    const { source, target, failover } = requests.tracker.status;
+    const hasExport = failover?.unshipped?.tables.some(({ rows }) => rows > 0) === true;
+    const later = hasExport ? '. Exported writes that are not applied by now need new timestamps' : '';
+    return `the failback is checked; then ${target} is replicated to ${source}, and the run asks for an approval${later}`;
   },
 });
 
@@ -60,6 +62,6 @@ function refuseFailback({ tracker, moves }: OperatorRequests, { giveUpUnshipped 
   if (unshipped === undefined)
     return `the writes that never arrived are not exported yet; wait, or ${HOW_TO_GIVE_UP_WRITES}`;
   if (unshipped.gaps)
-    return `the export may lack writes: ${unshipped.gaps.join('; ')}. Save them, then ${HOW_TO_GIVE_UP_WRITES}`;
+    return `the export may lack writes: ${unshipped.gaps.join('; ')}. A failback keeps a snapshot of each table; to continue, ${HOW_TO_GIVE_UP_WRITES}`;
   return phase === 'failed-over' ? undefined : `the peers of ${source} are not removed yet`;
 }

@@ -24,7 +24,7 @@ import {
 } from './define-rule.ts';
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
 import { readBody } from './message-bodies.ts';
-import { isFencing, isProven, stuckTables, waveTables } from '../status/readiness.ts';
+import { isFencing, isProven, listLeftOnSource, listNewTables, stuckTables, waveTables } from '../status/readiness.ts';
 import { toShownStatus } from '../status/shown-status.ts';
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
@@ -69,7 +69,7 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   }),
   retryTable: defineRule<RetryTable>({
     description:
-      'Try one quarantined, different or blocked table again. A replication also takes a new table this way.',
+      'Try one quarantined, different or blocked table again. It also adds a new table that matches the request.',
     body: readBody.retryTable,
     refuse: (requests, retry) =>
       refusePastMark(requests) ??
@@ -223,9 +223,12 @@ function refuseRetry(requests: OperatorRequests, table: string): string | undefi
   if (row === undefined && !requests.tracker.isBlockedBy('not-replicated')) return `${table} is not in this migration`;
   if (row?.leftOutBy !== undefined) return `${table} was left out by ${row.leftOutBy}`;
   if (requests.retries.includes(table)) return `${table} will be tried again already`;
-  if (!RETRY_PHASES.has(requests.tracker.status.phase))
-    return `not while the phase is ${requests.tracker.status.phase}`;
-  const isCopying = ['preparing', 'copying'].includes(requests.tracker.status.phase);
+  if (listLeftOnSource(requests.tracker.status).includes(table)) return `${table} was left on the source`;
+  const { phase, wayBack } = requests.tracker.status;
+  if (phase === 'way-back')
+    return `nothing is copied or compared while the way back waits; ${wayBack?.isRolledBack ? 'send startCutover' : 'send rollBack'} first`;
+  if (!RETRY_PHASES.has(phase)) return `not while the phase is ${phase}`;
+  const isCopying = ['preparing', 'copying'].includes(phase);
   if (isCopying && row?.phase !== 'quarantined') return `${table} can be tried again once the other tables are copied`;
   // The run checks whether it is one of the new tables when it carries this out.
   if (row === undefined) return undefined;
@@ -254,7 +257,7 @@ function refuseLeavingOut(requests: OperatorRequests, tables: string[]): string 
 }
 
 function listHealthy({ tracker }: OperatorRequests, tables: string[]): string[] {
-  const stuck = new Set(stuckTables(tracker.status));
+  const stuck = new Set([...stuckTables(tracker.status), ...listNewTables(tracker.status)]);
   return tables.filter((table) => !stuck.has(table));
 }
 

@@ -1,6 +1,7 @@
 import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
 import { isFencing } from '../status/readiness.ts';
 import { kindOf } from '../run-kind.ts';
 import {
@@ -21,6 +22,7 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
     description: 'Cut over a standing replication, or cut over again after a rollback. It asks for an approval first.',
     body: readBody.startCutover,
     refuse: refuseCutover,
+    refuseSignal: refuseReturnAsReleased,
     accept: (requests, { by, ...settings }) => {
       if (kindOf(requests.tracker.status).isStanding) requests.moves.unchecked = settings;
       requests.requestMove('cutover', who({ by }));
@@ -36,6 +38,7 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
         return `it is rolled back already; send startCutover to move the clients to ${wayBack.to} again`;
       return refuseReturn(requests);
     },
+    refuseSignal: refuseReturnAsReleased,
     accept: (requests, remark) => {
       requests.requestMove('rollback', who(remark));
       return 'the rollback is prepared: the run catches up and compares, and then asks for an approval';
@@ -101,11 +104,13 @@ function refuseReturn(requests: OperatorRequests): string | undefined {
     const waits = status.blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
     return [`too early: the cutover has not ended, its phase is ${status.phase}`, ...waits].join('; ');
   }
-  // The files of a bulk load are carried if they still exist.
-  const lost = status.blockers.filter(({ code }) => code === 'schema-changed' || code === 'table-dropped');
-  return lost.length === 0
-    ? undefined
-    : `${lost.map(({ message }) => message).join(' ')} Change a schema back, or leave the table out by cutOverWithout`;
+  return undefined;
+}
+
+/** Release 0.3.0 has refused such a signal, so a replay must not obey it. */
+function refuseReturnAsReleased({ tracker }: OperatorRequests): string | undefined {
+  const wasRefused = tracker.status.wayBack !== undefined && tracker.isBlockedBy('schema-changed', 'table-dropped');
+  return wasRefused && !hasSafeRecovery() ? 'a worker of an earlier release has got it; send it again' : undefined;
 }
 
 function refuseClosed({ tracker, moves, isStopping }: OperatorRequests): string | undefined {

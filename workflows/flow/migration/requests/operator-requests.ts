@@ -13,7 +13,7 @@ import type { PendingMoves } from '../../../contract/migration/moves.ts';
 import type { PendingRequests } from '../../../contract/migration/run-state.ts';
 import type { MoveKind } from '../../../contract/migration/status.ts';
 import { toIso } from '../../../contract/quantities.ts';
-import { stuckTables } from '../status/readiness.ts';
+import { listNewTables, stuckTables } from '../status/readiness.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 import { kindOf } from '../run-kind.ts';
 
@@ -155,9 +155,12 @@ export class OperatorRequests {
   }
 
   leaveOut(by: string, tables: readonly string[]): void {
-    const stuck = stuckTables(this.tracker.status);
+    const stuck = [...stuckTables(this.tracker.status), ...listNewTables(this.tracker.status)];
     for (const table of tables) {
-      this.tracker.setTable(table, { leftOutBy: by });
+      const { leftBehind = [] } = this.tracker.status;
+      if (this.tracker.getTable(table)) this.tracker.setTable(table, { leftOutBy: by });
+      else if (!leftBehind.some((one) => one.table === table))
+        this.tracker.update({ leftBehind: [...leftBehind, { table, by }] });
       this.tracker.unblockTable(table);
     }
     const how = kindOf(this.tracker.status).isStanding ? 'replicates' : 'cuts over';

@@ -2,7 +2,6 @@ import { retryTable } from '../copy/retry-table.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import { restartWatch } from '../monitor/watch.ts';
 import { changePeers, listPeersToChange, removeIdlePeers } from '../peers/peers.ts';
-import { kindOf } from '../run-kind.ts';
 import { type Run, getPlannedTable } from '../run.ts';
 import { carryBulkLoads, listLoadsToCarry } from '../copy/carry-bulk-loads.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
@@ -57,10 +56,7 @@ async function retryNextTable(run: Run): Promise<string | undefined> {
   try {
     await retryTable(run, table, { repair });
     // A table that was refused keeps its blockers, which only the watch that knows them can lift.
-    return run.tracker.status.blockers.some((one) => one.table === table && one.code === 'schema-changed') &&
-      kindOf(run.tracker.status).isStanding
-      ? undefined
-      : table;
+    return run.tracker.isBlockedAt('schema-changed', table) ? undefined : table;
   } catch (error) {
     // A new run of the workflow continues with the retry, so that the operator need not ask again.
     if (repair) repairs.add(table);

@@ -91,8 +91,8 @@ async function undoAll(run: Run): Promise<Error | undefined> {
     const { residues, failures } = await settleAll(ref, { outcome: 'undone', dropTargetTables, mayGoOn });
     if (hanging.length > 0) return toHangingFailure(run, hanging);
     const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'undone'));
-    const ofCutover = kindOf(tracker.status).isWayBack ? tracker.status.residues : [];
-    tracker.update({ residues: uniqueResidues([...ofCutover, ...audit.residues, ...residues]) });
+    const earlier = kindOf(tracker.status).leadsBack ? tracker.status.residues : [];
+    tracker.update({ residues: uniqueResidues([...earlier, ...audit.residues, ...residues]) });
     const leaks = audit.leaks.length > 0 ? toLeaksFailure(ref.runId, { leaks: audit.leaks, failures }) : undefined;
     if (leaks !== undefined || tracker.status.leaks !== undefined) tracker.update({ leaks: audit.leaks });
     if (leaks === undefined || failures.length === 0 || !(await isTriedAgain(run, leaks))) {

@@ -1,3 +1,4 @@
+import type { Blocker } from '../../../contract/findings.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 
 /** These blockers of the watch forbid a cutover. A full disk does not, since the cutover releases the WALs that fill it. */
@@ -35,9 +36,24 @@ export function provenTables(status: MigrationStatus): string[] {
     .map(({ table }) => table);
 }
 
+/** The new tables that wait for `retryTable` or `cutOverWithout`. */
+export function listNewTables({ blockers }: MigrationStatus): string[] {
+  return blockers.filter(isNewTable).flatMap(({ table }) => table ?? []);
+}
+
+/** The blocker of 0.3.0 and earlier names no table, and has forbidden no cutover. */
+function isNewTable({ code, table }: Blocker): boolean {
+  return code === 'not-replicated' && table !== undefined;
+}
+
+/** The tables whose clients stay on the source by an operator's word. */
+export function listLeftOnSource({ tables, leftBehind = [] }: MigrationStatus): string[] {
+  return [...tables.filter(({ leftOutBy }) => leftOutBy !== undefined), ...leftBehind].map(({ table }) => table);
+}
+
 export function watchBlockers(status: MigrationStatus): string[] {
   return status.blockers
-    .filter(({ code }) => WATCH_BLOCKERS.includes(code))
+    .filter((blocker) => WATCH_BLOCKERS.includes(blocker.code) || isNewTable(blocker))
     .map(({ code, table, message }) => `${code}${table === undefined ? '' : ` of ${table}`}: ${message}`);
 }
 

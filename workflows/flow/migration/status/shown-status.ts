@@ -10,16 +10,6 @@ const HOLDS_APPROVALS: ReadonlySet<string> = new Set(['rejected', 'paused', 'qui
 /** The only blockers whose advice still applies after a cancel. */
 const OUTLASTS_CANCEL: ReadonlySet<string> = new Set(['cancelling', 'held']);
 
-/** What ends the offer of a way back, for one table or for all. A way back copies nothing, so it has its own advice. */
-export const WAY_BACK_FIXES: Readonly<Record<string, string>> = {
-  'schema-changed': 'this table cannot go back: change the schema back, which lifts this; or cutOverWithout',
-  'table-dropped': 'this table cannot go back: cutOverWithout lets the others go back',
-  'bulk-load': 'a rollback carries these files only while they exist; after their next compaction: cutOverWithout',
-  'peer-changed':
-    'set the peer back, which lifts this; if it was removed, there is no way back: send completeMigration',
-  disk: 'free space, which lifts this; or send completeMigration to release the WALs',
-};
-
 /**
  * Returns the status as people see it, which offers no message that would be refused.
  *
@@ -50,15 +40,22 @@ interface BlockerContext {
   isLastTable: boolean;
 }
 
-function withWayBackFix(blocker: Blocker, { wayBack, source, target, tables }: MigrationStatus): Blocker {
-  if (wayBack === undefined) return blocker;
-  const isConflict = tables.some(({ table, phase }) => table === blocker.table && phase === 'mismatch');
-  if (blocker.code !== 'verification' || !isConflict)
-    return { ...blocker, fix: WAY_BACK_FIXES[blocker.code] ?? blocker.fix };
+/** While a way back waits it takes no `retryTable`, and while its rollback runs it cannot be closed. */
+function withWayBackFix(blocker: Blocker, { wayBack, requested, source, target, tables }: MigrationStatus): Blocker {
+  const { code, message, fix } = blocker;
+  if (wayBack === undefined || fix === undefined) return blocker;
+  const move = wayBack.isRolledBack ? 'send startCutover' : 'send rollBack';
+  if (requested === undefined)
+    return fix.includes('retryTable')
+      ? { ...blocker, fix: `the clients can still go back. After ${move}: ${fix}` }
+      : blocker;
+  const verdict = tables.find(({ table, phase }) => table === blocker.table && phase === 'mismatch')?.verification;
+  if (code !== 'verification' || verdict === undefined || verdict.needsCopy)
+    return { ...blocker, fix: fix.replace('send completeMigration', 'cancelMigration, then $&') };
   return {
     ...blocker,
-    message: `conflict: ${blocker.message}; someone has written them on ${target} too, or changed them on ${source} without WAL, as by restore_snapshot`,
-    fix: `to keep what ${target} has, write it to ${source}, then retryTable; to discard it, retryTable with "repair"; or cutOverWithout`,
+    message: `conflict: ${message}; someone has written them on ${target} too, or changed them on ${source} without WAL, as by restore_snapshot`,
+    fix: `to keep what ${target} has, write it to ${source}, then retryTable; to discard it after a snapshot, retryTable with "repair"; or cutOverWithout`,
   };
 }
 

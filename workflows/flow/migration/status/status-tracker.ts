@@ -1,3 +1,4 @@
+import { type Failsafe, toFailsafeResidue } from '../../../contract/failsafe.ts';
 import type { Blocker } from '../../../contract/findings.ts';
 import type { PauseForecast } from '../../../contract/migration/pause-forecast.ts';
 import type {
@@ -10,6 +11,8 @@ import type {
 import { formatDuration } from '../../../contract/quantities.ts';
 import { LiveStatus, toFirstStatus } from '../../live-status.ts';
 import { logLine } from '../../log-line.ts';
+import { uniqueResidues } from '../../settle.ts';
+import { listLeftOnSource } from './readiness.ts';
 
 /** Work that has failed, and waits until it may be tried again. */
 export interface BlockedWork {
@@ -57,7 +60,7 @@ export class MigrationStatusTracker extends LiveStatus<MigrationStatus> {
 
   /** A compare or the watch may answer about a table after an operator has left it out. No message could lift that blocker. */
   override block(blocker: Omit<Blocker, 'since'>): void {
-    const isLeftOut = blocker.table !== undefined && this.getTable(blocker.table)?.leftOutBy !== undefined;
+    const isLeftOut = blocker.table !== undefined && listLeftOnSource(this.status).includes(blocker.table);
     if (!isLeftOut || blocker.code === 'held') super.block(blocker);
   }
 
@@ -79,6 +82,13 @@ export class MigrationStatusTracker extends LiveStatus<MigrationStatus> {
     // After a `resume` the blocker is gone, and the other work continues too.
     else if (this.isBlockedAt('held', work.table)) this.block({ code: 'held', ...other });
     this.recordMilestone('wait');
+  }
+
+  /** The end of the run names it too, but an operator may need it before. */
+  showFailsafe(failsafe: Failsafe | undefined): void {
+    if (failsafe === undefined) return;
+    const residue = toFailsafeResidue(this.status.target, failsafe);
+    this.update({ residues: uniqueResidues([...this.status.residues, residue]) });
   }
 
   showForecast(pauseForecast: PauseForecast): void {

@@ -6,12 +6,18 @@ import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** Takes the result of one table's compare into the status. */
 export function recordVerdict(tracker: MigrationStatusTracker, verdict: VerificationVerdict): void {
-  const { table, result, scope, differentRows, repairedRows = 0, whyNotRepaired } = verdict;
+  const { table, result, scope, differentRows, repairedRows = 0, whyNotRepaired, onlyOnTarget } = verdict;
+  tracker.showFailsafe(verdict.failsafe);
   if (repairedRows > 0) tracker.notice(`${repairedRows} rows of ${table} were repaired on the target`);
   if (result === 'different') {
     tracker.setTable(table, { phase: 'mismatch', verification: verdict });
     const why = whyNotRepaired === undefined ? '' : `; ${whyNotRepaired}`;
-    block(tracker, [table], `${differentRows} rows differ${why}`);
+    const { target } = tracker.status;
+    const only = onlyOnTarget === undefined ? '' : `, of which ${onlyOnTarget} exist only on ${target}`;
+    const loss =
+      onlyOnTarget === undefined ? `overwrite what ${target} has` : `delete the rows that only ${target} has`;
+    const fix = `retryTable with "repair" makes the rows equal, and retryTable copies the table again. Both ${loss}, after a snapshot; or cutOverWithout`;
+    block(tracker, [table], { message: `${differentRows} rows differ${only}${why}`, fix });
     return;
   }
   // Equal rows in a window extend a proof, but say nothing of what was written before that window.
@@ -43,11 +49,15 @@ export function blockAsUnproven(
   { code, message }: { code: FailureCode; message: string },
 ): void {
   for (const table of tables) tracker.setTable(table, { phase: 'restored', failure: { code, message } });
-  block(tracker, tables, `could not be compared: ${code}: ${message}`);
+  const fix = 'fix the cause, then retryTable compares it again; or cutOverWithout';
+  block(tracker, tables, { message: `could not be compared: ${code}: ${message}`, fix });
 }
 
-function block(tracker: MigrationStatusTracker, tables: readonly TableName[], message: string): void {
-  const fix = 'look at the cause, then retryTable (with "repair" if a few rows differ), or cutOverWithout';
+function block(
+  tracker: MigrationStatusTracker,
+  tables: readonly TableName[],
+  { message, fix }: { message: string; fix: string },
+): void {
   for (const table of tables) tracker.block({ code: 'verification', table, message, fix });
   tracker.recordMilestone('wait');
 }

@@ -10,6 +10,7 @@ import { definePhase, type Phase } from '../define-phase.ts';
 import { runOutsideQuietHours } from '../monitor/quiet-hours.ts';
 import { getPeerIdOf } from '../peers/peers.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
 import { openFirstWindow } from './proof-windows.ts';
 import { blockAsUnproven, recordVerdict } from './verdicts.ts';
 import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
@@ -26,13 +27,14 @@ export const verifyTables: Phase = definePhase({ name: 'verify', what: 'compare 
   const withoutVerdict = getWave(run).filter(({ table }) => tracker.getTable(table)?.verification === undefined);
   const unfinished = new Set(withoutVerdict.map(({ table }) => table));
   await forEachBounded(withoutVerdict, PARALLEL_COMPARES, (table) =>
-    verifyTable(run, table, { repair: table.targetBefore === 'copy', unfinished }),
+    verifyTable(run, table, { repair: table.targetBefore === 'copy' && 'unasked', unfinished }),
   );
   run.proofs.recordRenewal();
 });
 
 interface WholeCompare {
-  repair?: boolean;
+  /** An `unasked` repair loses no row; it leaves that to an operator. */
+  repair?: 'asked' | 'unasked' | false;
   /** The tables that share the mappers. A table leaves it when its compare has ended, so the last one gets all. @default every table */
   unfinished?: Set<TableName>;
 }
@@ -42,7 +44,10 @@ export async function verifyTable(run: Run, table: PlannedTable, options: WholeC
   // The next proof needs every WAL from before this compare begins to read.
   run.proofs.advance([table.table]);
   try {
-    recordVerdict(run.tracker, await runOutsideQuietHours(run, () => compareWhole(run, table, options)));
+    const verdict = await runOutsideQuietHours(run, () => compareWhole(run, table, options));
+    recordVerdict(run.tracker, verdict);
+    if (verdict.needsCopy && !run.requests.retries.includes(table.table) && hasSafeRecovery())
+      run.requests.retry({ table: table.table });
     return true;
   } catch (error) {
     if (isStopped(error)) throw error;
@@ -62,7 +67,7 @@ function compareWhole(
   const { verify } = plan.request;
   const { showKeys } = verify;
   // A stale copy can have all the rows of the source, with former values.
-  const level = table.targetBefore === 'copy' ? 'cells' : verify.level;
+  const level = table.targetBefore === 'copy' || repair === 'unasked' ? 'cells' : verify.level;
   const method = chooseCompareMethod({ ...verify, level }, table);
   const mappers = shareMappers(requests.copyLimits.compareMappers ?? verify.mappers, {
     tables: plan.tables
@@ -74,7 +79,17 @@ function compareWhole(
   return run.history.protect(() =>
     step(
       'compareTable',
-      { run: ref, table, level, method, mappers, peerId, showKeys, ...(repair && { repair }) },
+      {
+        run: ref,
+        table,
+        level,
+        method,
+        mappers,
+        peerId,
+        showKeys,
+        ...(repair && { repair: true }),
+        ...(repair === 'unasked' && { isUnasked: true }),
+      },
       { summary: `compare all of ${table.table}${repair ? ', and repair rows that differ' : ''}`, holdsOn },
     ),
   );

@@ -39,7 +39,14 @@ export const waitForRollback: Phase = definePhase({ what: 'keep the way back' },
 /** The report is that of the last cutover or rollback, which says where the clients are. Call it after an audit without leaks. */
 export function toLastMoveReport({ tracker }: Run): MigrationReport {
   const { moves = [] } = tracker.status;
-  tracker.update({ ...moves.at(-1), moves: moves.slice(0, -1), backlog: undefined, heldWals: undefined, leaks: [] });
+  tracker.update({
+    leftBehind: undefined,
+    ...moves.at(-1),
+    moves: moves.slice(0, -1),
+    backlog: undefined,
+    heldWals: undefined,
+    leaks: [],
+  });
   tracker.enter('done');
   return tracker.toReport();
 }

@@ -4,15 +4,18 @@ import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { kindOf } from '../run-kind.ts';
 import { type Run, toWaitingTable } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
 
 /** Whether a retry of this table has to plan it first: it is new, has another schema, or may not be disabled any more. */
 export function needsNewPlan({ plan, tracker, state }: Run, table: TableName): boolean {
-  if (!kindOf(tracker.status).isStanding) return false;
   const planned = plan.tables.find((one) => one.table === table);
-  if (planned === undefined || (planned.disabled && tracker.getTable(table)?.failure !== undefined)) return true;
-  return state.watched.seen.some(
-    (seen) => seen.table === table && seen.kind === 'schema-changed' && !seen.key.endsWith(':scope'),
-  );
+  const isOutdated =
+    planned === undefined ||
+    (planned.disabled === true && tracker.getTable(table)?.failure !== undefined) ||
+    state.watched.seen.some(
+      (seen) => seen.table === table && seen.kind === 'schema-changed' && !seen.key.endsWith(':scope'),
+    );
+  return isOutdated && (kindOf(tracker.status).isStanding || hasSafeRecovery());
 }
 
 /** @returns undefined if the table is refused. Nothing has changed then, and a notice says why. */

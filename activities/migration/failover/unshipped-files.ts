@@ -1,0 +1,30 @@
+/** The export of the writes that never arrived. It is beside the run records of the former source, and outlasts them. */
+
+import type { RunId, TableName } from '../../../workflows/contract/names.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { encodePathName } from '../../run-record/record-paths.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
+
+export function toUnshippedFolder(record: RunRecord, runId: RunId): string {
+  return `${record.folder.replace(/\/runs\/[^/]+$/, '')}/unshipped/${runId}`;
+}
+
+/** The first part of the names of a table's files. */
+export function toUnshippedPrefix(table: TableName): string {
+  return `${encodePathName(table)}-`;
+}
+
+export async function readExportedRows(
+  { files }: HBaseCluster,
+  { folder, table }: { folder: string; table: TableName },
+): Promise<Set<string>> {
+  const rows = new Set<string>();
+  for (const { name } of await files.list(folder)) {
+    if (!name.startsWith(toUnshippedPrefix(table))) continue;
+    // The name of another table may begin with this one's, so each line says whose it is.
+    const text = (await files.read(`${folder}/${name}`)) ?? '';
+    for (const [, of, row = ''] of text.matchAll(/^\{"table":"([^"]+)","row":"(\w*)"/gm))
+      if (of === table) rows.add(row);
+  }
+  return rows;
+}

@@ -1,0 +1,41 @@
+import type { StandingWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { ClusterName, TableName } from '../../../workflows/contract/names.ts';
+import { isSameCluster } from '../../facts/endpoints.ts';
+import { withoutStatistics } from '../../facts/phoenix.ts';
+import { resolveTables } from '../../facts/resolve-tables.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { doesPeerMatch } from '../../hbase/peer-match.ts';
+
+/** Each one is a blocker of its own. The others are reported when an operator has decided about these. */
+const MOST_EVENTS = 50;
+
+/** On a bad day no one wants to learn which tables came later. A peer counts, no matter who set it up. */
+export async function watchNewTables(
+  source: HBaseCluster,
+  { standing, newTables }: { standing?: StandingWatch | undefined; newTables?: StandingWatch | undefined },
+): Promise<WatchEvent[]> {
+  const wanted = newTables ?? standing;
+  const tables = wanted ? await listUnshipped(source, wanted) : [];
+  if (newTables) return tables.slice(0, MOST_EVENTS).map((table) => toEvent(source.name, table));
+  if (tables.length === 0) return [];
+  const names = `${tables.slice(0, 5).join(', ')}${tables.length > 5 ? ` and ${tables.length - 5} more` : ''}`;
+  const message = `New tables of ${source.name} match this replication and are not replicated: ${names}.`;
+  return [{ key: `not-replicated:${names}`, kind: 'not-replicated', message }];
+}
+
+async function listUnshipped(
+  source: HBaseCluster,
+  { patterns, known, clusterKey }: StandingWatch,
+): Promise<TableName[]> {
+  const existing = await source.listTables();
+  const { tables } = resolveTables(withoutStatistics(patterns), { existing, cluster: source.name });
+  const later = tables.filter((table) => !known.includes(table));
+  const peers = later.length === 0 ? [] : await source.listPeers();
+  const toTarget = peers.filter((peer) => isSameCluster(peer.clusterKey, clusterKey));
+  return later.filter((table) => !toTarget.some((peer) => doesPeerMatch(peer, table)));
+}
+
+function toEvent(cluster: ClusterName, table: TableName): WatchEvent {
+  const message = `${cluster}: the new table ${table} matches the request, and is not replicated.`;
+  return { key: `not-replicated:${cluster}:${table}`, kind: 'not-replicated', table, message };
+}

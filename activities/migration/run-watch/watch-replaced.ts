@@ -1,0 +1,82 @@
+import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { Side } from '../../../workflows/contract/run.ts';
+import { digestOf } from '../../digest.ts';
+import { isCreatedAgain, readDescriptorFiles, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
+import { listNewestProofs } from '../compare/newest-proofs.ts';
+import { findReplaced, readKeptLineage } from '../compare/replaced-tables.ts';
+import { toDropped } from './watch-schemas.ts';
+import { toCutoverProof } from '../way-back/cutover-proof.ts';
+
+export interface ProvenWatch {
+  input: WatchRunInput;
+  world: StepWorld;
+  /** By the file that names a table's newest proof. */
+  provenTables: Record<Side, Map<string, WatchedProof>>;
+}
+
+interface WatchedProof {
+  proof: string;
+  /** What the table was when its proof began. Absent while the run replaces the table. */
+  was: TableLineage | undefined;
+  /** The descriptor file that the last look has judged, and what it has found. */
+  judged?: { file: string; events: WatchEvent[] };
+}
+
+/** No WAL shows a truncate or a restore (H53). Each of them writes the table's descriptor, so only that file is listed. */
+export async function watchReplaced(watch: ProvenWatch, side: Side): Promise<WatchEvent[]> {
+  const { input, world } = watch;
+  if (input.newTables === undefined && input.isWayBack !== true) return [];
+  const opened = await openSide(input.run, world, side);
+  const { cluster } = opened;
+  const [newest, { rootDir }] = await Promise.all([listNewestProofs(opened), cluster.readFacts()]);
+  const found = await inParallel({ items: input.tables, limit: 8 }, async ({ table }) => {
+    const watched = await readWatched(watch, { side, opened, table, path: newest(table) });
+    const { was } = watched;
+    if (was === undefined) return [];
+    const file = (await readDescriptorFiles(cluster, { tables: [table], rootDir }))[table];
+    if (file !== undefined && file === was.descriptorFile) return [];
+    if (file !== undefined && file === watched.judged?.file) return watched.judged.events;
+    const [now] = await readLineage(cluster, { tables: [table], rootDir });
+    const events = now
+      ? await judge(watch, { side, proof: watched.proof, was, now })
+      : [toDropped(cluster.name, table)];
+    // The run itself may have begun to replace the table since the listing.
+    if (events.length > 0 && (await listNewestProofs(opened))(table) !== newest(table)) return [];
+    if (now?.descriptorFile !== undefined) watched.judged = { file: now.descriptorFile, events };
+    return events;
+  });
+  return found.flat();
+}
+
+async function readWatched(
+  { provenTables }: ProvenWatch,
+  { side, opened, table, path }: { side: Side; opened: RunSide; table: TableName; path: string | undefined },
+): Promise<WatchedProof> {
+  const known = provenTables[side].get(path ?? table);
+  if (known) return known;
+  // A way back of 0.3.0 names no newest proof. Any other run has no proof of that name.
+  const proof = path === undefined ? toCutoverProof(table) : ((await opened.cluster.files.read(path)) ?? '');
+  const watched = { proof, was: proof === '' ? undefined : await readKeptLineage(opened.record, proof) };
+  provenTables[side].set(path ?? table, watched);
+  return watched;
+}
+
+async function judge(
+  { input: { run, arrival, newTables }, world }: ProvenWatch,
+  { side, proof, was, now }: { side: Side; proof: string; was: TableLineage; now: TableLineage },
+): Promise<WatchEvent[]> {
+  const { table } = now;
+  const cluster = run[side];
+  if (isCreatedAgain(was, now)) {
+    const message = `${cluster}: table ${table} was truncated, or dropped and created again.`;
+    return [{ key: `table-dropped:${cluster}:${table}:truncated`, kind: 'table-dropped', table, message }];
+  }
+  // A fence writes the descriptor too. A run that may set one has no failover time, and its compare asks this same question.
+  if (arrival === undefined || newTables === undefined) return [];
+  const why = (await findReplaced({ run, tables: [{ table, proof }], sides: [side] }, world)).get(table);
+  const key = `table-rewritten:${cluster}:${table}:${digestOf(proof).slice(0, 8)}`;
+  return why === undefined ? [] : [{ key, kind: 'table-rewritten', table, message: `${why}.` }];
+}

@@ -1,0 +1,16 @@
+import { formatMove, readMove } from '../facts/moved-table.ts';
+import type { TableDescription } from '../hbase/table-verbs.ts';
+import { MOVED_ATTRIBUTE } from '../names/own-names.ts';
+import type { FenceNote } from '../run-record/note-values.ts';
+import type { Settling } from './settling.ts';
+
+/** @returns the attribute that the table still lacks, if this run has moved its clients away. */
+export async function findMovedLabel(
+  found: TableDescription,
+  { outcome, run, record, cluster }: Settling,
+): Promise<Record<string, string> | undefined> {
+  if (outcome !== 'completed' || cluster.name === run.target || readMove(found)?.runId === run.runId) return undefined;
+  const fence = (await record.readNote('fence', found.table))?.value as Partial<FenceNote> | undefined;
+  const mark = fence && (await record.readMarks()).find(({ decision }) => decision === 'cut-over');
+  return mark && { [MOVED_ATTRIBUTE]: formatMove({ runId: run.runId, to: run.target, at: mark.at }) };
+}

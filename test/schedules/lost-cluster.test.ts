@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { readMove } from '../../activities/facts/moved-table.ts';
+import { bringSourceBack, CUTOVER, failOver, loseSource, replicate, startAgain } from './harness/moves.ts';
+import { isFenced, type SteeredRun } from './harness/steered-run.ts';
+
+async function cleanRun(run: SteeredRun, runId: string, more = {}) {
+  const workflowId = `clean-${run.clock.nowMs()}`;
+  run.simulator.start('cleanRun', { workflowId, input: { runId, ...more } });
+  return run.settle(run.simulator.handle(workflowId).result());
+}
+
+test.each([
+  ['old', 'new'],
+  ['new', 'old'],
+] as const)('with %s and the workflow lost, clean frees %s', async (lost, left) => {
+  const run = await replicate();
+  const { runId } = await run.until(() => true);
+  run.handle().terminate();
+  await expect(cleanRun(run, runId!, { lost })).rejects.toThrow(`"${lost}" answers`);
+  run.setReachable(lost, false);
+  await expect(cleanRun(run, runId!)).rejects.toThrow(`--lost ${lost}`);
+  await expect(cleanRun(run, runId!, { lost: 'neither' })).rejects.toThrow('must be one of the two clusters');
+  expect(await cleanRun(run, runId!, { lost, dropTargetTables: true })).toMatchObject({
+    leaks: [],
+    residues: [{ cluster: lost }],
+  });
+  const { tables, peers, fileSystem } = run[left].state;
+  expect([...tables.keys(), ...peers.keys()].toSorted()).toEqual(['shop:items', 'shop:orders', 'theirs']);
+  expect([tables.get('shop:orders')!.attributes, isFenced(run[left], 'shop:orders')]).toEqual([{}, false]);
+  expect([...fileSystem.nodes.keys()].filter((path) => path.includes('.temporal-hbase'))).toEqual([]);
+
+  run.setReachable(lost, true);
+  expect(await cleanRun(run, runId!)).toMatchObject({ leaks: [] });
+  expect([run[lost].state.peers.size, run[left].state.tables.has('shop:orders')]).toEqual([0, true]);
+});
+
+test('after a failback the standby comes back without a copy', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  await bringSourceBack(run);
+  await run.send('failBack', { cutover: CUTOVER });
+  await run.approve();
+  await run.end();
+  expect(readMove(run.new.state.tables.get('shop:orders')!)).toMatchObject({ to: 'old' });
+  expect(readMove(run.old.state.tables.get('shop:orders')!)).toBeUndefined();
+
+  startAgain(run, { acceptWarnings: ['target.earlier-copy'] });
+  const { tables } = await run.until(({ phase }) => phase === 'replicating');
+  expect([tables.map(({ phase }) => phase), run.countSteps('takeSnapshot')]).toEqual([['verified', 'verified'], 2]);
+  await run.send('cancelMigration');
+  await expect(run.end()).rejects.toThrow('cancelled');
+  expect([isFenced(run.new, 'shop:orders'), readMove(run.new.state.tables.get('shop:orders')!)?.to]).toEqual([
+    true,
+    'old',
+  ]);
+});

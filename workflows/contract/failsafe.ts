@@ -1,0 +1,21 @@
+import type { ClusterName, SnapshotName } from './names.ts';
+import type { CleanReport } from './notes.ts';
+
+/** The snapshot that a run takes before it changes cells that a table has. It stays until an operator deletes it. */
+export interface Failsafe {
+  snapshot: SnapshotName;
+  /** What it holds, such as `shop:orders as it was before a repair`. */
+  holds: string;
+}
+
+/** The answer of a step that may change such a table. */
+export interface WithFailsafe {
+  failsafe?: Failsafe | undefined;
+}
+
+export function toFailsafeResidue(
+  cluster: ClusterName,
+  { snapshot, holds }: Failsafe,
+): CleanReport['residues'][number] {
+  return { cluster, what: `snapshot ${snapshot}: ${holds}`, command: `delete_snapshot '${snapshot}'` };
+}

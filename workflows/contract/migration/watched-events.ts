@@ -1,0 +1,219 @@
+/** What the watch notices on both clusters, and what each kind of run does about it. The manual shows this table. */
+
+import type { RunRef } from '../run.ts';
+import type { SeenEvent } from './run-watch.ts';
+
+/** A failback is a replication. */
+export type WatchingRun = 'migration' | 'replication' | 'wayBack';
+
+/**
+ * What an event does to the time that a failover names for a table. `waits` and `stops` keep it at the last compare, and `no time`
+ * takes it away. Each effect but `continues` and `waits` is also named as a doubt, and is a gap of the export.
+ */
+export type FailoverEffect = 'continues' | 'waits' | 'doubt' | 'stops' | 'no time';
+
+interface WatchedEvent extends Record<WatchingRun, string> {
+  what: string;
+  /** Absent if the run continues by itself. Otherwise the texts of the runs are the blocker's advice. */
+  blocker?: string;
+  failover: FailoverEffect;
+  /** The target refuses the table's writes, which holds up every table of its peer (HB16). */
+  stopsQueue?: true;
+}
+
+function forAll(text: string): Record<WatchingRun, string> {
+  return { migration: text, replication: text, wayBack: text };
+}
+
+/** A way back is not cancelled, but closed. */
+function orEnd(text: string): Record<WatchingRun, string> {
+  return { ...forAll(`${text}cancelMigration`), wayBack: `${text}send completeMigration` };
+}
+
+const EQUAL_SCHEMAS =
+  "give both clusters the same schema, which lifts this; if a family has come or gone, then retryTable. With different schemas that replaces the target's table, after a snapshot; or cutOverWithout";
+const WHOLE_COMPARE = 'whole tables are compared again';
+
+const ROWS = {
+  'new-table': {
+    what: 'a new table matches the request',
+    blocker: 'not-replicated',
+    ...forAll('retryTable adds it; cutOverWithout leaves it where it is'),
+    failover: 'continues',
+  },
+  'source-dropped': {
+    what: 'a table of the source is dropped',
+    blocker: 'table-dropped',
+    ...orEnd('cutOverWithout, or '),
+    failover: 'stops',
+  },
+  'source-truncated': {
+    what: 'a table of the source is truncated or created again',
+    blocker: 'table-dropped',
+    ...forAll('retryTable deletes the former rows on the target too, after a snapshot; or cutOverWithout'),
+    wayBack: 'retryTable counts the former rows on the target, and asks before it deletes them; or cutOverWithout',
+    failover: 'stops',
+  },
+  'target-dropped': {
+    what: 'a table of the target is dropped',
+    blocker: 'table-dropped',
+    ...forAll('retryTable copies it again; or cutOverWithout'),
+    failover: 'no time',
+    stopsQueue: true,
+  },
+  'target-truncated': {
+    what: 'a table of the target is truncated or created again',
+    blocker: 'table-dropped',
+    ...forAll('retryTable brings its rows again; or cutOverWithout'),
+    failover: 'no time',
+  },
+  rewritten: {
+    what: 'a snapshot is restored or a table is altered, on either cluster',
+    migration: 'the next compare reads the whole table',
+    replication: 'the whole table is compared within ten minutes',
+    wayBack: 'a rollback compares the whole table',
+    failover: 'stops',
+  },
+  'schemas-differ': {
+    what: 'the schemas differ, or a family has come or gone',
+    blocker: 'schema-changed',
+    ...forAll(EQUAL_SCHEMAS),
+    failover: 'stops',
+  },
+  'target-lacks-family': {
+    what: 'a family of the target is deleted',
+    blocker: 'schema-changed',
+    ...forAll(EQUAL_SCHEMAS),
+    failover: 'no time',
+    stopsQueue: true,
+  },
+  'scope-removed': {
+    what: '`REPLICATION_SCOPE` is set to 0',
+    blocker: 'schema-changed',
+    ...forAll('set it to 1 again, which lifts this; or retryTable, or cutOverWithout'),
+    failover: 'stops',
+  },
+  'phoenix-table': {
+    what: "Phoenix's catalogue names a new table",
+    blocker: 'schema-changed',
+    ...orEnd('drop that table by SQL if no one needs its rows, which lifts this; or '),
+    failover: 'doubt',
+  },
+  'bulk-load': {
+    what: 'files are bulk-loaded on the source',
+    blocker: 'bulk-load',
+    ...forAll('wait: the run loads them on the target too, which lifts this; or retryTable, or cutOverWithout'),
+    wayBack: 'the files are loaded on the target too; if they were compacted by then, retryTable brings their rows',
+    failover: 'stops',
+  },
+  'bulk-load-lost': {
+    what: 'such files cannot be loaded on the target',
+    blocker: 'bulk-load',
+    ...forAll('retryTable copies it again, or cutOverWithout'),
+    wayBack: 'retryTable repairs the table, or copies it if that is too much; or cutOverWithout',
+    failover: 'stops',
+  },
+  'unlogged-writes': {
+    what: 'clients write without WAL, or that cannot be checked',
+    migration: `${WHOLE_COMPARE} before the cutover`,
+    replication: `${WHOLE_COMPARE} within a week`,
+    wayBack: `${WHOLE_COMPARE} before the rollback`,
+    failover: 'doubt',
+  },
+  'peer-disabled': {
+    what: 'the peer is disabled',
+    blocker: 'peer-changed',
+    ...orEnd('enable it again, which lifts this; or '),
+    failover: 'waits',
+  },
+  'peer-changed': {
+    what: 'the peer gets other tables or another address',
+    blocker: 'peer-changed',
+    ...orEnd('set it back, which lifts this; or '),
+    failover: 'stops',
+  },
+  'peer-removed': {
+    what: 'the peer is removed',
+    blocker: 'peer-changed',
+    migration: 'cancelMigration and start again: the WALs that the peer held are lost',
+    replication: 'send resume to add it again; or cancelMigration',
+    wayBack: 'there is no way back any more: send completeMigration',
+    failover: 'stops',
+  },
+  'hfile-refs': {
+    what: 'bulk-loaded files wait in the queue of the peer',
+    blocker: 'hfile-refs',
+    ...orEnd('let the target fetch them, which lifts this; or '),
+    failover: 'stops',
+  },
+  'marker-taken': {
+    what: "another peer ships the run's marker table",
+    blocker: 'marker-taken',
+    ...forAll('exclude the table from that peer, which lifts this; the cutover does not wait for it'),
+    failover: 'continues',
+  },
+  'tables-taken': {
+    what: 'another peer ships tables of the run',
+    blocker: 'tables-taken',
+    ...forAll('exclude the tables from that peer until the migration has ended, which lifts this'),
+    failover: 'continues',
+  },
+  disk: {
+    what: 'a disk is nearly full',
+    blocker: 'disk',
+    ...forAll(
+      'free space, which lifts this; or send resume to copy anyway; or send cancelMigration to release the WALs',
+    ),
+    wayBack: 'free space, which lifts this; or send completeMigration to release the WALs',
+    failover: 'continues',
+  },
+  link: {
+    what: 'a gateway or a cluster cannot be reached',
+    blocker: 'link',
+    ...forAll('repair the network, or start what is down; the run continues by itself'),
+    failover: 'continues',
+  },
+  blind: {
+    what: 'the watch cannot read something',
+    blocker: 'watch-blind',
+    ...forAll('fix the cause; this is lifted as soon as the watch can read everything again'),
+    failover: 'continues',
+  },
+} satisfies Record<string, WatchedEvent>;
+
+export type WatchedEventName = keyof typeof ROWS;
+export const WATCHED_EVENTS: Record<WatchedEventName, WatchedEvent> = ROWS;
+
+/** @returns undefined for an event that is only a notice, and for the limit of the disk, which ends the run. */
+export function toEventName(
+  { kind, key, table, isRefused }: SeenEvent,
+  { source }: RunRef,
+): WatchedEventName | undefined {
+  const detail = table === undefined ? key.split(':').at(-1) : key.split(`:${table}:`).at(-1);
+  switch (kind) {
+    case 'table-dropped':
+      return `${key.startsWith(`${kind}:${source}:`) ? 'source' : 'target'}-${detail === 'truncated' ? detail : 'dropped'}`;
+    case 'schema-changed':
+      if (table === undefined) return 'phoenix-table';
+      return detail === 'scope' ? 'scope-removed' : detail === 'lacks' ? 'target-lacks-family' : 'schemas-differ';
+    case 'peer-changed':
+      return detail === 'removed' || detail === 'disabled' ? `peer-${detail}` : kind;
+    case 'bulk-load':
+      return isRefused ? 'bulk-load-lost' : kind;
+    default:
+      return BY_KIND[kind];
+  }
+}
+
+const BY_KIND: Partial<Record<SeenEvent['kind'], WatchedEventName>> = {
+  'not-replicated': 'new-table',
+  'table-rewritten': 'rewritten',
+  'unlogged-writes': 'unlogged-writes',
+  'metrics-unreadable': 'unlogged-writes',
+  'hfile-refs': 'hfile-refs',
+  'marker-taken': 'marker-taken',
+  'tables-taken': 'tables-taken',
+  'disk-hold': 'disk',
+  link: 'link',
+  'watch-blind': 'blind',
+};

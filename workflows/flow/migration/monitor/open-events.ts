@@ -1,0 +1,33 @@
+/** Reads what the watch has reported by the table `WATCHED_EVENTS`. */
+
+import { toEventName, WATCHED_EVENTS, type WatchedEventName } from '../../../contract/migration/watched-events.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { kindOf } from '../run-kind.ts';
+import type { Run } from '../run.ts';
+
+export interface OpenEvent {
+  name: WatchedEventName;
+  message: string;
+}
+
+/** The events about this table, and those about all tables, that still count. */
+export function listOpenEvents(run: Run, table: TableName): OpenEvent[] {
+  const { state, tracker, plan, ref } = run;
+  return state.watched.seen.flatMap((seen) => {
+    const name = toEventName(seen, ref);
+    if (name === undefined || (seen.table ?? table) !== table) return [];
+    // A bulk load stays in the WALs, although a new copy has its files.
+    if (seen.kind === 'bulk-load' && !tracker.isBlockedAt('bulk-load', table)) return [];
+    if (seen.kind === 'unlogged-writes' && plan.request.acceptWarnings.includes('writes.unlogged')) return [];
+    return [{ name, message: seen.message }];
+  });
+}
+
+export function stopsQueue(run: Run, table: TableName): boolean {
+  return listOpenEvents(run, table).some(({ name }) => WATCHED_EVENTS[name].stopsQueue);
+}
+
+export function getAdvice({ tracker }: Run, name: WatchedEventName): string {
+  const { isWayBack, isStanding } = kindOf(tracker.status);
+  return WATCHED_EVENTS[name][isWayBack ? 'wayBack' : isStanding ? 'replication' : 'migration'];
+}
