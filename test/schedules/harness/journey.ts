@@ -200,7 +200,8 @@ export function judgeLeftovers(
       return !residues.some((residue) => residue.includes(subject.replace(/\/(data\.manifest|[^/]+\.jsonl)$/, '')));
     if (!scenario.tables.includes(subject)) return true;
     if (kind === 'scope') return /[1-9]\]/.test(value);
-    if (cluster !== homeOf(subject)) return kind === 'attributes' && !/^\{("thb_stale\w*":"\w+")?\}$/.test(value);
+    if (cluster !== homeOf(subject))
+      return kind === 'attributes' && !/^\{(,?"thb_(stale|moved)":"[^"]+")*\}$/.test(value);
     return kind === 'fence' ? value !== 'readOnly false enabled true' : kind === 'attributes' && value !== '{}';
   });
   return [

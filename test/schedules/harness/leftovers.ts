@@ -62,7 +62,8 @@ export function listLeftovers(
     const [cluster, kind, subject] = key.split(' ');
     if (kind === 'snapshot' && residues.some((residue) => residue.includes(subject!.replace('/data.manifest', ''))))
       return true;
-    if (cluster === 'old') return kind === 'fence' && cutOver.includes(subject!);
+    if (cluster === 'old')
+      return (kind === 'fence' || /^\{"thb_moved":"[^"]+"\}$/.test(after.get(key) ?? '')) && cutOver.includes(subject!);
     const isTable = ['table', 'fence', 'scope', 'attributes'].includes(kind!);
     if (isTable && cutOver.includes(subject!)) return true;
     return keptTargetTables && (isTable || kind === 'namespace') && !subject!.includes('thb_');
