@@ -163,6 +163,7 @@ import { dropOldNames } from '../activities/steps/migration/cutover/drop-old-nam
 import { replanTable } from '../activities/steps/migration/plan/replan-table.ts';
 import { adoptCopy } from '../activities/steps/migration/copy/adopt-copy.ts';
 import { carryBulkLoads } from '../activities/steps/migration/copy/carry-bulk-loads.ts';
+import { rehearseRenames } from '../activities/steps/migration/cutover/rehearse-renames.ts';
 
 /** Every step there is. CONTRIBUTING names all that a new one touches. */
 const STEPS = {
@@ -237,6 +238,7 @@ const STEPS = {
   compareInsideFence,
   setMark,
   openTarget,
+  rehearseRenames,
   dropOldNames,
   switchClients,
   liftFence,

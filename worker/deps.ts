@@ -18,7 +18,7 @@ import { toStateDir } from '../activities/run-record/state-folder.ts';
 import { createRunRecords } from '../activities/run-record/run-records.ts';
 import { createConnectionPool } from '../activities/ssh/connection-pool.ts';
 import { createGateway, type Gateway } from '../activities/ssh/gateway.ts';
-import { readSetSchedules } from './read-set-schedules.ts';
+import { listScheduledSets, readSetSchedules } from './read-set-schedules.ts';
 import type { ClusterName } from '../workflows/contract/names.ts';
 import { createRuntimeMetrics } from './metrics.ts';
 import { runNamedCommand } from './named-command.ts';
@@ -67,6 +67,7 @@ export function createDeps(inventory: Inventory): ConnectedDeps {
     readSurvival: (name) => readSurvival(requireCluster(inventory, name)),
     metrics: createRuntimeMetrics(),
     readSchedules: (set) => readSetSchedules(getClient(), set),
+    listScheduledSets: () => listScheduledSets(getClient()),
     mintId: () => randomBytes(5).toString('hex'),
     nowMs: () => Date.now(),
     async close() {

@@ -10,6 +10,7 @@ import {
   type EndedRun,
   PART_NAMES,
   type ScheduledPart,
+  type ScheduledSet,
   type SchedulePart,
   toScheduleId,
 } from '../workflows/contract/backup/schedule-parts.ts';
@@ -23,6 +24,19 @@ const MOST_LETTERS = 500;
 export async function readSetSchedules(client: Client, set: string): Promise<ScheduledPart[]> {
   const found = await Promise.all(PART_NAMES.map((part) => readPart(client, { part, set })));
   return found.filter((part) => part !== undefined);
+}
+
+export async function listScheduledSets(client: Client): Promise<ScheduledSet[]> {
+  const prefix = toScheduleId('backup', '');
+  const sets: ScheduledSet[] = [];
+  for await (const { scheduleId } of client.schedule.list()) {
+    if (!scheduleId.startsWith(prefix)) continue;
+    const [input] = (await describe(client, scheduleId))?.action.args ?? [];
+    const { cluster, tables } = (input ?? {}) as Partial<ScheduledSet>;
+    if (cluster !== undefined && Array.isArray(tables))
+      sets.push({ set: scheduleId.slice(prefix.length), cluster, tables });
+  }
+  return sets;
 }
 
 async function readPart(

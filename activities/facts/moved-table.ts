@@ -1,25 +1,29 @@
 /** The record of a run goes at its end, so the table that the clients have left says itself where they went (H69). */
 
-import type { ClusterName, RunId } from '../../workflows/contract/names.ts';
+import type { RunId } from '../../workflows/contract/names.ts';
+import type { TableMove } from '../../workflows/contract/table-move.ts';
 import type { TableDescription } from '../hbase/table-verbs.ts';
 import { MOVED_ATTRIBUTE } from '../names/own-names.ts';
 import type { LiftedFence } from '../run-record/note-values.ts';
 
-export interface Move {
+export interface Move extends TableMove {
   runId: RunId;
-  to: ClusterName;
-  /** ISO time of the mark. Later writes are on the other cluster. */
-  at: string;
 }
 
 /** WARNING: this value stays in descriptors for years; only add words at its end. */
-export function formatMove({ runId, to, at }: Move): string {
-  return `${runId} ${to} ${at}`;
+export function formatMove({ runId, to, at, table }: Move): string {
+  return `${runId} ${to} ${at} ${table}`;
 }
 
-export function readMove({ attributes }: Pick<TableDescription, 'attributes'>): Move | undefined {
-  const [runId, to, at] = attributes[MOVED_ATTRIBUTE]?.split(' ') ?? [];
-  return runId === undefined || to === undefined || at === undefined ? undefined : { runId, to, at };
+/** A clone under another name has the attribute too, and is not meant. */
+export function readMove({ table, attributes }: Pick<TableDescription, 'table' | 'attributes'>): Move | undefined {
+  const [runId = '', to = '', at = '', labelled] = attributes[MOVED_ATTRIBUTE]?.split(' ') ?? [];
+  return labelled === table ? { runId, table, to, at } : undefined;
+}
+
+export function findMove(tables: readonly Pick<TableDescription, 'table' | 'attributes'>[]): TableMove | undefined {
+  const [move] = tables.flatMap((one) => readMove(one) ?? []);
+  return move && { table: move.table, to: move.to, at: move.at };
 }
 
 /** What an undo needs to close the table again. */

@@ -16,14 +16,27 @@ export function findUnquiet(
   keepTtl = false,
 ): TableChange | undefined {
   const isQuiet = Object.entries(QUIET_ATTRIBUTES).every(([name, value]) => attributes[name] === value);
-  const isPlain = families.every(({ scope, ttlSeconds }) => scope === 0 && (keepTtl || ttlSeconds === FOREVER_SECONDS));
+  const longest = toLongestTtlSeconds({ families, attributes });
+  const isPlain = families.every(({ scope, ttlSeconds }) => scope === 0 && (keepTtl || ttlSeconds === longest));
   // CopyTable reads whole rows, and a table can hold rows above its own limit.
   const isLimited = attributes[ROW_LIMIT] !== undefined;
   if (isQuiet && isPlain && !readOnly && !isLimited) return undefined;
   return {
     readOnly: false,
     scopes: Object.fromEntries(families.map(({ name }) => [name, 0])),
-    ...(keepTtl ? {} : { ttlSeconds: Object.fromEntries(families.map(({ name }) => [name, FOREVER_SECONDS])) }),
+    ...(keepTtl ? {} : { ttlSeconds: Object.fromEntries(families.map(({ name }) => [name, longest])) }),
     attributes: { ...QUIET_ATTRIBUTES, ...(isLimited && { [ROW_LIMIT]: null }) },
   };
 }
+
+const COMPACTION_POLICY = 'hbase.hstore.defaultengine.compactionpolicy.class';
+
+/** HBase refuses FIFO compaction without a TTL (HBASE-14468). One second less than for ever is 68 years, and reaches before 1970. */
+export function toLongestTtlSeconds(table: Attributed & { families: readonly Attributed[] }): number {
+  const isFifo = [table, ...table.families].some(({ attributes }) =>
+    attributes[COMPACTION_POLICY]?.endsWith('.FIFOCompactionPolicy'),
+  );
+  return isFifo ? FOREVER_SECONDS - 1 : FOREVER_SECONDS;
+}
+
+type Attributed = Pick<TableDescription, 'attributes'>;

@@ -13,7 +13,7 @@ import type { JobKey } from '../jobs/jobs.ts';
 export interface NoteValues {
   /** Subject: the namespace. Only noted when the run is about to create it. */
   namespace: { namespace: string };
-  /** Subject: the marker table. */
+  /** Subject: the marker table, or the clone by which a rename is rehearsed. */
   'marker-table': { table: TableName };
   /** Subject: the peer id. */
   peer: PeerRef;

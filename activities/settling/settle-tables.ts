@@ -138,7 +138,7 @@ const lookAtMarkerTable: Look<NoteValues['marker-table']> = async ({ subject: ta
   const { cluster, run, world, isSourceLost } = settling;
   if (!(await cluster.readTable(table))) return { state: 'settled' };
   // A note is a file that anyone may edit; only a table with our own name is ever dropped.
-  if (!isOwnName(table, run.runId)) {
+  if (!isOwnName(splitTableName(table).qualifier, run.runId)) {
     return {
       state: 'kept',
       why: 'its name does not belong to this run',

@@ -1,4 +1,4 @@
-import type { ScheduledPart } from '../../workflows/contract/backup/schedule-parts.ts';
+import type { ScheduledPart, ScheduledSet } from '../../workflows/contract/backup/schedule-parts.ts';
 import type { ClusterName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import type { Inventory } from '../inventory/inventory.ts';
@@ -22,6 +22,8 @@ export interface StepDeps {
   writePrivateFile(cluster: ClusterName, name: string, content: string): Promise<string>;
   /** What Temporal knows of the schedules of a set of backups; absent outside of a worker. */
   readSchedules?(set: string): Promise<ScheduledPart[]>;
+  /** The sets that Temporal has a schedule of backups for; absent outside of a worker. */
+  listScheduledSets?(): Promise<ScheduledSet[]>;
   /** Tests on every gateway host whether jobs survive the end of the ssh session; absent if there are no hosts. */
   readSurvival?(cluster: ClusterName): Promise<(Survival | Unusable)[]>;
   /** Absent where no one looks at them. */

@@ -31,12 +31,14 @@ async function failOverAndBack(run: SteeredRun, beforeFailback = () => {}) {
 
 test('a write without a scope is exported, also if the watch never saw the change', async () => {
   const run = await replicate();
-  const family = run.old.state.tables.get('shop:orders')!.families.get('d')!;
-  family.scope = 0;
+  const setScope = (scope: number) => {
+    for (const { scopes } of run.old.state.tables.get('shop:orders')!.regions) scopes['d'] = scope;
+  };
+  setScope(0);
   run.old.mutate('shop:orders', put('7701'));
   await run.settle(run.old.cluster.rollWals());
   await run.clock.runFor(3_000);
-  family.scope = 1;
+  setScope(1);
   const { unshipped } = await failOverAndBack(run);
   const exported = await run.settle(
     readExportedRows(run.old.cluster, { folder: unshipped!.folder, table: 'shop:orders' }),

@@ -3,6 +3,8 @@ import { readMove } from '../../activities/facts/moved-table.ts';
 import { bringSourceBack, CUTOVER, failOver, loseSource, replicate, startAgain } from './harness/moves.ts';
 import { isFenced, type SteeredRun } from './harness/steered-run.ts';
 
+const readMoveOn = ({ state }) => readMove({ table: 'shop:orders', ...state.tables.get('shop:orders') });
+
 async function cleanRun(run: SteeredRun, runId: string, more = {}) {
   const workflowId = `clean-${run.clock.nowMs()}`;
   run.simulator.start('cleanRun', { workflowId, input: { runId, ...more } });
@@ -42,16 +44,13 @@ test('after a failback the standby comes back without a copy', async () => {
   await run.send('failBack', { cutover: CUTOVER });
   await run.approve();
   await run.end();
-  expect(readMove(run.new.state.tables.get('shop:orders')!)).toMatchObject({ to: 'old' });
-  expect(readMove(run.old.state.tables.get('shop:orders')!)).toBeUndefined();
+  expect(readMoveOn(run.new)).toMatchObject({ to: 'old' });
+  expect(readMoveOn(run.old)).toBeUndefined();
 
   startAgain(run, { acceptWarnings: ['target.earlier-copy'] });
   const { tables } = await run.until(({ phase }) => phase === 'replicating');
   expect([tables.map(({ phase }) => phase), run.countSteps('takeSnapshot')]).toEqual([['verified', 'verified'], 2]);
   await run.send('cancelMigration');
   await expect(run.end()).rejects.toThrow('cancelled');
-  expect([isFenced(run.new, 'shop:orders'), readMove(run.new.state.tables.get('shop:orders')!)?.to]).toEqual([
-    true,
-    'old',
-  ]);
+  expect([isFenced(run.new, 'shop:orders'), readMoveOn(run.new)?.to]).toEqual([true, 'old']);
 });

@@ -17,6 +17,7 @@ test('docs/alerts.md: explains every kind of trouble', () => {
     'root-held': true,
     uncopied: true,
     slow: true,
+    'table-moved': true,
     'wal-gap': true,
     'wal-behind': true,
     unreadable: true,

@@ -62,7 +62,7 @@ async function tick(operation: Operation<ArchivePlan>): Promise<ArchiveReport> {
   const { set, root, cluster } = plan;
   const startedMs = Date.now();
   live.update({ set });
-  await holdArchive(operation, tickPurpose(set));
+  await holdArchive(operation, tickPurpose(plan.archive ?? set));
   const input = { run: ref, plan };
   const opened = await step('openHolders', input, { summary: `hold the WALs of ${cluster.name}` });
   if (opened.warning !== undefined) live.notice(opened.warning);
@@ -102,10 +102,10 @@ async function tick(operation: Operation<ArchivePlan>): Promise<ArchiveReport> {
 
 async function holdArchive({ plan, ref, live }: Operation<ArchivePlan | StopArchivePlan>, purpose: string) {
   live.enter('waiting-for-root');
-  const { root, set } = plan;
+  const { root, set, archive = set } = plan;
   await step(
     'leaseRoot',
-    { run: ref, root, mode: 'exclusive', archive: set, purpose },
+    { run: ref, root, mode: 'exclusive', archive, purpose },
     { summary: `hold the archive of ${set}` },
   );
   live.enter('working');
@@ -117,7 +117,8 @@ function tellTick(
 ): void {
   const { gap = [], breaks, blind } = recorded;
   for (const why of gap) live.notice(`gap: ${why}`);
-  for (const { table, kind, why } of breaks) live.notice(`${table} ${kind}: ${why}`);
+  for (const { table, kind, why, movedTo } of breaks)
+    live.notice(movedTo === undefined ? `${table} ${kind}: ${why}` : why);
   for (const name of wals.missing)
     live.notice(`${name} is not closed yet, so this run archives only what was written before it`);
   for (const what of blind) live.notice(`could not be checked: ${what}`);

@@ -53,7 +53,7 @@ async function planFresh(input: PlanOperationInput): Promise<RestorePlan> {
 }
 
 /** These findings stop nothing, but the table shows other cells than a person may expect. */
-const ABOUT_CELLS: ReadonlySet<string> = new Set(['restore.ttl', 'restore.schema-merged']);
+const ABOUT_CELLS: ReadonlySet<string> = new Set(['restore.ttl', 'restore.schema-merged', 'restore.moved']);
 
 async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport> {
   const { plan, ref, live } = operation;

@@ -109,6 +109,7 @@ export type TroubleCode =
   | 'paused'
   | 'root-held'
   | 'uncopied'
+  | 'table-moved'
   | 'wal-gap'
   | 'wal-behind'
   | 'unreadable';

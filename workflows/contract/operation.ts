@@ -16,6 +16,8 @@ export interface RootRef {
   name: string;
   /** Full URI without trailing slash. */
   uri: string;
+  /** Only a restore has it. It takes no lease there, and records nothing. */
+  isReadOnly?: true | undefined;
 }
 
 /** What it has minted and stored before its first write. A migration has `MigrationPlan` instead. */

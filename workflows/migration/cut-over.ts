@@ -12,6 +12,7 @@ import {
   preparePause,
   proveAgain,
 } from '../flow/migration/cutover/prepare-pause.ts';
+import { rehearseRenames } from '../flow/migration/cutover/rehearse-renames.ts';
 import { waitUntilProven } from '../flow/migration/cutover/wait-until-proven.ts';
 import { definePhase, type Phase } from '../flow/migration/define-phase.ts';
 import { retryOnResume } from '../flow/migration/retry-on-resume.ts';
@@ -52,6 +53,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   // The clients of a run that was reset past its mark write to the target, so no proof would ever succeed.
   if (await retryOnResume(tracker, { what: 'read the marks before the cutover' }, () => hasCutOverBefore(run)))
     return true;
+  await rehearseRenames(run);
   await prepareWayBack(run);
   await liftBandwidthLimit(run);
   run.recorder.start(

@@ -1,6 +1,7 @@
 import type { BackedUpFile, BackupEvent, BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import type { RootRef } from '../../../workflows/contract/operation.ts';
 import { chooseBackup } from './choose-backup.ts';
 import type { RootCatalogue } from './create-catalogue.ts';
 
@@ -48,11 +49,15 @@ export interface FoundDamage {
   /** Names in the backup. */
   tables: TableName[];
   found: Audit;
+  root: Pick<RootRef, 'isReadOnly'>;
 }
 
 /** Records what stops a restore or a drill. @returns the failure, which says what can be had instead */
-export async function toDamaged(catalogue: RootCatalogue, { backupId, tables, found }: FoundDamage): Promise<Failure> {
-  await recordDamage(catalogue, backupId, found);
+export async function toDamaged(
+  catalogue: RootCatalogue,
+  { backupId, tables, found, root }: FoundDamage,
+): Promise<Failure> {
+  if (!root.isReadOnly) await recordDamage(catalogue, backupId, found);
   const { damaged } = found;
   const problems = damaged.slice(0, NAMED_FILES).map((message) => ({ field: backupId, message }));
   const more = damaged.length === 1 ? '' : ` (and ${damaged.length - 1} more)`;

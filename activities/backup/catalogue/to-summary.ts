@@ -1,4 +1,5 @@
 import type { BackupState, BackupSummary, DrillResult } from '../../../workflows/contract/backup/record.ts';
+import { findMove } from '../../facts/moved-table.ts';
 
 /** A line of a list. */
 export function toSummary({ record, damaged, ...state }: BackupState): BackupSummary {
@@ -14,6 +15,7 @@ export function toSummary({ record, damaged, ...state }: BackupState): BackupSum
     endMs: record.endMs,
     tables: record.tables.length,
     failed: record.failed.length,
+    moved: findMove(record.tables),
     bytes: record.bytes,
     newBytes: record.newBytes,
     tags: record.tags,

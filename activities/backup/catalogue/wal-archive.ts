@@ -145,16 +145,23 @@ export function toStored(wal: ArchivedWal): { bytes: number; sha256: string } {
 
 /** Sets that have an archive in the root. */
 export async function listArchives(files: FileStore, rootUri: string): Promise<string[]> {
+  return (await readArchiveFiles(files, { rootUri, isWanted: () => true })).map(({ set }) => set);
+}
+
+export async function readArchiveFiles(
+  files: FileStore,
+  { rootUri, isWanted }: { rootUri: string; isWanted: (folder: string) => boolean },
+): Promise<ArchiveFile[]> {
   const folder = toArchivesFolder(rootUri);
-  const names = (await files.list(folder)).map(({ name }) => name);
-  const sets = await Promise.all(
+  const names = (await files.list(folder)).map(({ name }) => name).filter(isWanted);
+  const found = await Promise.all(
     names.map(async (name) => {
       const path = `${folder}/${name}/archive.json`;
       const text = await files.read(path);
-      return text === undefined ? undefined : requireUndamaged(path, parseArchive(text)).set;
+      return text === undefined ? undefined : requireUndamaged(path, parseArchive(text));
     }),
   );
-  return sets.filter((set) => set !== undefined);
+  return found.filter((one) => one !== undefined);
 }
 
 async function ensureArchive(store: CatalogueStore, paths: WalArchivePaths, file: ArchiveFile): Promise<ArchiveFile> {
@@ -162,7 +169,7 @@ async function ensureArchive(store: CatalogueStore, paths: WalArchivePaths, file
   const standing = await readArchive(store, paths);
   if (!standing) throw new Failure('root.unusable', `${paths.archive} was written, but does not exist.`);
   if (standing.clusterId === file.clusterId) return standing;
-  const message = `${paths.archive} belongs to the cluster with ID ${standing.clusterId}, and this cluster has ID ${file.clusterId}: give the set another name.`;
+  const message = `${paths.archive} belongs to the cluster with ID ${standing.clusterId}, and this cluster has ID ${file.clusterId}: both have begun it at the same time. The next run gets an archive of its own.`;
   throw new Failure('root.other-cluster', message);
 }
 
@@ -269,7 +276,7 @@ export async function readArchives(
   rootUri: string,
 ): Promise<Required<Pick<CatalogueSummary, 'archives' | 'damaged'>>> {
   try {
-    return { archives: await listArchives(files, rootUri), damaged: [] };
+    return { archives: (await listArchives(files, rootUri)).filter((name) => !name.includes('@')), damaged: [] };
   } catch (error) {
     if (!(error instanceof Failure) || error.code !== 'backup.damaged') throw error;
     return { archives: [], damaged: [{ id: '', path: rootUri, why: error.message }] };

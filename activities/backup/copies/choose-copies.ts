@@ -9,6 +9,7 @@ import { createCatalogue, type RootCatalogue } from '../catalogue/create-catalog
 import { foldState } from '../catalogue/fold-state.ts';
 import { listArchives } from '../catalogue/wal-archive.ts';
 import { decideRetention } from '../retention/retention.ts';
+import { toSetName } from '../wals/name-archive.ts';
 import { readNeededBases } from '../wals/read-chain.ts';
 
 /** A history has a few events for each table, and Temporal ends one that has too many. */
@@ -65,7 +66,7 @@ export async function chooseMissing(asked: CopyQuestion): Promise<ChosenCopies> 
   return {
     backups: chosen,
     left: missing.length - chosen.length,
-    archives: archives.filter((set) => request.set === undefined || set === request.set),
+    archives: archives.filter((name) => request.set === undefined || toSetName(name) === request.set),
   };
 }
 

@@ -4,6 +4,8 @@ import type { PlannedBackupTable } from '../../../workflows/contract/backup/plan
 import type { BackupRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
+import { describeMove } from '../../../workflows/contract/table-move.ts';
+import { readMove } from '../../facts/moved-table.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { findingIf, isHBaseBackupOn, type SizedTable } from '../../facts/facts.ts';
 import { countMostTables } from '../../facts/plan-size.ts';
@@ -152,10 +154,20 @@ function judgeSkipped({ request: { cluster }, skipped }: BackupFacts): BackupFin
   );
 }
 
-function judgeTable({ table, readOnly, enabled }: TableDescription, { request, facts }: BackupFacts): BackupFinding[] {
+function judgeTable(found: TableDescription, { request, facts }: BackupFacts): BackupFinding[] {
+  const { table, readOnly, enabled } = found;
+  const move = readMove(found);
   const about = { cluster: request.cluster, table };
   return [
-    ...findingIf(readOnly && enabled, () =>
+    ...(move
+      ? [
+          backupFinding('table.moved', {
+            ...about,
+            message: `This backup protects nothing new: ${describeMove(move)}.`,
+          }),
+        ]
+      : []),
+    ...findingIf(readOnly && enabled && !move, () =>
       backupFinding('table.read-only', {
         ...about,
         message: `${table} is READONLY: its files are taken as they are, without a flush. It is left out while a migration uses it.`,

@@ -14,7 +14,7 @@ type RequestPlan = RootPlan & { request: { cluster: string; root: string } };
 
 /** What one kind of operation adds to its plan; its request only where it is not what was asked for. */
 export type OwnPlan<P extends RequestPlan> = Omit<P, FrameField | 'operation' | 'workflowId' | 'root' | 'request'> &
-  Partial<Pick<P, 'request'>>;
+  Partial<Pick<P, 'request' | 'root'>>;
 
 interface Planning<P extends RequestPlan> {
   operation: P['operation'];

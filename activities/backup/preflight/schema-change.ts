@@ -1,7 +1,7 @@
 import type { BackedUpTable } from '../../../workflows/contract/backup/record.ts';
 import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
-import { FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
+import { toLongestTtlSeconds } from '../../restoring/quiet-table.ts';
 
 export type RecordedSchema = Pick<BackedUpTable, 'families' | 'attributes' | 'schemaDigest'>;
 
@@ -36,5 +36,6 @@ function diff(
 }
 
 export function withoutTtl(schema: RecordedSchema): RecordedSchema {
-  return { ...schema, families: schema.families.map((family) => ({ ...family, ttlSeconds: FOREVER_SECONDS })) };
+  const ttlSeconds = toLongestTtlSeconds(schema);
+  return { ...schema, families: schema.families.map((family) => ({ ...family, ttlSeconds })) };
 }

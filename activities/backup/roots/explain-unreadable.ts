@@ -1,6 +1,7 @@
 import type { BackupId } from '../../../workflows/contract/backup/record.ts';
 import type { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import type { RootRef } from '../../../workflows/contract/operation.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { findUnreadable, toDamaged } from '../catalogue/record-damage.ts';
@@ -8,7 +9,7 @@ import { openCatalogue } from './open-catalogue.ts';
 
 export interface ReadBackup {
   run: RunRef;
-  root: { uri: string };
+  root: Pick<RootRef, 'uri' | 'isReadOnly'>;
   backupId: BackupId;
   /** Name in the backup. */
   table: TableName;
@@ -30,5 +31,5 @@ export async function explainUnreadable(
   const at = new Date(deps.nowMs()).toISOString();
   const damaged = unreadable.map((what) => `${table}: ${what}`);
   const found = { kind: 'audit', at, by: run.workflowId, workflowId: run.workflowId, damaged } as const;
-  return toDamaged(catalogue, { backupId, tables: [table], found });
+  return toDamaged(catalogue, { backupId, tables: [table], found, root });
 }

@@ -38,6 +38,14 @@ export const readRootState = (
 export const probeRoot = (cluster: HBaseCluster, root: RootRef): Promise<Pick<RootState, 'unwritable'>> =>
   orUnwritable(root, async () => ({ clusterIds: await enter(cluster, root) }));
 
+/** Whether it holds backups that can be read. */
+export async function canReadRoot({ files }: HBaseCluster, root: RootRef): Promise<boolean> {
+  const { clusterIds } = await orUnwritable(root, async () => ({
+    clusterIds: (await createCatalogue({ files, rootUri: root.uri, nowMs: () => 0 }).readRoot())?.clusterIds ?? [],
+  }));
+  return clusterIds.length > 0;
+}
+
 async function enter({ files }: HBaseCluster, root: RootRef): Promise<string[]> {
   await files.probeWrite(root.uri);
   const facts = await createCatalogue({ files, rootUri: root.uri, nowMs: () => 0 }).readRoot();

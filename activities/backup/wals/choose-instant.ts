@@ -9,6 +9,7 @@ import { createWalArchive, listArchives, type WalArchive } from '../catalogue/wa
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { nameRestored } from '../../restoring/name-restored.ts';
+import { listArchivesOf, toSetName } from './name-archive.ts';
 import { type InstantAnswer, judgeInstant } from './wal-chain.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
 import { readSchemasAt, type SchemaAtInstant } from './schema-at-instant.ts';
@@ -41,7 +42,7 @@ const NAMED_INTERVALS = 20;
  */
 export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
   const { request } = wish;
-  const { set, archive, chain } = await readArchiveOf(wish);
+  const { set, archive, chain, others } = await readArchiveOf(wish);
   if (chain.damaged.length > 0) throw toDamage(chain);
   const candidates = chain.backups
     .filter((state) => isWanted(state, request))
@@ -67,7 +68,12 @@ export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
       },
     };
   }
-  throw refuse(wish, { chain, newest: candidates.find(({ record }) => record.endMs <= request.toMs) ?? candidates[0] });
+  const newest = candidates.find(({ record }) => record.endMs <= request.toMs) ?? candidates[0];
+  const { message, problems } = refuse(wish, { chain, newest });
+  const elsewhere = others.map(
+    (name) => `\nThe set also has WALs of ${name}: to use them, name a backup of ${name} by its ID.`,
+  );
+  throw new Failure('restore.instant', message + elsewhere.join(''), {}, { problems });
 }
 
 /**
@@ -94,21 +100,24 @@ export async function requireInstant(
 
 /** A set without an archive is told by name, with those that have one. */
 async function readArchiveOf({ request, clusterId, files, rootUri, catalogue, nowMs }: InstantWish) {
-  const named = catalogue.backups.find(({ record }) => record.id === request.backup)?.record.set;
-  const sets = await listArchives(files, rootUri);
-  const set = request.set ?? named ?? (sets.length === 1 ? sets[0] : undefined);
+  const { backups } = catalogue;
+  const named = backups.find(({ record }) => record.id === request.backup)?.record;
+  const sets = [...new Set((await listArchives(files, rootUri)).map(toSetName))];
+  const set = request.set ?? named?.set ?? (sets.length === 1 ? sets[0] : undefined);
   const known = `Sets with archived WALs: ${sets.join(', ') || 'none'}.`;
   if (set === undefined) throw new Failure('restore.instant', `Name a set with "set". ${known}`);
-  const archive = createWalArchive({ files, rootUri, set, nowMs: () => nowMs });
-  const about = await archive.readArchive();
+  const all = await listArchivesOf({ files, rootUri }, set);
+  const wantedId = named?.cluster.clusterId ?? chooseSource(backups, { ...request, clusterId });
+  const about = all.find((one) => one.clusterId === wantedId) ?? all.at(-1);
   if (!about) throw new Failure('restore.instant', `No WALs are archived for set ${set}. ${known}`);
-  const { backups } = catalogue;
-  if (request.backup === undefined && about.clusterId !== chooseSource(backups, { ...request, clusterId })) {
+  if (request.backup === undefined && about.clusterId !== wantedId) {
     const { name } = about.plan.cluster;
     const message = `The archived WALs of set ${set} are of another cluster, ${name}: to use them, name a backup of ${name} by its ID.`;
     throw new Failure('restore.instant', message);
   }
-  return { set, archive, chain: await readChain(archive, { clusterId: about.clusterId, backups }) };
+  const archive = createWalArchive({ files, rootUri, set: about.set, nowMs: () => nowMs });
+  const others = all.filter((one) => one !== about).map(({ plan }) => plan.cluster.name);
+  return { set: about.set, archive, others, chain: await readChain(archive, { clusterId: about.clusterId, backups }) };
 }
 
 function isWanted({ record }: BackupState, { backup, set, tags }: RestoreRequest): boolean {

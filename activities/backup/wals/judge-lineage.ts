@@ -1,4 +1,6 @@
 import type { ArchivedWal, ChainBreak } from '../../../workflows/contract/backup/archive.ts';
+import { describeMove, type TableMove } from '../../../workflows/contract/table-move.ts';
+import { readMove } from '../../facts/moved-table.ts';
 import { findChange, type LineageChange } from '../../facts/table-lineage.ts';
 import type { TickLineage } from './tick-lineage.ts';
 
@@ -28,6 +30,24 @@ export function diffLineage({ before, now, fromMs, toMs }: LineageStep): ChainBr
     return change === undefined ? [] : [{ table, ...change, ...at }];
   });
   return [...dropped, ...changed];
+}
+
+/**
+ * No WAL of this cluster has what clients write after a move (H69). Each tick says so again, which also ends the reach of later
+ * bases. The tick after the clients have come back is the last one.
+ */
+export function findMoves({ before, now, toMs }: LineageStep): ChainBreak[] {
+  return now.flatMap(({ table }): ChainBreak[] => {
+    const [was, is] = [before, now].map((tables) => readTickMove(tables.find((one) => one.table === table)));
+    const move = is ?? was;
+    if (move === undefined) return [];
+    const fromMs = Math.min(Date.parse(move.at), toMs);
+    return [{ table, kind: 'altered', fromMs, toMs, why: describeMove(move), ...(is && { movedTo: is.to }) }];
+  });
+}
+
+function readTickMove(seen: TickLineage | undefined): TableMove | undefined {
+  return seen?.settings && readMove({ table: seen.table, attributes: seen.settings.attributes });
 }
 
 function findTruncatedRegions(was: TickLineage, now: TickLineage): LineageChange | undefined {

@@ -16,8 +16,11 @@ export async function openArchive(
   return createWalArchive({ files, rootUri, set, nowMs: () => deps.nowMs() });
 }
 
-export function openPlanned(deps: StepDeps, { cluster, root, set }: ArchiveRunPlan): Promise<WalArchive> {
-  return openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set });
+export function openPlanned(
+  deps: StepDeps,
+  { cluster, root, set, archive = set }: ArchiveRunPlan,
+): Promise<WalArchive> {
+  return openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set: archive });
 }
 
 /**
@@ -86,5 +89,11 @@ export async function ensureArchive(plan: ArchiveRunPlan, archive: WalArchive): 
     inventoryDigest,
   };
   const sealed = { ...lasting, digest: digestOf(lasting) };
-  await archive.ensureArchive({ formatVersion, set, clusterId: cluster.clusterId, at: createdAt, plan: sealed });
+  await archive.ensureArchive({
+    formatVersion,
+    set: plan.archive ?? set,
+    clusterId: cluster.clusterId,
+    at: createdAt,
+    plan: sealed,
+  });
 }

@@ -2,6 +2,7 @@ import type { BackupId, BackupState } from '../../../workflows/contract/backup/r
 import { createWalArchive, type DamagedFile, listArchives, type WalArchive } from '../catalogue/wal-archive.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
+import { toSetName } from './name-archive.ts';
 import { type ChainFacts, findNeededBases } from './wal-chain.ts';
 
 export interface ReadChain extends ChainFacts {
@@ -55,7 +56,7 @@ async function readNeededOf(
   archive: WalArchive,
   { set, backups, nowMs }: { set: string; backups: readonly BackupState[]; nowMs: number },
 ): Promise<Iterable<BackupId>> {
-  const ofSet = backups.filter(({ record }) => record.set === set);
+  const ofSet = backups.filter(({ record }) => record.set === toSetName(set));
   try {
     const about = await archive.readArchive();
     if (!about) return [];

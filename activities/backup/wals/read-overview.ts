@@ -1,13 +1,19 @@
 import type { ArchiveOverview } from '../../../workflows/contract/backup/archive.ts';
 import type { BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { ArchiveTick } from '../../../workflows/contract/backup/records/archive.ts';
+import type { ClusterName } from '../../../workflows/contract/names.ts';
+import { toIso } from '../../../workflows/contract/quantities.ts';
 import { toStored, createWalArchive } from '../catalogue/wal-archive.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
+import { listArchivesOf } from './name-archive.ts';
 import { findIntervals, findSpans, findNeededBases, listSeenTables } from './wal-chain.ts';
 import { listStanding } from './tick-world.ts';
 import { readChain } from './read-chain.ts';
 
 interface OverviewQuestion {
   set: string;
+  /** Its own archive is meant. If it has none, the newest one of the set is. */
+  cluster?: ClusterName;
   nowMs: number;
   rootUri: string;
   files: FileStore;
@@ -17,13 +23,15 @@ interface OverviewQuestion {
 /** What can be restored of a set, and what its archive is. */
 export async function readOverview({
   set,
+  cluster,
   nowMs,
   rootUri,
   files,
   backups,
 }: OverviewQuestion): Promise<ArchiveOverview> {
-  const archive = createWalArchive({ files, rootUri, set, nowMs: () => nowMs });
-  const about = await archive.readArchive();
+  const all = await listArchivesOf({ files, rootUri }, set);
+  const about = all.findLast(({ plan }) => plan.cluster.name === cluster) ?? all.at(-1);
+  const archive = createWalArchive({ files, rootUri, set: about?.set ?? set, nowMs: () => nowMs });
   const chain = await readChain(archive, { clusterId: about?.clusterId ?? '', backups });
   const last = chain.ticks.at(-1)?.tick;
   const windowFromMs = nowMs - (last?.windowMs ?? 0);
@@ -38,9 +46,17 @@ export async function readOverview({
     }),
     spans: findSpans(chain),
     neededBases: [...findNeededBases(chain, windowFromMs).bases],
+    ...(about && last && toMoved(last, about.plan.cluster.name)),
     wals: chain.wals.length,
     bytes: chain.wals.reduce((sum, wal) => sum + toStored(wal).bytes, 0),
     holders: (await listStanding(archive)).map(({ id }) => id),
     damaged: chain.damaged,
   };
+}
+
+function toMoved({ breaks, tables }: ArchiveTick, from: ClusterName): Pick<ArchiveOverview, 'moved'> {
+  const found = breaks.find(({ table, movedTo }) => movedTo !== undefined && tables.includes(table));
+  return found?.movedTo === undefined
+    ? {}
+    : { moved: { table: found.table, from, to: found.movedTo, at: toIso(found.fromMs) } };
 }

@@ -122,7 +122,9 @@ function listReaches(facts: ChainFacts, table: TableName): BaseReach[] {
       const broken = next !== undefined && next.fromMs <= span.toMs;
       const fromMs = toFromMs(base.record);
       const toMs = broken ? next.fromMs - 1 : span.toMs;
-      const endsBy = broken ? `${next.kind}, seen at ${toIso(next.toMs)}: ${next.why}` : span.endsBy;
+      const endsBy = broken
+        ? `${next.movedTo === undefined ? next.kind : 'moved'}, seen at ${toIso(next.toMs)}: ${next.why}`
+        : span.endsBy;
       return [{ base, fromMs, toMs, walsFromMs, endsBy }];
     });
 }

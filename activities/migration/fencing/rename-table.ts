@@ -37,9 +37,10 @@ async function takeLastSnapshot(
   { table, renamed: { snapshot } }: RenamedTable,
 ): Promise<void> {
   if ((await cluster.readTable(table))?.enabled) await cluster.disableTable(table);
+  const hold = (await record.readNote('purge-hold', table))?.value as NoteValues['purge-hold'] | undefined;
   await record.note('imported-snapshot', snapshot, { snapshot, table });
-  if (!(await cluster.findSnapshots(snapshot)).includes(snapshot)) await cluster.takeSnapshot(snapshot, table);
-  const note = await record.readNote('purge-hold', table);
-  const hold = note?.value as NoteValues['purge-hold'] | undefined;
-  if (hold) await cluster.alterSnapshot(snapshot, { attributes: { [hold.attribute]: hold.before } });
+  if ((await cluster.findSnapshots(snapshot)).includes(snapshot)) return;
+  // The manifest of a snapshot belongs to the master, and only a superuser of HDFS could change it.
+  if (hold) await cluster.alterTable(table, { attributes: { [hold.attribute]: hold.before } });
+  await cluster.takeSnapshot(snapshot, table);
 }

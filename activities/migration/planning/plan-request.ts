@@ -12,6 +12,7 @@ import { runPreflight } from '../preflight/run-preflight.ts';
 import { foreseeWayBack } from '../way-back/way-back-facts.ts';
 import { buildPlan, type PlanParts } from './build-plan.ts';
 import { refuse, toUse } from './check-request.ts';
+import { findBackupSets } from './find-backup-sets.ts';
 
 interface Planning
   extends
@@ -30,7 +31,11 @@ export async function readRequestFacts(request: MigrationRequest, world: StepWor
 export async function planByFacts({ facts, isPreview, ...names }: Planning, world: StepWorld): Promise<MigrationPlan> {
   const { request } = facts;
   const { deps } = world;
-  const findings = [...runPreflight(facts), ...(await foreseeWayBack(facts, world))].toSorted(compareLevels);
+  const findings = [
+    ...runPreflight(facts),
+    ...(await foreseeWayBack(facts, world)),
+    ...(await findBackupSets(facts, world)),
+  ].toSorted(compareLevels);
   if (isPreview !== true || findings.some(({ level }) => level === 'error')) {
     const refusal = `${request.source} → ${request.target} cannot be ${request.standing ? 'replicated' : 'migrated'} yet`;
     requireAcceptable(findings, { refusal, acceptWarnings: listAccepted(request, findings) });

@@ -18,7 +18,7 @@ export function judgeRenames(facts: PreflightFacts): PreflightFinding[] {
 function judgeRename(found: TableFacts, as: TableName, facts: PreflightFacts): PreflightFinding[] {
   const { table, source } = found;
   const place = { table, cluster: facts.target.name };
-  const obstacle = findObstacle(found, as, facts);
+  const obstacle = findObstacle(found, as, facts) ?? findFullNamespace(as, facts);
   if (obstacle !== undefined)
     return [preflightFinding('rename.refused', { ...place, message: `${table} cannot become ${as}: ${obstacle}.` })];
   const pauseMs = predictRenameMs({ regions: source.regions, replicas: countReplicas(source) });
@@ -47,6 +47,29 @@ function findObstacle(found: TableFacts, as: TableName, { target, tables }: Pref
   return judgeCloneName({ table, as }, target.facts) === 'too-long'
     ? 'the names of its files would be too long'
     : undefined;
+}
+
+/** Both names exist until the end. The regions of other tables are not known here; the rehearsal before the fence counts them. */
+function findFullNamespace(
+  as: TableName,
+  { request, target, tables, surroundings }: PreflightFacts,
+): string | undefined {
+  const { namespace } = splitTableName(as);
+  const isInside = (name: TableName): boolean => splitTableName(name).namespace === namespace;
+  // A namespace that the run creates gets the properties that it has on the source.
+  const side = target.namespaces.includes(namespace) ? surroundings.target : surroundings.source;
+  const { properties = {} } = side.namespaces.find(({ name }) => name === namespace) ?? {};
+  const coming = tables.flatMap(({ table, source: { regions } }) =>
+    [table, request.as?.[table]].flatMap((name) => (name !== undefined && isInside(name) ? [{ name, regions }] : [])),
+  );
+  const needed = {
+    maxtables: new Set([...target.tableNames.filter(isInside), ...coming.map(({ name }) => name)]).size,
+    maxregions: coming.reduce((sum, { regions }) => sum + regions, 0),
+  };
+  const [quota, count] =
+    Object.entries(needed).find(([name, value]) => value > Number(properties[`hbase.namespace.quota.${name}`])) ?? [];
+  if (quota === undefined || !surroundings.target.hasQuotas) return undefined;
+  return `the namespace ${namespace} needs hbase.namespace.quota.${quota} of at least ${count} while it has both names`;
 }
 
 function listLost(table: TableName, as: TableName, { surroundings: { source }, request }: PreflightFacts): string[] {

@@ -1,4 +1,5 @@
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
+import type { BackedUpTable } from '../../../workflows/contract/backup/records/backup.ts';
 import type { SetStatus } from '../../../workflows/contract/backup/set-status.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { splitTableName } from '../../../workflows/contract/names.ts';
@@ -71,7 +72,9 @@ function formatByHand({ record, rootUri = '' }: BackupDetails): string[] {
     // One that exists is no failure.
     ...[...namespaces].map((name) => `begin; create_namespace ${toRubyString(name)}; rescue => e; puts e; end`),
     ...record.tables.map(({ table, snapshot }) => `clone_snapshot ${toRubyString(snapshot)}, ${toRubyString(table)}`),
-    ...record.tables.map(({ snapshot }) => `delete_snapshot ${toRubyString(snapshot)}`),
+    ...record.tables
+      .filter((table) => !hasMob(table))
+      .map(({ snapshot }) => `delete_snapshot ${toRubyString(snapshot)}`),
   ];
   return [
     '',
@@ -95,6 +98,23 @@ function formatByHand({ record, rootUri = '' }: BackupDetails): string[] {
     ...shell,
     'END',
     '```',
+    ...formatMobTables(record.tables.filter(hasMob)),
+  ];
+}
+
+function hasMob({ families }: Pick<BackedUpTable, 'families'>): boolean {
+  return families.some(({ attributes }) => attributes['IS_MOB']?.toLowerCase() === 'true');
+}
+
+/** A clone only borrows its MOB files (H60). HBase reports no end of the compaction that writes them again, so no script waits. */
+function formatMobTables(tables: readonly Pick<BackedUpTable, 'table' | 'snapshot'>[]): string[] {
+  if (tables.length === 0) return [];
+  return [
+    '',
+    '**Keep these snapshots.** Their tables read MOB values from them, and can lose these values some minutes after a `delete_snapshot`.',
+    'A snapshot can go when its table is dropped. `temporal-hbase backup restore` writes the values again, and so needs none.',
+    '',
+    ...tables.map(({ table, snapshot }) => `- ${toMarkdownText(snapshot)}, for ${toMarkdownText(table)}`),
   ];
 }
 

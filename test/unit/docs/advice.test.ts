@@ -22,7 +22,7 @@ const ADVICE = [
  */
 const CHANGE_NOTHING = `
 acl.carried agent.expired agent.misconfigured agent.unavailable alert.undelivered ambari.failed archive.gap
-backup.conflict backup.damaged backup.failed backup.partial backup.unknown backups.invalid bulk-loads.not-replicated
+backup.conflict backup.damaged backup.failed backup.partial backup.set backup.unknown backups.invalid bulk-loads.not-replicated
 bulk-loads.replicated cancelled cells.visibility-labels
 clock.skew cluster.hbase-backup cluster.nameservice cluster.no-backup-master
 cluster.no-master cluster.no-servers cluster.phoenix cluster.protected cluster.regions-in-transition
@@ -42,8 +42,8 @@ path.not-readable path.not-writable path.owner-refused peer.changed peer.lags pe
 peer.slow peer.too-old phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
 rename.planned rename.refused request.expired request.invalid request.too-large
 restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
-restore.mixed-times restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
-restore.schema-unknown restore.ttl restore.write-order rollback.no-live-table rollback.window
+restore.mixed-times restore.moved restore.older-line restore.other-cluster restore.phoenix-forgotten restore.phoenix-line
+restore.read-only-root restore.schema-unknown restore.ttl restore.write-order rollback.no-live-table rollback.window
 root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
 root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different
 rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record rootdir.other-files rootdir.protected
@@ -51,7 +51,7 @@ rootdir.too-old rootdir.wals rootdir.wals-apart run.active run.claimed run.ended
 sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
-table.quarantined table.region-replicas
+table.moved table.quarantined table.region-replicas
 tables.many tables.phoenix-left-out target.earlier-copy
 target.empty-table temporal.codec temporal.denied temporal.no-worker temporal.tls temporal.unreachable
 time.forecast verify.mismatch verify.outdated version.untested

@@ -1,6 +1,7 @@
-import type { PeerId, RunId, TableName } from '../names.ts';
+import type { ClusterName, PeerId, RunId, TableName } from '../names.ts';
 import type { RunRef } from '../run.ts';
 import type { RootRef } from '../operation.ts';
+import type { TableMove } from '../table-move.ts';
 import type { RootPlan } from './plans.ts';
 import type { BackupId } from './record.ts';
 import type { ChainBreak } from './records/archive.ts';
@@ -28,6 +29,8 @@ export interface ArchiveRunPlan extends RootPlan {
   set: string;
   /** Whose record on the cluster names the holder peers: it outlives the tick, until the archive is stopped. */
   archiveRunId: RunId;
+  /** The name of its archive in the root, if another cluster's archive has the set's name. */
+  archive?: string | undefined;
 }
 
 export interface ArchivePlan extends ArchiveRunPlan {
@@ -67,6 +70,8 @@ export interface ArchiveOverview {
   /** Stretches without a gap, oldest first, and why each of them ends. */
   spans: { fromMs: number; toMs: number; endsBy: string }[];
   neededBases: BackupId[];
+  /** The cluster whose WALs these are, and a table whose clients had left it at the last tick. Absent if there is none. */
+  moved?: (TableMove & { from: ClusterName }) | undefined;
   wals: number;
   bytes: number;
   /** Peers that hold WALs for it now. */

@@ -59,6 +59,11 @@ export const BACKUP_CODES = {
     'The backup has more than half of the tables that one backup can have',
     'Divide the tables among several sets, for example by namespace',
   ),
+  'table.moved': row(
+    'warn',
+    'A cutover or a failover has moved the clients of the table to another cluster',
+    'Back it up there: change `cluster` of the set, and run `temporal-hbase backup schedule apply`',
+  ),
   'table.read-only': row(
     'info',
     'The table is READONLY: its files are taken as they are, without a flush',
@@ -113,6 +118,16 @@ export const BACKUP_CODES = {
     'warn',
     'The last drill of this backup found differences',
     'Restore from another backup (`temporal-hbase backup list` shows them), or drill this one again',
+  ),
+  'restore.moved': row(
+    'info',
+    'The backup was made after the clients of the table had moved, so it has none of their later writes. The table comes back without its fence',
+    'For later writes, restore a backup of the other cluster',
+  ),
+  'restore.read-only-root': row(
+    'info',
+    'The root can only be read. So the restore is not recorded there, and nothing keeps the backup from expiring meanwhile, which would fail the restore',
+    'Pause the expiry of the set, if the backup is about to expire',
   ),
   'restore.other-cluster': row(
     'info; warn if it would replace tables and was not named by its ID',

@@ -1,4 +1,5 @@
 import { formatDuration } from '../quantities.ts';
+import { describeMove } from '../table-move.ts';
 import type { CatalogueSummary } from './catalogue.ts';
 import { judgeCopies } from './judge-copies.ts';
 import { judgeArchive } from './judge-archive.ts';
@@ -26,6 +27,7 @@ export function judgeSet(question: SetQuestion): SetStatus {
   const nextRunAt = schedules.find(({ part }) => part === 'backup')?.nextRunAt;
   const problems = [
     ...judgeComplete({ complete, newest: backups.at(-1), objective, nowMs }),
+    ...judgeMoved(question, backups.at(-1)),
     ...judgeDuration({ backups, schedules, nowMs }),
     ...judgeProof({ proven, drilled: drilled.at(-1), objective }),
     ...judgeDoubts(backups, drilled.at(-1)),
@@ -99,6 +101,16 @@ function judgeNewest({ id, failed, damaged }: BackupSummary): Trouble[] {
     ...(failed > 0 ? [toTrouble('partial', 'warn', `the newest backup, ${id}, lacks ${failed} tables`)] : []),
     ...(damaged > 0 ? [toDoubt('damaged', id, `the newest backup, ${id}, is damaged`)] : []),
   ];
+}
+
+/** Backups of a fenced table keep succeeding, and protect nothing that clients write (H69). */
+function judgeMoved({ cluster, archive }: SetQuestion, newest: BackupSummary | undefined): Trouble[] {
+  const move = (archive?.moved?.from === cluster ? archive.moved : undefined) ?? newest?.moved;
+  if (move === undefined) return [];
+  const message =
+    `${describeMove(move)}, so this set does not have their writes. Give it "cluster: ${move.to}" and apply the file again. ` +
+    `If they use ${cluster} again: temporal-hbase unfence ${cluster} ${move.table}`;
+  return [toTrouble('table-moved', 'error', message)];
 }
 
 /** So many times the usual duration, and so much longer, is worth a look: a full link, a busy queue, a grown table. */

@@ -1,4 +1,5 @@
 import type { ClusterName, TableName } from '../names.ts';
+import type { TableMove } from '../table-move.ts';
 import { type BackupId } from './records/backup-id.ts';
 import type { BackedUpTable, BackupRecord, DrillResult } from './records/backup.ts';
 
@@ -59,6 +60,8 @@ export interface BackupSummary {
   tables: number;
   /** Tables that were asked for and are not in it. */
   failed: number;
+  /** The first of its tables that had moved when it was made. */
+  moved?: TableMove | undefined;
   bytes: number;
   newBytes: number;
   tags: Record<string, string>;

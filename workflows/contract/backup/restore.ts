@@ -17,6 +17,7 @@ export interface CheckBackupInput {
 }
 
 export interface ImportFromRootInput extends CopyInput {
+  isRootReadOnly?: true | undefined;
   /** Name in the root; `snapshot` is what it becomes. */
   exported: SnapshotName;
   backupId: BackupId;

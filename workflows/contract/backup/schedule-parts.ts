@@ -46,3 +46,11 @@ export interface EndedRun {
   code?: string;
   message?: string;
 }
+
+/** What the schedule of a set backs up. */
+export interface ScheduledSet {
+  set: string;
+  cluster: string;
+  /** Names and patterns. */
+  tables: string[];
+}

@@ -142,6 +142,11 @@ export const PREFLIGHT_CODES = {
     'The copy gets the file tracker `FILE` if that is the default of the target, and `DEFAULT` on a target before 2.5. Otherwise it keeps its tracker',
     'If it is a warning: wait until the change of its tracker has ended, or accept it if the target has that class',
   ),
+  'backup.set': row(
+    'info',
+    'A scheduled set backs up tables of the wave on the source',
+    'After the cutover, change `cluster` of the set, and run `temporal-hbase backup schedule apply`',
+  ),
   'rename.planned': row(
     'info',
     'The table gets another name after the mark, which makes the write pause longer',
@@ -149,7 +154,7 @@ export const PREFLIGHT_CODES = {
   ),
   'rename.refused': row(
     'error',
-    'The table cannot get this name: its old or its new name is taken on the target, it is disabled, or it belongs to Phoenix',
+    'The table cannot get this name: its old or its new name is taken on the target, it is disabled, it belongs to Phoenix, or the quota of its namespace has no room for both names',
     'Choose another name, or migrate it without `as`',
   ),
   'rename.not-carried': untriedRow(

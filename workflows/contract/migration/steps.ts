@@ -220,6 +220,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     /** The command that has fenced the application from this cluster at an earlier cutover. */
     fenceCommand?: string | undefined;
   }): Promise<StepResult>;
+  /** Before the fence: makes and removes the clones that `openTarget` will need. */
+  rehearseRenames(input: { run: RunRef; renamed: RenamedTable[] }): Promise<StepResult>;
   /** Drops the copies with the old names, and returns when the renamed tables need no split references of their snapshots. */
   dropOldNames(input: { run: RunRef; renamed: RenamedTable[] }): Promise<StepResult>;
   switchClients(input: { run: RunRef; command: string; tables: TableName[] }): Promise<StepResult>;

@@ -64,6 +64,7 @@ export async function importTable(
       bandwidthMb: copy.bandwidthMb,
       totalBytes: sizeBytes,
       fromRoot: root.uri,
+      isRootReadOnly: root.isReadOnly,
       toRoot: rootDir,
     },
     { summary: `import ${exported} from ${root.name}` },

@@ -92,6 +92,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   },
   setMark: { timeout: 'mark', dryRun: ({ decision, by }) => ({ decision, by }) },
   openTarget: { timeout: 'urgent', dryRun: changed },
+  rehearseRenames: { timeout: 'job', creates: ['snapshot', 'marker-table'], dryRun: changed },
   dropOldNames: { timeout: 'job', dryRun: changed },
   switchClients: { timeout: 'change', dryRun: changed },
   liftFence: { timeout: 'change' },

@@ -6,6 +6,7 @@ import type {
 } from '../../../../workflows/contract/backup/archive.ts';
 import { ARCHIVE, STOP } from '../../../../workflows/contract/backup/requests/archive-wals.ts';
 import type { ArchiveFile } from '../../../backup/catalogue/parse-archive.ts';
+import { nameArchive } from '../../../backup/wals/name-archive.ts';
 import type { StepDeps } from '../../../step/deps.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
@@ -63,7 +64,7 @@ async function plan(asked: AskedOperation<ArchiveRequest>, { deps }: StepWorld):
   const { tables, problems } = resolveTables(request.tables, { existing, cluster: request.cluster });
   // A table of the set that was dropped is a break of its chain, and no reason to stop archiving: its last WALs bring it back.
   const begun = await readBegun(asked, deps);
-  if (tables.length === 0 && begun === undefined) throw toRequestFailure(problems);
+  if (tables.length === 0 && begun.file === undefined) throw toRequestFailure(problems);
   const compression = deps.inventory.storageRoots.get(root.name)?.walCompression;
   return {
     ...toRun(asked, begun),
@@ -73,11 +74,20 @@ async function plan(asked: AskedOperation<ArchiveRequest>, { deps }: StepWorld):
   };
 }
 
-async function readBegun(
-  { request: { set }, cluster, root }: AskedOperation<{ set: string }>,
-  deps: StepDeps,
-): Promise<ArchiveFile | undefined> {
-  return (await openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set })).readArchive();
+async function readBegun(asked: AskedOperation<{ set: string }>, deps: StepDeps): Promise<BegunArchive> {
+  const { name, archive } = await openOwn(asked, deps);
+  return { name, file: await archive.readArchive() };
+}
+
+interface BegunArchive {
+  name: string;
+  /** Absent before the first tick of this cluster. */
+  file: ArchiveFile | undefined;
+}
+
+async function openOwn({ request: { set }, cluster, root, place }: AskedOperation<{ set: string }>, deps: StepDeps) {
+  const name = await nameArchive({ files: cluster.files, rootUri: root.uri }, { set, clusterId: place.clusterId });
+  return { name, archive: await openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set: name }) };
 }
 
 /** Whatever else the root is, it need not be there for the cluster to let its WALs go. */
@@ -97,20 +107,22 @@ async function planStop(
 }
 
 /** Otherwise the archive would say that its WALs are gone, and keep them. */
-async function requireUnlocked(
-  { request: { set }, cluster, root }: AskedOperation<StopArchiveRequest>,
-  deps: StepDeps,
-): Promise<void> {
-  const archive = await openArchive(deps, { cluster: cluster.name, rootUri: root.uri, set });
+async function requireUnlocked(asked: AskedOperation<StopArchiveRequest>, deps: StepDeps): Promise<void> {
+  const {
+    request: { set },
+    root,
+  } = asked;
+  const { archive } = await openOwn(asked, deps);
   if ((await archive.listWrittenAfter(getLockedAfterMs(deps, root.uri))).size === 0) return;
   const message = `cannot be done yet: ${root.name} has "lockedFor", and locks the newest WALs of ${set}. Stop the archive without "dropWals" now, and once more with "dropWals" when the lock is over`;
   throw toRequestFailure([{ field: 'dropWals', message }]);
 }
 
 /** Where a root was moved with all that is in it, the archive goes on under the name that its peers have. */
-function toRun({ request: { set }, root, place }: AskedOperation<{ set: string }>, begun?: ArchiveFile) {
+function toRun({ request: { set }, root, place }: AskedOperation<{ set: string }>, begun?: BegunArchive) {
   const { clusterId } = place;
-  return { tables: [], set, archiveRunId: begun?.plan.runId ?? toArchiveRunId({ clusterId, rootUri: root.uri, set }) };
+  const archiveRunId = begun?.file?.plan.runId ?? toArchiveRunId({ clusterId, rootUri: root.uri, set });
+  return { tables: [], set, archiveRunId, ...(begun && begun.name !== set && { archive: begun.name }) };
 }
 
 function judgeReplication({ settings }: ClusterFacts, cluster: string): BackupFinding[] {

@@ -9,7 +9,13 @@ import type { NamedTick } from '../../../backup/catalogue/wal-archive.ts';
 import { readNewestClockMs } from '../../../facts/read-clocks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { countUnlogged, delayBreak, diffLineage, type LineageStep } from '../../../backup/wals/judge-lineage.ts';
+import {
+  countUnlogged,
+  delayBreak,
+  diffLineage,
+  findMoves,
+  type LineageStep,
+} from '../../../backup/wals/judge-lineage.ts';
 import { unpackNames } from '../../../backup/wals/packed-names.ts';
 import { readTickLineage, type TickLineage } from '../../../backup/wals/tick-lineage.ts';
 import { listStanding, openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
@@ -70,7 +76,9 @@ async function record(tick: TickWorld, input: RecordTickInput): Promise<Recorded
 /** Writes without WAL go on as they please: a base at every tick would be no help. */
 function isBroken({ gap, breaks }: Pick<ArchiveTick, 'gap' | 'breaks'>, { watched }: ArchivePlan): boolean {
   const ends = new Set<ChainBreak['kind']>(['created', 're-created', 'restored', 'altered']);
-  const isEnded = gap !== undefined || breaks.some(({ kind, table }) => ends.has(kind) && watched.includes(table));
+  const isEnded =
+    gap !== undefined ||
+    breaks.some(({ kind, table, movedTo }) => ends.has(kind) && watched.includes(table) && movedTo === undefined);
   return isEnded && watched.length > 0;
 }
 
@@ -143,6 +151,7 @@ async function look(
   return {
     breaks: [
       ...(old ? await findLate(tick, { input, before: old, now: lineage, ...since }) : []),
+      ...findMoves({ before: old ?? [], now: lineage, ...since }),
       ...(grown > 0 ? plan.watched.map((table): ChainBreak => ({ table, kind: 'unlogged', ...since, why })) : []),
     ],
     ...held,

@@ -3,6 +3,7 @@ import type { BackupId, BackupState } from '../../../../workflows/contract/backu
 import { BACKUP } from '../../../../workflows/contract/backup/requests/back-up-tables.ts';
 import type { BackupRequest } from '../../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
+import { hasMovedHere } from '../../../backup/preflight/has-moved-here.ts';
 import { findPhoenixLeftOut } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
@@ -23,10 +24,15 @@ export const planBackup = defineActivity({
   run: planAsked<BackupPlan>({ operation: 'backup', parse: BACKUP.parse, plan }),
 });
 
-async function plan(asked: AskedOperation<BackupRequest>, { deps }: StepWorld): Promise<OwnPlan<BackupPlan>> {
-  const { request, root, cluster, place, runId, createdAt, nominalAt } = asked;
+async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Promise<OwnPlan<BackupPlan>> {
+  const { deps } = world;
+  const { root, cluster, place, runId, createdAt, nominalAt } = asked;
   const { tables, skipped, missing } = await readTables(asked);
-  const findings = judgeBackup({ ...asked, tables, skipped, state: await readRootState(cluster, root, place) });
+  const state = await readRootState(cluster, root, place);
+  const isOfOthers = state.clusterIds.length > 0 && !state.clusterIds.includes(place.clusterId);
+  const follows = isOfOthers && !asked.request.allowOtherCluster && (await hasMovedHere(asked, world));
+  const request = follows ? { ...asked.request, allowOtherCluster: true } : asked.request;
+  const findings = judgeBackup({ ...asked, request, tables, skipped, state });
   requireAcceptable(findings, {
     refusal: `${place.name} cannot be backed up into ${root.name} yet`,
     cluster: place.name,
@@ -40,6 +46,7 @@ async function plan(asked: AskedOperation<BackupRequest>, { deps }: StepWorld): 
   });
   return {
     backupId: toSortedId({ runId, createdAt }),
+    ...(follows && { request }),
     ...(nominalAt === undefined ? {} : { nominalAt, request: { ...request, cause: 'schedule' } }),
     tables: planned,
     missing,

@@ -11,6 +11,6 @@ export const readInstants = defineActivity({
       const { files } = await world.deps.cluster(place.cluster);
       const nowMs = world.deps.nowMs();
       const { backups } = await root.catalogue.readAll();
-      return readOverview({ set, nowMs, rootUri: root.rootUri, files, backups });
+      return readOverview({ set, cluster: place.cluster, nowMs, rootUri: root.rootUri, files, backups });
     }),
 });

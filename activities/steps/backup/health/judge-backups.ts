@@ -70,7 +70,10 @@ function readSetInRoot({ set, ...place }: WatchedSet, world: StepWorld): Promise
     const summary = { backups: backups.map(toSummary), damaged: [...damaged, ...unreadable], holders, ...copies };
     if (!archives.includes(set)) return { catalogue: summary };
     const nowMs = world.deps.nowMs();
-    return { catalogue: summary, archive: await readOverview({ set, nowMs, rootUri, files, backups }) };
+    return {
+      catalogue: summary,
+      archive: await readOverview({ set, cluster: place.cluster, nowMs, rootUri, files, backups }),
+    };
   });
 }
 

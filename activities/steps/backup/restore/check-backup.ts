@@ -30,7 +30,7 @@ async function check(
   const { deps } = world;
   const place = { cluster: run.source, rootUri: root.uri };
   const [cluster, catalogue] = await Promise.all([deps.cluster(run.source), openCatalogue(deps, place)]);
-  await catalogue.leases.requireHeld(run.runId, 'export');
+  if (!root.isReadOnly) await catalogue.leases.requireHeld(run.runId, 'export');
   if (instant) {
     const archive = await openArchive(deps, { ...place, set: instant.set });
     await requireInstant(archive, { ...(await catalogue.readAll()), tables, toMs: instant.toMs, backup: backupId });
@@ -43,5 +43,5 @@ async function check(
   if (audit.damaged.length === 0) return audit;
   const at = new Date(deps.nowMs()).toISOString();
   const found = { kind: 'audit', at, by: run.workflowId, workflowId: run.workflowId, damaged: audit.damaged } as const;
-  throw await toDamaged(catalogue, { backupId, tables, found });
+  throw await toDamaged(catalogue, { backupId, tables, found, root });
 }

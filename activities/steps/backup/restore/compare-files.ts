@@ -40,5 +40,5 @@ async function compare({ run, root, backupId, table }: CompareFilesInput, world:
   const lines = damaged.map((file) => `${from}: ${describeChanged(file)}`);
   const by = { by: run.workflowId, workflowId: run.workflowId };
   const found = { kind: 'audit', at, ...by, about: 'content', damaged: lines } as const;
-  throw await toDamaged(catalogue, { backupId, tables: [from], found });
+  throw await toDamaged(catalogue, { backupId, tables: [from], found, root });
 }

@@ -22,7 +22,7 @@ async function run(input: ImportFromRootInput, world: StepWorld): Promise<CopyRe
   const { cluster, record } = await openSide(ref, world);
   await record.note('imported-snapshot', snapshot, { snapshot, table });
   const job = await toExportJob(input, { step: 'importFromRoot', cluster: ref.source, ...input }, world);
-  const original = { ...input, table: input.from, root: { uri: input.fromRoot } };
+  const original = { ...input, table: input.from, root: { uri: input.fromRoot, isReadOnly: input.isRootReadOnly } };
   const findCause = (logTail: string) => explainUnreadable(original, logTail, world);
   const copied = await runCopy({ input, world, cluster: ref.source, job, phase: 'import', toRoot, findCause });
   if (schemaChange !== undefined) await cluster.alterSnapshot(snapshot, schemaChange);

@@ -5,6 +5,7 @@ import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
+import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
@@ -12,7 +13,7 @@ import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
 import { type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
 import { chooseScopes } from '../../../restoring/restored-scopes.ts';
-import { scratchNamespace } from '../../../names/own-names.ts';
+import { MOVED_ATTRIBUTE, scratchNamespace } from '../../../names/own-names.ts';
 import { mintScratchName, mintSnapshotName } from '../../../names/mint-names.ts';
 import { COPROCESSOR_ATTRIBUTE } from '../../../hbase/schema-digest.ts';
 import { inParallel } from '../../../in-parallel.ts';
@@ -23,7 +24,7 @@ import { canRestoreInPlace } from '../../../restoring/replaced-table.ts';
 import { type RecordedSchema, toSchemaChange, withoutTtl } from '../../../backup/preflight/schema-change.ts';
 import type { SchemaAtInstant } from '../../../backup/wals/schema-at-instant.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
-import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
+import { judgeReadOnly, openReadableRoot } from '../../../backup/roots/usable-root.ts';
 import { planMobRewrite } from '../../../restoring/mob-files.ts';
 import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
 
@@ -36,10 +37,10 @@ export const planRestore = defineActivity({
 });
 
 async function plan(
-  { request, root, cluster, facts: own, runId }: AskedOperation<RestoreRequest>,
+  { request, root: asked, cluster, facts: own, runId }: AskedOperation<RestoreRequest>,
   { deps }: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
-  const catalogue = await openUsableRoot({ cluster, root, deps });
+  const { catalogue, root } = await openReadableRoot({ cluster, root: asked, deps });
   const { chosen, instant, schemas } = await choose(
     { request, root, cluster, clusterId: own.clusterId, catalogue: await catalogue.readAll() },
     deps,
@@ -53,10 +54,14 @@ async function plan(
     withSchema(table, { request, facts, isOwnBackup, atInstant: schemas?.get(table.backedUp.table) }),
   );
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
-  const expansion = await readExpansion({ root, cluster }, instant?.expandedBytes);
-  const findings = judgeRestore({ ...known, expansion, nowMs: deps.nowMs() });
+  const expansion = root.isReadOnly ? undefined : await readExpansion({ root, cluster }, instant?.expandedBytes);
+  const findings = [
+    ...judgeRestore({ ...known, expansion, nowMs: deps.nowMs() }),
+    ...judgeReadOnly(root, cluster.name),
+  ];
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
   return {
+    root,
     backupId: record.id,
     backedUp: record.cluster.name,
     tables: await inParallel({ items: known.tables, limit: 8 }, (table) =>
@@ -111,7 +116,15 @@ function withSchema(
   // On its own cluster a table has the tracker that its owner has chosen.
   const tracker = isOwnBackup ? undefined : fitTracker(backedUp, facts);
   const asked = toSchemaChange(backedUp, schema);
-  const schemaChange = tracker ? { ...asked, attributes: { ...asked?.attributes, ...tracker } } : asked;
+  // The fence of a table that had moved was no setting of its owner.
+  const unfenced = readMove(backedUp) && { READONLY: null, [MOVED_ATTRIBUTE]: null };
+  if (unfenced)
+    schema = {
+      ...schema,
+      attributes: Object.fromEntries(Object.entries(schema.attributes).filter(([key]) => !(key in unfenced))),
+    };
+  const schemaChange =
+    (tracker ?? unfenced) ? { ...asked, attributes: { ...asked?.attributes, ...tracker, ...unfenced } } : asked;
   // The scopes are chosen by those that the snapshot has.
   const families = schema.families.map((family) => {
     const scope = backedUp.families.find(({ name }) => name === family.name)?.attributes['REPLICATION_SCOPE'] ?? '0';

@@ -19,6 +19,7 @@ export const recordRestore = defineActivity({
   run: async ({ run, plan, at }, world) => {
     const { deps } = world;
     await (await openSide(run, world)).record.setMark(EPOCH, 'cut-over', run.workflowId);
+    if (plan.root.isReadOnly) return { changed: true };
     const catalogue = await openCatalogue(deps, { cluster: run.source, rootUri: plan.root.uri });
     const { workflowId } = run;
     const tables = plan.tables.map(({ table }) => table);

@@ -132,11 +132,16 @@ async function verifyAll(wals: ArchivedWal[], verified: Replay): Promise<string[
  * when the base began, and those that a clock ahead has named (HB101). So it gets them by another name, and
  * compressed ones expanded.
  */
-async function openStaging({ input: { run }, archive, cluster, world }: Replay): Promise<string> {
-  const uri = archive.paths.staging(run.runId);
-  await (await openSide(run, world)).record.note('staging', 'wals', { uri });
+async function openStaging({ input: { run, root }, archive, cluster, world }: Replay): Promise<string> {
+  const { record } = await openSide(run, world);
+  const uri = root.isReadOnly ? await toFullUri(cluster, `${record.folder}/wals`) : archive.paths.staging(run.runId);
+  await record.note('staging', 'wals', { uri });
   await ensureStagingOwner(cluster.files, { uri, runId: run.runId });
   return uri;
+}
+
+async function toFullUri(cluster: HBaseCluster, path: string): Promise<string> {
+  return path.startsWith('/') ? `${(await cluster.readFacts()).defaultFs.replace(/\/$/, '')}${path}` : path;
 }
 
 function toDamaged({ server, name }: ArchivedWal, what: string): Failure {

@@ -41,6 +41,7 @@ export const leaseRoot = defineActivity({
     doneWhen: 'no other holder is in the way',
   }),
   run: async (input, { ctx, deps }) => {
+    if (input.root.isReadOnly) return { changed: false };
     const wait = resumeWait(input, ctx.checkpoint);
     ctx.progress(toReport(wait));
     const startMs = ctx.nowMs() - wait.forMs;

@@ -1,5 +1,6 @@
 import type { RenamedTable } from '../../../../workflows/contract/migration/plan.ts';
 import { splitTableName } from '../../../../workflows/contract/names.ts';
+import { carryLateWrites } from '../../../migration/fencing/late-writes.ts';
 import { countUnsafeReferences } from '../../../restoring/cloned-references.ts';
 import { whileCompacting } from '../../../restoring/while-compacting.ts';
 import { dropTable } from '../../../settling/settle-tables.ts';
@@ -21,6 +22,7 @@ export const dropOldNames = defineActivity({
   run: async ({ run, renamed }, world) => {
     const target = await openSide(run, world, 'target');
     let changed = false;
+    for (const table of renamed) await carryLateWrites(run, table, world);
     for (const table of renamed) {
       await waitForOwnFiles(target, table, world.ctx);
       if ((await target.cluster.readTable(table.table)) === undefined) continue;

@@ -1,4 +1,5 @@
 import { OWN_PREFIX, type PeerId, type TableName } from '../../../../workflows/contract/names.ts';
+import { receiveLateWrites } from '../../../migration/fencing/late-writes.ts';
 import { defineActivity, type StepInput, openSide } from '../../../step/define-step.ts';
 import type { StepDeps } from '../../../step/deps.ts';
 import { findOpenWorkflows } from '../../../step/open-workflows.ts';
@@ -20,6 +21,7 @@ export const proveDrained = defineActivity({
     const { run, markerTable, sentinel, timeLimitMs } = input;
     if (await wasCleanedUp(input, deps)) return { rolled: [], passes: [], sentinels: 0, durationMs: 0 };
     const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
+    if (input.lateLoadsInto !== undefined) await receiveLateWrites(run, world);
     const peerIds = await leaveOutIdle(input, deps);
     const proof = await drain({ ctx, source, target, markerTable, peerIds, sentinel, timeLimitMs });
     if (input.lateLoadsInto !== undefined) await noteDrained(input, deps);

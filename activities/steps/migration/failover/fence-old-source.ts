@@ -14,14 +14,18 @@ export const fenceOldSource = defineActivity({
   run: async ({ run }, world) => {
     const { cluster, record } = await openSide(run, world);
     const { tables, confirmed } = await readFailover(run, world);
-    const moved = formatMove({ runId: run.runId, to: run.target, at: confirmed?.at ?? toIso(world.ctx.nowMs()) });
+    const move = { runId: run.runId, to: run.target, at: confirmed?.at ?? toIso(world.ctx.nowMs()) };
     const fenced = await inParallel({ items: tables, limit: 8 }, async ({ table }) => {
       const found = await cluster.readTable(table);
       if (!found) return false;
       await record.note('fence', table, { table, epoch: FAILOVER_EPOCH, fence: 'readonly', readOnlyBefore: false });
       // A disabled table is fenced too, since someone may enable it.
       const isFenced = found.readOnly && readMove(found)?.runId === run.runId;
-      if (!isFenced) await cluster.alterTable(table, { readOnly: true, attributes: { [MOVED_ATTRIBUTE]: moved } });
+      if (!isFenced)
+        await cluster.alterTable(table, {
+          readOnly: true,
+          attributes: { [MOVED_ATTRIBUTE]: formatMove({ ...move, table }) },
+        });
       if (found.enabled) await waitUntilFenced({ ctx: world.ctx, cluster, table, fence: 'readonly' });
       return !isFenced;
     });

@@ -59,6 +59,8 @@ const chainBreak = z.looseObject({
   fromMs: ms,
   toMs: ms,
   why: z.string(),
+  /** The table's clients use this cluster since `fromMs`. Its `kind` is `altered`, which every release can read. */
+  movedTo: z.string().optional(),
 });
 export type ChainBreak = KnownFields<z.output<typeof chainBreak>>;
 

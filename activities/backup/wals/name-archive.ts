@@ -1,0 +1,35 @@
+/**
+ * An archive has the WALs of one cluster. The first one of a set has the set's name, and that of another cluster has that cluster's
+ * ID behind it. Every release takes the second one for the archive of another set, and so keeps what it needs.
+ */
+
+import type { FileStore } from '../../hbase/file-store.ts';
+import { encodePathName } from '../../run-record/record-paths.ts';
+import type { ArchiveFile } from '../catalogue/parse-archive.ts';
+import { createWalArchive, readArchiveFiles } from '../catalogue/wal-archive.ts';
+
+interface RootFiles {
+  files: FileStore;
+  rootUri: string;
+}
+
+/** WARNING: archives are found by this name; never change it. */
+export async function nameArchive(
+  { files, rootUri }: RootFiles,
+  { set, clusterId }: { set: string; clusterId: string },
+): Promise<string> {
+  const first = await createWalArchive({ files, rootUri, set, nowMs: () => 0 }).readArchive();
+  return first === undefined || first.clusterId === clusterId ? set : `${set}@${clusterId}`;
+}
+
+export function toSetName(archive: string): string {
+  return archive.replace(/@.*$/, '');
+}
+
+/** Oldest first. The `set` of each is the name of the archive. */
+export async function listArchivesOf({ files, rootUri }: RootFiles, set: string): Promise<ArchiveFile[]> {
+  // A long name is shortened in a path.
+  const start = encodePathName(set).slice(0, 100);
+  const found = await readArchiveFiles(files, { rootUri, isWanted: (folder) => folder.startsWith(start) });
+  return found.filter((one) => toSetName(one.set) === set).toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}

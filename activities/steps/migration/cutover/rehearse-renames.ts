@@ -1,0 +1,76 @@
+import type { RenamedTable } from '../../../../workflows/contract/migration/plan.ts';
+import { type SnapshotName, splitTableName, type TableName } from '../../../../workflows/contract/names.ts';
+import type { RunRef } from '../../../../workflows/contract/run.ts';
+import { digestOf } from '../../../digest.ts';
+import { deleteSnapshotIfThere } from '../../../hbase/delete-snapshot.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { judgeCloneName } from '../../../names/clone-limits.ts';
+import { mintSnapshotName } from '../../../names/mint-names.ts';
+import { ownName } from '../../../names/own-names.ts';
+import { dropTable } from '../../../settling/settle-tables.ts';
+import { defineActivity, openSide, type RunSide } from '../../../step/define-step.ts';
+
+/**
+ * No cluster takes writes while a rename fails after the mark (H62). So its snapshots and clones are made once before the fence,
+ * under names of the run. All clones exist at the same time, as they will then: a namespace's quota counts both names.
+ */
+export const rehearseRenames = defineActivity({
+  name: 'rehearseRenames',
+  on: ({ run }) => run.target,
+  plan: ({ run, renamed }) => ({
+    command: renamed
+      .map((planned) => ({ ...planned, ...toRehearsal(run, planned) }))
+      .map(
+        ({ table, snapshot, clone }) => `snapshot '${table}', '${snapshot}'; clone_snapshot '${snapshot}', '${clone}'`,
+      )
+      .join('; '),
+    undo: 'the step drops its clones and deletes its snapshots',
+    doneWhen: 'HBase has made every clone',
+  }),
+  run: async ({ run, renamed }, world) => {
+    const target = await openSide(run, world, 'target');
+    const facts = await target.cluster.readFacts();
+    const rehearsals = renamed
+      .map((planned) => ({ table: planned.table, ...toRehearsal(run, planned) }))
+      .filter(({ table, clone }) => judgeCloneName({ table, as: clone }, facts) !== 'too-long');
+    const forEach = (work: (target: RunSide, rehearsal: Rehearsal) => Promise<void>): Promise<unknown> =>
+      inParallel({ items: rehearsals, limit: 1 }, (rehearsal) => {
+        world.ctx.progress({ table: rehearsal.table, phase: 'rehearsing its new name' });
+        return work(target, rehearsal);
+      });
+    try {
+      await forEach(makeClone);
+    } finally {
+      await forEach(removeClone);
+    }
+    return { changed: false };
+  },
+});
+
+interface Rehearsal {
+  table: TableName;
+  snapshot: SnapshotName;
+  clone: TableName;
+}
+
+function toRehearsal({ runId }: RunRef, { table, renamed }: RenamedTable): Omit<Rehearsal, 'table'> {
+  const { namespace } = splitTableName(renamed.as);
+  const name = `${ownName(runId)}_${digestOf(table).slice(0, 8)}`;
+  const clone = namespace === 'default' ? name : `${namespace}:${name}`;
+  return { snapshot: mintSnapshotName(runId, { table, round: 'rehearsal_' }), clone };
+}
+
+async function makeClone({ cluster, record }: RunSide, { table, snapshot, clone }: Rehearsal): Promise<void> {
+  await record.note('snapshot', snapshot, { snapshot, table });
+  await record.note('marker-table', clone, { table: clone });
+  if (await cluster.readTable(clone)) return;
+  if (!(await cluster.findSnapshots(snapshot)).includes(snapshot))
+    await cluster.takeSnapshot(snapshot, table, { skipFlush: true });
+  await cluster.cloneSnapshot(snapshot, clone);
+}
+
+/** The notes stay, since a request whose answer was lost may still make either. */
+async function removeClone({ cluster }: RunSide, { snapshot, clone }: Rehearsal): Promise<void> {
+  if (await cluster.readTable(clone)) await dropTable(cluster, clone);
+  await deleteSnapshotIfThere(cluster, snapshot);
+}
