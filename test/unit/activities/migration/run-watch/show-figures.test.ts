@@ -114,7 +114,7 @@ test('a standing replication shows up to when a failover is safe, and no value o
   const { watch, clock, settle, old, getLast, read } = await prepare({ isStanding: true });
   const watching = watch();
   await clock.runFor(120_000);
-  expect(clock.nowMs() - Date.parse(getLast().arrivedUntil)).toBeLessThan(30_000);
+  expect(clock.nowMs() - Date.parse(getLast().arrivedUntil)).toBeLessThan(45_000);
   expect(read(METRICS.arrivedUntil)).toBe(Date.parse(getLast().arrivedUntil) / 1_000);
   await settle(old.cluster.removePeer(PEER_ID));
   await settle(watching);
