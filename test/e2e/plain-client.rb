@@ -147,6 +147,12 @@ def close_compacted_files(name)
   enable name
 end
 
+def remove_archived_files(name)
+  conf = plain_connection.getConfiguration
+  folder = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/archive/data/#{name.sub(':', '/')}")
+  raise "#{folder} was not removed" unless folder.getFileSystem(conf).delete(folder, true)
+end
+
 # As `host:port`.
 def last_server
   plain_admin.getRegionServers.map { |server| server.getAddress.toString }.max

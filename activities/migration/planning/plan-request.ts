@@ -12,7 +12,7 @@ import { runPreflight } from '../preflight/run-preflight.ts';
 import { foreseeWayBack } from '../way-back/way-back-facts.ts';
 import { buildPlan, type PlanParts } from './build-plan.ts';
 import { refuse, toUse } from './check-request.ts';
-import { findBackupSets } from './find-backup-sets.ts';
+import { findBackupSets } from '../preflight/find-backup-sets.ts';
 
 interface Planning
   extends

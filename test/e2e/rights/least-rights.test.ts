@@ -100,9 +100,13 @@ afterAll(async () => {
 });
 
 /** @returns the end of the run, or what holds it. With all rights, it is then cancelled and cleaned. */
-async function attempt(type: string, rights: readonly string[]): Promise<{ isDone: boolean; said: string }> {
+async function attempt(
+  type: string,
+  rights: readonly string[],
+  toMore = (_table: string) => ({}),
+): Promise<{ isDone: boolean; said: string }> {
   const name = `t${++attempts}`;
-  const request = REQUESTS[type]!(`shop:${name}`, name);
+  const request = { ...REQUESTS[type]!(`shop:${name}`, name), ...toMore(`shop:${name}`) };
   await administrators['source' in request ? 'old' : 'new'].run([`table shop:${name}`]);
   await give(rights);
   const { temporal, taskQueue, hbase } = bench;
@@ -146,4 +150,13 @@ describe.each(NEEDS)('$type', ({ type, rights }) => {
     );
     expect(said).toMatch(DENIED);
   });
+});
+
+test('migrateTables gives a table another name with the same rights', async () => {
+  const { rights } = NEEDS.find(({ type }) => type === 'migrateTables')!;
+  const { isDone, said } = await attempt('migrateTables', rights, (table) => ({
+    tables: [{ table, as: `${table}_2` }],
+  }));
+  expect(isDone, said).toBe(true);
+  expect(said).not.toMatch(DENIED);
 });

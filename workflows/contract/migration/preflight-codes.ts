@@ -165,7 +165,7 @@ export const PREFLIGHT_CODES = {
   'target.has-data': row(
     'error',
     'The table exists on the target and has rows, or is disabled with stored files',
-    'Drop or rename it there, or choose another target',
+    'Drop it there, which deletes its rows; or rename it, or choose another target',
   ),
   'target.earlier-copy': row(
     'warn',

@@ -192,7 +192,8 @@ describe('the recipe on the model', () => {
     // As after splits, no region has the name that it has in a snapshot.
     for (const region of bench.new.state.tables.get(TABLE)!.regions) region.encodedName += '0';
     await copy(bench, planned);
-    expect(await restore(bench, planned)).toEqual({ changed: true });
+    const failsafe = { snapshot: expect.stringContaining('_failsafe_'), holds: expect.stringContaining(TABLE) };
+    expect(await restore(bench, planned)).toEqual({ changed: true, failsafe });
   });
 
   test('a copy whose driver is killed: is started again under a key of its own', async () => {

@@ -13,8 +13,8 @@ const status = judgeSet({
 });
 const place = { cluster: 'old', root: 'backups' };
 const tables = [
-  { table: 'shop:orders', snapshot: 'thb_1' },
-  { table: 'users', snapshot: 'thb_2' },
+  { table: 'shop:orders', snapshot: 'thb_1', families: [] },
+  { table: 'users', snapshot: 'thb_2', families: [{ attributes: { IS_MOB: 'true' } }] },
 ];
 const backup = {
   record: { id: 'b1', tables, bytes: 1 },
@@ -37,9 +37,15 @@ test('a set with one: each snapshot is copied from its root, and becomes its tab
   expect(text).toContain('backup restore --cluster old --root backups --set nightly --into-namespace restored --wait');
 });
 
+test('a table with MOB: keeps the snapshot that lends it its files, and says so', () => {
+  const text = formatRunbook({ sets: [{ status, place, backup }], generatedAt: 'now' }).join('\n');
+  expect(text.match(/delete_snapshot '.*/g)).toEqual(["delete_snapshot 'thb_1'"]);
+  expect(text).toMatch(/Keep these snapshots.*- thb\\?_2, for users/s);
+});
+
 test('foreign text in a record: adds no markup, no line and no command', async () => {
   const write = (name: string) => {
-    const record = { id: name, tables: [{ table: name, snapshot: name }], bytes: 1 };
+    const record = { id: name, tables: [{ table: name, snapshot: name, families: [] }], bytes: 1 };
     const sets = [{ status: { ...status, set: name }, place, backup: { record, rootUri: name } as typeof backup }];
     return formatRunbook({ sets, generatedAt: 'now' }).join('\n');
   };

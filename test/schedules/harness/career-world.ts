@@ -1,0 +1,141 @@
+/** What happens to the tables of a career on either cluster, and which of their rows must never be lost. */
+
+import { readExportedRows } from '../../../activities/migration/failover/unshipped-files.ts';
+import { dropTable } from '../../../activities/settling/settle-tables.ts';
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import type { Random } from '../../model/random.ts';
+import { readCells } from '../../model/row-verbs.ts';
+import { truncate } from './moves.ts';
+import { put, type SteeredRun, TABLES } from './steered-run.ts';
+
+export type Side = 'old' | 'new';
+export const toOther = (side: Side): Side => (side === 'old' ? 'new' : 'old');
+
+interface Happening {
+  run: SteeredRun;
+  member: SteeredRun['old'];
+  table: string;
+  /** No other event of the career has it, so each write has a row of its own. */
+  row: string;
+}
+
+const readTable = ({ member, table }: Happening) => member.state.tables.get(table)!;
+const write = (at: Happening) => {
+  const family = readTable(at).families.has('m') ? 'm' : 'd';
+  if (!readTable(at).readOnly) at.member.mutate(at.table, { ...put(at.row), family });
+};
+
+const EVENTS: Record<string, (at: Happening) => unknown> = {
+  put: write,
+  'another put': write,
+  'delete row': ({ member, table, ...at }) => {
+    const { readOnly, rows } = readTable({ member, table, ...at });
+    const row = rows.keys('77', '78').at(-1);
+    if (!readOnly && row) member.mutate(table, { row, family: 'd', qualifier: '65', type: 'delete-column' });
+  },
+  'bulk load': (at) => readTable(at).readOnly || at.member.bulkLoad(at.table, [put(at.row)]),
+  truncate: ({ member, table }) => truncate(member, table),
+  alter: ({ member, table, row }) => member.cluster.alterTable(table, { attributes: { 'a.setting': row } }),
+  'no scope': ({ member, table }) => member.cluster.alterTable(table, { scopes: { d: 0 } }),
+  'add family': (at) => {
+    const { families } = readTable(at);
+    families.set('m', { ...families.get('d')!, name: 'm', scope: 0 });
+  },
+  'disable and enable': async ({ member: { cluster }, table }) => {
+    await cluster.disableTable(table);
+    await cluster.enableTable(table);
+  },
+  restore_snapshot: async (at) => {
+    const { cluster } = at.member;
+    await cluster.takeSnapshot('mine', at.table, { skipFlush: readTable(at).readOnly });
+    write(at);
+    await cluster.disableTable(at.table);
+    await cluster.restoreSnapshot('mine');
+    await cluster.enableTable(at.table);
+    await cluster.deleteSnapshot('mine');
+  },
+};
+
+export class CareerWorld {
+  /** The cluster that the clients use. */
+  home: Side = 'old';
+  readonly tables = new Set(TABLES);
+  readonly story: string[] = [];
+  /** `table row` of each write that either cluster has acknowledged, and that no event has deleted. */
+  readonly #owed = new Set<string>();
+  #events = 0;
+  readonly #run: SteeredRun;
+  readonly #random: Random;
+
+  constructor(run: SteeredRun, random: Random) {
+    this.#run = run;
+    this.#random = random;
+  }
+
+  readRows(side: Side, table: string): string[] {
+    const { state } = this.#run[side];
+    const found = state.tables.get(table);
+    return found?.rows.keys('77', '78').filter((row) => readCells(state, found, row).length > 0) ?? [];
+  }
+
+  async happen(): Promise<void> {
+    const [run, random] = [this.#run, this.#random];
+    const row = `77${(this.#events += 1).toString(16).padStart(4, '0')}`;
+    if (random.chance(0.08)) return this.#createTable(`shop:t${row}`);
+    const side = random.chance(0.7) ? this.home : toOther(this.home);
+    const [name, table] = [random.pick(Object.keys(EVENTS)), random.pick([...this.tables])];
+    const found = run[side].state.tables.get(table);
+    if (!found?.enabled || found.regions.length === 0) return;
+    this.story.push(`${side}> ${name} ${table} ${row}`);
+    const before = this.readRows(side, table);
+    const happening = EVENTS[name]!({ run, member: run[side], table, row });
+    // The product may disable or drop a copy at the same time, and then HBase refuses the event.
+    if (happening instanceof Promise) await run.settle(happening.catch((error) => this.story.push(`  ${error}`)));
+    const after = this.readRows(side, table);
+    if (after.includes(row)) this.#owed.add(`${table} ${row}`);
+    const spared = side === this.home ? [] : this.readRows(this.home, table);
+    for (const gone of before)
+      if (!after.includes(gone) && !spared.includes(gone)) this.#owed.delete(`${table} ${gone}`);
+  }
+
+  async #createTable(table: string): Promise<void> {
+    const { cluster, state } = this.#run[this.home];
+    const [model] = [...this.tables].flatMap((name) => state.tables.get(name)?.families.get('d') ?? []);
+    this.story.push(`${this.home}> create ${table}`);
+    await this.#run.settle(cluster.createTable({ table, families: [{ ...model!, scope: 0 }], splitKeys: [] }));
+    this.tables.add(table);
+  }
+
+  /** The owner gives up a table that has stayed behind, or only its copy. */
+  async drop(table: string, sides: Side[]): Promise<void> {
+    this.story.push(`${sides.join()}> drop ${table}`);
+    for (const side of sides) {
+      const { cluster, state } = this.#run[side];
+      if (state.tables.has(table)) await this.#run.settle(dropTable(cluster, table));
+    }
+    const kept = this.readRows(this.home, table).map((row) => `${table} ${row}`);
+    for (const owed of this.#owed) if (owed.startsWith(`${table} `) && !kept.includes(owed)) this.#owed.delete(owed);
+  }
+
+  /** The owed rows that are in no table, and in no snapshot or export that one of these reports names. */
+  async findLost(reports: MigrationStatus[]): Promise<string[]> {
+    const run = this.#run;
+    const found = new Set<string>();
+    const take = (table: string, rows: Iterable<string>) => [...rows].forEach((row) => found.add(`${table} ${row}`));
+    for (const table of this.tables)
+      for (const side of ['old', 'new'] as const) take(table, this.readRows(side, table));
+    for (const { cluster: side, command, what } of reports.flatMap(({ residues }) => residues)) {
+      const { cluster } = run[side as Side];
+      const [, folder] = /^(\S+): the export/.exec(what) ?? [];
+      for (const table of folder ? this.tables : [])
+        take(table, await run.settle(readExportedRows(cluster, { folder: folder!, table })));
+      const [, snapshot] = /^delete_snapshot '(.+)'$/.exec(command) ?? [];
+      const listed = (await run.settle(cluster.listSnapshots())).find(({ name }) => name === snapshot);
+      if (listed === undefined) continue;
+      await run.settle(cluster.cloneSnapshot(listed.name, 'looked_at'));
+      take(listed.table, this.readRows(side as Side, 'looked_at'));
+      await run.settle(dropTable(cluster, 'looked_at'));
+    }
+    return [...this.#owed].filter((owed) => !found.has(owed));
+  }
+}
