@@ -15,6 +15,7 @@ import {
   formatSnapshotFindings,
 } from './docs/preflight.mjs';
 import { formatTroubleshooting } from './docs/troubleshooting.mjs';
+import { formatWatchedEvents } from './docs/watched-events.ts';
 import { readRecord } from './testing/results.ts';
 
 const root = new URL('..', import.meta.url);
@@ -28,6 +29,7 @@ const blocks = {
   'snapshot findings': formatSnapshotFindings(),
   'copy findings': formatCopyFindings(),
   'root findings': formatRootFindings(),
+  'watched events': formatWatchedEvents(),
   proven: formatEvidence(results),
 };
 const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root });
