@@ -153,12 +153,14 @@ export function requestFor(tables: string[], cutover: MigrateTablesInput['cutove
 }
 
 /** What a run must not leave: everything of ours on one cluster. */
-export function listOurs({ state }: ModelMember): string[] {
+export function listOurs({ state }: ModelMember, { residues = [] as { command: string }[] } = {}): string[] {
+  const isNamed = (path: string) =>
+    residues.some(({ command }) => command === `delete_snapshot '${path.split('/').at(-2)}'`);
   const files = [...state.fileSystem.nodes.keys()].filter(
     (path) => path.includes('thb_') || path.includes('.temporal-hbase'),
   );
   const named = [...state.tables.keys(), ...state.peers.keys()].filter((name) => name.startsWith('thb_'));
-  return [...named, ...files.filter((path) => !path.startsWith('/hbase/archive/'))];
+  return [...named, ...files.filter((path) => !path.startsWith('/hbase/archive/') && !isNamed(path))];
 }
 
 export function isWritable({ state }: ModelMember, table: string): boolean {

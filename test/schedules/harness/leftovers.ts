@@ -52,6 +52,13 @@ export interface Expectation {
   residues: readonly string[];
 }
 
+/** A residue names a snapshot by its folder, or by the command that deletes it. */
+export function isNamedSnapshot(manifest: string, residues: readonly string[]): boolean {
+  const folder = manifest.replace('/data.manifest', '');
+  const command = `delete_snapshot '${folder.split('/').at(-1)}'`;
+  return residues.some((residue) => residue.includes(folder) || residue.includes(command));
+}
+
 /** What differs from before and is not what the ending allows. */
 export function listLeftovers(
   before: Inventory,
@@ -60,8 +67,7 @@ export function listLeftovers(
 ): string[] {
   const mayStay = (key: string): boolean => {
     const [cluster, kind, subject] = key.split(' ');
-    if (kind === 'snapshot' && residues.some((residue) => residue.includes(subject!.replace('/data.manifest', ''))))
-      return true;
+    if (kind === 'snapshot' && isNamedSnapshot(subject!, residues)) return true;
     if (cluster === 'old')
       return (kind === 'fence' || /^\{"thb_moved":"[^"]+"\}$/.test(after.get(key) ?? '')) && cutOver.includes(subject!);
     const isTable = ['table', 'fence', 'scope', 'attributes'].includes(kind!);

@@ -185,7 +185,20 @@ describe.concurrent('a root that cannot be used', () => {
     ['expireBackups', EXPIRY],
   ] as const;
 
-  test.each(RUNS)('%s: read-only is told with the fix, before anything is started', async (type, request) => {
+  test('restoreTables: read-only is no obstacle, and nothing is written there', async () => {
+    await env.withWorld(async (site) => {
+      const { second } = await twoBackups(site);
+      const { fileSystem } = site.source.state;
+      fileSystem.readOnlyBelow = '/backups';
+      const listRoot = () => [...fileSystem.nodes.keys()].filter((path) => path.startsWith('/backups'));
+      const before = listRoot();
+      expect(await site.run(...RUNS[1])).toMatchObject({ backupId: second, tables: [{}, {}] });
+      expect(listRoot()).toEqual(before);
+    });
+  });
+
+  const WRITING = RUNS.filter(([type]) => type !== 'restoreTables');
+  test.each(WRITING)('%s: read-only is told with the fix, before anything is started', async (type, request) => {
     await env.withWorld(async (site) => {
       await twoBackups(site);
       site.source.state.fileSystem.readOnlyBelow = '/backups';

@@ -41,11 +41,11 @@ function untilEqual({ source, target }: Site, table: string): Promise<void> {
   );
 }
 
-/** Counts the snapshots that are taken from now on, by table. */
+/** Counts the snapshots that are taken on the source from now on, by table. */
 function listCopies({ faults }: Site): unknown[] {
   const copied: unknown[] = [];
-  faults.decide = ({ verb, args }) => {
-    if (verb === 'takeSnapshot') copied.push(args[1]);
+  faults.decide = ({ cluster, verb, args }) => {
+    if (cluster === 'old' && verb === 'takeSnapshot') copied.push(args[1]);
     return { kind: 'none' };
   };
   return copied;
@@ -82,7 +82,7 @@ test.for([
       expect(copied).toEqual(copies);
       await cancel(handle);
       expect(source.state.tables.get('shop:a')?.families.get('x')?.scope).toBe(0);
-      expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
+      expect([...listOurs(source), ...listOurs(target, await handle.query('status'))]).toEqual([]);
     });
   },
 );
@@ -132,6 +132,8 @@ test('a replication that is started again: needs consent, copies nothing, and re
       ...REPLICATION,
       acceptWarnings: [...ACCEPTED, 'target.earlier-copy'],
     });
+    await until(handle, (status) => status.phase === 'replicating' && isBlockedBy('verification')(status));
+    await handle.executeUpdate('retryTable', { args: [{ table: 'shop:a', repair: true }] });
     const { tables } = await until(handle, isInStep([1]));
     expect([copied, tables[0]?.verification?.repairedRows]).toEqual([[], 2]);
     await untilEqual(site, 'shop:a');
@@ -159,8 +161,9 @@ test('bulk loads: are carried without a new copy, and one whose file was deleted
     await until(handle, isOnlyRefused);
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:b' }] });
     await approve(handle);
-    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    const report = await handle.result();
+    expect(report).toMatchObject({ phase: 'done' });
     for (const table of ['shop:a', 'shop:b']) expect(await readAll(target, table)).toBe(await readAll(source, table));
-    expect([copied, ...listOurs(source), ...listOurs(target)]).toEqual([['shop:b']]);
+    expect([copied, ...listOurs(source), ...listOurs(target, report)]).toEqual([['shop:b']]);
   });
 });

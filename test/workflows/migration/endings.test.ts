@@ -95,9 +95,10 @@ test('ending: a failure inside the fence gives writes back and asks again', asyn
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:a' }] });
     await until(handle, ({ canCutOver }) => canCutOver);
     await approve(handle);
-    expect(await handle.result()).toMatchObject({ phase: 'done' });
+    const report = await handle.result();
+    expect(report).toMatchObject({ phase: 'done' });
     expect(target.state.tables.get('shop:a')?.rows.keys()).not.toContain('77');
-    expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
+    expect([...listOurs(source), ...listOurs(target, report)]).toEqual([]);
   });
 });
 

@@ -233,7 +233,7 @@ test('watch: a schema that is set back costs one whole compare of that table, an
   await env.withMigration(stubs, async (handle) => {
     const { blockers } = await until(handle, ({ phase }) => phase === 'awaiting-approval');
     expect(blockers).toMatchObject([{ code: 'schema-changed', table: 'shop:a' }]);
-    expect(blockers[0]?.fix).not.toContain('retryTable');
+    expect(blockers[0]?.fix).toContain('the same schema, which lifts this');
     isBack = true;
     await handle.result();
   });
