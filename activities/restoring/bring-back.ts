@@ -1,6 +1,7 @@
 import type { RestoreTableInput } from '../../workflows/contract/migration/bootstrap.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import { REQUEST_VALIDITY_MS } from '../../workflows/contract/run.ts';
 import { toLiftedFence } from '../facts/moved-table.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { isLabelledCopy, requireUnwritten } from '../facts/stale-copy.ts';
@@ -31,6 +32,8 @@ export async function bringBack(input: BringBack, ctx: StepContext): Promise<voi
     found?.readOnly && isLabelledCopy(found) ? { ...toLiftedFence(found), isCopy: true } : undefined,
   );
   if (found?.enabled) await cluster.disableTable(table);
+  // The disable of an earlier attempt may still be on its way, and would close the table when this step has ended (H27).
+  if (found && ctx.attempt > 1) await ctx.sleep(REQUEST_VALIDITY_MS);
   if (found && mayHaveOwnCells(found, input)) await takeFailsafe(input, toReplacement(input), ctx);
   if (found && (await canRestoreInPlace(cluster, { table, snapshot: { name: snapshot } })))
     await cluster.restoreSnapshot(snapshot);

@@ -93,6 +93,8 @@ export interface LiftedFence {
   isCopy?: true;
   /** The value of its label `thb_moved`. */
   moved?: string | undefined;
+  /** Once the record keeps this name, no agent opens the table any more for a request that comes late (H27). */
+  closedName?: string;
 }
 
 export interface FenceNote {

@@ -41,12 +41,19 @@ const lookAtTargetTable: Look<NoteValues['target-table']> = async ({ value }, se
 };
 
 /** A rollback or a failback that is undone leaves the clients where they are, so the table that they have left refuses writes again (H9). */
-function lookAtLiftedFence(now: TableDescription, fence: LiftedFence, { cluster, run }: Settling): Leftover {
+async function lookAtLiftedFence(
+  now: TableDescription,
+  fence: LiftedFence,
+  { cluster, record, run }: Settling,
+): Promise<Leftover> {
   const { table } = now;
+  const { closedName } = fence;
   const [lacksReadOnly, lacksDisable] = [fence.readOnly && !now.readOnly, !fence.enabled && now.enabled];
   const lacksLabel = fence.moved !== undefined && now.attributes[MOVED_ATTRIBUTE] !== fence.moved;
-  if (!lacksReadOnly && !lacksDisable && !lacksLabel) return { state: 'settled' };
+  const mayBeOpened = closedName !== undefined && (await record.readKept(closedName)) === undefined;
+  if (!lacksReadOnly && !lacksDisable && !lacksLabel && !mayBeOpened) return { state: 'settled' };
   const act = async (): Promise<void> => {
+    if (mayBeOpened) await record.keepFirst(closedName, async () => table);
     const attributes = {
       ...(fence.isCopy && { [STALE_ATTRIBUTE]: run.runId }),
       ...(lacksLabel && { [MOVED_ATTRIBUTE]: fence.moved ?? null }),

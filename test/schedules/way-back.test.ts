@@ -364,3 +364,31 @@ test('a peer that was enabled and disabled while the watch of a killed worker ha
   const { blockers } = await run.until(isBlockedBy('peer-changed'));
   expect(blockers.map(({ message }) => message).join()).toContain(`peer ${id} was disabled`);
 });
+
+test('a rollback whose cancel takes minutes is not taken for a change of the peer, and can be asked for again', async () => {
+  const run = await cutOver();
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  run.setReachable('old', false);
+  await run.send('cancelMigration');
+  await run.clock.runFor(100_000);
+  run.setReachable('old', true);
+  await run.until(isOfferedFrom('new'));
+  await rollBack(run);
+  expect(run.log.filter((line) => line.includes('was disabled'))).toEqual([]);
+});
+
+test('a request to open a table that comes after the cancel of its rollback opens nothing', async () => {
+  const run = await cutOver();
+  const requests: unknown[][] = [];
+  run.workers.onCall = ({ cluster, verb, args }) => {
+    if (cluster === 'old' && verb === 'alterTable' && (args[1] as { readOnly?: boolean }).readOnly === false)
+      requests.push([...args]);
+  };
+  await run.send('rollBack');
+  await run.until(({ canCutOver }) => canCutOver);
+  await run.send('cancelMigration');
+  await run.until(isOfferedFrom('new'));
+  await expect(run.settle(run.old.cluster.alterTable(...(requests[0] as [never, never])))).rejects.toThrow('too late');
+  expect([isFenced(run.old, 'shop:orders'), isFenced(run.old, 'shop:items')]).toEqual([true, true]);
+});

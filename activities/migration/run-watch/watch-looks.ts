@@ -217,14 +217,15 @@ async function lookAtOthers(watch: RunWatch, others: readonly PeerInfo[]): Promi
   return judgeOthers(others, lags);
 }
 
-/** One that was told of as disabled stays so until it is enabled, also for a watch that began later. */
+/** One that was told of as disabled stays so, also for a watch that began later, until it is enabled or the run holds it itself. */
 function trackDisabled({ peers: before, disabledSinceMs, world, input }: RunWatch, now: PeerInfo[]): void {
   for (const { id, enabled } of now) {
     const wasEnabled = before.find((peer) => peer.id === id)?.enabled === true;
     if (enabled) disabledSinceMs.delete(id);
     else if (wasEnabled) disabledSinceMs.set(id, world.ctx.nowMs());
+    else if (input.shippingIds?.includes(id) === false) continue;
     else if (input.seen.includes(`peer-changed:${id}:disabled`)) disabledSinceMs.set(id, Number.NEGATIVE_INFINITY);
-    else if (input.shippingIds?.includes(id) && !disabledSinceMs.has(id)) disabledSinceMs.set(id, world.ctx.nowMs());
+    else if (input.shippingIds !== undefined && !disabledSinceMs.has(id)) disabledSinceMs.set(id, world.ctx.nowMs());
   }
 }
 

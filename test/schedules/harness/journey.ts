@@ -3,7 +3,7 @@ import type { Random } from '../../model/random.ts';
 import type { ModelMember } from '../../model/world.ts';
 import { arrangeAccidents } from './accidents.ts';
 import { clean, isLeaks, isToldLoad } from './ending.ts';
-import { takeInventory } from './leftovers.ts';
+import { isNamedSnapshot, takeInventory } from './leftovers.ts';
 import { startPerson } from './people.ts';
 import { judgeLastingFences, judgeJobs, judgeLedger, type MarkSeen } from './properties.ts';
 import {
@@ -52,8 +52,6 @@ export async function runJourney(
       journey.act(status);
       if (status.blockers.some(({ message }) => message.includes('merge references')))
         dropReferences(world.member(status.source));
-      enableStuckTargets(schedule, status);
-      enableForgottenPeer(schedule, status);
       // A reset can make a run ask for WALs that it has released since.
       for (const { table, phase, failure } of status.tables)
         if (phase === 'restored' && failure !== undefined) handle().signal('retryTable', { table });
@@ -81,28 +79,6 @@ export async function runJourney(
     told: [...schedule.told, ...schedule.workers.told],
     log: schedule.log,
   };
-}
-
-/** A disable whose answer was lost can act after its step has ended (H27). The step that catches up then names the table. */
-function enableStuckTargets({ world, clock }: Schedule, { blockers, tables, target }: MigrationStatus): void {
-  if (!blockers.some(({ code, since }) => code === 'lag' && clock.nowMs() - Date.parse(since) > 120_000)) return;
-  const { state, cluster } = world.member(target);
-  for (const { table, phase } of tables)
-    if (phase === 'restored' && state.tables.get(table)?.enabled === false) cluster.enableTable(table).catch(() => {});
-}
-
-/** A reset can make a run forget that it has disabled its peer. The advice of the blocker is to enable it. */
-function enableForgottenPeer({ world, clock, told }: Schedule, { blockers, source, phase }: MigrationStatus): void {
-  if (!told.has('move disturbed: reset') || phase === 'copying') return;
-  for (const { message, since } of blockers) {
-    const [, id] = /peer (\w+) was disabled/.exec(message) ?? [];
-    const isStuck = id !== undefined && clock.nowMs() - Date.parse(since) > 300_000;
-    if (isStuck)
-      world
-        .member(source)
-        .cluster.enablePeer(id)
-        .catch(() => {});
-  }
 }
 
 /** The model compacts nothing by itself. A major compaction would also change what back-dated writes show. */
@@ -146,8 +122,7 @@ export function disturb({ random, clock, simulator, told, usedUp, note }: Schedu
 async function judgeEnd(schedule: Schedule, journey: Journey): Promise<string[]> {
   const { clock, clients, world, marks, residues, scenario, simulator, told } = schedule;
   const outcome = simulator.handle('migrate').outcome();
-  // A run that was reset after its record had gone ends without knowing of the run that had followed it.
-  const needsClean = outcome?.kind === 'terminated' || isLeaks(outcome) || told.has('move disturbed: reset');
+  const needsClean = outcome?.kind === 'terminated' || isLeaks(outcome);
   const cleaned = needsClean ? await clean(schedule) : { broken: [], residues: [] };
   for (const table of scenario.tables) clients.switchOver([table], journey.homeOf(table));
   await clock.runFor(5_000);
@@ -158,7 +133,7 @@ async function judgeEnd(schedule: Schedule, journey: Journey): Promise<string[]>
     ...cleaned.broken,
     ...marks.flatMap((mark) => mark.broken),
     ...journey.judge(named),
-    ...judgeJobs(world, { startOnce: !told.has('move disturbed: reset') }),
+    ...judgeJobs(world, { startOnce: true }),
   ];
   return broken.filter((line) => !isToldLoad(line, { clients, told: named }));
 }
@@ -196,8 +171,8 @@ export function judgeLeftovers(
   const changed = [...after].filter(([key, value]) => {
     const [cluster, kind, subject = ''] = key.split(' ');
     if (before.get(key) === value || kind === 'namespace') return false;
-    if (kind === 'snapshot' || kind === 'file')
-      return !residues.some((residue) => residue.includes(subject.replace(/\/(data\.manifest|[^/]+\.jsonl)$/, '')));
+    if (kind === 'snapshot') return !isNamedSnapshot(subject, residues);
+    if (kind === 'file') return !residues.some((residue) => residue.includes(subject.replace(/\/[^/]+\.jsonl$/, '')));
     if (!scenario.tables.includes(subject)) return true;
     if (kind === 'scope') return /[1-9]\]/.test(value);
     if (cluster !== homeOf(subject))

@@ -17,7 +17,8 @@ interface UsedUp {
   step: string;
   table: string | undefined;
   sinceMs: number;
-  isTriedAgain?: true;
+  /** A status has kept it to itself for too long, which only a hand-over to a new run excuses. */
+  wasHidden?: true;
 }
 
 /** A word from a child to its parent, while workers are there. */
@@ -39,6 +40,7 @@ const NOT_TRIED_AGAIN = new Set([
 
 export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
   const steps = new Map<string, UsedUp>();
+  const triedAgain: UsedUp[] = [];
   return {
     take: ({ workflowId, activityType, input, isUsedUp }) => {
       const step = activityType.slice(ACTIVITY_PREFIX.length);
@@ -50,15 +52,18 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
     },
     forget: () => steps.clear(),
     begin: (activityType) => {
-      for (const used of steps.values()) if (ACTIVITY_PREFIX + used.step === activityType) used.isTriedAgain = true;
+      const begun = [...steps.values()].filter((used) => ACTIVITY_PREFIX + used.step === activityType);
+      triedAgain.push(...begun.filter(({ wasHidden }) => wasHidden));
     },
     judge: (status) => {
       const hidden = [...steps.values()].filter(
-        (used) =>
-          nowMs() - used.sinceMs > (used.isTriedAgain ? TOLD_WITHIN_MS : HANDED_OVER_WITHIN_MS) &&
-          !isShown(status, used),
+        (used) => nowMs() - used.sinceMs > TOLD_WITHIN_MS && !isShown(status, used),
       );
-      return hidden.map(({ step, table }) => `I8: ${step} of ${table ?? 'the run'} is tried again, and nobody is told`);
+      for (const used of hidden) used.wasHidden = true;
+      const late = hidden.filter(({ sinceMs }) => nowMs() - sinceMs > HANDED_OVER_WITHIN_MS);
+      return [...triedAgain.splice(0), ...late].map(
+        ({ step, table }) => `I8: ${step} of ${table ?? 'the run'} is tried again, and nobody is told`,
+      );
     },
   };
 }

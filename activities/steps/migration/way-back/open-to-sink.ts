@@ -1,9 +1,11 @@
 import type { RunRef } from '../../../../workflows/contract/run.ts';
+import { digestOf } from '../../../digest.ts';
 import { toLiftedFence } from '../../../facts/moved-table.ts';
 import type { TableDescription } from '../../../hbase/table-verbs.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { mintSnapshotName } from '../../../names/mint-names.ts';
 import { isRestoredFrom, notePurgeHold, removeLabels } from '../../../restoring/restored-state.ts';
+import type { LiftedFence } from '../../../run-record/note-values.ts';
 import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
 import { defineStep, observeOpen, openSide } from '../../../step/define-step.ts';
 
@@ -18,15 +20,18 @@ export const openToSink = defineStep({
     if (!isOpen(found, run)) return { done: false, why: `${table} is fenced` };
     return observeOpen(cluster, table);
   },
-  apply: async ({ run, table }, { cluster, record, deps }) => {
+  apply: async ({ run, table }, { cluster, record, deps, ctx }) => {
     // A run that was reset past its mark comes here again, and its undo must find no fence to set.
     await requireNotCutOver((await openSide(run, { deps })).record, run);
     const found = await cluster.readTable(table);
     if (found === undefined || isOpen(found, run)) return;
-    await record.note('target-table', table, { table, before: 'empty', fence: toLiftedFence(found) });
+    const lifted: LiftedFence = { ...toLiftedFence(found), closedName: `closed ${digestOf(ctx.operation)}` };
+    const { fence } = await record.note('target-table', table, { table, before: 'empty', fence: lifted });
+    // A note of 0.3.0 has no such name.
+    const guard = fence.closedName === undefined ? undefined : { markPath: record.keptPath(fence.closedName) };
     const hold = await notePurgeHold(record, { found, snapshot: mintSnapshotName(run.runId, { table }) });
     await changeOwnDescriptor({ cluster, table, record }, () =>
-      cluster.alterTable(table, { readOnly: false, attributes: { ...hold, ...removeLabels(found) } }),
+      cluster.alterTable(table, { readOnly: false, attributes: { ...hold, ...removeLabels(found) } }, guard),
     );
     if (!found.enabled) await cluster.enableTable(table);
   },

@@ -3,10 +3,11 @@ import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
-import { checkClustersNow } from '../monitor/watch.ts';
+import { checkClustersNow, restartWatch } from '../monitor/watch.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { kindOf } from '../run-kind.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
+import { hasSafeRecovery } from '../safe-recovery.ts';
 import { waveTables } from '../status/readiness.ts';
 import { openFirstWindow } from '../verify/proof-windows.ts';
 import { compareWholeAgain, renewProofs } from '../verify/renew-proofs.ts';
@@ -61,6 +62,8 @@ export async function takeRollbackBack(run: Run): Promise<void> {
     await step('disablePeer', { run: ref, peerId: peer.id }, { summary: `disable peer ${peer.id}` });
     peer.state = 'held';
   }
+  // The watch that has seen the peers ship would soon report that someone has disabled them.
+  if (hasSafeRecovery()) await restartWatch(run);
   await fenceAgain(run);
   // No one renews the proofs in the days that follow, so the next rollback compares whole tables.
   await step('closeProofWindow', { run: ref, keep: 0 }, { summary: 'release the WALs that were kept for the compare' });
