@@ -93,7 +93,10 @@ export const cleanCommand = defineCommand<CleanFlags>({
     dryRun: flag('Only list what would be done'),
     dropTargetTables: flag('Also drop target tables that the run created'),
     force: flag('Also if Temporal does not know the workflow of the run; never while it is running'),
-    lost: text('A cluster of the run that is lost for good; only the other one is cleaned (default: both are cleaned)', 'cluster'),
+    lost: text(
+      'A cluster of the run that is lost for good; only the other one is cleaned (default: both are cleaned)',
+      'cluster',
+    ),
     yes: flag('Do not ask'),
   },
   arguments: [{ placeholder: 'run-id', brief: 'As `leaks` names it' }],

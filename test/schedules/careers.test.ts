@@ -1,4 +1,4 @@
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { playCareer } from './harness/career.ts';
 
 /** `CAREERS=100:50` plays the fifty seeds from 100 on. */
@@ -6,5 +6,5 @@ const [first = 1, count = 40] = process.env['CAREERS']?.split(':').map(Number) ?
 
 test.each(Array.from({ length: count }, (_, index) => first + index))(
   'career %i loses no row, cuts over only to equal tables, and each advice leads on',
-  (seed) => playCareer(seed),
+  (seed) => expect(playCareer(seed)).resolves.toBeUndefined(),
 );

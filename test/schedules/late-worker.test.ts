@@ -1,9 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { Failure } from '../../workflows/contract/failure.ts';
 import { createVirtualClock } from '../model/clock.ts';
 import { createRandom } from '../model/random.ts';
 import { createTemporalSimulator, getSandbox } from '../model/temporal-simulator.ts';
 import { createStubSteps } from '../workflows/stub-steps.ts';
+import { isBlockedBy, startSteeredRun } from './harness/steered-run.ts';
 
 const WORKFLOWS = fileURLToPath(new URL('../../workflows/index.ts', import.meta.url));
 
@@ -77,3 +79,22 @@ test.each([
     clock.stop();
   },
 );
+
+test('H27: the late disable of an attempt that has failed does not close the copy that the next one restores', async () => {
+  let lateDisable: (() => void) | undefined;
+  const restoreTable = async (input: unknown, real: (input: unknown) => Promise<unknown>) => {
+    if (lateDisable === undefined) return real(input);
+    run.clock.after(25_000, lateDisable);
+    lateDisable = undefined;
+    throw new Failure('ssh.failed', 'new: disableTable: no answer');
+  };
+  const run = await startSteeredRun({ sabotage: { restoreTable } });
+  await run.until(({ canCutOver }) => canCutOver);
+  await run.settle(run.old.cluster.alterTable('shop:orders', { scopes: { d: 0 } }));
+  await run.until(isBlockedBy('schema-changed'));
+  const refusals: unknown[] = [];
+  lateDisable = () => void run.new.cluster.disableTable('shop:orders').catch((error) => refusals.push(error));
+  await run.send('retryTable', { table: 'shop:orders' });
+  await run.clock.runFor(120_000);
+  expect([refusals.length, run.new.state.tables.get('shop:orders')!.enabled]).toEqual([1, true]);
+});

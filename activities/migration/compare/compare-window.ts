@@ -31,7 +31,7 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   const live = input.tables.map(({ table }) => table).filter(isLive);
   const listing = { tables: live.map(({ table }) => table), next: window.next, world };
   const files = await Promise.all(sides.map((side) => listAfterWindow(side, listing)));
-  const tables = await startProofs({ ...input, plan }, world);
+  const tables = await startProofs(input, world);
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
   const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
   const [{ looks, keep, isSummed, ...cost }, replaced] = await Promise.all([
@@ -69,7 +69,7 @@ function findBehind(
 }
 
 async function startProofs(
-  { run, plan, window, level, tables }: CompareTouchedInput & { plan: MigrationPlan },
+  { run, window, level, tables }: CompareTouchedInput,
   world: StepWorld,
 ): Promise<Map<TableName, RoundTable>> {
   const started = await inParallel(

@@ -31,7 +31,7 @@ export async function playCareer(seed: number): Promise<void> {
     for (const commands of workflows) await career.play(commands);
   } catch (error) {
     const story = [`seed ${seed}`, ...career.world.story, ...run.log.slice(-Number(process.env['VERBOSE'] ?? 1))];
-    throw new Error(`${story.join('\n')}\n${String((error as Error).cause ?? '')} ${String(error)}`, { cause: error });
+    throw new Error(`${story.join('\n')}\n${String(error)}`, { cause: error });
   }
 }
 

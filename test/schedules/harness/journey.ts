@@ -120,7 +120,7 @@ export function disturb({ random, clock, simulator, told, usedUp, note }: Schedu
 }
 
 async function judgeEnd(schedule: Schedule, journey: Journey): Promise<string[]> {
-  const { clock, clients, world, marks, residues, scenario, simulator, told } = schedule;
+  const { clock, clients, world, marks, residues, scenario, simulator } = schedule;
   const outcome = simulator.handle('migrate').outcome();
   const needsClean = outcome?.kind === 'terminated' || isLeaks(outcome);
   const cleaned = needsClean ? await clean(schedule) : { broken: [], residues: [] };

@@ -190,19 +190,15 @@ export function toEventName(
   { source }: RunRef,
 ): WatchedEventName | undefined {
   const detail = table === undefined ? key.split(':').at(-1) : key.split(`:${table}:`).at(-1);
-  switch (kind) {
-    case 'table-dropped':
-      return `${key.startsWith(`${kind}:${source}:`) ? 'source' : 'target'}-${detail === 'truncated' ? detail : 'dropped'}`;
-    case 'schema-changed':
-      if (table === undefined) return 'phoenix-table';
-      return detail === 'scope' ? 'scope-removed' : detail === 'lacks' ? 'target-lacks-family' : 'schemas-differ';
-    case 'peer-changed':
-      return detail === 'removed' || detail === 'disabled' ? `peer-${detail}` : kind;
-    case 'bulk-load':
-      return isRefused ? 'bulk-load-lost' : kind;
-    default:
-      return BY_KIND[kind];
+  if (kind === 'table-dropped')
+    return `${key.startsWith(`${kind}:${source}:`) ? 'source' : 'target'}-${detail === 'truncated' ? detail : 'dropped'}`;
+  if (kind === 'schema-changed') {
+    if (table === undefined) return 'phoenix-table';
+    return detail === 'scope' ? 'scope-removed' : detail === 'lacks' ? 'target-lacks-family' : 'schemas-differ';
   }
+  if (kind === 'peer-changed') return detail === 'removed' || detail === 'disabled' ? `peer-${detail}` : kind;
+  if (kind === 'bulk-load') return isRefused ? 'bulk-load-lost' : kind;
+  return BY_KIND[kind];
 }
 
 const BY_KIND: Partial<Record<SeenEvent['kind'], WatchedEventName>> = {

@@ -44,8 +44,9 @@ export function takeEvent(run: Run, event: WatchEvent, standing: readonly WatchE
     case 'watch-blind':
       restate(run, standing);
       return;
-    // This flow asks for no check of the links.
+    // This flow asks for no check of the links or of the descriptors.
     case 'link':
+    case 'table-rewritten':
     case 'looked':
       return;
   }

@@ -2,7 +2,7 @@ import type { TableStatus } from '../../../contract/migration/status.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import type { Run } from '../run.ts';
-import { MigrationStatusTracker } from '../status/status-tracker.ts';
+import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 
 /** Runs the work of one table. If it fails, the table waits for an operator, and the other tables continue. */
 export async function quarantineOnFailure(

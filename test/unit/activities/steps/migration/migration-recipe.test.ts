@@ -196,21 +196,6 @@ describe('the recipe on the model', () => {
     expect(await restore(bench, planned)).toEqual({ changed: true, failsafe });
   });
 
-  test('a disable that comes late: does not close the table after its restore', async () => {
-    const { bench, planned } = await prepareNew();
-    await copy(bench, planned);
-    await restore(bench, planned);
-    const { snapshot } = await bench.run((steps) => steps.mintRetry({ run: toRun(planned), table: TABLE, attempt: 2 }));
-    const retried = { ...planned, tables: [{ ...planned.tables[0]!, snapshot }] };
-    await copy(bench, retried);
-    let disables = 0;
-    bench.decide = ({ verb }) =>
-      verb === 'disableTable' && (disables += 1) === 1 ? { kind: 'late', ms: 25_000 } : { kind: 'none' };
-    await restore(bench, retried);
-    await bench.clock.runFor(60_000);
-    expect([disables, bench.new.state.tables.get(TABLE)!.enabled]).toEqual([2, true]);
-  });
-
   test('a copy whose driver is killed: is started again under a key of its own', async () => {
     const { bench, planned } = await prepareNew();
     const killFirst = () => {
