@@ -90,6 +90,7 @@ test('H27: the late disable of an attempt that has failed does not close the cop
   };
   const run = await startSteeredRun({ sabotage: { restoreTable } });
   await run.until(({ canCutOver }) => canCutOver);
+  await run.clock.runFor(60_000);
   await run.settle(run.old.cluster.alterTable('shop:orders', { scopes: { d: 0 } }));
   await run.until(isBlockedBy('schema-changed'));
   const refusals: unknown[] = [];

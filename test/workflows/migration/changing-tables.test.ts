@@ -134,7 +134,7 @@ test('a replication that is started again: needs consent, copies nothing, and re
     });
     await until(handle, (status) => status.phase === 'replicating' && isBlockedBy('verification')(status));
     await handle.executeUpdate('retryTable', { args: [{ table: 'shop:a', repair: true }] });
-    const { tables } = await until(handle, isInStep([1]));
+    const { tables } = await until(handle, (status) => status.tables[0]?.phase === 'verified');
     expect([copied, tables[0]?.verification?.repairedRows]).toEqual([[], 2]);
     await untilEqual(site, 'shop:a');
     await cancel(handle);
