@@ -57,7 +57,7 @@ const TABLE_IGNORED = new Set([
   'READONLY',
   'hbase.hstore.time.to.purge.deletes',
   'hbase.store.file-tracker.impl',
-  'thb_moved',
+  'temporal-hbase.moved',
 ]);
 export const GROUP_ATTRIBUTE = 'hbase.rsgroup.name';
 export const COPROCESSOR_ATTRIBUTE = /^coprocessor\$\d+$/i;

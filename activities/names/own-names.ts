@@ -45,5 +45,12 @@ export function isFailsafeOf(name: string, snapshot: string): boolean {
 /** Table attribute on a copy that no one keeps current any more; its value is the run. */
 export const STALE_ATTRIBUTE = 'thb_stale';
 
-/** Table attribute on a table whose clients a run has moved to another cluster; see `formatMove`. */
-export const MOVED_ATTRIBUTE = 'thb_moved';
+/**
+ * Table attribute on a table whose clients a run has moved to another cluster; see `formatMove`. It lacks the prefix, since a
+ * worker of 0.3.0 fails a run whose table keeps such an attribute.
+ */
+export const MOVED_ATTRIBUTE = 'temporal-hbase.moved';
+
+export function isOwnAttribute(name: string): boolean {
+  return name.startsWith(OWN_PREFIX) || name === MOVED_ATTRIBUTE;
+}

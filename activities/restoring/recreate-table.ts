@@ -1,10 +1,11 @@
-import { type ClusterName, OWN_PREFIX, type TableName } from '../../workflows/contract/names.ts';
+import type { ClusterName, TableName } from '../../workflows/contract/names.ts';
 import type { RestoreFinding } from '../../workflows/contract/restore-codes.ts';
 import { judgeSchemas } from '../facts/judge-schemas.ts';
 import type { SchemaDoubts } from '../facts/table-classes.ts';
 import type { CreateTableSpec, FamilyDescription, RegionInfo, TableDescription } from '../hbase/cluster.ts';
 import { COPROCESSOR_ATTRIBUTE } from '../hbase/schema-digest.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
+import { isOwnAttribute } from '../names/own-names.ts';
 import { toRecordedScope } from './restored-scopes.ts';
 
 interface Schema extends Pick<TableDescription, 'attributes'> {
@@ -62,7 +63,7 @@ export function findUncarried({ attributes, families }: Pick<Schema, 'attributes
 
 /** A class that the other cluster lacks would keep its regions from opening. */
 function isOthers(key: string): boolean {
-  return COPROCESSOR_ATTRIBUTE.test(key) || key.startsWith(OWN_PREFIX);
+  return COPROCESSOR_ATTRIBUTE.test(key) || isOwnAttribute(key);
 }
 
 function pick(all: Record<string, string>, isWanted: (key: string) => boolean): Record<string, string> {

@@ -91,7 +91,7 @@ export interface LiftedFence {
   enabled: boolean;
   /** It was labelled as stale too, so that a replication may continue from it. */
   isCopy?: true;
-  /** The value of its label `thb_moved`. */
+  /** The value of its label `temporal-hbase.moved`. */
   moved?: string | undefined;
   /** Once the record keeps this name, no agent opens the table any more for a request that comes late (H27). */
   closedName?: string;

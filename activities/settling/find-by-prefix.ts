@@ -6,7 +6,7 @@ import type { StepDeps } from '../step/deps.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import { toMarkerTakers } from '../replication/marker-takers.ts';
-import { isOwnName, MOVED_ATTRIBUTE, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { isOwnName, ownName, scratchNamespace, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { describeLeft } from '../replication/remove-peer.ts';
 
 export interface Place {
@@ -82,9 +82,7 @@ async function findScratch(cluster: HBaseCluster, { runId }: RunRef): Promise<st
 async function findAttributes(cluster: HBaseCluster, tables: readonly string[]): Promise<string[]> {
   const found = await inParallel({ items: tables, limit: 8 }, async (table) => {
     const attributes = Object.keys((await cluster.readTable(table))?.attributes ?? {});
-    const ours = attributes.filter(
-      (name) => name.startsWith(OWN_PREFIX) && ![STALE_ATTRIBUTE, MOVED_ATTRIBUTE].includes(name),
-    );
+    const ours = attributes.filter((name) => name.startsWith(OWN_PREFIX) && name !== STALE_ATTRIBUTE);
     return ours.map((name) => `attribute ${name} of ${table}`);
   });
   return found.flat();

@@ -1,6 +1,6 @@
 import type { BackedUpTable } from '../../../workflows/contract/backup/record.ts';
-import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
+import { isOwnAttribute } from '../../names/own-names.ts';
 import { toLongestTtlSeconds } from '../../restoring/quiet-table.ts';
 
 export type RecordedSchema = Pick<BackedUpTable, 'families' | 'attributes' | 'schemaDigest'>;
@@ -12,7 +12,7 @@ const FAMILY_STAYS = /^(TTL|VERSIONS|REPLICATION_SCOPE|ENCRYPTION_KEY|IS_MOB|hba
 
 /** The change that turns one schema into another with the same families; undefined if none is needed. Pure. */
 export function toSchemaChange(from: RecordedSchema, to: RecordedSchema): SchemaChange | undefined {
-  const attributes = diff(from.attributes, to.attributes, (key) => TABLE_STAYS.test(key) || key.startsWith(OWN_PREFIX));
+  const attributes = diff(from.attributes, to.attributes, (key) => TABLE_STAYS.test(key) || isOwnAttribute(key));
   const familyAttributes: NonNullable<SchemaChange['familyAttributes']> = {};
   const ttlSeconds: NonNullable<SchemaChange['ttlSeconds']> = {};
   for (const wanted of to.families) {

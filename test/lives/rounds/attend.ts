@@ -13,7 +13,7 @@ const POLL_MS = 2_000;
 /** A run sets the scope on the source, where the judge sees it after each event, and the hold of delete markers on the target. */
 export const SCOPE = /:REPLICATION_SCOPE$/;
 const OF_THE_RUN = /:REPLICATION_SCOPE$|^hbase\.hstore\.time\.to\.purge\.deletes$/;
-export const FENCED = /:REPLICATION_SCOPE$|^READONLY$|^thb_moved$/;
+export const FENCED = /:REPLICATION_SCOPE$|^READONLY$|^temporal-hbase\.moved$/;
 /** Rounds that share the clusters can cause these warnings between the plan and the run. */
 const OF_OTHER_ROUNDS = ['cluster.regions-in-transition', 'peer.buffers'];
 

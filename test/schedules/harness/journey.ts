@@ -176,7 +176,7 @@ export function judgeLeftovers(
     if (!scenario.tables.includes(subject)) return true;
     if (kind === 'scope') return /[1-9]\]/.test(value);
     if (cluster !== homeOf(subject))
-      return kind === 'attributes' && !/^\{(,?"thb_(stale|moved)":"[^"]+")*\}$/.test(value);
+      return kind === 'attributes' && !/^\{(,?"(thb_stale|temporal-hbase\.moved)":"[^"]+")*\}$/.test(value);
     return kind === 'fence' ? value !== 'readOnly false enabled true' : kind === 'attributes' && value !== '{}';
   });
   return [

@@ -69,7 +69,10 @@ export function listLeftovers(
     const [cluster, kind, subject] = key.split(' ');
     if (kind === 'snapshot' && isNamedSnapshot(subject!, residues)) return true;
     if (cluster === 'old')
-      return (kind === 'fence' || /^\{"thb_moved":"[^"]+"\}$/.test(after.get(key) ?? '')) && cutOver.includes(subject!);
+      return (
+        (kind === 'fence' || /^\{"temporal-hbase.moved":"[^"]+"\}$/.test(after.get(key) ?? '')) &&
+        cutOver.includes(subject!)
+      );
     const isTable = ['table', 'fence', 'scope', 'attributes'].includes(kind!);
     if (isTable && cutOver.includes(subject!)) return true;
     return keptTargetTables && (isTable || kind === 'namespace') && !subject!.includes('thb_');
