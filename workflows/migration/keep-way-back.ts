@@ -2,7 +2,7 @@ import { finishCutover } from '../flow/migration/cutover/finish-cutover.ts';
 import { showPredictedPause, tryRequestedMove } from '../flow/migration/cutover/requested-move.ts';
 import { startWatch } from '../flow/migration/monitor/watch.ts';
 import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-catch-up.ts';
-import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { withUndo } from '../flow/migration/undo/with-undo.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { openTargetToSink, takeRollbackBack, verifySinceCutover } from '../flow/migration/way-back/roll-back.ts';
 import {
@@ -16,7 +16,7 @@ import { approveAndCutOver } from './cut-over.ts';
 /** The recipe of a way back: a migration without a copy, from the cluster that the clients use to the one that they have left. */
 export async function keepWayBack(run: Run): Promise<Ending> {
   try {
-    await withRollback(run, async () => {
+    await withUndo(run, async () => {
       await takeOverClaims(run);
       startWatch(run); // Whatever ends the offer for a table becomes a blocker at once.
       do

@@ -10,7 +10,7 @@ import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-ca
 import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts';
 import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
-import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { withUndo } from '../flow/migration/undo/with-undo.ts';
 import { kindOf } from '../flow/migration/run-kind.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
@@ -21,7 +21,7 @@ import { keepWayBack } from './keep-way-back.ts';
 
 /** The recipe of an online migration. Clients write to the source until the fence of the cutover. */
 export async function migrate(run: Run): Promise<Ending> {
-  await withRollback(run, async () => {
+  await withUndo(run, async () => {
     await claimTables(run); // No other run may take these tables.
     await followQuietHours(run);
     await addDisabledPeer(run); // The source now retains its WALs.

@@ -13,7 +13,7 @@ import { enablePeerAndCatchUp } from '../flow/migration/peers/enable-peer-and-ca
 import { addDisabledPeer } from '../flow/migration/prepare/add-disabled-peer.ts';
 import { claimTables } from '../flow/migration/prepare/claim-tables.ts';
 import { setReplicationScopes } from '../flow/migration/prepare/set-replication-scopes.ts';
-import { withRollback } from '../flow/migration/rollback/with-rollback.ts';
+import { withUndo } from '../flow/migration/undo/with-undo.ts';
 import { kindOf } from '../flow/migration/run-kind.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
@@ -29,7 +29,7 @@ import { keepWayBack } from './keep-way-back.ts';
 /** The recipe of a standing replication: the phases of a migration, with another ending. */
 export async function replicate(run: Run): Promise<Ending> {
   if (run.state.finishedPhases.includes('fail-over')) return waitAfterFailover(run, Promise.resolve());
-  const working = withRollback(run, async () => {
+  const working = withUndo(run, async () => {
     answerFailoverQuestions(run);
     await claimTables(run);
     await followQuietHours(run);

@@ -168,7 +168,7 @@ const ROWS = {
     failover: 'continues',
   },
   link: {
-    what: 'a gateway or a cluster cannot be reached',
+    what: 'a gateway or a cluster cannot be reached, or has no region server',
     blocker: 'link',
     ...forAll('repair the network, or start what is down; the run continues by itself'),
     failover: 'continues',

@@ -15,7 +15,7 @@ import { planRun } from './prepare/plan-run.ts';
 import { listenToOperators } from './requests/listen-to-operators.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
 import { createHeldStepBoard } from './retry-on-resume.ts';
-import { toEnding } from './rollback/undo.ts';
+import { toEnding } from './undo/undo.ts';
 import { startAgeTimer } from './run-age.ts';
 import { createRun, type Ending, type Run } from './run.ts';
 import { toCurrentDetails } from './status/current-details.ts';
@@ -70,7 +70,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       [run, continues] = [ending.next, true];
     } catch (error) {
       continues = error instanceof HistoryIsLong;
-      // A failure before the mark was undone and reported by `withRollback`.
+      // A failure before the mark was undone and reported by `withUndo`.
       if (!continues || run === undefined) throw requests.hasEnded ? error : toEnding(requests, error);
     } finally {
       await recorder.stop();

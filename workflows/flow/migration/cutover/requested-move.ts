@@ -5,7 +5,7 @@ import { failWith, isCancelled, isStopped } from '../../workflow-failure.ts';
 import type { Phase } from '../define-phase.ts';
 import { restartWatch, startWatch } from '../monitor/watch.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
-import { waitForOpenSteps } from '../rollback/open-steps.ts';
+import { waitForOpenSteps } from '../undo/open-steps.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { dropUnusedWayBack } from '../way-back/prepare-way-back.ts';

@@ -5,7 +5,7 @@ import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
 import { switchClients } from '../cutover/open-target-and-switch-clients.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
-import { waitForOpenSteps } from '../rollback/open-steps.ts';
+import { waitForOpenSteps } from '../undo/open-steps.ts';
 import { getPlannedTable, type Run } from '../run.ts';
 
 /** Needs only the target. The source's steps are left to themselves, but none that changes a table of the target. */

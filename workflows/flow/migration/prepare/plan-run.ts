@@ -5,7 +5,7 @@ import { toCause } from '../../workflow-failure.ts';
 import { wasReset } from '../copy/forgotten-copies.ts';
 import type { OperatorRequests } from '../requests/operator-requests.ts';
 import { AT_START, DURING_UNDO, retryOnResume } from '../retry-on-resume.ts';
-import { waitUnlessAbandoned } from '../rollback/open-steps.ts';
+import { waitUnlessAbandoned } from '../undo/open-steps.ts';
 
 interface Planning {
   input: unknown;

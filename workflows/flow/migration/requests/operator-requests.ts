@@ -238,7 +238,7 @@ export class OperatorRequests {
     Object.assign(this, { approval: undefined, copyLimits: {}, clientsSwitchedBy: undefined });
   }
 
-  /** Stops the work before the mark. `withRollback` then undoes that work, and the run ends as cancelled. */
+  /** Stops the work before the mark. `withUndo` then undoes that work, and the run ends as cancelled. */
   requestCancel(cancel: CancelMigration): void {
     this.cancel = cancel;
     this.#stop();

@@ -12,7 +12,7 @@ import { undo } from './undo.ts';
  *
  * @throws the failure or the cancellation with which the workflow ends; or HistoryIsLong, and then nothing was undone.
  */
-export async function withRollback(run: Run, phases: () => Promise<void>): Promise<void> {
+export async function withUndo(run: Run, phases: () => Promise<void>): Promise<void> {
   const { requests, undoableWork } = run;
   listenToCopies(run);
   try {
