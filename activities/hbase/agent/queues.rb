@@ -3,11 +3,13 @@ module TemporalHBase
   # cannot be read raises: an empty answer would pass for "drained" (H2).
   class Queues
     QUEUE_TABLE = 'org.apache.hadoop.hbase.replication.TableReplicationQueueStorage'
+    MOST_OLD_SIZES = 200_000
 
     def initialize(cluster, wals)
       @cluster = cluster
       @wals = wals
       @zookeeper = ZooKeeperQueues.new(cluster)
+      @old_sizes = java.util.concurrent.ConcurrentHashMap.new
     end
 
     def read_peer_queues(request)
@@ -74,10 +76,18 @@ module TemporalHBase
     def bytes(queues, open_files)
       sizes = open_files.inject({}) { |map, s| map.update(s.getPath.getName => s.getLen) }
       names = queues.map { |q| q['wals'].map { |w| w['name'] } }.flatten.uniq
-      unless names.all? { |name| sizes.key?(name) }
-        @wals.old_wals.each { |s| sizes[s.getPath.getName] = s.getLen }
-      end
+      sizes.update(old_sizes(names.reject { |name| sizes.key?(name) }))
       names.inject(0) { |sum, name| sum + (sizes[name] || 0) }
+    end
+
+    # The watch asks every few seconds, and a way back holds days of WALs. A WAL in oldWALs keeps its size.
+    def old_sizes(names)
+      @old_sizes.clear if @old_sizes.size > MOST_OLD_SIZES
+      sizes = names.inject({}) { |map, name| map.update(name => @old_sizes.get(name)) }
+      @wals.find_old(names.reject { |name| sizes[name] }).each do |status|
+        @old_sizes.put(status.getPath.getName, sizes[status.getPath.getName] = status.getLen)
+      end
+      sizes
     end
   end
 

@@ -5,6 +5,7 @@ module TemporalHBase
     SKEW_MS = 60_000
     LOOKS = 6
     PAUSE_SECONDS = 0.3
+    FEW_OLD_WALS = 100
 
     def initialize(cluster)
       @cluster = cluster
@@ -110,6 +111,12 @@ module TemporalHBase
 
     def old_wals
       children(HadoopFs::Path.new(root, 'oldWALs')).map { |s| s.isDirectory ? children(s.getPath) : [s] }.flatten
+    end
+
+    # These WALs in oldWALs, or more. A few are asked for by name, unless each server has a folder there.
+    def find_old(names)
+      found = names.size > FEW_OLD_WALS ? [] : names.map { |name| children(HadoopFs::Path.new(root, "oldWALs/#{name}")) }.flatten
+      found.size == names.size ? found : old_wals
     end
 
     private

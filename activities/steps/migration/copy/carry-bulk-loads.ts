@@ -16,7 +16,7 @@ const FILES_AT_ONCE = 4;
 const SYNCED_MS = 5_000;
 
 /**
- * Loading a file twice does no harm, so an attempt begins again. Nothing counts as proven here: the next compare finds the
+ * Loading a file twice does no harm. An attempt keeps the files that an earlier one has copied, since they may take hours. Nothing counts as proven here: the next compare finds the
  * markers on both clusters, and reads their regions (H64).
  */
 export const carryBulkLoads = defineActivity({
@@ -36,13 +36,17 @@ export const carryBulkLoads = defineActivity({
     const all = batches.flatMap((batch, at) =>
       batch.map((file) => ({ file, path: `${at}/${file.family}/${file.region}${file.name}` })),
     );
-    // An earlier attempt may have made other batches, and HBase leaves the halves of files that it has split.
-    await target.cluster.files.remove(folder, { recursive: true });
+    const loading = `${folder}/loading`;
+    // HBase leaves the halves of files that it has split.
+    if ((await target.cluster.files.read(loading)) !== undefined)
+      await target.cluster.files.remove(folder, { recursive: true });
     let done = 0;
     await inParallel({ items: all, limit: FILES_AT_ONCE }, async ({ file, path }) => {
       const toUri = `${handover.uri}/${path}`;
-      const { bytes } = await source.cluster.copyFile({ from: requireUri(input, file), toUri });
-      if (handover.isStaged) await target.cluster.copyFile({ from: toUri, toUri: `${folder}/${path}`, bytes });
+      if ((await target.cluster.files.measure(`${folder}/${path}`)).files === 0) {
+        const { bytes } = await source.cluster.copyFile({ from: requireUri(input, file), toUri });
+        if (handover.isStaged) await target.cluster.copyFile({ from: toUri, toUri: `${folder}/${path}`, bytes });
+      }
       world.ctx.progress({
         phase: 'copying bulk-loaded files',
         table,
@@ -51,6 +55,7 @@ export const carryBulkLoads = defineActivity({
         unit: 'files',
       });
     });
+    await target.cluster.files.create(loading, '');
     for (const at of batches.keys()) await target.cluster.loadFiles(table, `${folder}/${at}`);
     await target.cluster.files.remove(folder, { recursive: true });
     if (handover.isStaged) await source.cluster.files.remove(handover.uri, { recursive: true });
