@@ -109,6 +109,12 @@ const CAUSES: readonly Cause[] = [
     isTrue: (subject) => subject.hasHad('replaces-files'),
     advice: AGAIN,
   },
+  {
+    name: 'a truncated table',
+    says: /^table-dropped.*retryTable/,
+    isTrue: (subject) => subject.hasHad('replaces-files'),
+    advice: AGAIN,
+  },
   { name: 'a dropped table', says: /^table-dropped/, isTrue: (subject) => subject.hasHad('replaces-files') },
   { name: 'rows that differ', says: /^verification/, isTrue: wasUpset, advice: AGAIN },
   // The table was altered, disabled or dropped just when a step needed it.

@@ -1,3 +1,4 @@
+import { playCareer } from './careers/career.ts';
 import type { Round } from './round.ts';
 import { drill, expire, restoreElsewhere, restoreInPlace, restoreInstant, restoreSnapshot } from './rounds/backups.ts';
 import { compare, copy, exportAndImport } from './rounds/copies.ts';
@@ -19,8 +20,10 @@ export const COMMANDS = {
   expiry: expire,
   rollback: rollBack,
   failover: failOver,
+  career: playCareer,
 } as const satisfies Record<string, (round: Round) => Promise<void>>;
 
 export type CommandName = keyof typeof COMMANDS;
 
-export const COMMAND_NAMES = Object.keys(COMMANDS) as CommandName[];
+/** A career takes as long as several other rounds, so it has to be asked for. */
+export const COMMAND_NAMES = (Object.keys(COMMANDS) as CommandName[]).filter((name) => name !== 'career');

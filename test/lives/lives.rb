@@ -301,6 +301,26 @@ def state_of(name)
   )
 end
 
+# Empty if the snapshot is of another table.
+def cells_in_snapshot(name, taken)
+  return '[]' unless plain_admin.listSnapshots.any? { |one| one.getName == taken && one.getTableNameAsString == name }
+
+  clone = "look_#{java.lang.System.nanoTime}"
+  clone_snapshot taken, clone
+  JSON.generate(scan_cells(clone).map { |cell| format_cell(cell) })
+ensure
+  remove_table clone if clone
+end
+
+# The versions that the lost source had, as `row/timestamp`.
+def exported_versions(name, folder)
+  path = org.apache.hadoop.fs.Path.new(folder)
+  files = path.getFileSystem(plain_connection.getConfiguration)
+  lines = files.listStatus(path).flat_map { |file| files.open(file.getPath).to_io.readlines }
+  rows = lines.map { |line| JSON.parse(line) }.select { |row| row['table'] == name }
+  JSON.generate(rows.flat_map { |row| row['source'].map { |cell| "#{[row['row']].pack('H*')}/#{cell['time']}" } })
+end
+
 def tables_of(namespace)
   return [] unless plain_admin.listNamespaces.include?(namespace)
 

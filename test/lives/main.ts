@@ -26,7 +26,7 @@ const optionsSchema = z.object({
   rounds: count.optional(),
   lives: count.max(100).default(16),
   parallel: count.default(2),
-  command: z.array(z.enum(COMMAND_NAMES)).default(COMMAND_NAMES),
+  command: z.array(z.enum([...COMMAND_NAMES, 'career'])).default(COMMAND_NAMES),
   without: z.array(z.string().min(1)).default([]),
   release: z.enum(Object.keys(RELEASES) as Release[]).optional(),
   sums: z.boolean().default(false),

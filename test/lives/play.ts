@@ -7,7 +7,6 @@ import { Round, type RoundPlan, type Stage } from './round.ts';
 import { isFailure, type Subject } from './subject.ts';
 
 export interface Draw extends Omit<RoundPlan, 'namespace'> {
-  seed: number;
   command: CommandName;
 }
 

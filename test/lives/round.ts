@@ -4,7 +4,7 @@ import pLimit from 'p-limit';
 import { type PlainClient, ShellError } from '../e2e/plain-client.ts';
 import { judgeTable, type Truth, type TableState } from './judge.ts';
 import type { Life, Phase } from './life.ts';
-import { readState, Subject } from './subject.ts';
+import { isFailure, readState, Subject } from './subject.ts';
 
 export type ClusterName = 'old' | 'new';
 
@@ -13,11 +13,14 @@ export interface Stage {
   temporal: Client;
   taskQueue: string;
   shells: Record<ClusterName, PlainClient>;
+  /** Types `temporal-hbase` with these arguments. */
+  runCommand(args: string[]): Promise<{ exitCode: number; stderr: string }>;
   /** Migrations and replications prove their writes by sums, which lives are too quiet to need. */
   isSummed?: boolean;
 }
 
 export interface RoundPlan {
+  seed: number;
   namespace: string;
   /** The cluster on which the tables live. */
   home: ClusterName;
@@ -32,6 +35,8 @@ export interface Copies {
   keepsState?: true;
   cluster: ClusterName;
   suffix?: string;
+  /** @default all lives that are open */
+  only?: Subject[];
   truthOf(subject: Subject): Truth;
 }
 
@@ -46,6 +51,7 @@ function withoutTracker(state: TableState): TableState {
 
 export class Round {
   readonly stage: Stage;
+  readonly seed: number;
   readonly namespace: string;
   home: ClusterName;
   away: ClusterName;
@@ -55,8 +61,10 @@ export class Round {
   readonly place: { cluster: ClusterName; root: string };
   /** The events that run beside a command. */
   #events: Promise<void> = Promise.resolve();
+  #postponed: Subject[] = [];
 
-  constructor(stage: Stage, { namespace, home, isVariant, lives }: RoundPlan) {
+  constructor(stage: Stage, { seed, namespace, home, isVariant, lives }: RoundPlan) {
+    this.seed = seed;
     this.stage = stage;
     this.namespace = namespace;
     this.home = home;
@@ -70,7 +78,7 @@ export class Round {
 
   /** The lives that have no outcome yet. */
   get open(): Subject[] {
-    return this.subjects.filter(({ outcome }) => outcome === undefined);
+    return this.subjects.filter((one) => one.outcome === undefined && !this.#postponed.includes(one));
   }
 
   get unfailed(): Subject[] {
@@ -98,10 +106,28 @@ export class Round {
     await this.forEach(this.subjects, (subject) => subject.create());
   }
 
-  /** The clients have moved, so the open lives go on in their copies. */
-  async turnAround(): Promise<void> {
+  /** Drops these tables again, and leaves them out until `createPostponed`. */
+  async postpone(subjects: Subject[]): Promise<void> {
+    this.#postponed = subjects;
+    await this.forEach(subjects, async (subject) => void (await subject.carryOut('remove_table $T')));
+  }
+
+  /** Call it before the clients move. */
+  createPostponed(): Promise<void> {
+    return this.forEach(this.#postponed.splice(0), (subject) => subject.create().then(() => subject.endRest()));
+  }
+
+  /** Drops the tables of the lives that have ended without a failure, so that a pattern does not match them. */
+  async removeEnded(): Promise<void> {
+    const ended = this.subjects.filter(({ outcome }) => outcome !== undefined && !isFailure(outcome));
+    for (const shell of Object.values(this.stage.shells))
+      for (const { table } of ended) if (await readState(shell, table)) await shell.run(`remove_table '${table}'`);
+  }
+
+  /** The clients have moved, so the open lives go on in their copies. Only after a failover these may lack cells. */
+  async turnAround({ isExact = true } = {}): Promise<void> {
     [this.home, this.away] = [this.away, this.home];
-    await this.forEach(this.open, (subject) => subject.moveTo(this.stage.shells[this.home]));
+    await this.forEach(this.open, (subject) => subject.moveTo(this.stage.shells[this.home], { isExact }));
   }
 
   live(phase: Phase): Promise<void> {
@@ -126,9 +152,10 @@ export class Round {
   }
 
   /** Judges the copies now, and again after HBase has rewritten their files and cleaned up. */
-  async judge({ cluster, suffix = '', truthOf, keepsState }: Copies): Promise<void> {
+  async judge({ cluster, suffix = '', truthOf, keepsState, only }: Copies): Promise<void> {
     const shell = this.stage.shells[cluster];
-    await this.forEach(keepsState ? this.open : [], async (subject) => {
+    const listOpen = () => this.open.filter((subject) => only?.includes(subject) ?? true);
+    await this.forEach(keepsState ? listOpen() : [], async (subject) => {
       const copy = subject.table + suffix;
       const found = await readState(shell, copy);
       if (found === undefined) return;
@@ -143,10 +170,10 @@ export class Round {
       if (problems.length > 0)
         subject.end('wrong', `${subject.table + suffix} on ${cluster}${when}: ${problems.join('; ')}`);
     };
-    await this.forEach(this.open, (subject) => look(subject, ''));
-    await this.forEach(this.open, async ({ table }) => void (await shell.run(`compact_whole '${table + suffix}'`)));
+    await this.forEach(listOpen(), (subject) => look(subject, ''));
+    await this.forEach(listOpen(), async ({ table }) => void (await shell.run(`compact_whole '${table + suffix}'`)));
     await shell.run('catalogjanitor_run; cleaner_chore_run');
-    await this.forEach(this.open, (subject) => look(subject, ', after a major compaction'));
+    await this.forEach(listOpen(), (subject) => look(subject, ', after a major compaction'));
   }
 
   /** The tables at home must be as their last event has left them, whether the command has worked or refused. */

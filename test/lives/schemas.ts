@@ -100,6 +100,12 @@ export const APPLICATIONS: readonly ApplicationSchema[] = [
   { name: 'OpenTSDB', families: { t: "COMPRESSION => 'GZ', BLOOMFILTER => 'ROW', DATA_BLOCK_ENCODING => 'DIFF'" } },
   { name: 'Pinpoint', families: { S: `TTL => ${60 * DAY_SECONDS}, DATA_BLOCK_ENCODING => 'PREFIX'` } },
   {
+    name: 'FIFO compaction',
+    families: {
+      d: `TTL => ${365 * DAY_SECONDS}, CONFIGURATION => { 'hbase.hstore.blockingStoreFiles' => '1000', 'hbase.hstore.defaultengine.compactionpolicy.class' => '${SERVER}.compactions.FIFOCompactionPolicy' }`,
+    },
+  },
+  {
     name: 'JanusGraph',
     families: {
       e: "COMPRESSION => 'GZ'",

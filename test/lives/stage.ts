@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import type { SandboxDescription, SandboxOptions } from '../../sandbox/index.ts';
+import { runCli } from '../e2e/cli/run-cli.ts';
 import { openPlainClient } from '../e2e/plain-client.ts';
 import type { Stage } from './round.ts';
 
@@ -44,6 +45,7 @@ export async function openStage(sandbox: SandboxDescription, taskQueue: string):
     temporal: new Client({ connection }),
     taskQueue,
     shells,
+    runCommand: (args) => runCli({ sandbox, taskQueue }, args),
     async [Symbol.asyncDispose]() {
       await Promise.all([connection.close(), ...Object.values(shells).map((shell) => shell[Symbol.asyncDispose]())]);
     },

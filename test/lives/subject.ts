@@ -84,17 +84,17 @@ export class Subject {
       if (phase === 'during') await delay(event.n * PAUSE_MS_PER_NUMBER);
       if (this.outcome !== undefined) return;
       await this.endRest();
-      await this.#undergo(event, phase);
+      await this.undergo(event, phase);
     }
   }
 
-  /** The life goes on in the table of the same name on another cluster, which must have all its cells. */
-  async moveTo(shell: PlainClient): Promise<void> {
+  /** The life goes on in the table of the same name on another cluster. After a cutover it must have all its cells. */
+  async moveTo(shell: PlainClient, { isExact }: { isExact: boolean }): Promise<void> {
     const left = this.last;
     this.#shell = shell;
     this.story.push('# on the other cluster');
     await this.carryOut('remember_schema $T');
-    const problems = judgeCells(this.last, { states: [left] });
+    const problems = isExact ? judgeCells(this.last, { states: [left] }) : [];
     if (problems.length > 0) this.end('wrong', `${this.table} after the cutover: ${problems.join('; ')}`);
   }
 
@@ -114,7 +114,7 @@ export class Subject {
     await this.carryOut('compact_anyway $T');
   }
 
-  async #undergo({ kind, n }: DrawnEvent, phase: Phase): Promise<void> {
+  async undergo({ kind, n }: DrawnEvent, phase: Phase): Promise<void> {
     if (kind.effect) this.#effects.push({ effect: kind.effect, phase });
     for (const line of kind.toLines(n)) {
       if ((await this.carryOut(line)) === undefined) continue;

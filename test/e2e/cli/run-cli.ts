@@ -12,7 +12,10 @@ export interface CliResult {
 }
 
 /** The command line as a process of its own, against the bench's server and task queue. */
-export function runCli({ sandbox, taskQueue }: Bench, args: string[]): Promise<CliResult> {
+export function runCli(
+  { sandbox, taskQueue }: Pick<Bench, 'sandbox' | 'taskQueue'>,
+  args: string[],
+): Promise<CliResult> {
   const env = { ...process.env, ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue, CI: 'true' };
   const ended = new Promise<CliResult>((resolve) => {
     execFile(process.execPath, [PROGRAM, ...args], { env, timeout: 120_000 }, (error, stdout, stderr) => {

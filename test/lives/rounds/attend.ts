@@ -21,7 +21,7 @@ const OF_OTHER_ROUNDS = ['cluster.regions-in-transition', 'peer.buffers'];
 export async function start(
   round: Round,
   types: { plan: string; run: string },
-  { suffix, ...fields }: { suffix?: string; [field: string]: unknown },
+  { suffix, byPattern, ...fields }: { suffix?: string; byPattern?: true; [field: string]: unknown },
 ): Promise<WorkflowHandle | undefined> {
   const byWals = { fullInsideFenceCells: 0 };
   const toRequest = (tables: string[]) => ({
@@ -38,8 +38,9 @@ export async function start(
   const acceptWarnings = [...new Set([...warned, ...OF_OTHER_ROUNDS])];
   await round.forEach(round.open, async (subject) => void (await subject.carryOut('remember_schema $T')));
   round.note(round.open, types.run);
+  if (byPattern) await round.removeEnded();
   const handle = await startRun(round, types.run, {
-    ...toRequest(round.open.map(({ table }) => table)),
+    ...toRequest(byPattern ? [`${round.namespace}:*`] : round.open.map(({ table }) => table)),
     acceptWarnings,
   });
   // An event before the run's own preflight would only repeat what the plan has shown.
@@ -92,11 +93,11 @@ export async function attend(
 }
 
 /** A round of many tables first needs the bound that the forecast advises. */
-function answerGate(handle: WorkflowHandle, status: MigrationStatus): Promise<string | undefined> {
+export function answerGate(handle: WorkflowHandle, status: MigrationStatus): Promise<string | undefined> {
   const neededMs = status.pauseForecast?.neededBoundMs;
   return neededMs === undefined
     ? send(handle, 'approveCutover', { by: BY, digest: status.evidenceDigest })
-    : send(handle, 'changeCutover', { by: BY, maxWritePause: `${neededMs / 1_000}s` });
+    : send(handle, 'changeCutover', { by: BY, maxWritePause: `${Math.ceil(neededMs / 1_000)}s` });
 }
 
 interface Look {

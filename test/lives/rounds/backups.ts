@@ -106,7 +106,7 @@ export async function restoreSnapshot(round: Round): Promise<void> {
 }
 
 /** An archive ends two seconds before its tick, and a backup counts from its end plus the difference of the clocks. */
-const ARCHIVE_MARGIN_MS = 5_000;
+export const ARCHIVE_MARGIN_MS = 5_000;
 
 /**
  * Here `during` happens between the backup and the instant, and `after` between the instant and the last tick. The variant has a
@@ -152,7 +152,7 @@ export async function restoreInstant(round: Round): Promise<void> {
 }
 
 /** After a break the archive starts a new backup. The round restores from its own, and this one would outlive its tables. */
-async function cancelNewBase({ stage }: Round, notices: string[]): Promise<void> {
+export async function cancelNewBase({ stage }: Round, notices: string[]): Promise<void> {
   const [workflowId] = /^hbase-base\/\S+/m.exec(notices.join('\n')) ?? [];
   if (workflowId === undefined) return;
   const handle = stage.temporal.workflow.getHandle(workflowId);

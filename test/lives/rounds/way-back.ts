@@ -82,9 +82,10 @@ async function takeRollbackBack(handle: WorkflowHandle): Promise<void> {
   );
 }
 
-async function complete(handle: WorkflowHandle): Promise<void> {
+export async function complete(handle: WorkflowHandle): Promise<MigrationStatus> {
   const refusal = await send(handle, 'completeMigration', { by: BY });
   const end = await waitForEnd<MigrationStatus>(handle);
   if (end instanceof ApplicationFailure || end.leaks?.length !== 0)
     throw new Error(`The run has not ended cleanly: ${refusal ?? JSON.stringify(end)}`);
+  return end;
 }
