@@ -18,12 +18,11 @@ const old = {
 const first = await import(`${checkOutRelease('0.1.0')}/activities/inventory/load-inventory.ts`);
 const surroundings = { file: '/etc/backups.yaml', nowMs: Date.UTC(2026, 10, 20) };
 
-/** Today's reader gives the released one's result wherever that has one. Enough of the inputs must be of that kind. */
+/** Today's reader gives the released one's result wherever that has one. Only such inputs count as a run. */
 function expectSameResults<Input>(
   inputs: fc.Arbitrary<Input>,
   readers: Record<'before' | 'now', (input: Input) => unknown>,
 ) {
-  let compared = 0;
   const property = fc.property(inputs, (input) => {
     const [before, now] = [readers.before, readers.now].map((read) => {
       try {
@@ -32,12 +31,10 @@ function expectSameResults<Input>(
         return { error };
       }
     });
-    if (before?.result === undefined) return;
-    compared += 1;
+    fc.pre(before?.result !== undefined);
     expect(now).toEqual(before);
   });
-  fc.assert(property, { numRuns: 80 });
-  expect(compared).toBeGreaterThan(2);
+  fc.assert(property, { numRuns: 50 });
 }
 
 const toTexts = (sample: object) =>

@@ -150,7 +150,7 @@ describe.each([
       fc.property(texts, (text) => {
         expect(problemsOf(() => parse(text)).filter((problem) => !/^f.yaml:\d+:\d+/.test(problem))).toEqual([]);
       }),
-      { numRuns: 100 },
+      { numRuns: 200 },
     );
   });
 });
