@@ -102,6 +102,17 @@ describe.each(Object.entries(KINDS))('in a %s', (kind, start) => {
     await expectMoved(run, to, TABLES);
   });
 
+  test('a target without a region server is a blocker until one is back', async () => {
+    const { run, to, move } = await start();
+    to.state.traits.restartMs = 200_000;
+    for (const { name } of to.state.servers) to.killServer(name);
+    const { message } = findBlocker(await run.until(isBlockedBy('link'), 60_000), 'link')!;
+    expect(message).toBe(`No region server of ${to.state.name} is running.`);
+    await run.until((status) => !isBlockedBy('link')(status));
+    await move();
+    await expectMoved(run, to, TABLES);
+  });
+
   test('a schema that is equal on both sides is followed', async () => {
     const { run, from, to, move } = await start();
     const alter = ({ cluster }) => run.settle(cluster.alterTable('shop:items', { attributes: { 'a.setting': '1' } }));
@@ -196,3 +207,15 @@ test('a rollback copies a table whose repair is too large', async () => {
   await expectMoved(run, run.old, TABLES);
   expect([hasRow(run.old, '77c350'), run.countSteps('takeSnapshot')]).toEqual([true, 3]);
 }, 300_000);
+
+test('an attempt to carry a bulk load keeps the files that an earlier one has copied', async () => {
+  const run = await replicate();
+  let copies = 0;
+  run.workers.onCall = ({ verb }) => {
+    if (verb === 'copyFile' && (copies += 1) === 6) throw new Failure('ssh.failed', 'the connection broke');
+  };
+  const rows = ['71', '72', '73', '74', '75', '76'];
+  for (const row of rows) run.old.bulkLoad('shop:orders', [put(row)]);
+  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('6 files')));
+  expect([copies, rows.filter((row) => !hasRow(run.new, row))]).toEqual([7, []]);
+});

@@ -1,8 +1,10 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { WatchedLink, WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { namePorts } from '../../facts/closed-ports.ts';
 import { parseQuorum } from '../../facts/endpoints.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
+import type { ClusterFacts } from '../../hbase/fact-verbs.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 
 /** A link is reported when it is broken at two checks in a row. */
@@ -15,6 +17,11 @@ export interface LinksWatch {
   brokenLinks: Set<string>;
 }
 
+export interface ServersWatch extends Pick<LinksWatch, 'input'> {
+  /** The clusters that had no live region server at the last check. */
+  withoutServers: Set<ClusterName>;
+}
+
 /** A step that waits behind a broken link only sees time-outs. This check names the link. */
 export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
   const { links = [], seen } = watch.input;
@@ -23,6 +30,15 @@ export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
   const lasting = broken.filter(({ key }) => watch.brokenLinks.has(key) || seen.includes(key));
   watch.brokenLinks = new Set(broken.map(({ key }) => key));
   return lasting;
+}
+
+/** A master answers without any region server, while nothing is shipped or compared. */
+export function watchServers(watch: ServersWatch, cluster: ClusterName, { liveServers }: ClusterFacts): WatchEvent[] {
+  const key = `no-servers:${cluster}:all`;
+  const wasDown = watch.withoutServers.delete(cluster) || watch.input.seen.includes(key);
+  if (watch.input.links === undefined || liveServers.length > 0) return [];
+  watch.withoutServers.add(cluster);
+  return wasDown ? [{ key, kind: 'link', message: `No region server of ${cluster} is running.` }] : [];
 }
 
 async function checkLink({ from, to, clusterKey }: WatchedLink, { deps }: StepWorld): Promise<WatchEvent[]> {

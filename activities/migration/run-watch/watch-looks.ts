@@ -19,7 +19,7 @@ import {
   listOthers,
 } from './watch-peers.ts';
 import { isHolderOf } from '../proof-window/window-holders.ts';
-import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
+import { LINKS_EVERY_MS, type LinksWatch, type ServersWatch, watchLinks, watchServers } from './watch-links.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
@@ -31,7 +31,7 @@ const LAGS_EVERY_MS = 30_000;
 const GUARDS_EVERY_MS = 300_000;
 
 /** What one watch knows, as its looks share it. */
-export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch {
+export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, ServersWatch {
   input: WatchRunInput;
   world: StepWorld;
   peers: PeerInfo[];
@@ -83,6 +83,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     described: {},
     plain: new Set(),
     brokenLinks: new Set(),
+    withoutServers: new Set(),
     peers: [],
     disabledSinceMs: new Map(),
     lagsReadAtMs: Number.NEGATIVE_INFINITY,
@@ -110,11 +111,16 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
 async function lookAtSourceSchemas(watch: RunWatch): Promise<WatchEvent[]> {
   const source = await open(watch, 'source');
   const changes = [...(await watchSourceSchemas(watch, source)), ...(await watchPhoenix(watch, source))];
-  return [...changes, ...(await watchReplaced(watch, 'source'))];
+  return [...changes, ...(await lookByFacts(watch, 'source'))];
 }
 
 async function lookAtTargetSchemas(watch: RunWatch): Promise<WatchEvent[]> {
-  return [...(await watchTargetSchemas(watch, await open(watch, 'target'))), ...(await watchReplaced(watch, 'target'))];
+  return [...(await watchTargetSchemas(watch, await open(watch, 'target'))), ...(await lookByFacts(watch, 'target'))];
+}
+
+async function lookByFacts(watch: RunWatch, side: Side): Promise<WatchEvent[]> {
+  const facts = await (await open(watch, side)).readFacts();
+  return [...watchServers(watch, watch.run[side], facts), ...(await watchReplaced(watch, side, facts.rootDir))];
 }
 
 function open({ world, run }: RunWatch, side: Side): Promise<HBaseCluster> {

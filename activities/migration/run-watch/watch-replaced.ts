@@ -26,12 +26,12 @@ interface WatchedProof {
 }
 
 /** No WAL shows a truncate or a restore (H53). Each of them writes the table's descriptor, so only that file is listed. */
-export async function watchReplaced(watch: ProvenWatch, side: Side): Promise<WatchEvent[]> {
+export async function watchReplaced(watch: ProvenWatch, side: Side, rootDir: string): Promise<WatchEvent[]> {
   const { input, world } = watch;
   if (input.newTables === undefined && input.isWayBack !== true) return [];
   const opened = await openSide(input.run, world, side);
   const { cluster } = opened;
-  const [newest, { rootDir }] = await Promise.all([listNewestProofs(opened), cluster.readFacts()]);
+  const newest = await listNewestProofs(opened);
   const found = await inParallel({ items: input.tables, limit: 8 }, async ({ table }) => {
     const watched = await readWatched(watch, { side, opened, table, path: newest(table) });
     const { was } = watched;

@@ -71,8 +71,8 @@ const LIFTED: Record<LookKind, RegExp> = {
   disk: new RegExp(`^(disk-(?!.*:target)|hfile-refs:|peer-lags:${OWN_PREFIX})`),
   'target-disk': /^disk-.*:target/,
   peers: /^(peer-changed:.*:(widened|moved|disabled)|(marker|tables)-taken:.*|unguarded(:second)?)$/,
-  schemas: /^(schema-changed|table-rewritten|not-replicated):/,
-  'target-schemas': /^(schema-changed|table-rewritten):/,
+  schemas: /^(schema-changed|table-rewritten|no-servers|not-replicated):/,
+  'target-schemas': /^(schema-changed|table-rewritten|no-servers):/,
   writes: /^$/,
   links: /^link:/,
 };
@@ -85,7 +85,7 @@ export function findResolved(
   const found = new Set(events.map(({ key }) => key));
   const other = kind === 'schemas' ? run.target : run.source;
   const isOfOther = (key: string): boolean =>
-    ['schema-changed', 'table-rewritten'].some((one) => key.startsWith(`${one}:${other}:`));
+    ['schema-changed', 'table-rewritten', 'no-servers'].some((one) => key.startsWith(`${one}:${other}:`));
   const mine = seen.filter((key) => key === `watch-blind:${kind}` || (LIFTED[kind].test(key) && !isOfOther(key)));
   return mine.filter((key) => !found.has(key)).map(toGone);
 }
