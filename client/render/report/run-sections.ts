@@ -43,6 +43,7 @@ export function toSections(status: RunStatus): ReportSection[] {
     { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
     { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
     toTablesSection(status),
+    toNewTablesSection(status),
     toChangesSection(status),
     ...listMoves(status).flatMap(toMoveSections),
     {
@@ -50,9 +51,23 @@ export function toSections(status: RunStatus): ReportSection[] {
       head: [],
       rows: residues.map(({ cluster, what, command }) => [cluster, what, command]),
     },
+    toBackupsSection(status),
     { title: 'Notices', head: [], rows: notices.map(({ at, message }) => [at, message]) },
   ];
   return sections.filter(({ rows }) => rows.length > 0);
+}
+
+function toBackupsSection(status: RunStatus): ReportSection {
+  const planned = 'cutovers' in status ? status.findings.filter(({ code }) => code === 'backup.set') : [];
+  const sets = [...listMoves(status).flatMap(({ backupSets = [] }) => backupSets), ...planned];
+  return { title: 'Backups', head: [], rows: sets.map(({ message, fix = '' }) => [message, fix]) };
+}
+
+function toNewTablesSection(status: RunStatus): ReportSection {
+  const rows = listMoves(status).flatMap(({ source, leftBehind = [] }) =>
+    leftBehind.map(({ table, by }) => [table, `left on ${source} by ${by}`]),
+  );
+  return { title: 'New tables that were not moved', head: [], rows };
 }
 
 function toTablesSection(status: RunStatus): ReportSection {

@@ -10,7 +10,7 @@ import { untilLater } from './restore-an-instant.ts';
 
 const openScene = useScenes();
 
-test.concurrent('a set whose table has moved is unhealthy, and goes on where its clients are', async ({ expect }) => {
+test.concurrent('a set whose table has moved is unhealthy, and continues where its clients are', async ({ expect }) => {
   const { name: set, onOld, onNew, tables, migrate, ...scene } = await openScene('t');
   const [table] = tables as [string];
   const { sandbox } = await makeOwnRoots(scene.bench.sandbox, set);

@@ -29,7 +29,7 @@ test.concurrent(
     expect(failover!.unshipped!.tables).toMatchObject([{ table, rows: 1 }]);
 
     await onNew.run(`fill '${table}', 'd', 1..3, 'later'`, `deleteall '${table}', 'r020'`);
-    expect(await operator.run('failback', ...FAILBACK)).toContain('apply the exported writes before the failback');
+    expect(await operator.run('failback', ...FAILBACK)).toContain('need new timestamps');
     await operator.approve();
     const report = await bench.hbase.waitForMigration(operator.workflowId);
     expect(report).toMatchObject({ phase: 'done', leaks: [] });

@@ -62,5 +62,5 @@ export async function readFailsafes(shell: PlainClient, { residues }: MigrationS
     cells.push(...(await shell.readCells(clone)));
     await shell.run(`disable '${clone}'; drop '${clone}'`);
   }
-  return cells;
+  return [...new Set(cells)];
 }

@@ -145,7 +145,7 @@ export interface WayBackStatus {
 /** A cutover, a rollback or a failover that was completed before the present one. */
 export interface FinishedMove extends Pick<
   MigrationStatus,
-  'runId' | 'source' | 'target' | 'cutovers' | 'failover' | 'leftBehind'
+  'runId' | 'source' | 'target' | 'cutovers' | 'failover' | 'leftBehind' | 'backupSets'
 > {
   /** Only the newest one keeps its tables. */
   tables: TableStatus[];
@@ -170,6 +170,8 @@ export interface MigrationStatus {
   tables: TableStatus[];
   /** New tables that match the request, and that an operator has left on the source. */
   leftBehind?: { table: string; by: string }[];
+  /** The findings about scheduled backups that stay with the source. Only a move that has ended has them apart from `findings`. */
+  backupSets?: Finding[];
   /** What the preflight found, also the accepted warnings (docs/preflight.md). */
   findings: Finding[];
   paused: boolean;

@@ -3,10 +3,11 @@ import type { Run } from './run.ts';
 /** Call it before the workflow continues with a run in the other direction. The move that has ended goes into `status.moves`. */
 export function startNextMove({ tracker, requests }: Run): void {
   const { runId, source, target, cutovers, failover, tables, leftBehind, moves = [] } = tracker.status;
+  const backupSets = tracker.status.findings.filter(({ code }) => code === 'backup.set');
   tracker.update({
     moves: [
       ...moves.map((move) => ({ ...move, tables: [] })),
-      { runId, source, target, cutovers, failover, tables, leftBehind },
+      { runId, source, target, cutovers, failover, tables, leftBehind, ...(backupSets.length > 0 && { backupSets }) },
     ],
     leftBehind: undefined,
     cutovers: [],
