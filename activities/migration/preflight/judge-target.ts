@@ -1,7 +1,7 @@
 import { splitTableName } from '../../../workflows/contract/names.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
-import type { StaleCopy } from '../../facts/stale-copy.ts';
+import { isLabelledCopy, type StaleCopy } from '../../facts/stale-copy.ts';
 import type { FamilyDescription } from '../../hbase/cluster.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
 import { isEarlierCopy } from '../planning/target-schema.ts';
@@ -34,21 +34,28 @@ function toEarlierCopy({ table, staleCopy }: TableFacts, cluster: string): Prefl
   return preflightFinding('target.earlier-copy', { table, cluster, message });
 }
 
-function describeStale({ sinceMs, isUnwritten }: StaleCopy): string {
-  if (sinceMs === undefined) return 'the file of its descriptor, which says since when, cannot be listed';
-  return isUnwritten
-    ? 'its schema or its state is not that of the source any more'
-    : `someone has written to it since ${toIso(sinceMs)}`;
+const UNLIKE = 'its schema or its state is not that of the source any more';
+
+/** A standing replication takes a copy that was written to, so it does not look for writes. */
+function describeStale(copy: StaleCopy | undefined): string {
+  if (copy === undefined || copy.isUnwritten) return UNLIKE;
+  return copy.sinceMs === undefined
+    ? 'the file of its descriptor, which says since when, cannot be listed'
+    : `someone has written to it since ${toIso(copy.sinceMs)}`;
 }
 
 function judgeExisting({ table, source, target, staleCopy }: TableFacts, cluster: string): PreflightFinding[] {
   if (!target) return [];
   const place = { table, cluster };
   if (target.hasRows) {
-    const stale = staleCopy ? ` It is labelled as a stale copy, but ${describeStale(staleCopy)}.` : '';
+    const why = isLabelledCopy(target) ? describeStale(staleCopy) : undefined;
+    const stale = why === undefined ? '' : ` It is labelled as a stale copy, but ${why}.`;
+    const fix =
+      "Drop it there, which deletes its rows; or give it the source's schema and state, so that the run continues from it";
     return [
       preflightFinding('target.has-data', {
         message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.${stale}`,
+        ...(why === UNLIKE && { fix: `${fix}.` }),
         ...place,
       }),
     ];

@@ -112,6 +112,10 @@ test('a standing replication takes a family, a table and a bulk load, and starts
 
   await source.run(`fill '${first}', 'd', 18..22, 'gap'; deleteall '${later}', 'r002'`);
   const again = await start({ acceptWarnings: [...ACCEPTED, 'target.earlier-copy'] });
+  // The run asks before it deletes r002 if a compaction has removed the delete marker by then.
+  const compared = await waitFor(again, 'the compare', ({ phase }) => phase === 'replicating');
+  if (compared.tables[1]?.phase === 'mismatch') await bench.hbase.retryTable(again, later, { repair: true });
+  await waitFor(again, 'the repair', (status) => status.tables.every(({ phase }) => phase === 'verified'));
   const restarted = await waitFor(again, 'the target in step again', isInStep([1, 1]));
   expect(restarted.tables.map(({ copiedBytes, verification }) => [copiedBytes, verification?.repairedRows])).toEqual([
     [0, 5],

@@ -30,6 +30,9 @@ test.concurrent(
 
     await onNew.run(`fill '${table}', 'd', 1..3, 'later'`, `deleteall '${table}', 'r020'`);
     expect(await operator.run('failback', ...FAILBACK)).toContain('need new timestamps');
+    // The run asks before it deletes r020 if a compaction has removed the delete marker by then.
+    const compared = await operator.until('the compare', ({ phase }) => phase === 'awaiting-approval');
+    if (compared.tables[0]!.phase === 'mismatch') await operator.run('retry', table, '--repair');
     await operator.approve();
     const report = await bench.hbase.waitForMigration(operator.workflowId);
     expect(report).toMatchObject({ phase: 'done', leaks: [] });

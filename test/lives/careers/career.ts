@@ -118,7 +118,7 @@ class Career {
       const askedAt = new Date().toISOString();
       const findRefusal = ({ notices }: MigrationStatus) => notices.find(({ at, failure }) => failure && at >= askedAt);
       await this.#ask('failBack', { cutover: CUTOVER, acceptWarnings: WARNINGS, giveUpUnshipped: true });
-      const refusal = findRefusal(await adviser.until((now) => now.phase !== 'failed-over' || !!findRefusal(now)));
+      const refusal = findRefusal(await adviser.until((now) => now.source === this.#round.home || !!findRefusal(now)));
       if (refusal === undefined) return this.#moveClients();
       if (!isFirstTry) throw new Error(`No advice leads to the failback: ${refusal.message}`);
       await this.#dropCopiesInTheWay(refusal.message);
