@@ -66,7 +66,10 @@ test.concurrent('a set whose table has moved is unhealthy, and continues where i
   await begin();
   const after = await writeAndArchive(onNew, '41..50');
   expect(await readStatus()).not.toContain('Give it "cluster');
-  await Promise.all([restore('_after', { to: after }), restore('_before', { to: before, backup: backupId })]);
+  await Promise.all([
+    restore('_after', { to: after }),
+    restore('_before', { to: before, backup: backupId, set: undefined }),
+  ]);
   expect(await onNew.readCells(`${table}_after`)).toEqual(await onNew.readCells(table));
   expect(await onNew.readCells(`${table}_before`)).toEqual(await onOld.readCells(table));
   await command('schedule', 'delete', set, '--yes');
