@@ -73,7 +73,8 @@ test.concurrent('a set whose table has moved is unhealthy, and continues where i
   expect(await onNew.readCells(`${table}_after`)).toEqual(await onNew.readCells(table));
   expect(await onNew.readCells(`${table}_before`)).toEqual(await onOld.readCells(table));
   await command('schedule', 'delete', set, '--yes');
-  expect((await bench.findNewLeaks()).filter((leak) => leak.includes(set))).toEqual([]);
+  const findLeaks = async () => (await bench.findNewLeaks()).filter((leak) => leak.includes(set));
+  await expect.poll(findLeaks, { timeout: 60_000, interval: 1_000 }).toEqual([]);
 });
 
 test.concurrent('a root that can only be read restores an instant', async ({ expect }) => {

@@ -23,7 +23,7 @@ export class CareerBackups implements AsyncDisposable {
 
   async begin(): Promise<void> {
     const round = this.#round;
-    await this[Symbol.asyncDispose]();
+    if (this.#cluster !== round.home) await this[Symbol.asyncDispose]();
     this.#cluster = round.home;
     await this.tick();
     await delay(ARCHIVE_MARGIN_MS);
