@@ -104,6 +104,7 @@ test('a failback deletes the rows that clients have deleted since, without a que
 
 test('with the level rows, a failback still brings the updates since the failover', async () => {
   const run = await replicate({ input: { verify: { level: 'rows' } } });
+  run.clients.stop();
   run.old.mutate('shop:orders', put('7704'));
   await run.clock.runFor(60_000);
   await failOverAndBack(run, () => run.new.mutate('shop:orders', { ...put('7704'), value: 'bb' }));

@@ -54,3 +54,28 @@ test('after a failback the standby comes back without a copy', async () => {
   await expect(run.end()).rejects.toThrow('cancelled');
   expect([isFenced(run.new, 'shop:orders'), readMoveOn(run.new)?.to]).toEqual([true, 'old']);
 });
+
+test('a failback that is refused for one table names the way to go without it', async () => {
+  const run = await replicate({ input: { tables: ['shop:*'] } });
+  run.clients.stop();
+  loseSource(run);
+  await failOver(run);
+  await bringSourceBack(run);
+  await run.settle(run.new.cluster.alterTable('shop:items', { attributes: { 'a.setting': '1' } }));
+  await run.send('failBack', { cutover: CUTOVER });
+  const { notices } = await run.until((status) => status.notices.some(({ failure }) => failure));
+  expect(notices.at(-1)!.message).toMatch(/shop:items .* its schema or its state .*send failBack with \{"without"/s);
+  await expect(run.send('failBack', { without: ['shop:other'] })).rejects.toThrow('has not moved shop:other');
+  await expect(run.send('failBack', { without: ['shop:items', 'shop:orders'] })).rejects.toThrow('no table would');
+
+  await run.send('failBack', { cutover: CUTOVER, without: ['shop:items'] });
+  await run.approve();
+  const { leftBehind, residues } = await run.end();
+  expect([leftBehind, run.clients.homeOf('shop:orders'), run.clients.homeOf('shop:items')]).toEqual([
+    [{ table: 'shop:items', by: 'ann' }],
+    'old',
+    'new',
+  ]);
+  expect([isFenced(run.old, 'shop:items'), isFenced(run.new, 'shop:items')]).toEqual([true, false]);
+  expect(residues.map(({ command }) => command)).toContain('temporal-hbase unfence old shop:items');
+});

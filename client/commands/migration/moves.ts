@@ -58,16 +58,22 @@ export const cutoverCommand = defineMessage<CutoverFlags>({
   },
 });
 
-export const failbackCommand = defineMessage<CutoverFlags & { giveUpUnshipped?: boolean }>({
+export const failbackCommand = defineMessage<CutoverFlags & { giveUpUnshipped?: boolean; without?: string }>({
   brief: 'After a failover: replicate to the former source, and cut over to it; it asks for an approval first',
   examples: ['temporal-hbase failback replicate-shop --switch-clients switch-dns --wait'],
   flags: {
     ...CUTOVER_FLAGS,
     giveUpUnshipped: flag('Continue although not all writes that never arrived could be exported; they are lost'),
+    without: text('Tables that stay where they are, comma-separated (default: none)', 'tables'),
   },
   async send(client, sending) {
     const { workflowId, by, flags } = sending;
-    const failback = { ...(await readCutover(flags)), by, giveUpUnshipped: flags.giveUpUnshipped === true };
+    const failback = {
+      ...(await readCutover(flags)),
+      by,
+      giveUpUnshipped: flags.giveUpUnshipped === true,
+      ...(flags.without !== undefined && { without: splitList(flags.without) }),
+    };
     return followToGate(sending, { send: () => client.failBack(workflowId, failback), refusal: FAILBACK_REFUSED });
   },
 });

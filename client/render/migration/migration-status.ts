@@ -46,7 +46,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     ...(status.changedCutover ? [`  ${describeCutoverChange(status.changedCutover)}`] : []),
     ...formatCopyForecast(status, progress),
     ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
-    ...(status.leftBehind ?? []).map(({ table, by }) => `  ${table} is new, and stays on ${status.source} by ${by}`),
+    ...(status.leftBehind ?? []).map(({ table, by }) => `  ${table} was left on ${status.source} by ${by}`),
     ...progress.filter(isWorthShowing).map((step) => `  now: ${formatProgress(step)}`),
     ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
     ...formatReplication(status),

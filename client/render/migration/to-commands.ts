@@ -15,6 +15,7 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/send approveCutover with the evidence digest/g, 'temporal-hbase approve {id}'],
   [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
   [/send failBack with \{"giveUpUnshipped": true\}/g, 'temporal-hbase failback {id} --give-up-unshipped'],
+  [/send failBack with \{"without": \["TABLE"\]\}/g, 'temporal-hbase failback {id} --without TABLE'],
   [/send changeCutover with \{"maxWritePause": "(\w+)"\}/g, 'temporal-hbase tune {id} --max-write-pause $1'],
   [/send changeCutover with \{"switchClients": "NAME"\}/g, 'temporal-hbase tune {id} --switch-clients NAME'],
   [/send rollBack/g, 'temporal-hbase rollback {id}'],

@@ -43,7 +43,7 @@ export function toSections(status: RunStatus): ReportSection[] {
     { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
     { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
     toTablesSection(status),
-    toNewTablesSection(status),
+    toUnmovedSection(status),
     toChangesSection(status),
     ...listMoves(status).flatMap(toMoveSections),
     {
@@ -63,11 +63,11 @@ function toBackupsSection(status: RunStatus): ReportSection {
   return { title: 'Backups', head: [], rows: sets.map(({ message, fix = '' }) => [message, fix]) };
 }
 
-function toNewTablesSection(status: RunStatus): ReportSection {
+function toUnmovedSection(status: RunStatus): ReportSection {
   const rows = listMoves(status).flatMap(({ source, leftBehind = [] }) =>
     leftBehind.map(({ table, by }) => [table, `left on ${source} by ${by}`]),
   );
-  return { title: 'New tables that were not moved', head: [], rows };
+  return { title: 'Tables that were not moved', head: [], rows };
 }
 
 function toTablesSection(status: RunStatus): ReportSection {

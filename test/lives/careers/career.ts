@@ -5,7 +5,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import fc from 'fast-check';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { DrawnEvent } from '../life.ts';
-import { startRun, waitForEnd } from '../operator.ts';
+import { answerComplaints, startRun, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
 import { BY, isCalm, send, start } from '../rounds/attend.ts';
 import { complete } from '../rounds/way-back.ts';
@@ -114,14 +114,20 @@ class Career {
 
   async failBack(): Promise<void> {
     const { adviser } = this.#run!;
+    const without: string[] = [];
     for (let isFirstTry = true; ; isFirstTry = false) {
       const askedAt = new Date().toISOString();
       const findRefusal = ({ notices }: MigrationStatus) => notices.find(({ at, failure }) => failure && at >= askedAt);
-      await this.#ask('failBack', { cutover: CUTOVER, acceptWarnings: WARNINGS, giveUpUnshipped: true });
+      await this.#ask('failBack', { cutover: CUTOVER, acceptWarnings: WARNINGS, giveUpUnshipped: true, without });
       const refusal = findRefusal(await adviser.until((now) => now.source === this.#round.home || !!findRefusal(now)));
       if (refusal === undefined) return this.#moveClients();
       if (!isFirstTry) throw new Error(`No advice leads to the failback: ${refusal.message}`);
       await this.#dropCopiesInTheWay(refusal.message);
+      for (const [, said = '', table = ''] of refusal.message.matchAll(/^- error ((?!target\.)[\w.-]+: (\S+) .*)/gm)) {
+        const subject = this.#round.subjects.find((one) => one.table === table);
+        if (subject !== undefined) answerComplaints(subject, [said]);
+        if (subject?.outcome !== undefined) without.push(table);
+      }
     }
   }
 

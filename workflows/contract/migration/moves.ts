@@ -19,6 +19,8 @@ export interface FailOver extends Remark {
 export interface FailBack extends StartCutover {
   /** Continue although not all writes that never arrived could be exported. @default false */
   giveUpUnshipped?: boolean;
+  /** Tables whose clients stay where they are, for example since the former source cannot hold them. @default none */
+  without?: string[];
 }
 
 /**

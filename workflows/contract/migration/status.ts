@@ -168,7 +168,7 @@ export interface MigrationStatus {
   /** True for a standing replication, which cuts over only after `startCutover`. Otherwise absent. */
   standing?: true;
   tables: TableStatus[];
-  /** New tables that match the request, and that an operator has left on the source. */
+  /** Tables that match the request, and that an operator has left on the source before the run had planned them. */
   leftBehind?: { table: string; by: string }[];
   /** The findings about scheduled backups that stay with the source. Only a move that has ended has them apart from `findings`. */
   backupSets?: Finding[];

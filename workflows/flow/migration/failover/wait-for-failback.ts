@@ -20,32 +20,35 @@ export async function waitForFailback(run: Run): Promise<Run | undefined> {
     if (!isDecided()) throw new HistoryIsLong();
     const { failback } = requests.moves;
     if (failback === undefined) return undefined;
-    const { by = 'someone', giveUpUnshipped, ...settings } = failback;
+    const { by = 'someone', giveUpUnshipped, without = [], ...settings } = failback;
     if (giveUpUnshipped === true) tracker.update({ failover: { ...getFailover(run), givenUpBy: by } });
     tracker.enter('planning');
     const { firstExecutionRunId: firstRunId } = workflowInfo();
     const newTables = { patterns: getNewTablesWatch(plan).patterns, others: listLeftOnSource(tracker.status) };
-    const input = { run: ref, firstRunId, request: plan.request, settings, tables: listFailedOver(run), newTables };
+    const tables = listFailedOver(run).filter((table) => !without.includes(table));
+    const input = { run: ref, firstRunId, request: plan.request, settings, tables, newTables };
     try {
-      return toFailback(
-        run,
-        await step('planFailback', input, { summary: 'check both clusters for the failback' }),
-        by,
-      );
+      const planned = await step('planFailback', input, { summary: 'check both clusters for the failback' });
+      return toFailback(run, planned, { by, without });
     } catch (error) {
-      const { code, message } = toCause(error);
+      const { code, message: why } = toCause(error);
+      const message = tables.some((table) => why.includes(table)) ? `${why}\n${HOW_TO_LEAVE_OUT}` : why;
       tracker.notice(`${FAILBACK_REFUSED}: ${code}: ${message}`, { code, message });
       requests.moves.failback = undefined;
     }
   }
 }
 
-function toFailback(run: Run, plan: MigrationPlan, by: string): Run {
+const HOW_TO_LEAVE_OUT = 'To leave tables where they are, send failBack with {"without": ["TABLE"]}';
+
+function toFailback(run: Run, plan: MigrationPlan, { by, without }: { by: string; without: string[] }): Run {
   const { tracker, requests } = run;
   const { residues } = tracker.status;
-  // The new run lifts these fences.
-  tracker.update({ residues: residues.filter(({ what }) => !what.startsWith('fence ')) });
+  const isLifted = (what: string): boolean =>
+    what.startsWith('fence ') && !without.some((table) => what.startsWith(`fence ${table}:`));
+  tracker.update({ residues: residues.filter(({ what }) => !isLifted(what)) });
   startNextMove(run);
+  if (without.length > 0) tracker.update({ leftBehind: without.map((table) => ({ table, by })) });
   requests.moves = { failbackBy: by };
   tracker.update({ standing: true });
   return createRun({ ...run, plan, continued: undefined });

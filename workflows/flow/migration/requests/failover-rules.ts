@@ -51,12 +51,20 @@ export const failBackRule = defineRule<FailBack>({
   },
 });
 
-function refuseFailback({ tracker, moves }: OperatorRequests, { giveUpUnshipped }: FailBack): string | undefined {
+function refuseFailback(
+  { tracker, moves }: OperatorRequests,
+  { giveUpUnshipped, without = [] }: FailBack,
+): string | undefined {
   const { failover, source, phase } = tracker.status;
   if (failover?.confirmed === undefined) return 'there was no failover';
   if (moves.completedBy !== undefined) return `${moves.completedBy} has ended this run`;
   if (moves.failback !== undefined) return 'a failback was asked for already';
   if (failover.returned === undefined) return `${source} has not answered yet, so it still has its peers and no fence`;
+  const moved = failover.tables.filter(({ isMissing }) => !isMissing).map(({ table }) => table);
+  const unknown = without.filter((table) => !moved.includes(table));
+  if (unknown.length > 0) return `the failover has not moved ${unknown.join(', ')}`;
+  if (without.length > 0 && moved.every((table) => without.includes(table)))
+    return 'no table would be left; send completeMigration instead';
   if (giveUpUnshipped === true) return undefined;
   const { unshipped } = failover;
   if (unshipped === undefined)

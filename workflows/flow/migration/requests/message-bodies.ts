@@ -66,7 +66,10 @@ export const readBody = {
   ),
   failBack: body<FailBack>(
     { by: 'your name', cutover: { maxWritePause: '30s' } },
-    (raw) => mayHaveText(raw, 'by') && mayHaveFlag(raw, 'giveUpUnshipped'),
+    (raw) =>
+      mayHaveText(raw, 'by') &&
+      mayHaveFlag(raw, 'giveUpUnshipped') &&
+      (raw['without'] === undefined || isTextList(raw['without'])),
   ),
   remark: body<Remark>({ by: 'your name' }, (raw) => mayHaveText(raw, 'by')),
 };
