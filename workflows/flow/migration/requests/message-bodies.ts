@@ -66,10 +66,7 @@ export const readBody = {
   ),
   failBack: body<FailBack>(
     { by: 'your name', cutover: { maxWritePause: '30s' } },
-    (raw) =>
-      mayHaveText(raw, 'by') &&
-      mayHaveFlag(raw, 'giveUpUnshipped') &&
-      (raw['without'] === undefined || isTextList(raw['without'])),
+    (raw) => mayHaveText(raw, 'by') && mayHaveFlag(raw, 'giveUpUnshipped') && mayHaveTexts(raw, 'without'),
   ),
   remark: body<Remark>({ by: 'your name' }, (raw) => mayHaveText(raw, 'by')),
 };
@@ -111,6 +108,11 @@ function hasText(raw: Fields, ...names: string[]): boolean {
 
 function mayHaveText(raw: Fields, name: string): boolean {
   return raw[name] === undefined || isText(raw[name]);
+}
+
+function mayHaveTexts(raw: Fields, name: string): boolean {
+  const { [name]: value = [] } = raw;
+  return Array.isArray(value) && value.every(isText);
 }
 
 function mayHaveFlag(raw: Fields, name: string): boolean {
