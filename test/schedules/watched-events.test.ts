@@ -139,6 +139,19 @@ describe.each(Object.entries(KINDS))('in a %s', (kind, start) => {
   });
 });
 
+test('a family that is dropped just after the plan holds up no copy, and a retry follows it', async () => {
+  const setReplicationScope = (input: unknown, real: (input: unknown) => Promise<unknown>) => {
+    run.old.state.tables.get('shop:items')!.families.delete('t');
+    return real(input);
+  };
+  const run = await startSteeredRun({ sabotage: { setReplicationScope } });
+  run.clients.stop();
+  await run.until((status) => isWaiting(status) && isBlockedBy('schema-changed')(status));
+  await run.send('retryTable', { table: 'shop:items' });
+  await expectMoved(run, run.new, TABLES);
+  expect([...run.new.state.tables.get('shop:items')!.families.keys()]).toEqual(['d']);
+});
+
 test('a failover names the new tables as missing', async () => {
   const { run } = await KINDS.replication();
   await createTable(run, run.old, 'shop:week2');

@@ -42,14 +42,9 @@ export const setReplicationScope = defineStep({
   },
 });
 
-function listLacking({ families: found, table }: TableDescription, wanted: FamilyName[]): FamilyName[] {
-  const scopes = new Map(found.map(({ name, scope }) => [name, scope]));
-  const gone = wanted.filter((name) => !scopes.has(name));
-  if (gone.length > 0) {
-    const fix = 'Change its schema back before a retry, or migrate the table in another run.';
-    throw new Failure('hbase.not-found', `${table} has no family ${gone.join(', ')} any more. ${fix}`, { table });
-  }
-  return wanted.filter((name) => scopes.get(name) !== REPLICATED);
+/** A family that was dropped since the plan needs no scope. The watch reports it, and a retry follows the new schema. */
+function listLacking({ families }: TableDescription, wanted: FamilyName[]): FamilyName[] {
+  return families.filter(({ name, scope }) => wanted.includes(name) && scope !== REPLICATED).map(({ name }) => name);
 }
 
 /** @throws Failure `hbase.not-found` when someone dropped it. */
