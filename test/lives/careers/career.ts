@@ -1,9 +1,9 @@
 /** A round in which the same tables go through several commands, with events on either cluster between and during them. */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import fc from 'fast-check';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 import type { DrawnEvent } from '../life.ts';
 import { answerComplaints, startRun, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
@@ -97,9 +97,11 @@ class Career {
     const { handle, adviser } = this.#run!;
     await this.#letHappen('during');
     await this.#ask('failOver', { switchClients: CUTOVER.switchClients });
-    const readFailover = async () => (await handle.query<MigrationStatus>('status')).failover;
-    while ((await send(handle, 'failOver', { by: BY, digest: (await readFailover())?.digest })) !== undefined)
-      await delay(1_000);
+    const confirm = async () => {
+      const { failover: asked } = await handle.query<MigrationStatus>('status');
+      return asked !== undefined && (await send(handle, 'failOver', { by: BY, digest: asked.digest })) === undefined;
+    };
+    await waitUntil('the failover is confirmed', confirm, RUN_LIMIT_MS);
     const { failover } = await adviser.until(({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined);
     await round.forEach(round.open, async (subject) => {
       const named = failover?.tables.find(({ table }) => table === subject.table);
