@@ -104,12 +104,14 @@ describe.each(Object.entries(KINDS))('in a %s', (kind, start) => {
 
   test('a target without a region server is a blocker until one is back', async () => {
     const { run, to, move } = await start();
+    // A way back that only waits keeps nothing on its target.
+    if (kind === 'wayBack') await move().then(() => run.until(isWaiting));
     to.state.traits.restartMs = 200_000;
     for (const { name } of to.state.servers) to.killServer(name);
     const { message } = findBlocker(await run.until(isBlockedBy('link'), 60_000), 'link')!;
     expect(message).toBe(`No region server of ${to.state.name} is running.`);
     await run.until((status) => !isBlockedBy('link')(status));
-    await move();
+    if (kind !== 'wayBack') await move();
     await expectMoved(run, to, TABLES);
   });
 

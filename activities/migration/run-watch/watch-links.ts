@@ -1,10 +1,11 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { WatchedLink, WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { ClusterName } from '../../../workflows/contract/names.ts';
+import type { Side } from '../../../workflows/contract/run.ts';
 import { namePorts } from '../../facts/closed-ports.ts';
 import { parseQuorum } from '../../facts/endpoints.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import type { ClusterFacts } from '../../hbase/fact-verbs.ts';
+import type { PeerQueues } from '../../hbase/replication-verbs.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 
 /** A link is reported when it is broken at two checks in a row. */
@@ -17,9 +18,8 @@ export interface LinksWatch {
   brokenLinks: Set<string>;
 }
 
-export interface ServersWatch extends Pick<LinksWatch, 'input'> {
-  /** The clusters that had no live region server at the last check. */
-  withoutServers: Set<ClusterName>;
+export interface ServersWatch extends Pick<LinksWatch, 'input' | 'world'> {
+  withoutServersSinceMs: Map<Side, number>;
 }
 
 /** A step that waits behind a broken link only sees time-outs. This check names the link. */
@@ -33,12 +33,18 @@ export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
 }
 
 /** A master answers without any region server, while nothing is shipped or compared. */
-export function watchServers(watch: ServersWatch, cluster: ClusterName, { liveServers }: ClusterFacts): WatchEvent[] {
-  const key = `no-servers:${cluster}:all`;
-  const wasDown = watch.withoutServers.delete(cluster) || watch.input.seen.includes(key);
-  if (watch.input.links === undefined || liveServers.length > 0) return [];
-  watch.withoutServers.add(cluster);
-  return wasDown ? [{ key, kind: 'link', message: `No region server of ${cluster} is running.` }] : [];
+export function watchServers(
+  { input, world, withoutServersSinceMs: since }: ServersWatch,
+  { side, cluster }: { side: Side; cluster: ClusterName },
+  queues: PeerQueues | undefined,
+): WatchEvent[] {
+  const [key, nowMs] = [`no-servers:${side}`, world.ctx.nowMs()];
+  const sinceMs = since.get(side) ?? nowMs;
+  since.delete(side);
+  if (input.links === undefined || queues?.liveServers.length !== 0) return [];
+  since.set(side, sinceMs);
+  const isLasting = nowMs - sinceMs >= LINKS_EVERY_MS || input.seen.includes(key);
+  return isLasting ? [{ key, kind: 'link', message: `No region server of ${cluster} is running.` }] : [];
 }
 
 async function checkLink({ from, to, clusterKey }: WatchedLink, { deps }: StepWorld): Promise<WatchEvent[]> {

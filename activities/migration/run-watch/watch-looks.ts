@@ -57,6 +57,7 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
   hasSetPair?: boolean;
   writes?: WritesWatch;
   provenTables: ProvenWatch['provenTables'];
+  rootDirs: ProvenWatch['rootDirs'];
   /** When the last look of each kind began that has found nothing new. */
   clearAtMs: Partial<Record<LookKind, number>>;
 }
@@ -83,7 +84,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     described: {},
     plain: new Set(),
     brokenLinks: new Set(),
-    withoutServers: new Set(),
+    withoutServersSinceMs: new Map(),
     peers: [],
     disabledSinceMs: new Map(),
     lagsReadAtMs: Number.NEGATIVE_INFINITY,
@@ -92,6 +93,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     samples: { source: [], target: [] },
     refs: new Map(),
     nextWals: [],
+    rootDirs: {},
     provenTables: { source: new Map(), target: new Map() },
     clearAtMs: {},
   };
@@ -111,16 +113,11 @@ export const LOOKS: Record<LookKind, { everyMs: number; look(watch: RunWatch): P
 async function lookAtSourceSchemas(watch: RunWatch): Promise<WatchEvent[]> {
   const source = await open(watch, 'source');
   const changes = [...(await watchSourceSchemas(watch, source)), ...(await watchPhoenix(watch, source))];
-  return [...changes, ...(await lookByFacts(watch, 'source'))];
+  return [...changes, ...(await watchReplaced(watch, 'source'))];
 }
 
 async function lookAtTargetSchemas(watch: RunWatch): Promise<WatchEvent[]> {
-  return [...(await watchTargetSchemas(watch, await open(watch, 'target'))), ...(await lookByFacts(watch, 'target'))];
-}
-
-async function lookByFacts(watch: RunWatch, side: Side): Promise<WatchEvent[]> {
-  const facts = await (await open(watch, side)).readFacts();
-  return [...watchServers(watch, watch.run[side], facts), ...(await watchReplaced(watch, side, facts.rootDir))];
+  return [...(await watchTargetSchemas(watch, await open(watch, 'target'))), ...(await watchReplaced(watch, 'target'))];
 }
 
 function open({ world, run }: RunWatch, side: Side): Promise<HBaseCluster> {
@@ -168,7 +165,8 @@ async function lookAtSide(watch: RunWatch, side: Side) {
   const waveBytes = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const limitPercent = side === 'source' ? input.diskLimitPercent : undefined;
   const place = { side, cluster: run[side] };
-  return { queues, heldWals, events: judgeDisk({ place, heldWals, waveBytes, seen: input.seen, limitPercent }) };
+  const ofDisk = judgeDisk({ place, heldWals, waveBytes, seen: input.seen, limitPercent });
+  return { queues, heldWals, events: [...ofDisk, ...watchServers(watch, place, queues[0]?.[1])] };
 }
 
 /** A removed peer is for `judgePeerChanges` to see. */

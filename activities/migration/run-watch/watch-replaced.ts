@@ -15,6 +15,8 @@ export interface ProvenWatch {
   world: StepWorld;
   /** By the file that names a table's newest proof. */
   provenTables: Record<Side, Map<string, WatchedProof>>;
+  /** Read once, since the facts of a cluster include the load of every region. */
+  rootDirs: Partial<Record<Side, string>>;
 }
 
 interface WatchedProof {
@@ -26,11 +28,12 @@ interface WatchedProof {
 }
 
 /** No WAL shows a truncate or a restore (H53). Each of them writes the table's descriptor, so only that file is listed. */
-export async function watchReplaced(watch: ProvenWatch, side: Side, rootDir: string): Promise<WatchEvent[]> {
+export async function watchReplaced(watch: ProvenWatch, side: Side): Promise<WatchEvent[]> {
   const { input, world } = watch;
   if (input.newTables === undefined && input.isWayBack !== true) return [];
   const opened = await openSide(input.run, world, side);
   const { cluster } = opened;
+  const rootDir = (watch.rootDirs[side] ??= (await cluster.readFacts()).rootDir);
   const newest = await listNewestProofs(opened);
   const found = await inParallel({ items: input.tables, limit: 8 }, async ({ table }) => {
     const watched = await readWatched(watch, { side, opened, table, path: newest(table) });

@@ -68,11 +68,11 @@ export function toBlind({ kind, seenAtMs, why }: Sight): WatchEvent {
  * dropped table its rows, a bulk load stays in no queue: these stand until a person has acted.
  */
 const LIFTED: Record<LookKind, RegExp> = {
-  disk: new RegExp(`^(disk-(?!.*:target)|hfile-refs:|peer-lags:${OWN_PREFIX})`),
-  'target-disk': /^disk-.*:target/,
+  disk: new RegExp(`^(disk-(?!.*:target)|no-servers:source|hfile-refs:|peer-lags:${OWN_PREFIX})`),
+  'target-disk': /^(disk-.*|no-servers):target/,
   peers: /^(peer-changed:.*:(widened|moved|disabled)|(marker|tables)-taken:.*|unguarded(:second)?)$/,
-  schemas: /^(schema-changed|table-rewritten|no-servers|not-replicated):/,
-  'target-schemas': /^(schema-changed|table-rewritten|no-servers):/,
+  schemas: /^(schema-changed|table-rewritten|not-replicated):/,
+  'target-schemas': /^(schema-changed|table-rewritten):/,
   writes: /^$/,
   links: /^link:/,
 };
@@ -85,7 +85,7 @@ export function findResolved(
   const found = new Set(events.map(({ key }) => key));
   const other = kind === 'schemas' ? run.target : run.source;
   const isOfOther = (key: string): boolean =>
-    ['schema-changed', 'table-rewritten', 'no-servers'].some((one) => key.startsWith(`${one}:${other}:`));
+    ['schema-changed', 'table-rewritten'].some((one) => key.startsWith(`${one}:${other}:`));
   const mine = seen.filter((key) => key === `watch-blind:${kind}` || (LIFTED[kind].test(key) && !isOfOther(key)));
   return mine.filter((key) => !found.has(key)).map(toGone);
 }

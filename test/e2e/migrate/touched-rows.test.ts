@@ -50,17 +50,21 @@ test('touched rows: what nobody sees by the times of cells, or not even in a WAL
   const target = bench.sandbox.clusters.new;
   await runShell(target, [...Object.values(ODD_WRITES), ...Object.values(REPLACED)]);
   await bulkLoad(target, { table: 'odd:loaded', row: 'row8', column: 'f:q' });
+  await waitForStatus(bench, workflowId, {
+    what: 'the truncate',
+    is: ({ blockers }) => blockers.some(({ code, table }) => code === 'table-dropped' && table === 'odd:truncated'),
+  });
+  await bench.hbase.cutOverWithout(workflowId, { by: 'test', tables: ['odd:truncated'] });
   await approveWhenReady(bench, workflowId);
+  const different = TABLES.filter((table) => !['odd:restored', 'odd:truncated'].includes(table));
   const isBlocked = (blockers: { code: string; table?: string }[]): boolean =>
-    TABLES.filter((table) => table !== 'odd:restored').every((table) =>
-      blockers.some((blocker) => blocker.code === 'verification' && blocker.table === table),
-    );
+    different.every((table) => blockers.some((blocker) => blocker.code === 'verification' && blocker.table === table));
   const status = await waitForStatus(bench, workflowId, {
     what: 'every table blocked',
     is: ({ blockers }) => isBlocked(blockers),
   });
   const differing = status.tables.filter(({ phase }) => phase === 'mismatch').map(({ table }) => table);
-  expect(differing.toSorted()).toEqual(TABLES.filter((table) => table !== 'odd:restored').toSorted());
+  expect(differing.toSorted()).toEqual(different.toSorted());
   // The snapshot held the same rows, and nobody could know that.
   const notices = status.notices.map(({ message }) => message);
   expect(notices).toContainEqual(expect.stringContaining('odd:restored was replaced since it was compared'));
