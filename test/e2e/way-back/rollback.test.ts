@@ -62,7 +62,10 @@ test('a writer loses nothing through a cutover, a rollback and a second cutover'
   await operator.run('complete');
   const report = await bench.hbase.waitForMigration(workflowId);
   expect(report).toMatchObject({ phase: 'done', source: 'old', target: 'new', leaks: [] });
-  expect(report.residues).toMatchObject([{ cluster: 'old', command: `temporal-hbase unfence old ${table}` }]);
+  expect(report.residues.map(({ cluster, command }) => `${cluster}: ${command}`).toSorted()).toEqual([
+    expect.stringMatching(/^old: delete_snapshot 'thb_\w+_failsafe_repair-/),
+    `old: temporal-hbase unfence old ${table}`,
+  ]);
 
   await writer.waitForAcknowledged(20);
   await writer.stop();
