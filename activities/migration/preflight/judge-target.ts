@@ -35,6 +35,8 @@ function toEarlierCopy({ table, staleCopy }: TableFacts, cluster: string): Prefl
 }
 
 const UNLIKE = 'its schema or its state is not that of the source any more';
+const MAKE_ALIKE =
+  "Drop it there, which deletes its rows; or give it the source's schema and state, so that the run continues from it.";
 
 /** A standing replication takes a copy that was written to, so it does not look for writes. */
 function describeStale(copy: StaleCopy | undefined): string {
@@ -50,12 +52,10 @@ function judgeExisting({ table, source, target, staleCopy }: TableFacts, cluster
   if (target.hasRows) {
     const why = isLabelledCopy(target) ? describeStale(staleCopy) : undefined;
     const stale = why === undefined ? '' : ` It is labelled as a stale copy, but ${why}.`;
-    const fix =
-      "Drop it there, which deletes its rows; or give it the source's schema and state, so that the run continues from it";
     return [
       preflightFinding('target.has-data', {
         message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.${stale}`,
-        ...(why === UNLIKE && { fix: `${fix}.` }),
+        ...(why === UNLIKE && { fix: MAKE_ALIKE }),
         ...place,
       }),
     ];

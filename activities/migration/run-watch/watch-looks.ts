@@ -221,7 +221,7 @@ async function lookAtOthers(watch: RunWatch, others: readonly PeerInfo[]): Promi
   return judgeOthers(others, lags);
 }
 
-/** One that was told of as disabled stays so, also for a watch that began later, until it is enabled or the run holds it itself. */
+/** A peer that was reported as disabled stays so for a later watch too, until it is enabled or the run itself holds it. */
 function trackDisabled({ peers: before, disabledSinceMs, world, input }: RunWatch, now: PeerInfo[]): void {
   for (const { id, enabled } of now) {
     const wasEnabled = before.find((peer) => peer.id === id)?.enabled === true;

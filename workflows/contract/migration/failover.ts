@@ -29,6 +29,10 @@ export interface FailoverStatus {
   givenUpBy?: string;
 }
 
+export function listMovedTables({ tables }: FailoverStatus): TableName[] {
+  return tables.flatMap(({ table, isMissing }) => (isMissing ? [] : [table]));
+}
+
 export interface ReturnedSource {
   at: string;
   /** False if its gateway reached a port of the target then, so that late writes may have been shipped. */

@@ -1,4 +1,4 @@
-import type { FailoverStatus } from '../../../contract/migration/failover.ts';
+import { type FailoverStatus, listMovedTables } from '../../../contract/migration/failover.ts';
 import { isLive } from '../../../contract/migration/plan.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
@@ -41,7 +41,7 @@ export function getFailover({ tracker }: Run): FailoverStatus {
 }
 
 export function listFailedOver(run: Run): TableName[] {
-  return getFailover(run).tables.flatMap(({ table, isMissing }) => (isMissing ? [] : [table]));
+  return listMovedTables(getFailover(run));
 }
 
 /** A failover only goes forward, so work that fails waits for `resume`. */

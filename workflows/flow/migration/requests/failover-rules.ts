@@ -1,5 +1,5 @@
 import { describeNotYet, toFailoverSwitch } from '../../../contract/migration/describe-switch.ts';
-import { HOW_TO_GIVE_UP_WRITES } from '../../../contract/migration/failover.ts';
+import { HOW_TO_GIVE_UP_WRITES, listMovedTables } from '../../../contract/migration/failover.ts';
 import type { FailBack, FailOver } from '../../../contract/migration/moves.ts';
 import { defineRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { readBody } from './message-bodies.ts';
@@ -60,7 +60,7 @@ function refuseFailback(
   if (moves.completedBy !== undefined) return `${moves.completedBy} has ended this run`;
   if (moves.failback !== undefined) return 'a failback was asked for already';
   if (failover.returned === undefined) return `${source} has not answered yet, so it still has its peers and no fence`;
-  const moved = failover.tables.filter(({ isMissing }) => !isMissing).map(({ table }) => table);
+  const moved = listMovedTables(failover);
   const unknown = without.filter((table) => !moved.includes(table));
   if (unknown.length > 0) return `the failover has not moved ${unknown.join(', ')}`;
   if (without.length > 0 && moved.every((table) => without.includes(table)))
