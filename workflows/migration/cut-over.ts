@@ -5,7 +5,7 @@ import { openAttempt } from '../flow/migration/cutover/cutover-attempt.ts';
 import { fenceAndProve } from '../flow/migration/cutover/fence-and-prove.ts';
 import { waitForApproval } from '../flow/migration/cutover/gate.ts';
 import { giveBack, setCutOverMark, withinGuardedPause } from '../flow/migration/cutover/guarded-pause.ts';
-import { hasCutOverBefore } from '../flow/migration/cutover/marks.ts';
+import { recoverFromRecord } from '../flow/migration/reset/recover.ts';
 import {
   type ApprovalChecks,
   liftBandwidthLimit,
@@ -51,8 +51,9 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
 async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   const { tracker, bandwidth } = run;
   // The clients of a run that was reset past its mark write to the target, so no proof would ever succeed.
-  if (await retryOnResume(tracker, { what: 'read the marks before the cutover' }, () => hasCutOverBefore(run)))
-    return true;
+  const what = 'read the marks before the cutover';
+  const found = await retryOnResume(tracker, { what }, () => recoverFromRecord(run, { before: 'attempt' }));
+  if (found.hasCutOver) return true;
   await rehearseRenames(run);
   await prepareWayBack(run);
   await liftBandwidthLimit(run);

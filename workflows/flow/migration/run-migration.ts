@@ -7,7 +7,7 @@ import { toName } from '../live-status.ts';
 import { setAfterStep } from '../step-proxies.ts';
 import { waitForOtherCommands } from './background-tasks.ts';
 import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
-import { wasReset } from './copy/forgotten-copies.ts';
+import { wasReset } from './reset/was-reset.ts';
 import { HistoryIsLong } from './history-limit.ts';
 import { Alerts, readAlertTargets } from './monitor/alerts.ts';
 import { RequestRecorder } from './monitor/request-recorder.ts';

@@ -23,7 +23,7 @@ import { HELD_FIX } from '../retry-on-resume.ts';
 import { getPlannedTable, type Run, waitWhilePaused } from '../run.ts';
 import { forwardLimits, getCopyLimits } from './copy-limits.ts';
 import { toCopyRoots } from './copy-snapshot.ts';
-import { toCopyId } from './forgotten-copies.ts';
+import { toCopyId } from '../reset/forgotten-copies.ts';
 
 type BootstrapTable = (input: BootstrapTableInput) => Promise<BootstrapTableResult>;
 

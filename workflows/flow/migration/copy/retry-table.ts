@@ -1,7 +1,7 @@
 import type { Peer } from '../../../contract/migration/run-state.ts';
 import type { TableName, PeerId, SnapshotName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
-import { requireNotCutOver } from '../cutover/marks.ts';
+import { requireNotCutOver } from '../reset/recover.ts';
 import { stopsQueue } from '../monitor/open-events.ts';
 import { addPeer, catchUp, enablePeer, takeTablesFromPeer } from '../peers/peers.ts';
 import { setReplicationScope } from '../prepare/set-replication-scopes.ts';

@@ -9,7 +9,7 @@ import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
 import type { Attempt } from './cutover-attempt.ts';
 import type { Pause } from './fence-and-prove.ts';
-import { hasCutOver } from './marks.ts';
+import { recoverFromRecord } from '../reset/recover.ts';
 
 /** Arms the guard, and then does the work for which writes stop. It fails when the bound is over. */
 export async function withinGuardedPause(
@@ -73,7 +73,7 @@ export function giveBack(run: Run, attempt: Attempt): Promise<'cut-over' | 'unfe
     });
     if (decision === 'cut-over') {
       // The run before a reset may have set the mark, and may have begun its clean-up.
-      await retryOnResume(tracker, { what: 'read the marks', policy }, () => hasCutOver(run));
+      await retryOnResume(tracker, { what: 'read the marks', policy }, () => recoverFromRecord(run));
       attempt.win();
       return 'cut-over';
     }

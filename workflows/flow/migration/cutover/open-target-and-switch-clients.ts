@@ -11,7 +11,7 @@ import { isCancelled } from '../../workflow-failure.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run, getLiveWave } from '../run.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
-import { hasRemovedPeers } from './marks.ts';
+import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed, toUnfence } from '../../../contract/migration/plan.ts';
 
 /** After the mark: opens the target for writes, switches the clients, and stops the fence guard. */

@@ -2,11 +2,11 @@ import type { RunId } from '../../../contract/names.ts';
 import { toLateResidues } from '../../late-loads.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
-import { endForgottenCopies, listPossibleCopies } from '../copy/forgotten-copies.ts';
+import { endForgottenCopies, listPossibleCopies } from '../reset/forgotten-copies.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run } from '../run.ts';
-import { hasRemovedPeers } from './marks.ts';
+import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed } from '../../../contract/migration/plan.ts';
 import { finishRenames } from '../../finish-renames.ts';
 

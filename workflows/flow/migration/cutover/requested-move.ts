@@ -10,7 +10,7 @@ import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
 import { dropUnusedWayBack } from '../way-back/prepare-way-back.ts';
 import { closeGate, EXPIRED } from './gate.ts';
-import { hasCutOverBefore } from './marks.ts';
+import { recoverFromRecord } from '../reset/recover.ts';
 import { previewPause } from './predict-pause.ts';
 
 /** A rollback, and the cutover of a standing replication. A cancel takes back only the move, and the run continues. */
@@ -52,7 +52,7 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   await background.stop('watch');
   const hanging = await waitForOpenSteps(tracker, NOTE_KINDS);
   if (hanging.length > 0) throw failWith('run.active', `${describeOpenWork(hanging)} did not end after the cancel.`);
-  if (await hasCutOverBefore(run)) return true;
+  if ((await recoverFromRecord(run, { before: 'attempt' })).hasCutOver) return true;
   // The disks must be watched while the other cluster is away.
   startWatch(run);
   await takeBack?.(run);

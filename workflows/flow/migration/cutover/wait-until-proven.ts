@@ -6,7 +6,7 @@ import { isProven } from '../status/readiness.ts';
 import { waitAndRenew } from '../verify/renew-proofs.ts';
 import { dropApproval } from './approval.ts';
 import { EXPIRED, type Evidence, sealEvidence } from './gate.ts';
-import { requireNotCutOver } from './marks.ts';
+import { requireNotCutOver } from '../reset/recover.ts';
 import { predictPauseForGate } from './predict-pause.ts';
 
 /** Carries out retries and leaves out tables, until nothing forbids the cutover. */

@@ -1,5 +1,5 @@
 import { step } from '../../step-proxies.ts';
-import { wasReset } from '../copy/forgotten-copies.ts';
+import { wasReset } from '../reset/was-reset.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
 import { AT_START } from '../retry-on-resume.ts';
 import { waitWhilePaused } from '../run.ts';

@@ -2,7 +2,7 @@ import { CancellationScope, workflowInfo } from '@temporalio/workflow';
 import type { MigrationPlan, PlanMigrationInput } from '../../../contract/migration/plan.ts';
 import { step } from '../../step-proxies.ts';
 import { toCause } from '../../workflow-failure.ts';
-import { wasReset } from '../copy/forgotten-copies.ts';
+import { wasReset } from '../reset/was-reset.ts';
 import type { OperatorRequests } from '../requests/operator-requests.ts';
 import { AT_START, DURING_UNDO, retryOnResume } from '../retry-on-resume.ts';
 import { waitUnlessAbandoned } from '../undo/open-steps.ts';

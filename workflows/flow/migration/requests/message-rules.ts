@@ -12,7 +12,7 @@ import type {
   RetryTable,
 } from '../../../contract/migration/messages.ts';
 import { isPhoenixCatalogue } from '../../../contract/names.ts';
-import { toCopyId } from '../copy/forgotten-copies.ts';
+import { toCopyId } from '../reset/forgotten-copies.ts';
 import {
   defineRule,
   type MessageRule,

@@ -2,8 +2,8 @@ import { CancellationScope, CancelledFailure } from '@temporalio/workflow';
 import { getPeerIds } from '../peers/peers.ts';
 import { DURING_UNDO as policy, retryOnResume, waitForResume } from '../retry-on-resume.ts';
 import type { OperatorRequests } from '../requests/operator-requests.ts';
-import { endForgottenCopies } from '../copy/forgotten-copies.ts';
-import { findForgottenCopies } from '../cutover/marks.ts';
+import { endForgottenCopies } from '../reset/forgotten-copies.ts';
+import { recoverFromRecord } from '../reset/recover.ts';
 import { describeOpenWork, type OpenWork } from '../../open-work.ts';
 import { kindOf } from '../run-kind.ts';
 import { isClaimed, type Run } from '../run.ts';
@@ -39,15 +39,15 @@ export async function undo(run: Run, error: unknown): Promise<Error | undefined>
 async function undoUnlessCutOver(run: Run, error: unknown): Promise<Error | undefined> {
   const { tracker, requests } = run;
   const what = 'read the marks before the undo';
-  const forgotten = await retryOnResume(tracker, { what, policy }, () => findForgottenCopies(run));
-  if (forgotten === 'cut-over') return undefined;
+  const found = await retryOnResume(tracker, { what, policy }, () => recoverFromRecord(run, { before: 'undo' }));
+  if (found.hasCutOver) return undefined;
   tracker.update({ blockers: [], canCutOver: false, paused: false });
   const isClosing =
     kindOf(tracker.status).isWayBack && (error instanceof WayBackIsClosed || error === requests.givenUp);
   if (isClosing) endOffer(run);
   else recordFailure(requests, error);
   tracker.enter(isClosing ? 'completing' : 'undoing');
-  await endForgottenCopies(run, forgotten);
+  await endForgottenCopies(run, found.forgottenCopies);
   const leaks = await undoAll(run);
   // This needs the target, so it comes after the source has released its WALs.
   await dropWayBack(run, policy);

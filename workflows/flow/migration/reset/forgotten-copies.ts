@@ -1,10 +1,11 @@
-import { getExternalWorkflowHandle, sleep, workflowInfo } from '@temporalio/workflow';
+import { getExternalWorkflowHandle, sleep } from '@temporalio/workflow';
 import type { MigrationPlan } from '../../../contract/migration/plan.ts';
 import type { TableName } from '../../../contract/names.ts';
 import type { RunRef } from '../../../contract/run.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import { wasReset } from './was-reset.ts';
 
 const POLL_MS = 5_000;
 const LIMIT_MS = 10 * 60_000;
@@ -46,10 +47,4 @@ export function toCopyId(workflowId: string, table: TableName): string {
 /** Use the answer only as the input of a step: a replay after a reset must give the commands that the run gave before it. */
 export function listPossibleCopies({ workflowId, tables }: MigrationPlan): { copies?: string[] } {
   return wasReset() ? { copies: tables.map(({ table }) => toCopyId(workflowId, table)) } : {};
-}
-
-/** True in a run that a reset has started, and in one that continues another run. A workflow cannot tell the two apart. */
-export function wasReset(): boolean {
-  const { runId, firstExecutionRunId } = workflowInfo();
-  return runId !== firstExecutionRunId;
 }

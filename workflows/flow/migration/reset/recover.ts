@@ -1,42 +1,45 @@
 /**
- * A mark is the commit marker of one cutover attempt: a file on the source that says `cut-over` or `unfence`. The marks decide,
- * never the workflow's memory, since a reset makes the workflow forget its cutover.
+ * A reset makes a workflow forget what it has done since the reset point, while the run record keeps it. A mark is the commit marker
+ * of one cutover attempt: a file on the source that says `cut-over` or `unfence`. The marks decide, never the workflow's memory.
  */
 import { FAILOVER_EPOCH } from '../../../contract/migration/failover.ts';
 import type { RunMarks } from '../../../contract/migration/fencing.ts';
 import { describeEnded } from '../../../contract/run.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith } from '../../workflow-failure.ts';
-import { listPossibleCopies } from '../copy/forgotten-copies.ts';
+import { listPossibleCopies } from './forgotten-copies.ts';
 import { kindOf } from '../run-kind.ts';
 import { getWave, isClaimed, type Run, getPlannedTable } from '../run.ts';
-import { takeChangedCutover } from './change-cutover.ts';
-import { toFenceInput } from './cutover-attempt.ts';
+import { takeChangedCutover } from '../cutover/change-cutover.ts';
+import { toFenceInput } from '../cutover/cutover-attempt.ts';
 
-/** If an attempt has cut over, the run takes the state that it had at that mark. */
-export async function hasCutOver(run: Run): Promise<boolean> {
-  return (await readAndDecide(run)).hasCutOver;
+interface Recovery {
+  /** What the run is about to do. An attempt needs a source without fences, and an undo needs the copies that are still running. */
+  before?: 'attempt' | 'undo';
 }
 
-/** Call it before an undo. @returns the child workflows that a reset has left running, unless an attempt has cut over. */
-export async function findForgottenCopies(run: Run): Promise<'cut-over' | string[]> {
-  const found = await readAndDecide(run, listPossibleCopies(run.plan));
-  return found.hasCutOver ? 'cut-over' : (found.copying ?? []);
+interface Recovered {
+  /** An attempt has cut over, and the run now has the state that it had at that mark. */
+  hasCutOver: boolean;
+  /** The child workflows that a reset has left running. Only read before an undo. */
+  forgottenCopies: string[];
 }
 
 /**
- * Call it before a new attempt. It lifts the fences and stops the guards of attempts that a reset has made the run forget,
- * and makes sure that the new attempt gets a number that no mark has.
+ * Brings the run's memory up to its record. It runs before each act that would do harm past the mark, and not just once after a
+ * reset: a step of the run before the reset may still be running, and may set the mark later.
  */
-export async function hasCutOverBefore(run: Run): Promise<boolean> {
-  const found = await readAndDecide(run);
-  if (found.hasCutOver) return true;
-  for (const epoch of found.guarded) {
-    await step('unfenceTables', toFenceInput(run, epoch), { summary: `give back what attempt ${epoch} has fenced` });
-    await step('stopFenceGuard', { run: run.ref, epoch }, { summary: `stop the fence guard of attempt ${epoch}` });
+export async function recoverFromRecord(run: Run, { before }: Recovery = {}): Promise<Recovered> {
+  const found = await readMarks(run, before === 'undo' ? listPossibleCopies(run.plan) : {});
+  const marked = found.marks.find(({ decision }) => decision === 'cut-over')?.epoch;
+  const epoch = marked ?? (await decideOpenAttempts(run, found));
+  if (epoch !== undefined) {
+    adoptCutover(run, found, epoch);
+    return { hasCutOver: true, forgottenCopies: [] };
   }
-  run.state.epoch = Math.max(run.state.epoch, ...found.guarded, ...found.marks.map(({ epoch }) => epoch));
-  return false;
+  run.state.hasNotes ||= !found.isEmpty;
+  if (before === 'attempt') await endForgottenAttempts(run, found);
+  return { hasCutOver: false, forgottenCopies: found.copying ?? [] };
 }
 
 /**
@@ -46,7 +49,7 @@ export async function hasCutOverBefore(run: Run): Promise<boolean> {
  * @throws ApplicationFailure `cutover.past-no-return`, which ends the work before the mark.
  */
 export async function requireNotCutOver(run: Run): Promise<void> {
-  if (!(await hasCutOver(run))) return;
+  if (!(await recoverFromRecord(run)).hasCutOver) return;
   const { runId, source } = run.ref;
   const what = `Attempt ${run.state.epoch} of run ${runId} has set its mark on ${source}: its clients may write to the target`;
   throw failWith('cutover.past-no-return', `${what}, so no table is copied again; the run only goes forward.`);
@@ -57,20 +60,16 @@ export function hasRemovedPeers({ state }: Run): boolean {
   return state.peers.length === 0;
 }
 
-async function readAndDecide(run: Run, more: { copies?: string[] } = {}): Promise<RunMarks & { hasCutOver: boolean }> {
-  const { ref, state } = run;
+async function readMarks(run: Run, possible: { copies?: string[] }): Promise<RunMarks> {
+  const { ref } = run;
   const input = {
     run: ref,
-    ...more,
+    ...possible,
     ...(kindOf(run.tracker.status).isStanding && { mayHaveFailedOver: true as const }),
   };
   const found = await step('readMarks', input, { summary: `what the marks of run ${ref.runId} say` });
   if (found.isGone && isClaimed(run)) throw failWith('run.ended', describeEnded(ref));
-  const marked = found.marks.find(({ decision }) => decision === 'cut-over')?.epoch;
-  const epoch = marked ?? (await decideOpenAttempts(run, found));
-  if (epoch === undefined) state.hasNotes ||= !found.isEmpty;
-  else adoptCutover(run, found, epoch);
-  return { ...found, hasCutOver: epoch !== undefined };
+  return found;
 }
 
 /**
@@ -85,6 +84,15 @@ async function decideOpenAttempts({ ref }: Run, { marks, guarded }: RunMarks): P
     if (decision === 'cut-over') return epoch;
   }
   return undefined;
+}
+
+/** Lifts their fences and stops their guards. The next attempt gets a number that no mark has. */
+async function endForgottenAttempts(run: Run, { marks, guarded }: RunMarks): Promise<void> {
+  for (const epoch of guarded) {
+    await step('unfenceTables', toFenceInput(run, epoch), { summary: `give back what attempt ${epoch} has fenced` });
+    await step('stopFenceGuard', { run: run.ref, epoch }, { summary: `stop the fence guard of attempt ${epoch}` });
+  }
+  run.state.epoch = Math.max(run.state.epoch, ...guarded, ...marks.map(({ epoch }) => epoch));
 }
 
 function adoptCutover(run: Run, { marks, fenced, peerIds, changedCutover }: RunMarks, epoch: number): void {
