@@ -86,6 +86,8 @@ export interface FileToCopy {
   from: string;
   toUri: string;
   bytes?: number;
+  /** MB/s. Absent or 0 for no limit. */
+  bandwidthMb?: number;
 }
 
 export interface WalToCopy extends FileToCopy {

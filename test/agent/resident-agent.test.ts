@@ -119,6 +119,13 @@ describe.each(JRUBY_VERSIONS)('the agent under JRuby %s', (version) => {
       expect(copy).toMatchObject({ bytes: 5, sha256: createHash('sha256').update('edits').digest('hex') });
       expect(await readFile(`${folder}/to`, 'utf8')).toBe('edits');
     });
+
+    test('a copy keeps to its bandwidth', async () => {
+      await writeFile(`${folder}/from`, Buffer.alloc(3 * 1024 ** 2));
+      const startedMs = Date.now();
+      await agent.call('copyFile', { from: `file://${folder}/from`, toUri: `file://${folder}/slow`, bandwidthMb: 2 });
+      expect(Date.now() - startedMs).toBeGreaterThanOrEqual(1_500);
+    });
   });
 
   describe('JSON', () => {

@@ -4,7 +4,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { clean } from './harness/ending.ts';
 import { ask, bringSourceBack, CUTOVER, failOver, hasRow, loseSource, replicate } from './harness/moves.ts';
 import { compareVisible } from './harness/properties.ts';
-import { isFenced, TABLES } from './harness/steered-run.ts';
+import { isFenced, put, TABLES } from './harness/steered-run.ts';
 import type { Sabotage } from './harness/steps.ts';
 
 test.each([
@@ -51,6 +51,21 @@ test('the write that never arrived is exported, and the failback makes the old t
   expect(await run.end()).toMatchObject({ phase: 'done', source: 'new', target: 'old', moves: [{ failover: {} }] });
   expect([run.clients.homeOf('shop:orders'), run.countSteps('takeSnapshot')]).toEqual(['old', 2]);
   expect([run.marks.flatMap(({ broken }) => broken), hasRow(run.old, '77')]).toEqual([[], false]);
+});
+
+test('a bulk load just before a failback does not fail its cutover', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await failOver(run);
+  await bringSourceBack(run);
+  run.new.bulkLoad('shop:orders', [put('78')]);
+  await run.clock.runFor(5_000);
+  await run.send('failBack', { cutover: CUTOVER });
+  await run.approve();
+  const { cutovers } = await run.until(
+    (status) => status.cutovers[0]?.outcome === 'cut-over' || status.cutovers[0]?.failure,
+  );
+  expect([cutovers[0].failure, hasRow(run.old, '78')]).toEqual([undefined, true]);
 });
 
 test('a failback that is given up leaves the clients where they are, and fences the old tables again', async () => {

@@ -234,3 +234,30 @@ test('an attempt to carry a bulk load keeps the files that an earlier one has co
   await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('6 files')));
   expect([copies, rows.filter((row) => !hasRow(run.new, row))]).toEqual([7, []]);
 });
+
+test('a bulk load is carried no faster than one table is copied', async () => {
+  const run = await replicate({ input: { copy: { mappers: 2, bandwidthMb: 3 } } });
+  const limits: unknown[] = [];
+  run.workers.onCall = ({ verb, args: [copy] }) => {
+    if (verb === 'copyFile') limits.push([run.clock.nowMs(), copy.bandwidthMb]);
+  };
+  for (const row of ['71', '72']) run.old.bulkLoad('shop:orders', [put(row)]);
+  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('2 files')));
+  expect(limits.map(([, bandwidthMb]) => bandwidthMb)).toEqual([6, 6]);
+  expect(limits[1][0] - limits[0][0], 'the second file waits for the first one').toBeGreaterThanOrEqual(20);
+});
+
+test('a loaded file that is too large for the bandwidth is refused at once, and a retry copies its table', async () => {
+  const run = await replicate({ input: { copy: { mappers: 1, bandwidthMb: 1 } } });
+  const { nodes } = run.old.state.fileSystem;
+  const before = new Set(nodes.keys());
+  run.old.bulkLoad('shop:orders', [put('71')]);
+  for (const [path, node] of nodes) if (!before.has(path)) nodes.set(path, { ...node, bytes: 1024 ** 3 });
+  const refused = await run.until(
+    (status) => findBlocker(status, 'bulk-load')?.message.includes('not be loaded'),
+    60_000,
+  );
+  expect(findBlocker(refused, 'bulk-load')!.message).toMatch(/1\.0 GiB.*at 1 MB\/s/);
+  await run.send('retryTable', { table: 'shop:orders' });
+  await run.until((status) => !isBlockedBy('bulk-load')(status) && hasRow(run.new, '71'));
+});

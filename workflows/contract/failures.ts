@@ -137,7 +137,7 @@ export const FAILURES = {
   'table.quarantined': row([false, 'user', 7], 'Fix the cause shown, then retry the table, or cut over without it.'),
   'target.has-data': row(
     [false, 'user', 5],
-    'Drop or rename the target table, or choose another target; it is never overwritten.',
+    'Choose another target, or drop the target table, which deletes its rows: take a snapshot of it first. It is never overwritten.',
   ),
   'peer.changed': row(
     [false, 'operator', 6],

@@ -98,6 +98,7 @@ module TemporalHBase
       request.change do
         copy = Java::Temporalhbase::FileCopy.new(@cluster.conf, request.fetch('from'), to.to_s) { request.stop_if_cancelled }
         copy.ofBytes(request['bytes']) if request['bytes']
+        copy.limitedTo(request['bandwidthMb']) if request['bandwidthMb']
         Json.parse(yield(copy).make)
       end
     end

@@ -133,6 +133,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     table: TableName;
     sinceMs: number;
     seenMs: number;
+    /** MB/s of the whole step. Absent or 0 for no limit. */
+    bandwidthMb?: number;
   }): Promise<{ files: number; loadedUntilMs: number }>;
 
   // --- proof

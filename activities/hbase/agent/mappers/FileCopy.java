@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -22,6 +23,7 @@ public final class FileCopy {
   private final FileSystem files;
   private final Progressable progress;
   private long bytes = -1;
+  private long bandwidthMb;
   private Path drafts;
   private boolean isWal;
 
@@ -37,6 +39,12 @@ public final class FileCopy {
   /** Fails when it has another length. */
   public FileCopy ofBytes(long bytes) {
     this.bytes = bytes;
+    return this;
+  }
+
+  /** Reads at most this many MB in a second, or without a limit for 0. */
+  public FileCopy limitedTo(long bandwidthMb) {
+    this.bandwidthMb = bandwidthMb;
     return this;
   }
 
@@ -125,9 +133,21 @@ public final class FileCopy {
 
   private String read(Path path, OutputStream copy) throws IOException {
     try (FileReading reading = new FileReading(path, copy, isWal, conf)) {
-      while (reading.readOn()) progress.progress();
+      long startedNanos = System.nanoTime();
+      while (reading.readOn()) {
+        progress.progress();
+        if (bandwidthMb > 0) keepToBandwidth(reading.bytes(), startedNanos);
+      }
       requireBytes(path, reading.bytes());
       return reading.tell();
+    }
+  }
+
+  private void keepToBandwidth(long readBytes, long startedNanos) {
+    long dueNanos = startedNanos + (long) (1e9 * readBytes / (bandwidthMb << 20));
+    while (System.nanoTime() - dueNanos < 0) {
+      LockSupport.parkNanos(dueNanos - System.nanoTime());
+      progress.progress();
     }
   }
 }

@@ -1,5 +1,6 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import { formatBytes } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
 import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import type { LoadedFile } from '../../../hbase/replication-verbs.ts';
@@ -12,6 +13,8 @@ import { waitUntil } from '../../../step/wait-until.ts';
 
 type Input = StepInput<'carryBulkLoads'>;
 const FILES_AT_ONCE = 4;
+/** One call of the agent copies one file, and may take ten minutes. */
+const LONGEST_FILE_SECONDS = 540;
 /** A marker gets its time before it is synced, and the servers of one load write theirs side by side. */
 const SYNCED_MS = 5_000;
 
@@ -22,13 +25,14 @@ const SYNCED_MS = 5_000;
 export const carryBulkLoads = defineActivity({
   name: 'carryBulkLoads',
   run: async (input, world) => {
-    const { run, table } = input;
+    const { run, table, bandwidthMb = 0 } = input;
     const [source, target] = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
     await requireClientsOnSource(run, world);
     const plan = await readPlan(run, world.deps);
     const { loaded, loadedUntilMs } = await listLoaded(input, source, world);
     const families = plan.tables.find((one) => one.table === table)?.families.map(({ name }) => name) ?? [];
     const files = loaded.filter(({ family }) => families.includes(family));
+    if (bandwidthMb > 0) await requireSmallEnough(input, { files, source, bandwidthMb });
     const name = `loads-${digestOf(table).slice(0, 16)}`;
     const folder = `${target.record.folder}/${name}`;
     const handover = await openHandover(plan, { source, target, name });
@@ -41,11 +45,12 @@ export const carryBulkLoads = defineActivity({
     if ((await target.cluster.files.read(loading)) !== undefined)
       await target.cluster.files.remove(folder, { recursive: true });
     let done = 0;
-    await inParallel({ items: all, limit: FILES_AT_ONCE }, async ({ file, path }) => {
+    await inParallel({ items: all, limit: bandwidthMb > 0 ? 1 : FILES_AT_ONCE }, async ({ file, path }) => {
       const toUri = `${handover.uri}/${path}`;
       if ((await target.cluster.files.measure(`${folder}/${path}`)).files === 0) {
-        const { bytes } = await source.cluster.copyFile({ from: requireUri(input, file), toUri });
-        if (handover.isStaged) await target.cluster.copyFile({ from: toUri, toUri: `${folder}/${path}`, bytes });
+        const { bytes } = await source.cluster.copyFile({ from: requireUri(input, file), toUri, bandwidthMb });
+        if (handover.isStaged)
+          await target.cluster.copyFile({ from: toUri, toUri: `${folder}/${path}`, bytes, bandwidthMb });
       }
       world.ctx.progress({
         phase: 'copying bulk-loaded files',
@@ -78,6 +83,18 @@ function requireUri({ run, table }: Input, { uri, name }: LoadedFile): string {
   if (uri !== undefined) return uri;
   const message = `${run.source}: the loaded file ${name} was compacted and deleted since.`;
   throw new Failure('hbase.not-found', message, { cluster: run.source, table });
+}
+
+async function requireSmallEnough(
+  input: Input,
+  { files, source: { cluster }, bandwidthMb }: { files: LoadedFile[]; source: RunSide; bandwidthMb: number },
+): Promise<void> {
+  await inParallel({ items: files, limit: FILES_AT_ONCE }, async (file) => {
+    const { bytes } = await cluster.files.measure(requireUri(input, file));
+    if (bytes <= LONGEST_FILE_SECONDS * bandwidthMb * 1024 ** 2) return;
+    const message = `${cluster.name}: the loaded file ${file.name} has ${formatBytes(bytes)}, which take too long at ${bandwidthMb} MB/s.`;
+    throw new Failure('hbase.unsupported', message, { cluster: cluster.name, table: input.table });
+  });
 }
 
 /** Of two cells with one timestamp the later load wins, so the loads of each region keep their order. */

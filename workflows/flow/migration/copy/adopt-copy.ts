@@ -19,6 +19,8 @@ export async function adoptCopy(
     holdsOn,
   });
   tracker.showFailsafe(failsafe);
+  // The repair brings the rows of earlier bulk loads, and the watch reports the later ones.
+  state.loadedUntilMs[table] ??= Date.parse(run.plan.createdAt);
   if (!state.restoredTables.includes(table)) state.restoredTables.push(table);
   // The run that has left the copy may have ended before its regions had their own MOB files (H60).
   if (input.table.rewritesMob && hasSafeRecovery())

@@ -5,6 +5,7 @@ import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { getAdvice } from '../monitor/open-events.ts';
 import { restartWatch } from '../monitor/watch.ts';
 import type { Run } from '../run.ts';
+import { getCopyLimits } from './copy-limits.ts';
 
 type SeenLoad = SeenEvent & { table: TableName };
 
@@ -34,7 +35,9 @@ async function carry(run: Run, { key, table, message }: SeenLoad): Promise<boole
     // A load between the plan and the snapshot is in the copy.
     if (!(seenMs < sinceMs)) {
       const summary = `carry the bulk-loaded files of ${table} to ${ref.target}`;
-      const { files, loadedUntilMs } = await step('carryBulkLoads', { run: ref, table, sinceMs, seenMs }, { summary });
+      const { mappers, bandwidthMb } = getCopyLimits(run);
+      const input = { run: ref, table, sinceMs, seenMs, bandwidthMb: mappers * bandwidthMb };
+      const { files, loadedUntilMs } = await step('carryBulkLoads', input, { summary });
       state.loadedUntilMs[table] = loadedUntilMs;
       tracker.notice(`${files} files that were bulk-loaded into ${table} were loaded on ${ref.target} too`);
     }
