@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type WorkflowHandle, WorkflowUpdateFailedError } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
+import { formatBound } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { Truth } from '../judge.ts';
 import { answerComplaints, insist, RUN_LIMIT_MS, startRun, toHang, waitForEnd } from '../operator.ts';
@@ -97,7 +98,7 @@ export function answerGate(handle: WorkflowHandle, status: MigrationStatus): Pro
   const neededMs = status.pauseForecast?.neededBoundMs;
   return neededMs === undefined
     ? send(handle, 'approveCutover', { by: BY, digest: status.evidenceDigest })
-    : send(handle, 'changeCutover', { by: BY, maxWritePause: `${Math.ceil(neededMs / 1_000)}s` });
+    : send(handle, 'changeCutover', { by: BY, maxWritePause: formatBound(neededMs) });
 }
 
 interface Look {
