@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { SnapshotFiles, SnapshotInfo, TableChange } from '../../activities/hbase/cluster.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
 import { nodesBelow, type FileNode, type ModelFileSystems } from './files.ts';
@@ -100,13 +101,20 @@ function flushRegion({ state }: SnapshotWorld, table: TableState, region: Region
   if (origin?.sequence === sequence) return { path: origin.path, bytes: origin.bytes, isReference };
   const family = [...table.families.keys()][0] ?? '';
   const file = `${Buffer.from(state.name).toString('hex')}${sequence.toString(16).padStart(8, '0')}`;
-  const path = `/archive/data/${namespace}/${qualifier}/${region.encodedName}/${family}/${file}`;
   const cells = table.rows.copy(region.startKey, region.endKey);
+  let path = `/archive/data/${namespace}/${qualifier}/${region.encodedName}/${family}/${file}`;
+  // A restore numbers the cells again, so a file from before it may have this name.
+  while (origin !== undefined && hasOtherCells(state, path, cells)) path += 'f';
   const bytes = Math.max(1, cells.length * state.traits.cellBytes);
   const node: FileNode = { content: '', bytes, modifiedMs: state.clock.nowMs(), payload: cells };
   const place = `${rootPathOf(state)}${path}`;
   if (!state.fileSystem.nodes.has(place)) state.fileSystem.nodes.set(place, node);
   return { path, bytes, isReference };
+}
+
+function hasOtherCells(state: ClusterState, path: string, cells: Cell[]): boolean {
+  const node = state.fileSystem.nodes.get(`${rootPathOf(state)}${path}`);
+  return node !== undefined && !isDeepStrictEqual(node.payload, cells);
 }
 
 function toManifest(state: ClusterState, table: TableState, part: Pick<Manifest, 'name' | 'files'>): Manifest {

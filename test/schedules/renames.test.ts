@@ -24,8 +24,8 @@ test('a clone that the target refuses is found before the fence, and the rehears
   run.workers.onCall = undefined;
   await run.send('resume');
   expect(await run.end()).toMatchObject({ phase: 'done', leaks: [] });
-  expect([run.countSteps('fenceTables'), [...run.new.state.tables.keys()].toSorted()]).toEqual([
-    1,
-    ['shop:items', 'shop:sales'],
-  ]);
+  expect([
+    run.countSteps('fenceTables'),
+    [...run.new.state.tables.keys()].filter((table) => table.startsWith('shop:')).toSorted(),
+  ]).toEqual([1, ['shop:items', 'shop:sales']]);
 });

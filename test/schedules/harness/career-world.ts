@@ -2,6 +2,7 @@
 
 import { readExportedRows } from '../../../activities/migration/failover/unshipped-files.ts';
 import { dropTable } from '../../../activities/settling/settle-tables.ts';
+import type { FailoverTable } from '../../../workflows/contract/migration/failover.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { Random } from '../../model/random.ts';
 import { readCells } from '../../model/row-verbs.ts';
@@ -56,6 +57,9 @@ const EVENTS: Record<string, (at: Happening) => unknown> = {
   },
 };
 
+/** With it, a table that was emptied differs from one that no event has written to. */
+const FIRST_ROW = '770000';
+
 export class CareerWorld {
   /** The cluster that the clients use. */
   home: Side = 'old';
@@ -63,6 +67,10 @@ export class CareerWorld {
   readonly story: string[] = [];
   /** `table row` of each write that either cluster has acknowledged, and that no event has deleted. */
   readonly #owed = new Set<string>();
+  /** The rows that the table in use had before and during each event, and when the event had ended. */
+  readonly #formerStates: { table: string; rows: string[]; endedMs: number }[] = [];
+  /** `table row` of what clients have written or deleted on the other cluster, which no watch sees before the next compare. */
+  readonly #changedAway = new Set<string>();
   #events = 0;
   readonly #run: SteeredRun;
   readonly #random: Random;
@@ -70,6 +78,10 @@ export class CareerWorld {
   constructor(run: SteeredRun, random: Random) {
     this.#run = run;
     this.#random = random;
+    for (const table of this.tables) {
+      run.old.mutate(table, put(FIRST_ROW));
+      this.#owed.add(`${table} ${FIRST_ROW}`);
+    }
   }
 
   readRows(side: Side, table: string): string[] {
@@ -92,6 +104,11 @@ export class CareerWorld {
     // The product may disable or drop a copy at the same time, and then HBase refuses the event.
     if (happening instanceof Promise) await run.settle(happening.catch((error) => this.story.push(`  ${error}`)));
     const after = this.readRows(side, table);
+    const states = name === 'restore_snapshot' ? [before, [...before, row]] : [before];
+    if (side === this.home)
+      this.#formerStates.push(...states.map((rows) => ({ table, rows, endedMs: run.clock.nowMs() })));
+    else if (name !== 'truncate')
+      for (const one of new Set(before).symmetricDifference(new Set(after))) this.#changedAway.add(`${table} ${one}`);
     if (after.includes(row)) this.#owed.add(`${table} ${row}`);
     const spared = side === this.home ? [] : this.readRows(this.home, table);
     for (const gone of before)
@@ -115,6 +132,18 @@ export class CareerWorld {
     }
     const kept = this.readRows(this.home, table).map((row) => `${table} ${row}`);
     for (const owed of this.#owed) if (owed.startsWith(`${table} `) && !kept.includes(owed)) this.#owed.delete(owed);
+  }
+
+  /** The rows in which the copy of a table is unlike every state of its source since the time that a failover names. */
+  findFalselyVouched({ table, provenUntil, doubts = [] }: FailoverTable): string[] {
+    if (provenUntil === undefined || doubts.length > 0) return [];
+    const since = this.#formerStates.filter((one) => one.table === table && one.endedMs >= Date.parse(provenUntil));
+    const states = [...since.map(({ rows }) => rows), this.readRows(this.home, table)];
+    const copy = this.readRows(toOther(this.home), table);
+    return [...new Set([...copy, ...states.flat()])]
+      .filter((row) => states.every((rows) => rows.includes(row) !== copy.includes(row)))
+      .map((row) => `${table} ${row}`)
+      .filter((row) => !this.#changedAway.has(row));
   }
 
   /** The owed rows that are in no table, and in no snapshot or export that one of these reports names. */

@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { createRandom, type Random } from '../../model/random.ts';
+import type { Build } from './builds.ts';
 import { CareerWorld, toOther } from './career-world.ts';
 import { ask, CUTOVER, isOfferedFrom } from './moves.ts';
 import { startSteeredRun, type SteeredRun } from './steered-run.ts';
@@ -21,10 +22,14 @@ const RESTING = ['awaiting-approval', 'replicating'];
 const PATIENCE_MS = 2 * 3_600_000;
 
 /** @throws Error with the story, if a row is lost, a cutover is false, or no advice leads on. */
-export async function playCareer(seed: number): Promise<void> {
+export async function playCareer(seed: number, build?: Build): Promise<void> {
   const random = createRandom(seed);
   const workflows = [random.pick(WORKFLOWS), random.pick(WORKFLOWS)];
-  const run = await startSteeredRun({ isStanding: workflows[0]![0] === 'replicate', input: { tables: ['shop:*'] } });
+  const run = await startSteeredRun({
+    isStanding: workflows[0]![0] === 'replicate',
+    input: { tables: ['shop:*'] },
+    build,
+  });
   run.clients.stop();
   const career = new Career(run, random);
   try {
@@ -59,7 +64,8 @@ class Career {
     if (run.handle().outcome() === undefined) await run.send('completeMigration');
     const report = await run.end();
     this.#reports.push(report);
-    expect([report.leaks, await world.findLost(this.#reports)]).toEqual([[], []]);
+    expect(report.leaks).toEqual([]);
+    expect(await world.findLost(this.#reports), 'these rows are lost').toEqual([]);
   }
 
   async migrate(): Promise<void> {
@@ -84,6 +90,10 @@ class Career {
     await this.#letEventsHappen();
     run.setReachable(world.home, false);
     const { digest, tables } = await ask(run);
+    expect(
+      tables.flatMap((one) => world.findFalselyVouched(one)),
+      'the failover vouches for these rows',
+    ).toEqual([]);
     await run.send('failOver', { digest });
     await run.until(({ blockers }) => blockers.some(({ code }) => code === 'old-source'));
     run.setReachable(world.home, true);
@@ -150,7 +160,7 @@ class Career {
     const rows = readAll(from);
     await this.#attend(isOfferedFrom(to), { approves: true });
     world.home = to;
-    expect([readAll(to), run.marks.flatMap(({ broken }) => broken)]).toEqual([rows, []]);
+    expect([readAll(to), run.marks.flatMap(({ broken }) => broken)], 'the clients find other rows').toEqual([rows, []]);
   }
 
   async #letEventsHappen(): Promise<void> {
