@@ -104,7 +104,7 @@ function flushRegion({ state }: SnapshotWorld, table: TableState, region: Region
   const cells = table.rows.copy(region.startKey, region.endKey);
   let path = `/archive/data/${namespace}/${qualifier}/${region.encodedName}/${family}/${file}`;
   // A restore numbers the cells again, so a file from before it may have this name.
-  while (origin !== undefined && hasOtherCells(state, path, cells)) path += 'f';
+  if (origin !== undefined) while (hasOtherCells(state, path, cells)) path += 'f';
   const bytes = Math.max(1, cells.length * state.traits.cellBytes);
   const node: FileNode = { content: '', bytes, modifiedMs: state.clock.nowMs(), payload: cells };
   const place = `${rootPathOf(state)}${path}`;
