@@ -2,10 +2,11 @@
 agent, folder = ARGV
 load agent
 
-# These answer as the classes of HBase 3.0 with the same names, which no Maven repository of the tests has.
+# These answer as the classes of HBase 3.0 with the same names, which no Maven repository of the tests has. Each method is called
+# with these parameters in hbase-server-3.0.0.jar: see `javap -v` of ReplicationLogCleaner, DumpReplicationQueues and ReplicationChecker.
 ReplicationGroupOffset = Struct.new(:getWal, :getOffset)
 ReplicationQueueData = Struct.new(:getId, :getOffsets)
-ReplicationQueueId = Struct.new(:getServerName, :source) do
+ReplicationQueueId = Struct.new(:getServerName, :getPeerId, :source) do
   def isRecovered
     !source.nil?
   end
@@ -14,11 +15,7 @@ ReplicationQueueId = Struct.new(:getServerName, :source) do
     java.util.Optional.of(source)
   end
 end
-ReplicationQueueStorage = Struct.new(:queues) do
-  def listAllQueues(_peer)
-    queues
-  end
-end
+ReplicationQueueStorage = Struct.new(:listAllQueues)
 
 root = org.apache.hadoop.fs.Path.new("file://#{folder}/hbase")
 place = Struct.new(:conf, :wal_root).new(org.apache.hadoop.conf.Configuration.new, root)
@@ -27,7 +24,7 @@ given = TemporalHBase::Json.parse(File.read("#{folder}/given.json"))
 
 stored = given['queues'].map do |queue|
   offsets = queue['offsets'].map { |group, (wal, position)| [group, ReplicationGroupOffset.new(wal, position)] }
-  ReplicationQueueData.new(ReplicationQueueId.new(queue['server'], queue['source']), Hash[offsets])
+  ReplicationQueueData.new(ReplicationQueueId.new(queue['server'], queue['peer'] || 'peer', queue['source']), Hash[offsets])
 end
 queues = TemporalHBase::TableQueues.new(ReplicationQueueStorage.new(stored), wals) { given['live'] }.read('peer')
 

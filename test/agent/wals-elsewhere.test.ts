@@ -21,6 +21,7 @@ const GIVEN = {
     { server: toServer('shipping'), offsets: { [toGroup('shipping')]: [toWal('shipping', 200), 17] } },
     { server: toServer('shipped'), offsets: { [toGroup('shipped')]: [toWal('shipped', 200), -1] } },
     { server: toServer('shipped'), source: toServer('dead'), offsets: { [toGroup('dead')]: ['', 0] } },
+    { server: toServer('late'), peer: 'another', offsets: { [toGroup('late')]: [toWal('late', 300), -1] } },
   ],
 };
 
@@ -54,7 +55,7 @@ test('a WAL that HBase 3.0 has shipped whole is in no queue, although its name s
   expect(listTimes('shipped')).toEqual([300]);
 });
 
-test('a server of HBase 3.0 that has started after the peer holds all its WALs of tables', () => {
+test('a server of HBase 3.0 that has started after the peer holds all its WALs of tables, whatever another peer has shipped', () => {
   expect(listTimes('late')).toEqual([100, 200, 300]);
 });
 

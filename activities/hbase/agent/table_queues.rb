@@ -20,7 +20,7 @@ module TemporalHBase
 
     # An offset only moves forward, so one that is read before the files can only make a queue look longer.
     def read(peer)
-      stored = @storage.listAllQueues(peer).to_a
+      stored = @storage.listAllQueues.select { |data| data.getId.getPeerId == peer }
       live = @live_servers.call.map { |server| server.to_s }
       wals = list_wals
       with_own_queue = stored.map { |data| data.getId }.reject { |id| id.isRecovered }.map { |id| id.getServerName.to_s }
