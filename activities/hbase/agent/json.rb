@@ -15,6 +15,8 @@ module TemporalHBase
       when nil then 'null'
       when true then 'true'
       when false then 'false'
+      # Ruby 1.8 writes only 15 digits.
+      when Float then java.lang.Double.toString(value)
       when Numeric then value.to_s
       when Hash then object(value)
       when Written then value.text
