@@ -31,16 +31,18 @@ export async function startMigration(
   return workflowId;
 }
 
-/** Approves once. @returns whether that has cut over. */
-export async function approve(stage: MigrationStage, gate: MigrationStatus): Promise<boolean> {
+/** Approves once. @returns whether that has cut over, or false if no attempt has ended within the time. */
+export async function approve(stage: MigrationStage, gate: MigrationStatus, withinMs = Infinity): Promise<boolean> {
   const { hbase, note } = stage;
   const { workflowId, evidenceDigest, cutovers: before, runId } = gate;
   // A run that keeps a way back moves its attempts into `moves`.
   const findAttempt = (status: MigrationStatus) =>
     [status, ...(status.moves ?? [])].find((move) => move.runId === runId)?.cutovers[before.length];
   await hbase.approveCutover(workflowId, { by: 'bench', digest: evidenceDigest });
+  const endMs = Date.now() + withinMs;
   const decided = await follow(stage, workflowId, (status) => {
     const attempt = findAttempt(status);
+    if (Date.now() > endMs && status.phase === 'verifying') return true;
     return status.tables[0].phase === 'mismatch' || (attempt?.failure ?? attempt?.writePauseMs) !== undefined;
   });
   const attempt = findAttempt(decided);

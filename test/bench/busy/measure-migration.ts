@@ -95,8 +95,10 @@ async function readProvenRate({ worker, note }: MigrationStage): Promise<number 
 }
 
 /** Each attempt has this share of the rate before it. */
-const LOWER = 0.7;
+const LOWER = 0.8;
 const SEARCH_SECONDS = 60;
+/** While replication falls behind, the renewal after an approval begins again and again. */
+const APPROVAL_LIMIT_MS = 150_000;
 
 /**
  * The table is copied under a light writer. At the gate the writer then keeps a rate for a minute, and through the approval. After a
@@ -108,17 +110,20 @@ export async function findHighestRate(stage: MigrationStage, limit: number): Pro
   const { writer, note } = stage;
   await writer.setRate(1_000);
   const workflowId = await startMigration(stage);
+  const handle = stage.client.workflow.getHandle(workflowId);
   for (let rate = limit; rate >= 1_000; rate = Math.round(rate * LOWER)) {
     const gate = await follow(stage, workflowId, ({ canCutOver }) => canCutOver);
     await writer.setRate(rate);
     const before = await writer.readCounts();
     await sleep(SEARCH_SECONDS * 1_000);
     const reachedRate = Math.round(((await writer.readCounts()).written - before.written) / SEARCH_SECONDS);
-    const cutOver = await approve(stage, gate);
+    const cutOver = await approve(stage, gate, APPROVAL_LIMIT_MS);
+    if (!cutOver) await handle.executeUpdate('rejectCutover', { args: [{ by: 'bench', reason: 'too slow' }] });
     await writer.setRate(0);
     note(`${rate} writes a second asked, ${reachedRate} reached, cut over: ${cutOver}`);
     if (cutOver) return { rate: reachedRate, wrongRows: await writer.countWrongRows('new') };
     while (Number(await writer.ask('lag')) > 3_000) continue;
+    await handle.executeUpdate('resume', { args: [{ by: 'bench', code: 'rejected' }] });
   }
   return { rate: 0, wrongRows: await writer.countWrongRows('old') };
 }
