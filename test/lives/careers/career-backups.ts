@@ -40,6 +40,7 @@ export class CareerBackups implements AsyncDisposable {
   /** The set as it stands must refuse this instant, or give it exactly. Then it follows the clients, and must give the next one. */
   async restoreNow(): Promise<void> {
     const round = this.#round;
+    await this.#write('moved');
     const request = { ...(await this.#archiveInstant()), as: { suffix: '_stale' } };
     const end = await waitForEnd<{ tables: { table: string }[] }>(await startRun(round, 'restoreTables', request));
     if (end instanceof ApplicationFailure) {
@@ -49,13 +50,18 @@ export class CareerBackups implements AsyncDisposable {
       await this.#judge('_stale', round.open.filter(isRestored));
     }
     await this.begin();
-    await round.forEach(round.open, async (subject) => void (await subject.carryOut("put_rows $T, 1..5, 'last'")));
+    await this.#write('last');
     const instant = await this.#archiveInstant();
     await insist(round, {
       type: 'restoreTables',
       toRequest: (tables) => ({ ...instant, tables, as: { suffix: '_then' } }),
     });
     await this.#judge('_then', round.open);
+  }
+
+  #write(value: string): Promise<void> {
+    const round = this.#round;
+    return round.forEach(round.open, async (subject) => void (await subject.carryOut(`put_rows $T, 1..5, '${value}'`)));
   }
 
   async #archiveInstant(): Promise<object> {
