@@ -2,8 +2,9 @@
  * Types the commands of README and the guides on real clusters, keeps what they print in docs/transcripts.json, and puts it
  * into the pages.
  *
- *   node scripts/record-transcripts.ts            both of these
+ *   node scripts/record-transcripts.ts            all of these
  *   node scripts/record-transcripts.ts guides     the scenes of scripts/docs/scenes.ts, in one sandbox
+ *   node scripts/record-transcripts.ts way-back   its scenes that move the clients, in another one
  *   node scripts/record-transcripts.ts demo       the demo, which starts a sandbox of its own
  */
 import { execFileSync } from 'node:child_process';
@@ -13,13 +14,17 @@ import path from 'node:path';
 import { connectClient, resolveTarget } from '../client/temporal/connect-client.ts';
 import { loadTables, startSandbox, startWorkerProcess } from '../sandbox/index.ts';
 import { readTranscripts, TRANSCRIPTS_FILE, type Transcripts } from './docs/blocks.ts';
-import { SCENES, type Stage, TABLES } from './docs/scenes.ts';
+import { SCENES, type Stage, TABLES, WAY_BACK_SCENES } from './docs/scenes.ts';
 import { type TerminalPlace, typeCommand } from './docs/terminal.ts';
 import { ROOT } from './testing/suites.ts';
 
-const PARTS: Record<string, (place: TerminalPlace) => Promise<void>> = { guides: recordGuides, demo: recordDemo };
+const PARTS: Record<string, (place: TerminalPlace) => Promise<void>> = {
+  guides: (place) => recordScenes(SCENES, place),
+  'way-back': (place) => recordScenes(WAY_BACK_SCENES, place),
+  demo: recordDemo,
+};
 
-async function recordGuides({ cwd, env }: TerminalPlace): Promise<void> {
+async function recordScenes(scenes: typeof SCENES, { cwd, env }: TerminalPlace): Promise<void> {
   await using sandbox = await startSandbox({ onProgress: console.log });
   await loadTables(sandbox.description.clusters.old, TABLES);
   await using _worker = await startWorkerProcess(sandbox);
@@ -27,7 +32,7 @@ async function recordGuides({ cwd, env }: TerminalPlace): Promise<void> {
   const place = { cwd, env: { ...env, ...sandbox.environment } };
   // The pages show the default work folder of a gateway in place of the sandbox's.
   const toShown = (line: string): string => line.replaceAll(`${sandbox.stateDir}/gateway/old`, '~/.temporal-hbase');
-  for (const scene of SCENES) {
+  for (const scene of scenes) {
     const recorded: Transcripts = {};
     const stage: Stage = {
       sandbox: sandbox.description,

@@ -41,6 +41,9 @@ export const SCENES: readonly ((stage: Stage) => Promise<void>)[] = [
   migrate,
 ];
 
+/** These move the clients, so they have a sandbox of their own. */
+export const WAY_BACK_SCENES: typeof SCENES = [failOverAndBack, moveBack];
+
 async function backUpAndRestore({ show }: Stage): Promise<void> {
   await show('backup', `backup now ${ROOT} --tables 'orders,shop:*' --set nightly --digests --wait`);
   await show('first restore', 'backup restore --cluster new --root backups --tables orders --suffix _restored --wait');
@@ -108,6 +111,29 @@ async function migrate({ show, client }: Stage): Promise<void> {
   await show(['first migration', 'cutover'], `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
   await show(['first migration', 'cutover'], `switched ${id} --by ops`);
   await show('cutover', `status ${id} --watch`);
+}
+
+const BOTH_WAYS = `--accept-warnings bug.HBASE-29987,bug.HBASE-28850`;
+const SWITCH = '--switch-clients switch-writers';
+
+async function moveBack({ show, run, client }: Stage): Promise<void> {
+  const id = 'migrate-shop';
+  const readDigest = async () => (await waitForStatus(client, id, ({ canCutOver }) => canCutOver)).evidenceDigest;
+  await run(`migrate ${OLD_TO_NEW} --tables 'shop:*' --name shop --rollback-window 48h ${SWITCH} ${BOTH_WAYS}`);
+  await run(`approve ${id} --digest ${await readDigest()} --by ops --wait`);
+  await waitForStatus(client, id, ({ phase }) => phase === 'way-back');
+  await show('rollback', `rollback ${id} --by ops --wait`);
+  await show('rollback', `approve ${id} --digest ${await readDigest()} --by ops --wait`);
+  await run(`complete ${id}`);
+  await waitForEnd(client, id);
+}
+
+async function failOverAndBack({ show, run, client }: Stage): Promise<void> {
+  const id = 'replicate-orders';
+  await run(`replicate ${OLD_TO_NEW} --tables orders --name orders ${BOTH_WAYS} --wait`);
+  await show('failover', `failover ${id} ${SWITCH} --by ops --yes`);
+  await waitForStatus(client, id, ({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined);
+  await show('failback', `failback ${id} ${SWITCH} --by ops --wait`);
 }
 
 /** The first example of a page is the file that its commands apply. */

@@ -240,7 +240,7 @@ export const FAILURES = {
   ),
   'cutover.past-no-return': row(
     [false, 'user', 12],
-    'The mark is set, so the migration cannot be undone any more. It will complete.',
+    'The mark is set, so the migration cannot be undone any more. It will complete. If it keeps a way back, `rollback` is accepted after that.',
   ),
   'switch.failed': row([true, 'operator', 12], 'Run the client switch by hand or fix the command; the target is open.'),
   'temporal.unreachable': row(
