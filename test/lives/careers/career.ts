@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import type { DrawnEvent } from '../life.ts';
-import { answerComplaints, startRun, waitForEnd } from '../operator.ts';
+import { answerComplaints, RUN_LIMIT_MS, startRun, waitForEnd } from '../operator.ts';
 import type { Round } from '../round.ts';
 import { BY, isCalm, send, start } from '../rounds/attend.ts';
 import { complete } from '../rounds/way-back.ts';
