@@ -23,7 +23,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities/hbase/agent', ['fences.rb', 'guard.rb', 'marks.rb']),
       ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'forecast/', 'way-back/']),
       ...below('activities/steps/migration', ['cutover/', 'failover/', 'way-back/']),
-      ...below('workflows/flow/migration', ['cutover/', 'failover/', 'undo/', 'way-back/']),
+      ...below('workflows/flow/migration', ['cutover/', 'failover/', 'reset/', 'undo/', 'way-back/']),
       ...below('workflows/migration', ['cut-over.ts', 'fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),
       'workflows/flow/urgent-queue.ts',
       'worker/urgent-workers.ts',
