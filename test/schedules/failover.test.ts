@@ -19,6 +19,17 @@ test.each([
   expect(ages.filter((ageMs) => ageMs >= 0 && ageMs < mostMs)).toHaveLength(2);
 });
 
+test('a copy that was altered after the last look of the watch has a doubt', async () => {
+  const run = await replicate();
+  loseSource(run);
+  await run.settle(run.new.cluster.alterTable('shop:items', { attributes: { 'a.setting': '1' } }));
+  const { tables } = await ask(run);
+  expect(Object.fromEntries(tables.map(({ table, doubts }) => [table, doubts]))).toEqual({
+    'shop:items': [expect.stringContaining('was altered')],
+    'shop:orders': undefined,
+  });
+});
+
 test('asking changes nothing, and only the digest that was shown confirms', async () => {
   const run = await replicate();
   await expect(run.send('failOver', { digest: 'guessed' })).rejects.toThrow('without a digest first');

@@ -68,22 +68,34 @@ export async function findReplaced(
   return new Map(found.flat());
 }
 
-/** The tables of one side that may have lost rows since their proofs, with the reason. It needs no other cluster. */
-export async function findEmptied(
+export interface ChangeSinceProof {
+  why: string;
+  /** Otherwise only its descriptor was written, which may have lowered its versions or its TTL. */
+  mayBeEmptied: boolean;
+}
+
+/** The tables of one side that may have lost cells since their proofs. It needs no other cluster. */
+export async function findChangedSinceProof(
   { cluster, record }: RunSide,
   tables: readonly ProvenTable[],
-): Promise<Map<TableName, string>> {
+): Promise<Map<TableName, ChangeSinceProof>> {
   const { rootDir } = await cluster.readFacts();
   const present = await readLineage(cluster, { tables: tables.map(({ table }) => table), rootDir });
-  const found = await inParallel({ items: present, limit: 8 }, async (now): Promise<[TableName, string][]> => {
-    const proof = tables.find(({ table }) => table === now.table)?.proof;
-    const was = proof === undefined ? undefined : await readKeptLineage(record, proof);
-    if (was === undefined) return [];
-    // A family that has come takes no row away.
-    const families = now.families.filter((name) => was.families.includes(name));
-    const change = findChange(await withOwnChanges(record, was, now), { ...now, families });
-    return change === undefined ? [] : [[now.table, change.why]];
-  });
+  const found = await inParallel(
+    { items: present, limit: 8 },
+    async (now): Promise<[TableName, ChangeSinceProof][]> => {
+      const proof = tables.find(({ table }) => table === now.table)?.proof;
+      const kept = proof === undefined ? undefined : await readKeptLineage(record, proof);
+      if (kept === undefined) return [];
+      const was = await withOwnChanges(record, kept, now);
+      // A family that has come takes no row away.
+      const families = now.families.filter((name) => was.families.includes(name));
+      const change = findChange(was, { ...now, families });
+      if (change !== undefined) return [[now.table, { why: change.why, mayBeEmptied: true }]];
+      const isAltered = was.descriptorFile !== undefined && was.descriptorFile !== now.descriptorFile;
+      return isAltered ? [[now.table, { why: 'it was altered', mayBeEmptied: false }]] : [];
+    },
+  );
   return new Map(found.flat());
 }
 

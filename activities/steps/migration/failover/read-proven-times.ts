@@ -2,7 +2,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { FailoverTable } from '../../../../workflows/contract/migration/failover.ts';
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
-import { findEmptied } from '../../../migration/compare/replaced-tables.ts';
+import { findChangedSinceProof } from '../../../migration/compare/replaced-tables.ts';
 import { readArrivals } from '../../../migration/failover/arrivals.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
@@ -21,15 +21,18 @@ export const readProvenTimes = defineActivity({
       );
     }
     const target = await openSide(run, world, 'target');
-    const [arrivals, existing, emptied] = await Promise.all([
+    const [arrivals, existing, changed] = await Promise.all([
       readArrivals(target),
       target.cluster.listTables(),
-      findEmptied(target, asked),
+      findChangedSinceProof(target, asked),
     ]);
-    const tables = asked.map(({ table, comparedUntilMs, peerId = '', isMissing, doubts }): FailoverTable => {
+    const tables = asked.map(({ table, comparedUntilMs, peerId = '', isMissing, doubts: seen }): FailoverTable => {
       if (isMissing || !existing.includes(table)) return { table, isMissing: true };
-      const why = emptied.get(table);
-      if (why !== undefined) return { table, doubts: [`its copy has changed since it was compared: ${why}`] };
+      const change = changed.get(table);
+      const found = change && [`its copy has changed since it was compared: ${change.why}`];
+      if (change?.mayBeEmptied) return { table, doubts: found };
+      // The watch may not have looked since the change.
+      const doubts = seen ?? found;
       if (comparedUntilMs === undefined) return { table, ...(doubts && { doubts }) };
       const provenUntil = toIso(Math.max(comparedUntilMs, arrivals.get(peerId) ?? 0));
       return { table, provenUntil, ...(doubts && { doubts }) };
