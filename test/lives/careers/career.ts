@@ -117,13 +117,17 @@ class Career {
   async failBack(): Promise<void> {
     const { adviser } = this.#run!;
     const without: string[] = [];
-    for (let isFirstTry = true; ; isFirstTry = false) {
+    let acceptWarnings = WARNINGS;
+    for (let refusals = 0; ; refusals += 1) {
       const askedAt = new Date().toISOString();
       const findRefusal = ({ notices }: MigrationStatus) => notices.find(({ at, failure }) => failure && at >= askedAt);
-      await this.#ask('failBack', { cutover: CUTOVER, acceptWarnings: WARNINGS, giveUpUnshipped: true, without });
+      await this.#ask('failBack', { cutover: CUTOVER, acceptWarnings, giveUpUnshipped: true, without });
       const refusal = findRefusal(await adviser.until((now) => now.source === this.#round.home || !!findRefusal(now)));
       if (refusal === undefined) return this.#moveClients();
-      if (!isFirstTry) throw new Error(`No advice leads to the failback: ${refusal.message}`);
+      // A table that was dropped for the first refusal is copied, which may have warnings of its own.
+      if (refusals === 2) throw new Error(`No advice leads to the failback: ${refusal.message}`);
+      const [, advised] = /"acceptWarnings": (\[.*\])/.exec(refusal.message) ?? [];
+      if (advised !== undefined) acceptWarnings = JSON.parse(advised);
       await this.#dropCopiesInTheWay(refusal.message);
       for (const [, said = '', table = ''] of refusal.message.matchAll(/^- error ((?!target\.)[\w.-]+: (\S+) .*)/gm)) {
         const subject = this.#round.subjects.find((one) => one.table === table);
