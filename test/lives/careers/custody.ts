@@ -40,11 +40,11 @@ export class Custody {
     try {
       const before = await readState(shell, table);
       if (!before?.isEnabled) return;
-      let hasFailed = false;
+      let isRestoreRefused = false;
       for (const line of lines.map((template) => template.replaceAll('$T', `'${table}'`))) {
         story.push(`# on ${this.#round.away}: ${line}`);
         await shell.run(line).catch((error: ShellError) => {
-          hasFailed = true;
+          isRestoreRefused ||= line.startsWith('restore_own_snapshot');
           story.push(`#   ${error.message.slice(line.length + 2, line.length + 200)}`);
           return shell.run(`ensure_enabled '${table}'`);
         });
@@ -55,7 +55,7 @@ export class Custody {
       for (const cell of before.cells.filter((one) => !after.has(one))) {
         this.#owed.delete(cell);
         // A restore that HBase has refused leaves the writes that it was to undo.
-        if (isWrite || hasFailed) this.#changedThere.add(cell);
+        if (isWrite || isRestoreRefused) this.#changedThere.add(cell);
       }
     } catch (error) {
       if (!(error instanceof ShellError)) throw error;

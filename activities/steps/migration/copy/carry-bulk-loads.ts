@@ -4,6 +4,7 @@ import { formatBytes } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
 import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import type { LoadedFile } from '../../../hbase/replication-verbs.ts';
+import { VERBS } from '../../../hbase/verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/compare/read-plan.ts';
 import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
@@ -13,8 +14,8 @@ import { waitUntil } from '../../../step/wait-until.ts';
 
 type Input = StepInput<'carryBulkLoads'>;
 const FILES_AT_ONCE = 4;
-/** One call of the agent copies one file, and may take ten minutes. */
-const LONGEST_FILE_SECONDS = 540;
+/** One call of the agent copies one file. A tenth of its time is left for opening and renaming. */
+const LONGEST_FILE_SECONDS = (0.9 * VERBS.copyFile.limitMs) / 1_000;
 /** A marker gets its time before it is synced, and the servers of one load write theirs side by side. */
 const SYNCED_MS = 5_000;
 
