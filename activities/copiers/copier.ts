@@ -21,6 +21,8 @@ export interface Copier {
   /** `copier.program` of the clusters file replaces it. */
   program: ProgramJob['program'];
   toArgs(call: CopierCall): string[];
+  /** Options that only tune the work, and come after those of the clusters file. */
+  tune?(call: CopierCall & { hadoopVersion: string }): string[];
   /** Does it fail if the checksums of a file and its copy are different? @default false */
   comparesChecksums?(call: CopierCall): boolean;
   /** Why it cannot copy between these folders, as a sentence. `isChanging`: a second pass will have to copy the difference. */

@@ -1,4 +1,9 @@
+import { isBefore } from '../hbase/versions.ts';
+import { getStorageKind } from '../inventory/storage-uri.ts';
 import type { Copier, CopierCall } from './copier.ts';
+
+/** Without the option, DistCp limits each mapper to 100 MB/s. Hadoop 2 counts the bytes in 32 bits. */
+const NO_LIMIT_MB = 2_000;
 
 /** Its negative codes as a shell shows them, modulo 256 (HB82). */
 const EXITS: Record<number, string> = {
@@ -26,6 +31,14 @@ export const DISTCP: Copier = {
     call.from,
     call.to,
   ],
+  tune: ({ to, bandwidthMb, options, hadoopVersion }) => {
+    const isDirect = getStorageKind(to) === 'objects' && !isBefore(hadoopVersion, '3.3.0');
+    return [
+      ...(bandwidthMb === 0 && !options.includes('-bandwidth') ? ['-bandwidth', String(NO_LIMIT_MB)] : []),
+      // Otherwise each file is written under another name, and a bucket copies it once more to rename it.
+      ...(isDirect && !options.includes('-direct') ? ['-direct'] : []),
+    ];
+  },
   comparesChecksums: (call) => isInHdfs(call) && !needsSkip(call) && !call.options.includes('-skipcrccheck'),
   explain: (exitCode) => EXITS[exitCode],
 };

@@ -22,4 +22,6 @@ export const JINDO_DISTCP: Copier = {
       ...options,
     ];
   },
+  // A file that a compaction has removed would end the pass, and leave the rest to the downtime.
+  tune: ({ isChanging, options }) => (isChanging && !options.includes('--ignore') ? ['--ignore'] : []),
 };

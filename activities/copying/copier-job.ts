@@ -51,10 +51,12 @@ export async function toCopierJob(
 ): Promise<{ job: JobSpec } & Pick<CopyResult, 'checksum'> & Pick<Copier, 'explain'>> {
   const { kind, options, program: path } = chooseCopier(work, deps.inventory);
   const copier = COPIERS[kind];
-  const { files } = await deps.cluster(work.cluster);
+  const cluster = await deps.cluster(work.cluster);
+  const { files } = cluster;
   const zones = await Promise.all([work.from, work.to].map((uri) => files.readEncryptionZone(uri)));
   const isEncrypted = zones.some((zone) => zone !== undefined);
   const call = { ...work, options, isEncrypted, settings: await readSettings(work, deps) };
+  const tuning = copier.tune?.({ ...call, hadoopVersion: (await cluster.readFacts()).hadoopVersion }) ?? [];
   const program = path === undefined ? copier.program : { path };
   return {
     job: {
@@ -63,6 +65,7 @@ export async function toCopierJob(
       kind: 'program',
       program,
       args: copier.toArgs(call),
+      ...(tuning.length > 0 && { tunedArgs: copier.toArgs({ ...call, options: [...options, ...tuning] }) }),
     },
     checksum: copier.comparesChecksums?.(call) ? 'file-checksum' : 'length-only',
     explain: copier.explain,

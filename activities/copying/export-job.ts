@@ -37,22 +37,35 @@ export interface ExportPlace {
   exported?: SnapshotName;
 }
 
+export interface ExportFacts {
+  /** Of the cluster whose gateway runs the export. */
+  here: ClusterFacts;
+  /** It writes into the root of a running HBase. */
+  isLiveRoot: boolean;
+  /** The user who must get the files. */
+  owner: string | undefined;
+}
+
+export async function readExportFacts({ run }: CopyInput, place: ExportPlace, world: StepWorld): Promise<ExportFacts> {
+  const read = async (name: ClusterName): Promise<ClusterFacts> => (await world.deps.cluster(name)).readFacts();
+  const reading = read(run.source);
+  const [source, target] = await Promise.all([reading, run.target === run.source ? reading : read(run.target)]);
+  const isLiveRoot = toOwnUri(place.toRoot, run.target) === target.rootDir;
+  const owner = isLiveRoot ? findNewOwner({ writer: source, target }) : undefined;
+  return { here: place.cluster === run.source ? source : target, isLiveRoot, owner };
+}
+
 /** Equal for every attempt of one generation, so that a retry attaches. */
-export async function toExportJob(input: CopyInput, place: ExportPlace, world: StepWorld): Promise<JobSpec> {
+export function toExportJob(input: CopyInput, place: ExportPlace, facts: ExportFacts): JobSpec {
   const { run } = input;
-  const [source, target] = await Promise.all(
-    [run.source, run.target].map(async (name) => (await world.deps.cluster(name)).readFacts()),
-  );
-  const here = place.cluster === run.source ? source : target;
-  const isLiveRoot = toOwnUri(place.toRoot, run.target) === target?.rootDir;
-  const owner = isLiveRoot ? toOwner({ source, target }) : [];
+  const { here, isLiveRoot, owner } = facts;
   const runIn = input.totalBytes < SHARED_JVM_BYTES || isYarn(here) ? 'shared' : 'own';
   return {
     key: `${run.runId}/${place.step}/${input.snapshot}/${toJobGeneration(input)}`,
     timeLimitMs: toCopyLimitMs(input.totalBytes),
     kind: 'tool',
     className: EXPORT_SNAPSHOT,
-    args: [...toExportArgs(input, place), ...owner],
+    args: [...toExportArgs(input, place), ...(owner === undefined ? [] : ['-chuser', owner])],
     settings: toJobSettings(input, { ...place, isLiveRoot }),
     runIn,
   };
@@ -88,6 +101,11 @@ export function toExportArgs(
   ];
 }
 
+/** Whether an export into this backup root keeps its manifest in `.tmp` until its end. */
+export function usesTmp(toRoot: string): boolean {
+  return getStorageKind(toRoot) === 'files';
+}
+
 const STORE_SETTINGS = {
   // Beside the buffers of the store's client, those of ExportSnapshot (HB49) fill the heap: jobs fail, or hang (HB107).
   'snapshot.export.buffer.size': String(4 << 20),
@@ -104,7 +122,7 @@ function toJobSettings(
   input: CopyInput,
   { fromRoot, toRoot, isLiveRoot }: Pick<ExportPlace, 'fromRoot' | 'toRoot'> & { isLiveRoot: boolean },
 ): Record<string, string> {
-  const skipTmp = isLiveRoot || getStorageKind(toRoot) !== 'files';
+  const skipTmp = isLiveRoot || !usesTmp(toRoot);
   const usesStore = [fromRoot, toRoot].some((root) => getStorageKind(root) === 'objects');
   return {
     ...(usesStore ? STORE_SETTINGS : {}),
@@ -112,9 +130,4 @@ function toJobSettings(
     'mapreduce.job.name': `temporal-hbase-${input.run.runId}-${input.snapshot}`,
     ...(skipTmp ? { 'snapshot.export.skip.tmp': 'true' } : {}),
   };
-}
-
-function toOwner({ source, target }: { source?: ClusterFacts | undefined; target?: ClusterFacts | undefined }) {
-  const owner = findNewOwner({ writer: source, target });
-  return owner === undefined ? [] : ['-chuser', owner];
 }

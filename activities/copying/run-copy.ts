@@ -24,20 +24,24 @@ export interface Copy {
   /** Meaning of an exit code, when the tool has one. */
   explain?: Copier['explain'];
   /** A better reason than that the job has failed, by its log. */
-  findCause?: (logTail: string) => Promise<Failure | undefined>;
+  findCause?: ((logTail: string) => Promise<Failure | undefined>) | undefined;
+  /** Is called before the job is started for the first time. */
+  prepare?: () => Promise<void>;
+  /** Is called again and again while the job runs. */
+  meanwhile?: () => Promise<void>;
 }
 
 /** Already there → as it is. Otherwise runs or follows the job, and looks at what it left. */
 export async function runCopy(copy: Copy): Promise<CopyResult> {
   const { input, world, cluster, job, checksum = 'length-only' } = copy;
   const startedMs = world.ctx.nowMs();
-  if (isWhole(await look(copy))) {
-    const jobs = await world.deps.jobs(cluster);
-    return toResult(await jobs.poll(job.key), { checksum, durationMs: 0, changed: false });
-  }
+  const jobs = await world.deps.jobs(cluster);
+  if (isWhole(await look(copy))) return toResult(await jobs.poll(job.key), { checksum, durationMs: 0, changed: false });
+  if (copy.prepare && (await jobs.poll(job.key)).phase === 'absent') await copy.prepare();
   const { table, totalBytes } = input;
+  const { phase, meanwhile } = copy;
   const requireReachable = (): Promise<unknown> => look(copy);
-  const finished = await runJob({ world, cluster, job, phase: copy.phase, table, totalBytes, requireReachable });
+  const finished = await runJob({ world, cluster, job, phase, table, totalBytes, requireReachable, meanwhile });
   const counted = findBadCounters(finished);
   const found = await look(copy);
   if (counted === undefined && isWhole(found)) {

@@ -81,7 +81,7 @@ export function judgeStateStore(
   const store = /^[^/]+\/\/[^/]*/.exec(facts.stateDir ?? '')?.[0] ?? facts.defaultFs;
   const where = `The gateway of ${name} keeps the records of runs on ${store}`;
   return [
-    ...findingIf(getStorageKind(store) === 'objects' && !/^abfss?:/.test(store), () =>
+    ...findingIf(getStorageKind(store) === 'objects' && !/^abfss?:|^oss:.*\.oss-dls\./.test(store), () =>
       preflightFinding('cluster.state-store', {
         ...about,
         level,

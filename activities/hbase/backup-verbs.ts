@@ -12,12 +12,12 @@ export interface BackupVerbs {
    * references that splits and merges have left, MOB (H49). undefined when there is no such snapshot.
    * @throws Failure `backup.damaged` for a manifest that cannot be read whole, never an empty list.
    */
-  listSnapshotFiles(snapshot: SnapshotPlace): Promise<SnapshotFile[] | undefined>;
+  listSnapshotFiles(snapshot: SnapshotPlace & { look?: FileLook }): Promise<SnapshotFile[] | undefined>;
   /** The table as the snapshot holds it. undefined and `backup.damaged` as above. */
   describeSnapshot(snapshot: SnapshotPlace): Promise<SnapshotDescription | undefined>;
   /**
    * Everything that HBase's tools have written into a root; both lists empty when it is absent. `filesAtOnce`: how many
-   * files one answer of the agent names, 50,000 by default.
+   * files one answer of the agent names, 10,000 by default.
    */
   listRoot(rootUri: string, filesAtOnce?: number): Promise<RootListing>;
 
@@ -26,11 +26,10 @@ export interface BackupVerbs {
    * One that is missing has none, nor has one whose blocks are lost or spoilt.
    */
   digestFiles(files: { rootUri?: string; paths: string[] }): Promise<FileDigest[]>;
-  /**
-   * True if HDFS has the same checksum for each file of an exported snapshot and the cluster's own. It reads no data. False also if they
-   * cannot be compared.
-   */
-  hasSameChecksums(copy: { name: SnapshotName; rootUri: string }): Promise<boolean>;
+  /** The paths for which HDFS has the same checksum in the root and in the cluster's own. It reads no data. */
+  findSameChecksums(files: { rootUri: string; paths: string[] }): Promise<string[]>;
+  /** Reads one byte of each file, and answers those that the store has moved to an archive class. */
+  findUnreadable(files: { rootUri: string; paths: string[] }): Promise<z.output<typeof unreadableFile>[]>;
 
   // --- reading a snapshot's files without region servers
   /**
@@ -250,7 +249,13 @@ export interface SnapshotPlace {
   temporary?: boolean;
 }
 
-export const snapshotFile = z.object({
+/**
+ * What is asked of the file system. `none`: nothing, so no file is missing. `archive`: only the archive folder of the root, to
+ * which an export writes. `lengths`, the default: wherever HBase would find the file.
+ */
+export type FileLook = 'none' | 'archive' | 'lengths';
+
+const manifestEntry = z.object({
   /**
    * Path in the archive folder of a root, relative to the root. An export writes the file there too:
    * `archive/data/<namespace>/<table>/<region>/<family>/<file>`. In a cluster's own root it may stand elsewhere now.
@@ -262,8 +267,20 @@ export const snapshotFile = z.object({
   missing: z.boolean(),
   /** `reference`: only named by what a split or merge has left, so that an older export may miss it (HB44). */
   kind: z.enum(['hfile', 'reference', 'mob']),
+  /** By the clock of the storage; only with the look `archive`. */
+  modifiedMs: count.optional(),
+  /** No DataNode has one of its blocks. */
+  lost: z.literal(true).optional(),
 });
-export type SnapshotFile = z.output<typeof snapshotFile>;
+export type ManifestEntry = z.output<typeof manifestEntry>;
+export const snapshotPage = z.object({ files: z.array(manifestEntry), nextRegion: count.optional() });
+
+export interface SnapshotFile extends Omit<ManifestEntry, 'lost'> {
+  /** A reference stands for it, whatever its `kind` is. */
+  isReferred?: true;
+}
+
+export const unreadableFile = z.object({ path: text, why: text });
 
 export const describedSnapshot = z.object({
   name: text,
@@ -288,7 +305,7 @@ export interface SnapshotDescription extends z.output<typeof describedSnapshot> 
 export const fileDigest = z.object({ path: text, bytes: count, sha256: text.optional() });
 export type FileDigest = z.output<typeof fileDigest>;
 
-const rootManifest = z.object({
+export const rootManifest = z.object({
   name: text,
   /** Under `.hbase-snapshot/.tmp`. */
   temporary: z.boolean(),
@@ -298,11 +315,12 @@ const rootManifest = z.object({
 });
 export type RootManifest = z.output<typeof rootManifest>;
 
-export const rootListing = z.object({
-  manifests: z.array(rootManifest),
+const rootFile = z.object({ path: text, bytes: count, modifiedMs: count });
+/** `last` is the last of these files, when more may follow. */
+export const rootPage = z.object({ files: z.array(rootFile), last: text.optional() });
+
+export interface RootListing {
+  manifests: RootManifest[];
   /** All that is below `archive/`, with paths relative to the root. */
-  files: z.array(z.object({ path: text, bytes: count, modifiedMs: count })),
-  /** The last of these files, when more may follow. */
-  last: text.optional(),
-});
-export type RootListing = z.output<typeof rootListing>;
+  files: z.output<typeof rootFile>[];
+}

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { count, text } from './reply.ts';
+import { count, text, texts } from './reply.ts';
 
 /** Small files on the cluster's HDFS. Paths are absolute, on the default file system, or full URIs. */
 export interface FileStore {
@@ -13,6 +13,10 @@ export interface FileStore {
   read(path: string): Promise<string | undefined>;
   /** Names and kinds below a folder; empty when the folder is absent. */
   list(path: string): Promise<FileEntry[]>;
+  /** The names in each subfolder that has any, sorted. */
+  listSubfolders(path: string): Promise<z.output<typeof subfolder>[]>;
+  /** One page of a folder of very many files, in the order of their names. Hidden ones are left out. */
+  listGroups(path: string, page: GroupsPage): Promise<z.output<typeof fileGroups>>;
   /** Total bytes and files below a path; zero when absent. Object stores take a request for each folder below it. */
   measure(path: string): Promise<z.output<typeof measure>>;
   /** Free space of the file system that a path is on. null: no end is known, as with object stores. */
@@ -30,6 +34,17 @@ export interface FileStore {
   probeWrite(folder: string, options?: { owner?: string }): Promise<void>;
 }
 
+export interface GroupsPage {
+  /** A group has the files whose names are equal in so many first characters. */
+  prefixLength: number;
+  /** Digests by prefix. A group that still has this digest is answered without its files. */
+  known: Record<string, string>;
+  /** The page ends with the group that brings it to so many files. */
+  limit: number;
+  /** `last` of the page before. */
+  after?: string | undefined;
+}
+
 /** What only HDFS can do. Folders are full URIs. */
 export interface HdfsVerbs {
   /** Files below a folder that their writer has not closed: their length is not known. Other file systems report none. */
@@ -43,6 +58,14 @@ export interface HdfsVerbs {
 
 export const fileEntry = z.object({ name: text, directory: z.boolean(), bytes: count, modifiedMs: count });
 export type FileEntry = z.output<typeof fileEntry>;
+
+export const subfolder = z.object({ name: text, files: texts });
+
+/** The digest is of the names, lengths and times of the files. */
+const fileGroup = z.object({ prefix: text, digest: text, files: z.array(fileEntry).optional() });
+export type FileGroup = z.output<typeof fileGroup>;
+/** `last` is absent after the last page. */
+export const fileGroups = z.object({ groups: z.array(fileGroup), last: text.optional() });
 
 export const measure = z.object({ bytes: count, files: count });
 

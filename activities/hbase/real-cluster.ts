@@ -3,7 +3,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { ClusterConfig } from '../inventory/inventory.ts';
 import type { Gateway } from '../ssh/gateway.ts';
 import { type Agent, AgentClient, type AgentClientOptions } from './agent-client.ts';
-import type { BackupVerbs, RootListing, SnapshotDescription, SnapshotPlace } from './backup-verbs.ts';
+import type { BackupVerbs, SnapshotDescription, SnapshotPlace } from './backup-verbs.ts';
 import type { ClusterFacts, FileStore, HBaseCluster, ServerClock, TableDescription } from './cluster.ts';
 import type { clock, FactVerbs } from './fact-verbs.ts';
 import type { FenceVerbs } from './fence-verbs.ts';
@@ -11,6 +11,7 @@ import type { ReplicationVerbs } from './replication-verbs.ts';
 import { parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
 import { OtherGateways } from './other-gateways.ts';
+import { listRoot, listSnapshotFiles, readSnapshotFiles } from './paged-listings.ts';
 import { getSchemaDigest } from './schema-digest.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
@@ -139,7 +140,8 @@ function createSnapshotVerbs(call: Call): SnapshotVerbs {
     cloneSnapshot: (name, table) => call('cloneSnapshot', { name, table }),
     restoreSnapshot: (name) => call('restoreSnapshot', { name }),
     alterSnapshot: (name, change) => call('alterSnapshot', { name, change }),
-    readSnapshotFiles: (name, rootUri) => call('readSnapshotFiles', { name, rootUri }),
+    placeManifest: (manifest) => call('placeManifest', manifest),
+    readSnapshotFiles: (name, rootUri) => readSnapshotFiles(call, name, rootUri),
   };
 }
 
@@ -169,7 +171,8 @@ function createRowVerbs(call: Call): RowVerbs {
     hasRows: (table) => call('hasRows', { table }),
     putRow: (table, put) => call('putRow', { table, ...put }),
     readRow: (table, row) => call('readRow', { table, row }),
-    readVersions: (table, row) => call('readVersions', { table, row }),
+    readVersions: async (table, row) => (await call('readVersions', { table, rows: [row] })).flat(),
+    readVersionsOfRows: (table, rows) => call('readVersions', { table, rows }),
     writeVersions: (table, change) => call('writeVersions', { table, ...change }),
     putSentinels: (table, value, name) => call('putSentinels', { table, value, name }),
     digestRange: (range) => call('digestRange', range),
@@ -209,11 +212,12 @@ function createFenceVerbs(call: Call): FenceVerbs {
 
 function createBackupVerbs(call: Call, others: OtherGateways): BackupVerbs {
   return {
-    listSnapshotFiles: (place) => call('listSnapshotFiles', place),
+    listSnapshotFiles: (place) => listSnapshotFiles(call, place),
     describeSnapshot: (place) => describeSnapshot(call, place),
     listRoot: (rootUri, filesAtOnce) => listRoot(call, rootUri, filesAtOnce),
     digestFiles: (files) => call('digestFiles', files),
-    hasSameChecksums: (copy) => call('hasSameChecksums', copy),
+    findSameChecksums: (files) => call('findSameChecksums', files),
+    findUnreadable: (files) => call('findUnreadable', files),
     openSnapshotReading: (reading) => call('openSnapshotReading', reading),
     digestSnapshot: (page) => call('digestSnapshot', page),
     closeSnapshotReading: (scratchUri) => call('closeSnapshotReading', { scratchUri }),
@@ -231,16 +235,6 @@ async function describeSnapshot(call: Call, place: SnapshotPlace): Promise<Snaps
   return description && { ...description, schemaDigest: getSchemaDigest(description) };
 }
 
-async function listRoot(call: Call, rootUri: string, limit = 50_000): Promise<RootListing> {
-  const whole = await call('listRoot', { rootUri, limit });
-  for (let { last } = whole; last;) {
-    const page = await call('listRoot', { rootUri, limit, after: last });
-    for (const file of page.files) whole.files.push(file);
-    ({ last } = page);
-  }
-  return { manifests: whole.manifests, files: whole.files };
-}
-
 function createHdfsVerbs(call: Call): HdfsVerbs {
   return {
     readFolderRights: (folder) => call('readFolderRights', { folder }),
@@ -255,6 +249,8 @@ export function createFileStore(call: Call): FileStore {
     create: (path, content, options) => call('createFile', { path, content, ...options }),
     read: (path) => call('readFile', { path }),
     list: (path) => call('listFiles', { path }),
+    listSubfolders: (path) => call('listSubfolders', { path }),
+    listGroups: (path, page) => call('listFileGroups', { path, ...page }),
     measure: (path) => call('measureFiles', { path }),
     readFreeBytes: (path) => call('readFreeBytes', { path }),
     readEncryptionZone: (path) => call('readEncryptionZone', { path }),

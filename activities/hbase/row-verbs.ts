@@ -9,6 +9,8 @@ export interface RowVerbs {
   readRow(table: TableName, row: string): Promise<CellData[] | undefined>;
   /** Every visible version of every cell of a row. */
   readVersions(table: TableName, row: string): Promise<StoredCell[]>;
+  /** The same of the first of these rows, in their order: as many as fit into a few MB, and at least one. */
+  readVersionsOfRows(table: TableName, rows: string[]): Promise<StoredCell[][]>;
   /** Puts and deletes single versions of one row, at once. */
   writeVersions(table: TableName, change: { row: string; puts: StoredCell[]; deletes: StoredCell[] }): Promise<void>;
   /** Puts one row into each region and returns the row keys. Each `name` has rows of its own. */

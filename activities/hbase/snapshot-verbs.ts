@@ -18,6 +18,8 @@ export interface SnapshotVerbs {
   restoreSnapshot(name: SnapshotName): Promise<void>;
   /** Changes the descriptor that tables get from this snapshot. It refuses a snapshot that no run has named. */
   alterSnapshot(name: SnapshotName, change: SchemaChange): Promise<void>;
+  /** Copies the manifest alone into the root of a running HBase, unless it is there. Its cleaner then keeps the files. */
+  placeManifest(manifest: ManifestToPlace): Promise<void>;
   /** Files and bytes of a snapshot's manifest, under this cluster's root or another one. */
   readSnapshotFiles(name: SnapshotName, rootUri?: string): Promise<SnapshotFiles | undefined>;
 }
@@ -25,15 +27,24 @@ export interface SnapshotVerbs {
 export const snapshot = z.object({ name: text, table: text, createdAtMs: count, ttlSeconds: count });
 export type SnapshotInfo = z.output<typeof snapshot>;
 
-export const snapshotFiles = z.object({
-  files: count,
-  bytes: count,
+export interface SnapshotFiles {
+  files: number;
+  bytes: number;
   /** Split and merge references: older ExportSnapshots fail on them (HB44). */
-  references: count,
-  mobFiles: count,
+  references: number;
+  mobFiles: number;
   /** Files named by the manifest that are not there. */
-  missing: count,
+  missing: number;
   /** Files whose length is right, and whose blocks no DataNode has. Only counted below a given root. */
-  lost: count,
-});
-export type SnapshotFiles = z.output<typeof snapshotFiles>;
+  lost: number;
+}
+
+export interface ManifestToPlace {
+  /** A name of a run. */
+  name: SnapshotName;
+  /** Its name where it comes from, if that is another one. */
+  exported?: SnapshotName | undefined;
+  fromRoot: string;
+  toRoot: string;
+  owner?: string | undefined;
+}

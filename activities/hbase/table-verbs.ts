@@ -96,8 +96,8 @@ export const regionFolder = z.object({
   describedRegion: text.optional(),
   /** When that file was written, which is when the folder was made. */
   describedMs: count.optional(),
-  /** Files that a split or a merge has left, and that stand for a half of another region's file. */
-  references: count,
+  /** Files that a split or a merge has left, and that stand for a half of another region's file. Their names have its name. */
+  references: texts,
 });
 export type RegionFolder = z.output<typeof regionFolder>;
 

@@ -6,18 +6,20 @@ import {
   fileCopy,
   fileDigest,
   heldQueue,
-  rootListing,
-  snapshotFile,
+  rootManifest,
+  rootPage,
+  snapshotPage,
+  unreadableFile,
   walCopy,
   walRows,
 } from './backup-verbs.ts';
 import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
-import { fileEntry, folderRights, measure } from './file-store.ts';
+import { fileEntry, fileGroups, folderRights, measure, subfolder } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, liveWals, peer, queues, walRoot, loadedFile } from './replication-verbs.ts';
 import { cell, rangeDigest, storedCell, touchedRows } from './row-verbs.ts';
-import { snapshot, snapshotFiles } from './snapshot-verbs.ts';
+import { snapshot } from './snapshot-verbs.ts';
 import { limits, peerLag, phoenix, probedPort, refusedSchema, surroundings, unloggedCount } from './surroundings.ts';
 import { mobPage, region, regionFiles, regionFolder, requestCount, table } from './table-verbs.ts';
 
@@ -96,15 +98,17 @@ export const VERBS = {
   cloneSnapshot: change,
   restoreSnapshot: change,
   alterSnapshot: change,
-  readSnapshotFiles: bulk(snapshotFiles.optional()),
-  listSnapshotFiles: bulk(z.array(snapshotFile).optional()),
+  placeManifest: change,
+  listSnapshotFiles: bulk(snapshotPage.optional()),
   describeSnapshot: bulk(describedSnapshot.optional()),
   openSnapshotReading: { ...change, kind: 'bulk_change' },
   digestSnapshot: bulk(rangeDigest),
   closeSnapshotReading: write(flag),
-  listRoot: bulk(rootListing),
+  listRoot: bulk(rootPage),
+  listManifests: bulk(z.array(rootManifest)),
   digestFiles: bulk(z.array(fileDigest)),
-  hasSameChecksums: bulk(z.boolean()),
+  findSameChecksums: bulk(texts),
+  findUnreadable: bulk(z.array(unreadableFile)),
 
   listPeers: read(z.array(peer)),
   addHolder: change,
@@ -132,7 +136,7 @@ export const VERBS = {
   hasRows: { ...read(flag), limitMs: BULK_LIMIT_MS },
   putRow: change,
   readRow: read(z.array(cell).optional()),
-  readVersions: bulk(z.array(storedCell)),
+  readVersions: bulk(z.array(z.array(storedCell))),
   writeVersions: change,
   putSentinels: write(texts),
   readWrittenClocks: write(z.array(clock)),
@@ -143,6 +147,8 @@ export const VERBS = {
   createFile: write(flag),
   readFile: read(text.optional()),
   listFiles: read(z.array(fileEntry)),
+  listSubfolders: read(z.array(subfolder)),
+  listFileGroups: bulk(fileGroups),
   measureFiles: read(measure),
   readFreeBytes: read(space),
   readEncryptionZone: read(text.optional()),

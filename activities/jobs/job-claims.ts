@@ -133,5 +133,5 @@ export function requireSameInput(job: JobSpec, claim: JobClaim): void {
 }
 
 function digestInput({ key: _key, ...input }: JobSpec): string {
-  return digestOf(input);
+  return digestOf({ ...input, tunedArgs: undefined });
 }

@@ -36,9 +36,10 @@ export function toJobCommand(
   const cluster = { ...given, mapReduce: { ...mapReduce, options: addJobTag(mapReduce.options, job.key) } };
   if (job.kind === 'program') {
     const program = typeof job.program === 'string' ? programs[job.program] : job.program.path;
-    const [command, ...rest] = job.args;
+    const { tunedArgs = job.args } = job;
+    const [command, ...rest] = tunedArgs;
     const args =
-      command === 'distcp' ? [command, ...addJobTag([...toOptions(BUCKET_STREAM), ...rest], job.key)] : job.args;
+      command === 'distcp' ? [command, ...addJobTag([...toOptions(BUCKET_STREAM), ...rest], job.key)] : tunedArgs;
     return { argv: [program, ...args], input: '', shared: false };
   }
   if (isAgentJob(job)) {
@@ -74,8 +75,11 @@ function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
  */
 const BUCKET_STREAM = { 'fs.s3a.input.stream.type': 'classic' };
 
+/** Otherwise Hadoop 2 keeps the whole output of a mapper on its local disk, until the file is closed. */
+const BUCKET_UPLOAD = { 'fs.s3a.fast.upload': 'true' };
+
 function toToolSettings(own: Record<string, string>, cluster: ClusterConfig): Record<string, string> {
-  return { ...BUCKET_STREAM, ...Object.fromEntries(toSettings(own, cluster)) };
+  return { ...BUCKET_STREAM, ...BUCKET_UPLOAD, ...Object.fromEntries(toSettings(own, cluster)) };
 }
 
 function toOptions(settings: Record<string, string>): string[] {

@@ -56,6 +56,8 @@ export interface ProgramJob {
   /** One of `programs` in the clusters file, or another program of the gateway. */
   program: 'hadoop' | 'hbase' | { path: string };
   args: string[];
+  /** Replaces `args` at the start, with options that only tune the work. It is no part of the claim, which an older release may have made. */
+  tunedArgs?: string[];
 }
 
 /** Those that run a script of the agent with its own entry. */
@@ -63,7 +65,7 @@ export type AgentJob = Extract<JobSpec, { kind: 'fence-guard' | 'disk-guard' | '
 
 export interface MapperWork {
   /** A class in `activities/hbase/agent/mappers`. */
-  mapper: 'RangeDigests' | 'FileDigests' | 'WalCopies' | 'WalSummaries';
+  mapper: 'RangeDigests' | 'FileDigests' | 'WalCopies' | 'WalSummaries' | 'CheckedCopies' | 'StoreFileCopies';
   /** Its own settings, by names without a prefix. */
   own: Record<string, string>;
   /** A folder on the cluster's default file system. Each task leaves a file there, by its name, and is not repeated then. */

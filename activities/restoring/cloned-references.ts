@@ -12,14 +12,29 @@ export function compactsByItself({ readOnly, attributes }: Pick<TableDescription
   return !readOnly && attributes['COMPACTION_ENABLED']?.toLowerCase() !== 'false';
 }
 
-/** The number of references in a clone whose files only its snapshot keeps. */
+/**
+ * The number of references in a clone whose files only its snapshot keeps. Those of later splits do not count, so a table that
+ * splits all day comes to none. No release links to a file that only references name, as after a merge.
+ */
 export async function countUnsafeReferences(
   cluster: HBaseCluster,
   { table, snapshot }: { table: TableName; snapshot: SnapshotName },
 ): Promise<number> {
-  if (((await cluster.readSnapshotFiles(snapshot))?.references ?? 0) === 0) return 0;
-  if (!losesClonedReferences((await cluster.readFacts()).version)) return 0;
+  const referred = ((await cluster.listSnapshotFiles({ name: snapshot, look: 'none' })) ?? []).filter(
+    ({ isReferred }) => isReferred,
+  );
+  if (referred.length === 0) return 0;
+  const losesAll = losesClonedReferences((await cluster.readFacts()).version);
+  const unsafe = referred.filter(({ kind }) => losesAll || kind === 'reference');
+  if (unsafe.length === 0 || (await cluster.readTable(table)) === undefined) return 0;
+  const names = new Set(unsafe.map(({ path }) => path.slice(path.lastIndexOf('/') + 1)));
   const [regions, folders] = await Promise.all([cluster.listRegions(table), cluster.listRegionFolders(table)]);
   const live = new Set(regions.map(({ encodedName }) => encodedName));
-  return folders.reduce((sum, { name, references }) => sum + (live.has(name) ? references : 0), 0);
+  const references = folders.flatMap((folder) => (live.has(folder.name) ? folder.references : []));
+  return references.filter((name) => names.has(toReferredName(name))).length;
+}
+
+/** A reference is called `<file>.<parent region>`, or in a clone `<table>=<region>-<file>.<parent region>`. */
+function toReferredName(reference: string): string {
+  return reference.slice(reference.lastIndexOf('-') + 1, reference.lastIndexOf('.'));
 }

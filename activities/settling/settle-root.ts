@@ -1,4 +1,5 @@
 import type { NoteValues } from '../run-record/note-values.ts';
+import type { RootCatalogue } from '../backup/catalogue/create-catalogue.ts';
 import { openCatalogue } from '../backup/roots/open-catalogue.ts';
 import { openLeases } from '../backup/roots/open-leases.ts';
 import type { Leftover, Look, Settling } from './settling.ts';
@@ -28,11 +29,15 @@ export const lookAtRootExport: Look<NoteValues['root-export']> = async ({ value 
   if (value.chain !== undefined) return lookAtExport({ ...value, chain: value.chain }, settling);
   const { rootUri, snapshot, backupId } = value;
   const catalogue = await catalogueOf(settling, rootUri);
-  const unsealed = (await catalogue.listUnfinished()).includes(backupId);
-  const isSealed = await isNamedBy(settling, value);
+  const record = await catalogue.readRecord(backupId);
+  // A record that cannot be read may name the export. The health check reports it, and no expiry deletes beside it.
+  if (record !== undefined && ('damage' in record || record.value.tables.some((table) => table.snapshot === snapshot)))
+    return { state: 'settled' };
+  const unsealed = record === undefined && (await catalogue.hasFolder(backupId));
   const { files } = settling.cluster;
   const manifests = `${rootUri}/.hbase-snapshot`;
-  const left = isSealed || value.adopted === true ? [] : await listManifests(settling, { manifests, snapshot });
+  const found = value.adopted === true ? [] : await listManifests(settling, { manifests, snapshot });
+  const left = found.length > 0 && (await isNamedBy(catalogue, snapshot)) ? [] : found;
   if (left.length === 0 && !unsealed) return { state: 'settled' };
   const act = async (): Promise<void> => {
     for (const path of left) await files.remove(path, { recursive: true });
@@ -42,8 +47,8 @@ export const lookAtRootExport: Look<NoteValues['root-export']> = async ({ value 
 };
 
 /** A record of any run counts: a person may have adopted what this one has left. */
-async function isNamedBy(settling: Settling, { rootUri, snapshot }: NoteValues['root-export']): Promise<boolean> {
-  const { backups } = await (await catalogueOf(settling, rootUri)).readAll();
+async function isNamedBy(catalogue: RootCatalogue, snapshot: string): Promise<boolean> {
+  const { backups } = await catalogue.readAll();
   return backups.some(({ record }) => record.tables.some((table) => table.snapshot === snapshot));
 }
 

@@ -1,6 +1,8 @@
+import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { deleteSnapshotIfThere } from '../hbase/delete-snapshot.ts';
+import { compactsByItself, countUnsafeReferences } from '../restoring/cloned-references.ts';
 import { lendsMobFiles, mayBorrowMobFiles, toMobRewritten } from '../restoring/mob-files.ts';
 import { hasKept } from '../run-record/record-files.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
@@ -10,6 +12,7 @@ import { waitUntil } from '../step/wait-until.ts';
 import { isStagingOwner } from '../run-record/staging-owner.ts';
 
 const POLL_MS = 1_000;
+const COMPACTION_POLL_MS = 5_000;
 /** A snapshot that is being taken waits for every region's flush. */
 const LONGEST_TAKING_MS = 60_000;
 
@@ -60,12 +63,50 @@ async function waitWhileTaken(snapshot: SnapshotName, { cluster, dryRun, world: 
 /** An export that was killed before its manifest was whole leaves a folder that no Admin call removes (HB98). */
 export const lookAtImportedSnapshot: Look<NoteValues['imported-snapshot']> = async (note, settling) => {
   const found = await lookAtListed(settling.cluster, note.subject);
-  if (found.state !== 'settled') return (await lookAtImportedLender(note.value, settling)) ?? found;
+  if (found.state !== 'settled')
+    return (await lookAtImportedLender(note.value, settling)) ?? afterCompactions(found, note.value, settling);
   const leftover = await findFolder(settling.cluster, { below: '.hbase-snapshot', snapshot: note.subject });
   if (leftover === undefined) return found;
   const why = `a killed export left ${leftover}, which HBase cannot read: until it is removed, HBase may delete no old files`;
   return { state: 'kept', why, command: `hdfs dfs -rm -r ${leftover}` };
 };
+
+/** A clone may read the files of split regions that only its snapshot keeps, until it has compacted them (HB128). */
+async function afterCompactions(
+  found: Leftover,
+  { snapshot, table }: NoteValues['imported-snapshot'],
+  { cluster, world }: Settling,
+): Promise<Leftover> {
+  const count = (): Promise<number> => countUnsafeReferences(cluster, { table, snapshot });
+  const isCompacting = async (): Promise<boolean> => {
+    const clone = await cluster.readTable(table);
+    return clone === undefined || (clone.enabled && compactsByItself(clone));
+  };
+  // An export that was cut off may have left a manifest that cannot be read, and then no clone.
+  if (found.state !== 'there' || !(await hasWholeManifest(cluster, snapshot)) || (await count()) === 0) return found;
+  if (!(await isCompacting())) {
+    const why = `${table} reads files of split regions that only this snapshot keeps, and does not compact as it is. It can go after a major compaction`;
+    return { state: 'kept', why, command: `delete_snapshot '${snapshot}'` };
+  }
+  const act = async (): Promise<void> => {
+    const isCompacted = await waitUntil<boolean>({ ctx: world.ctx, everyMs: COMPACTION_POLL_MS }, async () => {
+      const references = await count();
+      if (references === 0 || !(await isCompacting())) return { found: references === 0 };
+      return { missing: `${table} has not compacted ${references} references of a split or merge yet`, table };
+    });
+    if (isCompacted) await found.act();
+  };
+  return { ...found, act };
+}
+
+async function hasWholeManifest(cluster: HBaseCluster, name: SnapshotName): Promise<boolean> {
+  try {
+    return (await cluster.describeSnapshot({ name })) !== undefined;
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'backup.damaged') return false;
+    throw error;
+  }
+}
 
 /** A run that has cut over has written all MOB values again, and the undo of a restore takes its table away. */
 async function lookAtImportedLender(

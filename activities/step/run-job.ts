@@ -20,7 +20,7 @@ export interface RunJobOptions {
    */
   relaunches?: number;
   /** Is called before each look at the job. What it throws ends the wait, not the job. */
-  meanwhile?: () => Promise<void>;
+  meanwhile?: (() => Promise<void>) | undefined;
   /** Is called after a launch has failed. It throws while another one would fail too, so that an outage uses up no launches. */
   requireReachable?: () => Promise<unknown>;
 }

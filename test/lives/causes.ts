@@ -15,8 +15,6 @@ export interface Advice {
   endsRest?: true;
   /** The owner gives the table the schema that it had when the run began. */
   changesBack?: true;
-  /** The owner lets the table compact for a while. */
-  compacts?: true;
   /** Fields that the next request gets. */
   request?: object;
 }
@@ -39,12 +37,6 @@ const AGAIN: Advice = {};
 
 /** The first one that fits counts. */
 const CAUSES: readonly Cause[] = [
-  {
-    name: 'references that stay',
-    says: /does not compact as it is/,
-    isTrue: (subject) => hasEverSet(subject, 'COMPACTION_ENABLED', 'false') || subject.life.rest !== undefined,
-    advice: { endsRest: true, compacts: true },
-  },
   { name: 'MOB', says: /MOB family, which \w+ cannot hold/, isTrue: (subject) => hasEverSet(subject, ':IS_MOB') },
   {
     name: 'NEW_VERSION_BEHAVIOR',

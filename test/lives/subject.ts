@@ -106,12 +106,9 @@ export class Subject {
   }
 
   /** Does to the table what the product has advised. */
-  async follow({ endsRest, changesBack, compacts }: Advice): Promise<void> {
+  async follow({ endsRest, changesBack }: Advice): Promise<void> {
     if (endsRest) await this.endRest();
     if (changesBack) await this.carryOut('change_schema_back $T');
-    if (!compacts) return;
-    this.#effects.push({ effect: 'alters', phase: 'after' });
-    await this.carryOut('compact_anyway $T');
   }
 
   async undergo({ kind, n }: DrawnEvent, phase: Phase): Promise<void> {

@@ -1,10 +1,12 @@
 import type {
   FileDigest,
+  FileLook,
   RootListing,
   SnapshotDescription,
   SnapshotFile,
   SnapshotPlace,
 } from '../../activities/hbase/backup-verbs.ts';
+import type { ManifestToPlace } from '../../activities/hbase/snapshot-verbs.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { digestNode, nodesBelow } from './files.ts';
 import type { Cell } from './rows.ts';
@@ -38,14 +40,32 @@ export function findManifest(
   return { manifest, read: (file) => fileSystem.nodes.get(path + file)?.payload as Cell[] | undefined };
 }
 
-export function listSnapshotFiles(world: SnapshotWorld, place: SnapshotPlace): SnapshotFile[] | undefined {
+export function listSnapshotFiles(
+  world: SnapshotWorld,
+  { look, ...place }: SnapshotPlace & { look?: FileLook },
+): SnapshotFile[] | undefined {
   const found = findManifest(world, place);
+  const { fileSystem, path: root } = world.fileSystems.locate(
+    world.state.fileSystem.uri,
+    place.rootUri ?? world.state.rootDir,
+  );
   return found?.manifest.files.map(({ path, bytes, isReference }) => ({
     path: path.slice(1),
     bytes,
-    missing: found.read(path) === undefined,
+    missing: look !== 'none' && found.read(path) === undefined,
     kind: isReference ? 'reference' : 'hfile',
+    ...(isReference && { isReferred: true }),
+    ...(look === 'archive' && { modifiedMs: fileSystem.nodes.get(root + path)?.modifiedMs }),
   }));
+}
+
+export function placeManifest({ state, fileSystems }: SnapshotWorld, wanted: ManifestToPlace): void {
+  const { name, exported = name, fromRoot, toRoot } = wanted;
+  const [from, to] = [fromRoot, toRoot].map((root) => fileSystems.locate(state.fileSystem.uri, root));
+  const node = structuredClone(from.fileSystem.nodes.get(manifestPath(from.path, exported)));
+  if (node === undefined) throw new Failure('hbase.not-found', `snapshot ${exported} does not exist`);
+  if (to.fileSystem.nodes.has(manifestPath(to.path, name))) return;
+  to.fileSystem.nodes.set(manifestPath(to.path, name), { ...node, payload: { ...(node.payload as Manifest), name } });
 }
 
 export function describeSnapshot(world: SnapshotWorld, place: SnapshotPlace): SnapshotDescription | undefined {
@@ -83,14 +103,25 @@ export function digestFiles(
   });
 }
 
-export function hasSameChecksums(world: SnapshotWorld, { name, rootUri }: { name: string; rootUri: string }): boolean {
+export function findSameChecksums(
+  world: SnapshotWorld,
+  { rootUri, paths }: { rootUri: string; paths: string[] },
+): string[] {
   const { state, fileSystems } = world;
   const { fileSystem } = fileSystems.locate(state.fileSystem.uri, rootUri);
   // Each zone has a key of its own, and a bucket has no checksums like those of HDFS.
-  if (state.fileSystem.isEncrypted || fileSystem.isEncrypted || !rootUri.startsWith('hdfs:')) return false;
-  const paths = listSnapshotFiles(world, { name, rootUri })?.map(({ path }) => path) ?? [];
+  if (state.fileSystem.isEncrypted || fileSystem.isEncrypted || !rootUri.startsWith('hdfs:')) return [];
   const [own, copies] = [digestFiles(world, { paths }), digestFiles(world, { rootUri, paths })];
-  return own.every(({ sha256 }, i) => sha256 !== undefined && sha256 === copies[i]?.sha256);
+  return own.filter(({ sha256 }, i) => sha256 !== undefined && sha256 === copies[i]?.sha256).map(({ path }) => path);
+}
+
+export function findUnreadable(
+  { state, fileSystems }: SnapshotWorld,
+  { rootUri, paths }: { rootUri: string; paths: string[] },
+) {
+  const { fileSystem, path: root } = fileSystems.locate(state.fileSystem.uri, rootUri);
+  const archived = paths.filter((path) => fileSystem.nodes.get(`${root}/${path}`)?.isArchived);
+  return archived.map((path) => ({ path, why: 'InvalidObjectState' }));
 }
 
 export function listRoot({ state, fileSystems }: SnapshotWorld, rootUri: string): RootListing {

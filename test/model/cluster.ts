@@ -1,6 +1,14 @@
 import type { ClusterFacts, FileStore, HBaseCluster } from '../../activities/hbase/cluster.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
-import { describeSnapshot, digestFiles, hasSameChecksums, listRoot, listSnapshotFiles } from './backup-roots.ts';
+import {
+  describeSnapshot,
+  digestFiles,
+  findSameChecksums,
+  findUnreadable,
+  listRoot,
+  listSnapshotFiles,
+  placeManifest,
+} from './backup-roots.ts';
 import { closeSnapshotReading, digestSnapshot, openSnapshotReading } from './readings.ts';
 import {
   addHolder,
@@ -130,7 +138,9 @@ function createBackupVerbs(world: snapshots.SnapshotWorld) {
     describeSnapshot: async (place) => describeSnapshot(world, place),
     listRoot: async (rootUri) => listRoot(world, rootUri),
     digestFiles: async (files) => digestFiles(world, files),
-    hasSameChecksums: async (copy) => hasSameChecksums(world, copy),
+    findSameChecksums: async (files) => findSameChecksums(world, files),
+    findUnreadable: async (files) => findUnreadable(world, files),
+    placeManifest: async (manifest) => placeManifest(world, manifest),
     openSnapshotReading: (reading) => openSnapshotReading(world, reading),
     digestSnapshot: async (page) => digestSnapshot(world, page),
     closeSnapshotReading: async (scratchUri) => closeSnapshotReading(world, scratchUri),

@@ -1,3 +1,4 @@
+import { toFixState } from '../../activities/hbase/versions.ts';
 import { describeLoss, NO_SUPERUSER } from './files.ts';
 import type { ProcessHandle } from './jobs.ts';
 import type { ProgramWorld } from './programs.ts';
@@ -85,6 +86,10 @@ async function copyFiles(
       return undefined;
     }
     const there = to.fileSystem.nodes.get(to.path + file.path);
+    if (file.isReference && !there && toFixState(state.traits.version, ['2.5.14', '2.6.3']) !== 'fixed') {
+      handle.print(`LeaseExpiredException: several mappers write ${to.path}${file.path} (HB44)`);
+      return undefined;
+    }
     // It takes a file without a checksum for another one, opens its copy for writing, and only then reads (HB120).
     if (node.isLost && isCompared && there) there.isLost = true;
     if (node.isLost && (isCompared || !there)) {

@@ -1,6 +1,7 @@
 import { digestOf } from '../../activities/digest.ts';
 import type { FileEntry, FileStore } from '../../activities/hbase/cluster.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { deriveListings } from '../support/derived-listings.ts';
 import type { ModelClock } from './clock.ts';
 
 export interface FileNode {
@@ -9,6 +10,8 @@ export interface FileNode {
   modifiedMs: number;
   /** Its blocks are lost: it has its length, and nobody can read it. */
   isLost?: true;
+  /** A rule of its bucket has moved it to an archive class. */
+  isArchived?: true;
   /** What a modelled file holds: a manifest, or the cells of an HFile. */
   payload?: unknown;
   /** Of a file from the model of an earlier release, which computed the digest in another way. */
@@ -99,6 +102,7 @@ export function createModelFiles({ fileSystems, homeUri, clock, onCreated }: Mod
       return node?.content;
     },
     list: async (path) => listFolder(at(path)),
+    ...deriveListings((path) => listFolder(at(path))),
     measure: async (path) => measureTree(at(path)),
     readFreeBytes: async (path) => countFreeBytes(at(path)),
     move: async (from, to) => moveTree(fileSystems, requireWritable(at(from)), requireWritable(at(to))),

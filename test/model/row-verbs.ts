@@ -21,6 +21,7 @@ type RowVerbs = Pick<
   | 'putRow'
   | 'readRow'
   | 'readVersions'
+  | 'readVersionsOfRows'
   | 'writeVersions'
   | 'putSentinels'
   | 'digestRange'
@@ -54,10 +55,9 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
       const newest = keepNewest(readCells(state, requireReadable(state, name), row));
       return newest.length > 0 ? newest : undefined;
     },
-    readVersions: async (name, row) => {
-      const cells = readCells(state, requireReadable(state, name), row);
-      return cells.map(({ timestampMs, ...cell }) => ({ ...cell, time: BigInt(timestampMs).toString() }));
-    },
+    readVersions: async (name, row) => readVersions(state, name, row),
+    readVersionsOfRows: async (name, rows) =>
+      rows.slice(0, ROWS_IN_A_REPLY).map((row) => readVersions(state, name, row)),
     writeVersions: async (table, { row, puts, deletes }) => {
       const write = ({ time, ...cell }: StoredCell, type: 'put' | 'delete') =>
         mutate(state, table, { row, ...cell, type, timestampMs: Number(time) });
@@ -184,4 +184,12 @@ function listTouchedRows(state: ClusterState, request: TouchedRowsRequest): Touc
     .filter((row) => table.rows.cellsOf(row).some(({ timestampMs }) => timestampMs >= fromMs && timestampMs < toMs));
   const rows = touched.slice(0, limit);
   return { rows, ...(touched.length > limit ? { nextRow: `${rows.at(-1)}00` } : {}) };
+}
+
+/** The real agent ends its reply by bytes. */
+const ROWS_IN_A_REPLY = 300;
+
+function readVersions(state: ClusterState, name: string, row: string) {
+  const cells = readCells(state, requireReadable(state, name), row);
+  return cells.map(({ timestampMs, ...cell }) => ({ ...cell, time: BigInt(timestampMs).toString() }));
 }

@@ -20,6 +20,8 @@ const MAPPERS: Record<MapperWork['mapper'], ModelMapper> = {
   FileDigests: digestPaths,
   WalCopies: copyOne,
   WalSummaries: summarizeChain,
+  CheckedCopies: copyChecked,
+  StoreFileCopies: copyStoreFile,
 };
 
 /** What `mapper_job.rb` does: a file for each task that has none, written whole. */
@@ -42,6 +44,24 @@ export async function runMapper(
 async function copyOne({ cluster }: ProgramWorld, _own: unknown, words: string[]): Promise<string> {
   const [from = '', toUri = '', draftsUri = '', bytes] = words;
   return JSON.stringify(await cluster.copyWal({ from, toUri, draftsUri, bytes: Number(bytes) }));
+}
+
+async function copyChecked({ cluster }: ProgramWorld, _own: unknown, words: string[]): Promise<string> {
+  for (let at = 0; at < words.length; at += 4) {
+    const [from, toUri, bytes, sha256] = words.slice(at);
+    if ((await cluster.copyFile({ from, toUri, bytes: Number(bytes) })).sha256 !== sha256) return String(at / 4);
+  }
+  return '';
+}
+
+function copyStoreFile({ state, fileSystems }: ProgramWorld, own: Record<string, string>, [path]: string[]): string {
+  const [from, to] = [own['from'], own['to']].map((root) =>
+    fileSystems.locate(state.fileSystem.uri, `${root}/${path}`),
+  );
+  const node = from.fileSystem.nodes.get(from.path);
+  if (node === undefined || node.isLost || to.fileSystem.nodes.has(to.path)) return '0';
+  to.fileSystem.nodes.set(to.path, structuredClone(node));
+  return String(node.bytes);
 }
 
 async function summarizeChain({ cluster, publish }: MapperWorld, own: Record<string, string>, words: string[]) {

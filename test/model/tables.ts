@@ -274,6 +274,6 @@ export function listRegionFolders(state: ClusterState, name: string): RegionFold
     name: encodedName,
     describedRegion: describedRegion ?? encodedName,
     describedMs: madeMs ?? 0,
-    references: Number(hasReferences),
+    references: hasReferences ? [`own.${encodedName}`] : [],
   }));
 }

@@ -1,3 +1,4 @@
+import { nodesBelow } from './files.ts';
 import type { ProcessHandle } from './jobs.ts';
 import type { ProgramWorld } from './programs.ts';
 import type { WalEntry } from './state.ts';
@@ -13,7 +14,13 @@ export async function playWals({ state, fileSystems }: ProgramWorld, handle: Pro
   const startMs = Number(spec.settings['wal.start.time'] ?? 0);
   const endMs = Number(spec.settings['wal.end.time'] ?? Number.MAX_SAFE_INTEGER);
   let read = 0;
-  for (const input of inputs.split(',')) {
+  const listFiles = (input: string): string[] => {
+    const place = fileSystems.locate(state.fileSystem.uri, input);
+    const below = nodesBelow(place).map(([path]) => place.fileSystem.uri + path);
+    return below.length === 0 ? [input] : below;
+  };
+  // 1.x takes the whole argument for one path (HB56).
+  for (const input of (state.traits.version.startsWith('1.') ? [inputs] : inputs.split(',')).flatMap(listFiles)) {
     await handle.sleep(state.random.between(5, 100));
     const { fileSystem, path } = fileSystems.locate(state.fileSystem.uri, input);
     const node = fileSystem.nodes.get(path);

@@ -1,9 +1,14 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { FileEntry, FileStore } from '../../activities/hbase/cluster.ts';
+import { deriveListings } from './derived-listings.ts';
 
 /** The file store's contract over a map: folders exist while something is below them. */
 export function createMemoryFiles(contents = new Map<string, string>()): FileStore & { contents: Map<string, string> } {
   const below = (path: string): string[] => [...contents.keys()].filter((file) => file.startsWith(`${path}/`));
+  const list = (path: string): FileEntry[] => {
+    const names = new Set(below(path).map((file) => file.slice(path.length + 1).split('/')[0] ?? ''));
+    return [...names].map((name) => toEntry(name, contents.get(`${path}/${name}`)));
+  };
   return {
     contents,
     create: async (path, content, { within } = {}) => {
@@ -13,11 +18,8 @@ export function createMemoryFiles(contents = new Map<string, string>()): FileSto
       return true;
     },
     read: (path) => Promise.resolve(contents.get(path)),
-    list: (path) => {
-      const rests = below(path).map((file) => file.slice(path.length + 1));
-      const names = new Set(rests.map((rest) => rest.split('/')[0] ?? ''));
-      return Promise.resolve([...names].map((name) => toEntry(name, !rests.includes(name))));
-    },
+    list: (path) => Promise.resolve(list(path)),
+    ...deriveListings(list),
     measure: (path) => Promise.resolve({ bytes: 0, files: below(path).length }),
     readFreeBytes: () => Promise.resolve(1e12),
     move: async (from, to) => {
@@ -40,6 +42,6 @@ export function createMemoryFiles(contents = new Map<string, string>()): FileSto
   };
 }
 
-function toEntry(name: string, directory: boolean): FileEntry {
-  return { name, directory, bytes: 0, modifiedMs: 0 };
+function toEntry(name: string, content: string | undefined): FileEntry {
+  return { name, directory: content === undefined, bytes: content?.length ?? 0, modifiedMs: 0 };
 }

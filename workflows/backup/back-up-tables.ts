@@ -86,6 +86,8 @@ async function exportTable(run: TableRun<BackupSettings>, planned: PlannedBackup
       fromRoot: rootDir,
       toRoot: root.uri,
       backupId,
+      knownBy: planned.knownBy,
+      digests,
     },
     { summary: `export ${table} to ${root.name}` },
   );

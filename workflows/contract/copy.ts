@@ -10,7 +10,7 @@ export interface TakeSnapshotInput {
   run: RunRef;
   table: TableName;
   snapshot: SnapshotName;
-  /** Nothing exports it: references of splits and merges do it no harm. */
+  /** Nothing exports it. Only workers up to 0.3.0 read this: they refuse the references of a split otherwise. */
   isLocal?: true;
 }
 

@@ -2,7 +2,6 @@ import pLimit from 'p-limit';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
-import { READERS } from '../../run-record/claims.ts';
 import type { CataloguePaths } from './catalogue-paths.ts';
 import type { ParsedFile } from '../../parse-file.ts';
 
@@ -14,6 +13,8 @@ export interface CatalogueStore {
   nowIso: () => string;
 }
 
+/** A read waits mostly for the way to the gateway, so 800 fit into a second at 40 ms. */
+export const READERS = 32;
 /** The agent reads no larger file, 16 MiB; what could not be read back is not written. */
 const LARGEST_FILE = 15 * 1024 * 1024;
 

@@ -5,6 +5,7 @@ import {
   type BackupEvent,
   type BackupFiles,
   type BackupId,
+  type BackupOutline,
   type BackupRecord,
   type BackupState,
   type Catalogue,
@@ -12,13 +13,15 @@ import {
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
+import type { ParsedFile } from '../../parse-file.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
 import { ensureRoot, readRoot, type RootClaim, type RootFacts } from './catalogue-root.ts';
-import { boundReads, type CatalogueStore } from './catalogue-store.ts';
+import { boundReads, type CatalogueStore, listNames } from './catalogue-store.ts';
 import { appendEvent, type EventsOfBackup, readEvents, removeEvents } from './events.ts';
 import { addDigests, type DigestedTable, readDigests, readFileList, writeFiles } from './file-lists.ts';
 import { createLeases, type Leases } from './leases.ts';
-import { type BackupHistory, listExpired, listUnfinished, readAll, readHistory, readOne } from './read-catalogue.ts';
+import { type BackupHistory, listExpired, readAll, readHistory, readOne, readRecord } from './read-catalogue.ts';
+import { getRemembered, readOutlines } from './read-outlines.ts';
 import { writeRecord } from './write-record.ts';
 
 export interface CatalogueOptions {
@@ -43,6 +46,15 @@ export interface RootCatalogue {
   writeRecord(record: BackupRecord): Promise<void>;
   /** Backups that are not expired, oldest first, and everything that cannot be read. Empty for an empty root. */
   readAll(): Promise<Catalogue>;
+  /**
+   * The same in outline, mostly from the worker's memory: a record that was lost or damaged may show only some calls later.
+   * `current` names the backups that must be read now.
+   */
+  readOutlines(current?: readonly BackupId[] | 'all'): Promise<Catalogue<BackupOutline>>;
+  /** undefined if the backup has no record. */
+  readRecord(id: BackupId): Promise<ParsedFile<BackupRecord> | undefined>;
+  /** When its record was written, by the clock of the storage. */
+  readSealedMs(id: BackupId): Promise<number | undefined>;
   /** Every backup that there is or was, with all of its events. */
   readHistory(): Promise<BackupHistory[]>;
   /** @throws Failure `backup.unknown`, or `backup.damaged` when the record cannot be read. */
@@ -57,8 +69,8 @@ export interface RootCatalogue {
   appendEvent(id: BackupId, event: BackupEvent): Promise<BackupEvent>;
   /** Also of backups whose record has gone. */
   readEvents(id: BackupId): Promise<EventsOfBackup>;
-  /** Backups that were begun and have no record: of runs in flight, or left by runs that ended otherwise. */
-  listUnfinished(): Promise<BackupId[]>;
+  /** Without a record, the backup is being made, or a run has left it unfinished. */
+  hasFolder(id: BackupId): Promise<boolean>;
   /** Removes the file lists of a backup that has no record. For the run's undo, before its lease goes. */
   removeUnfinished(id: BackupId): Promise<void>;
   /** Backups that are expired, and whose record or file lists still stand. */
@@ -81,6 +93,10 @@ export function createCatalogue({ files, rootUri, nowMs }: CatalogueOptions): Ro
     writeFiles: (list) => writeFiles(store, list),
     writeRecord: (record) => writeRecord(store, record),
     readAll: () => readAll(store),
+    readOutlines: (current = []) => readOutlines(store, getRemembered(files, rootUri), current),
+    readRecord: (id) => readRecord(store, id),
+    readSealedMs: async (id) =>
+      (await files.list(paths.backup(id))).find(({ name }) => paths.record(id).endsWith(`/${name}`))?.modifiedMs,
     readHistory: () => readHistory(store),
     readOne: (id) => readOne(store, id),
     readFiles: ({ id }, table) => readFileList(store, { ...table, id }),
@@ -94,7 +110,7 @@ export function createCatalogue({ files, rootUri, nowMs }: CatalogueOptions): Ro
     readDigests: (table) => readDigests(store, table),
     appendEvent: async (id, event) => appendEvent(store, requireBackupId(id), event),
     readEvents: async (id) => readEvents(store, requireBackupId(id)),
-    listUnfinished: () => listUnfinished(store),
+    hasFolder: async (id) => (await listNames(store, paths.backups)).includes(id),
     removeUnfinished: async (id) => removeUnfinished(store, requireBackupId(id)),
     listExpired: () => listExpired(store),
     removeExpired: async (id) => removeExpired(store, requireBackupId(id)),

@@ -5,8 +5,8 @@ import { type CatalogueStore, ensureFile, listNames, requireUndamaged } from './
 import { type FileListPart, parseFileList } from './parse-catalogue.ts';
 import { digestFileList, sortFiles } from './seal.ts';
 
-/** About 6 MiB of JSON. */
-const FILES_PER_PART = 25_000;
+/** About 1 MB of JSON, which a request of a cutover may have to wait for. Up to 0.3.0 a part had 25,000 files. */
+const FILES_PER_PART = 5_000;
 
 /**
  * Writes the file list of one table, before the record. The same list again is done already.
@@ -18,13 +18,21 @@ export async function writeFiles(store: CatalogueStore, list: BackupFiles): Prom
   const { formatVersion, id, table } = list;
   const files = sortFiles(list.files);
   const filesDigest = digestFileList(list);
-  const parts = Math.max(1, Math.ceil(files.length / FILES_PER_PART));
+  const perPart =
+    files.length > FILES_PER_PART ? await readPartSize(store, { id, table, filesDigest }) : FILES_PER_PART;
+  const parts = Math.max(1, Math.ceil(files.length / perPart));
   for (let part = 0; part < parts; part += 1) {
-    const share = files.slice(part * FILES_PER_PART, (part + 1) * FILES_PER_PART);
+    const share = files.slice(part * perPart, (part + 1) * perPart);
     const content = JSON.stringify({ formatVersion, id, table, parts, files: share });
     await ensureFile(store, { path: store.paths.fileList({ id, table, filesDigest, part }), content });
   }
   return filesDigest;
+}
+
+/** A worker of another release may have begun the list. */
+async function readPartSize(store: CatalogueStore, ref: FileListRef): Promise<number> {
+  const first = parseFileList((await store.files.read(store.paths.fileList({ ...ref, part: 0 }))) ?? '');
+  return 'value' in first ? Math.max(FILES_PER_PART, first.value.files.length) : FILES_PER_PART;
 }
 
 /** What the record says about a table's file list. */

@@ -1,4 +1,9 @@
-import type { BackupEvent, BackupRecord, BackupState, DrillResult } from '../../../workflows/contract/backup/record.ts';
+import type {
+  BackupEvent,
+  BackupOutline,
+  BackupState,
+  DrillResult,
+} from '../../../workflows/contract/backup/record.ts';
 import { compareNames } from './seal.ts';
 
 /** An event with the name of its file, which tells two events of the same instant apart. */
@@ -6,6 +11,10 @@ export interface NamedEvent {
   name: string;
   event: BackupEvent;
 }
+
+/** The state of a backup around its whole record, or around the outline of it. */
+export type StateOf<Kept> = Folded & { record: Kept };
+type Folded = Omit<BackupState, 'record'>;
 
 /** Why an adopted backup is kept, until a `release`. */
 const ADOPTED = 'it was adopted';
@@ -21,16 +30,18 @@ const ADOPTED = 'it was adopted';
  *   Of looks at names and lengths the newest counts, and it takes back nothing that was read.
  * - `expiringSince`: the first decision to expire it. It cannot be taken back: files may have gone since.
  */
-export function foldState(record: BackupRecord, events: readonly NamedEvent[]): BackupState {
-  const state: BackupState = {
-    record,
+export function foldState<Kept extends BackupOutline['record']>(
+  record: Kept,
+  events: readonly NamedEvent[],
+): StateOf<Kept> {
+  const state: Folded = {
     damaged: [],
     partial: record.failed.length > 0,
     // It is as old as its snapshots: the next expiry would delete what a person has just put under protection.
     ...(record.adopted && { keptFor: ADOPTED }),
   };
   const inOrder = toTimeOrder(events).map(({ event }) => event);
-  return { ...inOrder.reduce(applyEvent, state), damaged: listDamage(inOrder) };
+  return { record, ...inOrder.reduce(applyEvent, state), damaged: listDamage(inOrder) };
 }
 
 function listDamage(inOrder: readonly BackupEvent[]): string[] {
@@ -55,7 +66,7 @@ export function toTimeOrder(events: readonly NamedEvent[]): NamedEvent[] {
   return events.toSorted((a, b) => toMs(a) - toMs(b) || compareNames(a.name, b.name));
 }
 
-function applyEvent(state: BackupState, event: BackupEvent): BackupState {
+function applyEvent(state: Folded, event: BackupEvent): Folded {
   switch (event.kind) {
     case 'proof':
       return applyProof(state, event.drill);
@@ -78,15 +89,15 @@ function applyEvent(state: BackupState, event: BackupEvent): BackupState {
   }
 }
 
-function applyProof(state: BackupState, drill: DrillResult): BackupState {
+function applyProof(state: Folded, drill: DrillResult): Folded {
   if (drill.result === 'equal') return { ...state, lastDrill: drill, provenAt: drill.finishedAt };
   return { ...withoutProof(state), lastDrill: drill };
 }
 
-function withoutProof({ provenAt: _disproved, ...rest }: BackupState): BackupState {
+function withoutProof({ provenAt: _disproved, ...rest }: Folded): Folded {
   return rest;
 }
 
-function withoutKeep({ keptFor: _released, ...rest }: BackupState): BackupState {
+function withoutKeep({ keptFor: _released, ...rest }: Folded): Folded {
   return rest;
 }

@@ -1,15 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import type {
   BackupId,
+  BackupOutline,
   BackupRecord,
   BackupState,
   Catalogue,
   DamagedBackup,
 } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { type CatalogueStore, listNames } from './catalogue-store.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { type CatalogueStore, listNames, READERS } from './catalogue-store.ts';
 import { type EventsOfBackup, readEvents } from './events.ts';
-import { foldState, type NamedEvent } from './fold-state.ts';
+import { foldState, type NamedEvent, type StateOf } from './fold-state.ts';
 import type { ParsedFile } from '../../parse-file.ts';
 import { parseRecord } from './parse-catalogue.ts';
 import { compareNames } from './seal.ts';
@@ -23,18 +25,26 @@ export interface BackupHistory {
 }
 
 /** What stands under one id: a record only, events only, both, or neither after a crash. */
-interface BackupFiles {
+export interface BackupFiles<Kept = BackupRecord> {
   id: BackupId;
-  record: ParsedFile<BackupRecord> | undefined;
+  record: ParsedFile<Kept> | undefined;
   events: EventsOfBackup;
 }
+
+export type RecordOutline = BackupOutline['record'];
 
 /**
  * The whole catalogue, a few requests at a time. Not among the backups: those without a record, which never were one,
  * and those that are expired. A sound record with a damaged event is in both lists.
  */
 export async function readAll(store: CatalogueStore): Promise<Catalogue> {
-  const found = await findAll(store);
+  return toCatalogue(store, await findAll(store));
+}
+
+export function toCatalogue<Kept extends RecordOutline>(
+  store: CatalogueStore,
+  found: readonly BackupFiles<Kept>[],
+): Catalogue<StateOf<Kept>> {
   const copyRoots = listCopyRoots(found);
   return {
     backups: found.flatMap(toState).filter(({ expiredAt }) => expiredAt === undefined),
@@ -43,7 +53,7 @@ export async function readAll(store: CatalogueStore): Promise<Catalogue> {
   };
 }
 
-function listCopyRoots(found: readonly BackupFiles[]): string[] {
+function listCopyRoots(found: readonly BackupFiles<unknown>[]): string[] {
   const events = found.flatMap((entry) => entry.events.events.map(({ event }) => event));
   return [...new Set(events.flatMap((event) => (event.kind === 'copied' ? [event.root] : [])))].toSorted(compareNames);
 }
@@ -66,14 +76,25 @@ async function findAll(store: CatalogueStore): Promise<BackupFiles[]> {
   ]);
   const eventful = new Set(withEvents);
   const ids = [...new Set([...begun, ...withEvents])].toSorted(compareNames);
-  return Promise.all(ids.map((id) => readFound(store, id, eventful.has(id))));
+  const share = createSharing();
+  return inParallel({ items: ids, limit: READERS }, async (id) => {
+    const found = await readFound(store, id, eventful.has(id));
+    for (const table of found.record && 'value' in found.record ? found.record.value.tables : []) {
+      table.regions = table.regions.map(share);
+      table.families = share(table.families);
+    }
+    return found;
+  });
 }
 
-/** Has a folder and no record: a crash between file lists and record leaves this, and it is no backup. */
-export async function listUnfinished(store: CatalogueStore): Promise<BackupId[]> {
-  const ids = await listNames(store, store.paths.backups);
-  const records = await Promise.all(ids.map((id) => store.files.read(store.paths.record(id))));
-  return ids.filter((_, index) => records[index] === undefined);
+/** Answers one object for all that are equal. A thousand backups of 3,000 regions would take 600 MB otherwise. */
+export function createSharing(): <T>(value: T) => T {
+  const known = new Map<string, unknown>();
+  return <T>(value: T): T => {
+    const key = JSON.stringify(value);
+    if (!known.has(key)) known.set(key, value);
+    return known.get(key) as T;
+  };
 }
 
 /** An expiry that has crashed in between leaves these: nobody can restore them, and their files may have gone. */
@@ -94,12 +115,17 @@ export async function readOne(store: CatalogueStore, id: BackupId): Promise<Back
   throw new Failure('backup.unknown', `There is no backup ${id}: ${store.paths.record(id)} is absent.`);
 }
 
-async function readFound(store: CatalogueStore, id: BackupId, hasEvents: boolean): Promise<BackupFiles> {
-  const [text, events] = await Promise.all([
-    store.files.read(store.paths.record(id)),
+export async function readRecord(store: CatalogueStore, id: BackupId): Promise<ParsedFile<BackupRecord> | undefined> {
+  const text = await store.files.read(store.paths.record(id));
+  return text === undefined ? undefined : parseRecordOf(id, text);
+}
+
+export async function readFound(store: CatalogueStore, id: BackupId, hasEvents: boolean): Promise<BackupFiles> {
+  const [record, events] = await Promise.all([
+    readRecord(store, id),
     hasEvents ? readEvents(store, id) : { events: [], damaged: [] },
   ]);
-  if (text !== undefined) return { id, record: parseRecordOf(id, text), events };
+  if (record !== undefined) return { id, record, events };
   return { id, record: undefined, events: await readUntilSteady(store, id, events) };
 }
 
@@ -116,12 +142,12 @@ function parseRecordOf(id: BackupId, text: string): ParsedFile<BackupRecord> {
   return { damage: `it is the record of ${parsed.value.id}` };
 }
 
-function toState({ record, events }: BackupFiles): BackupState[] {
+function toState<Kept extends RecordOutline>({ record, events }: BackupFiles<Kept>): StateOf<Kept>[] {
   return record && 'value' in record ? [foldState(record.value, events.events)] : [];
 }
 
 /** A record that went without `expired` is a loss: its files would otherwise look like nobody's. */
-function toDamage(store: CatalogueStore, { id, record, events }: BackupFiles): DamagedBackup[] {
+function toDamage(store: CatalogueStore, { id, record, events }: BackupFiles<unknown>): DamagedBackup[] {
   const path = store.paths.record(id);
   if (record) return 'damage' in record ? [{ id, path, why: record.damage }] : [];
   if (events.events.length === 0 || events.events.some(({ event }) => event.kind === 'expired')) return [];

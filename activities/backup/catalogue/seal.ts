@@ -1,4 +1,4 @@
-import type { BackupFiles, BackupRecord, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackupFiles, BackupRecord, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import { digestOf } from '../../digest.ts';
 
 /** The record with its digest, as `writeRecord` takes it; a digest that it has already is replaced. */
@@ -8,7 +8,7 @@ export function sealRecord(record: Omit<BackupRecord, 'digest'> & { digest?: str
 }
 
 /** What the next record of a catalogue says of the newest one that is there. */
-export function toFollowed(backups: readonly BackupState[]): BackupRecord['follows'] {
+export function toFollowed(backups: readonly BackupOutline[]): BackupRecord['follows'] {
   const newest = backups.toSorted((a, b) => compareNames(a.record.id, b.record.id)).at(-1)?.record;
   return newest && { id: newest.id, digest: newest.digest };
 }

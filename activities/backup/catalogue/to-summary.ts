@@ -1,8 +1,8 @@
-import type { BackupState, BackupSummary, DrillResult } from '../../../workflows/contract/backup/record.ts';
+import type { BackupOutline, BackupSummary, DrillResult } from '../../../workflows/contract/backup/record.ts';
 import { findMove } from '../../facts/moved-table.ts';
 
 /** A line of a list. */
-export function toSummary({ record, damaged, ...state }: BackupState): BackupSummary {
+export function toSummary({ record, damaged, ...state }: BackupOutline): BackupSummary {
   const { provenAt, lastDrill, keptFor, expiringSince, copies } = state;
   return {
     id: record.id,

@@ -18,6 +18,8 @@ export function createWalArchivePaths(rootUri: string, set: string) {
     leases: `${archive}/leases`,
     holders: `${archive}/holders`,
     horizons: `${archive}/horizons`,
+    summaries: `${archive}/summaries`,
+    lineages: `${archive}/lineage`,
     lineage: (digest: string) => `${archive}/lineage/${digest}.json`,
     wals: `${own}/wals/${name}`,
     /** The folder of WALs that are not copied whole yet. No server's folder begins with a dot. */
@@ -40,8 +42,15 @@ export function toArchivesFolder(rootUri: string): string {
   return `${rootUri.replace(/\/+$/, '')}/.temporal-hbase/archives`;
 }
 
+/** The index is read in groups of entries whose WALs began within the same 1,000 s. */
+export const GROUP_DIGITS = 7;
+
+export function toGroupPrefix(wal: { startedMs: number; name: string }): string {
+  return nameEntry(wal).slice(0, GROUP_DIGITS);
+}
+
 /** The name begins with the time, so that a listing shows which WALs began after a given time. */
-function nameEntry({ startedMs, name }: { startedMs: number; name: string }): string {
+export function nameEntry({ startedMs, name }: { startedMs: number; name: string }): string {
   return `${String(startedMs).padStart(13, '0')}~${encodePathName(name)}.json`;
 }
 

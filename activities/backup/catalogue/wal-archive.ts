@@ -3,14 +3,18 @@ import type { TickLineage } from '../wals/tick-lineage.ts';
 import type { PeerId } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { FileStore } from '../../hbase/cluster.ts';
+import type { FileEntry, FileGroup, FileStore } from '../../hbase/file-store.ts';
 import { boundReads, type CatalogueStore, ensureFile, listNames, requireUndamaged } from './catalogue-store.ts';
 import { createLeases, type Leases } from './leases.ts';
 import { type ArchiveFile, parseArchive, parseHolder, parseLineage, parseTick, parseWal } from './parse-archive.ts';
 import type { ParsedFile } from '../../parse-file.ts';
-import { createWalArchivePaths, toArchivesFolder, type WalArchivePaths } from './wal-archive-paths.ts';
+import { createWalArchivePaths, GROUP_DIGITS, toArchivesFolder, type WalArchivePaths } from './wal-archive-paths.ts';
 import type { CatalogueSummary } from '../../../workflows/contract/backup/catalogue.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
+import { compareNames } from './seal.ts';
+
+/** About 3 MB. The agent lists the folder from its beginning for each page. */
+const NAMES_IN_A_PAGE = 20_000;
 
 export interface WalArchiveOptions {
   /** File access through the gateway of a cluster that can read the root. */
@@ -46,22 +50,30 @@ export interface ArchiveHolder {
 /** The WALs of one set in a backup root, and what its ticks have seen. Every file is created once (H47). */
 export interface WalArchive {
   readonly paths: WalArchivePaths;
+  readonly store: CatalogueStore;
   /** One tick at a time. */
   readonly leases: Leases;
   /** The first one stays and is answered. @throws Failure `root.other-cluster` when it is another cluster's. */
   ensureArchive(file: ArchiveFile): Promise<ArchiveFile>;
   readArchive(): Promise<ArchiveFile | undefined>;
-  /** Oldest first. */
+  /** Those that are not released, and the newest one. Oldest first. */
   listHolders(): Promise<ArchiveHolder[]>;
   markHolder(holder: { number: number; id: PeerId; by: string }, stage: HolderStage): Promise<void>;
   readWal(wal: HeldName): Promise<ArchivedWal | undefined>;
   writeWal(wal: ArchivedWal): Promise<void>;
-  /** Oldest first, by their names: what a clock that had jumped has named may hold older writes. */
-  listWals(): Promise<{ wals: ArchivedWal[]; damaged: DamagedFile[] }>;
+  /**
+   * The whole index, page by page and oldest first by name: what a clock that had jumped has named may hold older writes.
+   * A group that still has its `known` digest comes without its files.
+   */
+  listIndex(known?: Record<string, string>): AsyncIterable<FileGroup[]>;
+  /** By the names of their files in the index. One that was deleted since the listing is left out. */
+  readWals(files: readonly { name: string }[]): Promise<{ wals: ArchivedWal[]; damaged: DamagedFile[] }>;
   /** Returns the name. A tick that the same run has written before stays. */
   appendTick(tick: ArchiveTick): Promise<NamedTick>;
   /** Oldest first. */
-  listTicks(): Promise<{ ticks: NamedTick[]; damaged: DamagedFile[] }>;
+  listTicks(): Promise<FileEntry[]>;
+  /** By their names, as `listTicks` has them. One that was deleted since the listing is left out. */
+  readTicks(ticks: readonly { name: string }[]): Promise<{ ticks: NamedTick[]; damaged: DamagedFile[] }>;
   /** undefined for an archive without ticks. @throws Failure `backup.damaged`. */
   readLastTick(): Promise<NamedTick | undefined>;
   /** Returns the digest. */
@@ -71,8 +83,6 @@ export interface WalArchive {
   raiseHorizon(ms: number): Promise<void>;
   /** 0 when nothing has gone. */
   readHorizon(): Promise<number>;
-  /** Paths of entries of the index, and of ticks, by the clock of the storage. A WAL is older than its entry. */
-  listWrittenAfter(ms: number): Promise<ReadonlySet<string>>;
   /** The index goes first: a WAL without it is nobody's, an index without its WAL would be a lie. */
   removeWal(wal: HeldName): Promise<void>;
   removeTick(name: string): Promise<void>;
@@ -87,6 +97,7 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
   const store: CatalogueStore = { files: boundReads(files), paths: root, nowIso };
   return {
     paths,
+    store,
     leases: createLeases(store),
     ensureArchive: (file) => ensureArchive(store, paths, file),
     readArchive: () => readArchive(store, paths),
@@ -101,9 +112,11 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       return text === undefined ? undefined : requireUndamaged(path, parseWal(text));
     },
     writeWal: (wal) => ensureFile(store, { path: paths.entry(wal), content: JSON.stringify(wal) }),
-    listWals: () => listWals(store, paths),
+    listIndex: (known = {}) => listIndex(files, paths, known),
+    readWals: (listed) => readWals(store, paths, listed),
     appendTick: (tick) => appendTick(store, paths, tick),
     listTicks: () => listTicks(store, paths),
+    readTicks: (ticks) => readTicks(store, paths, ticks),
     readLastTick: async () => {
       const name = (await listTickNames(store, paths)).at(-1);
       return name === undefined ? undefined : { name, tick: await readTick(store, paths, name) };
@@ -122,7 +135,6 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       const newest = (await listNames(store, paths.horizons)).at(-1);
       return newest === undefined ? 0 : Number.parseInt(newest, 10);
     },
-    listWrittenAfter: (ms) => listWrittenAfter(store, ms === Infinity ? [] : [paths.index, paths.ticks], ms),
     removeWal: async (wal) => {
       await store.files.remove(paths.entry(wal));
       // A tick that was killed may have left the other form.
@@ -132,14 +144,14 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       await store.files.remove(paths.tick(name));
     },
     removeAll: async () => {
-      for (const folder of [paths.ticks, paths.index, paths.wals])
+      for (const folder of [paths.summaries, paths.ticks, paths.index, paths.wals])
         await store.files.remove(folder, { recursive: true });
     },
   };
 }
 
 /** Length and digest of the file in the root. */
-export function toStored(wal: ArchivedWal): { bytes: number; sha256: string } {
+export function toStored(wal: Pick<ArchivedWal, 'bytes' | 'sha256' | 'gzip'>): { bytes: number; sha256: string } {
   return wal.gzip ?? wal;
 }
 
@@ -184,31 +196,61 @@ async function readLineage(store: CatalogueStore, path: string): Promise<TickLin
   return requireUndamaged(path, parseLineage(text)).tables;
 }
 
+/** Each tick adds a holder, and the names say which are released: only the others are read. */
 async function listHolders(store: CatalogueStore, { holders }: WalArchivePaths): Promise<ArchiveHolder[]> {
-  const byNumber = new Map<number, { id: PeerId; stages: Set<HolderStage> }>();
-  for (const name of await listNames(store, holders)) {
-    const [, number, stage] = /^(\d+)~(noted|held|released)\.json$/.exec(name) ?? [];
-    const path = `${holders}/${name}`;
+  const all = groupHolderNotes(await store.files.list(holders));
+  const found: ArchiveHolder[] = [];
+  for (const holder of all.filter((one) => !one.notes.has('released') || one === all.at(-1))) {
+    const [note] = holder.notes.values();
+    const path = `${holders}/${note?.name}`;
     const text = await store.files.read(path);
-    if (number === undefined || text === undefined) continue;
+    if (text === undefined) continue;
     const { id } = requireUndamaged(path, parseHolder(text));
-    const known = byNumber.get(Number(number)) ?? { id, stages: new Set() };
-    byNumber.set(Number(number), { ...known, stages: known.stages.add(stage as HolderStage) });
+    found.push({ number: holder.number, id, stages: new Set(holder.notes.keys()) });
   }
-  return [...byNumber].map(([number, holder]) => ({ number, ...holder })).toSorted((a, b) => a.number - b.number);
+  return found;
 }
 
-async function listWals(
-  store: CatalogueStore,
+/** The files of the folder of holders, by holder. Oldest first. */
+export function groupHolderNotes(
+  files: readonly FileEntry[],
+): { number: number; notes: Map<HolderStage, FileEntry> }[] {
+  const byNumber = new Map<number, Map<HolderStage, FileEntry>>();
+  for (const file of files) {
+    const [, digits, stage] = /^(\d+)~(noted|held|released)\.json$/.exec(file.name) ?? [];
+    if (digits === undefined) continue;
+    byNumber.set(Number(digits), (byNumber.get(Number(digits)) ?? new Map()).set(stage, file));
+  }
+  return [...byNumber].map(([number, notes]) => ({ number, notes })).toSorted((a, b) => a.number - b.number);
+}
+
+async function* listIndex(
+  files: FileStore,
   { index }: WalArchivePaths,
-): Promise<{ wals: ArchivedWal[]; damaged: DamagedFile[] }> {
-  const names = await listNames(store, index);
-  const found = await readAll(store, { folder: index, names, parse: parseWal });
+  known: Record<string, string>,
+): AsyncIterable<FileGroup[]> {
+  let after: string | undefined;
+  do {
+    const page = await files.listGroups(index, { prefixLength: GROUP_DIGITS, known, limit: NAMES_IN_A_PAGE, after });
+    yield page.groups;
+    after = page.last;
+  } while (after !== undefined);
+}
+
+async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files: readonly { name: string }[]) {
+  const found = await readAll(store, { folder: index, names: files.map(({ name }) => name), parse: parseWal });
   return { wals: found.flatMap(({ value }) => value ?? []), damaged: found.flatMap(({ damaged }) => damaged ?? []) };
 }
 
-async function listTicks(store: CatalogueStore, paths: WalArchivePaths) {
-  const names = (await listTickNames(store, paths)).map((name) => `${name}.json`);
+async function listTicks({ files }: CatalogueStore, { ticks }: WalArchivePaths): Promise<FileEntry[]> {
+  return (await files.list(ticks))
+    .filter(({ name }) => !name.startsWith('.'))
+    .toSorted((a, b) => compareNames(a.name, b.name))
+    .map((file) => ({ ...file, name: file.name.replace(/\.json$/, '') }));
+}
+
+async function readTicks(store: CatalogueStore, paths: WalArchivePaths, ticks: readonly { name: string }[]) {
+  const names = ticks.map(({ name }) => `${name}.json`);
   const found = await readAll(store, { folder: paths.ticks, names, parse: parseTick });
   return {
     ticks: found.flatMap(({ name, value }) => (value ? [{ name: name.replace(/\.json$/, ''), tick: value }] : [])),
@@ -232,14 +274,8 @@ async function readAll<T>(
   );
 }
 
-async function listWrittenAfter({ files }: CatalogueStore, folders: string[], ms: number): Promise<Set<string>> {
-  const list = async (folder: string): Promise<string[]> =>
-    (await files.list(folder)).flatMap(({ name, modifiedMs }) => (modifiedMs > ms ? `${folder}/${name}` : []));
-  return new Set((await Promise.all(folders.map(list))).flat());
-}
-
-async function listTickNames(store: CatalogueStore, { ticks }: WalArchivePaths): Promise<string[]> {
-  return (await listNames(store, ticks)).map((name) => name.replace(/\.json$/, ''));
+async function listTickNames(store: CatalogueStore, paths: WalArchivePaths): Promise<string[]> {
+  return (await listTicks(store, paths)).map(({ name }) => name);
 }
 
 async function readTick(store: CatalogueStore, paths: WalArchivePaths, name: string): Promise<ArchiveTick> {

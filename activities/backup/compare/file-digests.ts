@@ -83,8 +83,11 @@ export function describeChanged({ path, sha256 }: FileDigest): string {
 }
 
 /** In order; a file that is larger is a group by itself. */
-function toGroups(files: readonly BackedUpFile[], most: { bytes: number; files: number }): BackedUpFile[][] {
-  const groups: BackedUpFile[][] = [];
+export function toGroups<File extends BackedUpFile>(
+  files: readonly File[],
+  most: { bytes: number; files: number },
+): File[][] {
+  const groups: File[][] = [];
   let room = 0;
   for (const file of files) {
     const last = groups.at(-1);
@@ -97,10 +100,10 @@ function toGroups(files: readonly BackedUpFile[], most: { bytes: number; files: 
   return groups;
 }
 
-function toPaths(files: readonly BackedUpFile[]): string[] {
+export function toPaths(files: readonly BackedUpFile[]): string[] {
   return files.map(({ path }) => path);
 }
 
-function sumBytes(files: readonly BackedUpFile[]): number {
+export function sumBytes(files: readonly { bytes: number }[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
 }

@@ -120,7 +120,7 @@ export function findKept(
 }
 
 /** What is doubtful is no copy that anybody should rely on. */
-export function isWhole({ expiringSince, damaged, lastDrill }: BackupState): boolean {
+export function isWhole({ expiringSince, damaged, lastDrill }: Omit<BackupState, 'record'>): boolean {
   return expiringSince === undefined && damaged.length === 0 && lastDrill?.result !== 'different';
 }
 

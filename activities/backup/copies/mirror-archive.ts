@@ -1,9 +1,12 @@
 import type { ArchivedWal } from '../../../workflows/contract/backup/archive.ts';
+import type { TickOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
-import { type NamedTick, toStored, type WalArchive } from '../catalogue/wal-archive.ts';
+import { nameEntry } from '../catalogue/wal-archive-paths.ts';
+import { type DamagedFile, toStored, type WalArchive } from '../catalogue/wal-archive.ts';
+import { summariseArchive } from '../wals/summarise-archive.ts';
 
 const AT_ONCE = 4;
 
@@ -29,38 +32,49 @@ export async function mirrorArchive(mirrored: MirroredArchive): Promise<{ wals: 
     const message = `${into.paths.archive} is the archive of another schedule: it keeps WALs itself. Copy ${about.set} into another root.`;
     throw new Failure('root.other-cluster', message);
   }
-  const { ticks, damaged } = await from.listTicks();
-  const { wals, damaged: unread } = await from.listWals();
-  const [first] = [...damaged, ...unread];
-  if (first !== undefined) throw new Failure('backup.damaged', `${first.path} is damaged: ${first.why}.`);
+  const original = await summariseArchive(from);
+  requireUndamaged(original);
   await into.ensureArchive(about);
-  const copied = await copyWals(mirrored, wals);
-  await raiseHorizon(into, ticks);
-  await copyTicks(mirrored, ticks);
+  const there = await listEntries(into);
+  const copied = await copyWals(mirrored, there);
+  const newest = (await into.readLastTick())?.name ?? '';
+  const ticks = original.ticks.filter(({ name }) => name > newest);
+  for (const outline of ticks) await copyTick(mirrored, { outline, there });
   return copied;
 }
 
-/** Only over what is missing for ever: a base there may be older than all that the original has. */
-async function raiseHorizon(into: WalArchive, ticks: readonly NamedTick[]): Promise<void> {
-  const there = new Set((await into.listWals()).wals.map(({ name }) => name));
-  const missing = ticks.flatMap(({ tick }) => tick.archived.filter(({ name }) => !there.has(name)));
-  const horizonMs = missing.reduce((latest, wal) => Math.max(latest, (wal.lastMs ?? wal.startedMs) + 1), 0);
-  if (horizonMs > (await into.readHorizon())) await into.raiseHorizon(horizonMs);
+function requireUndamaged({ damaged: [first] }: { damaged: DamagedFile[] }): void {
+  if (first !== undefined) throw new Failure('backup.damaged', `${first.path} is damaged: ${first.why}.`);
 }
 
-async function copyWals({ from, into, cluster, world }: MirroredArchive, wals: readonly ArchivedWal[]) {
-  const known = new Set((await into.listWals()).wals.map(({ name }) => name));
+/** The names of the files of the index. */
+async function listEntries(archive: WalArchive): Promise<Set<string>> {
+  const names = new Set<string>();
+  for await (const page of archive.listIndex())
+    for (const { name } of page.flatMap(({ files = [] }) => files)) names.add(name);
+  return names;
+}
+
+/** Adds what it copies to `there`. */
+async function copyWals({ from, into, cluster, world }: MirroredArchive, there: Set<string>) {
   const horizonMs = await into.readHorizon();
-  // What has expired there does not come again.
-  const missing = wals.filter((wal) => !known.has(wal.name) && (wal.lastMs ?? wal.startedMs) >= horizonMs);
   const copied = { wals: 0, bytes: 0 };
-  await inParallel({ items: missing, limit: AT_ONCE }, async (wal) => {
-    world.ctx.signal.throwIfAborted();
-    if (!(await copyWal({ from, into, cluster }, wal))) return;
-    copied.wals += 1;
-    copied.bytes += toStored(wal).bytes;
-    world.ctx.progress({ phase: 'copying archived WALs', done: copied.wals, total: missing.length, unit: 'wals' });
-  });
+  for await (const page of from.listIndex()) {
+    for (const { files = [] } of page) {
+      const read = await from.readWals(files.filter(({ name }) => !there.has(name)));
+      requireUndamaged(read);
+      // What has expired there does not come again.
+      const missing = read.wals.filter((wal) => (wal.lastMs ?? wal.startedMs) >= horizonMs);
+      await inParallel({ items: missing, limit: AT_ONCE }, async (wal) => {
+        world.ctx.signal.throwIfAborted();
+        if (!(await copyWal({ from, into, cluster }, wal))) return;
+        there.add(nameEntry(wal));
+        copied.wals += 1;
+        copied.bytes += toStored(wal).bytes;
+        world.ctx.progress({ phase: `copied ${copied.wals} archived WALs` });
+      });
+    }
+  }
   return copied;
 }
 
@@ -88,14 +102,20 @@ async function copyWal(
   return true;
 }
 
-/** In their order: the name of each is that of the original, by which the next one names it. */
-async function copyTicks({ from, into }: MirroredArchive, ticks: readonly NamedTick[]): Promise<void> {
-  const newest = (await into.readLastTick())?.name ?? '';
-  for (const { name, tick } of ticks.filter((one) => one.name > newest)) {
+/** It keeps the name of the original, by which the next one names it. */
+async function copyTick(
+  { from, into }: MirroredArchive,
+  { outline, there }: { outline: TickOutline; there: ReadonlySet<string> },
+): Promise<void> {
+  const read = await from.readTicks([outline]);
+  requireUndamaged(read);
+  for (const { name, tick } of read.ticks) {
+    // The horizon rises only over what is missing for ever: a base there may be older than all that the original has.
+    const missing = tick.archived.filter((wal) => !there.has(nameEntry(wal)));
+    const horizonMs = missing.reduce((latest, wal) => Math.max(latest, (wal.lastMs ?? wal.startedMs) + 1), 0);
+    if (horizonMs > 0 && horizonMs > (await into.readHorizon())) await into.raiseHorizon(horizonMs);
     await into.writeLineage(await from.readLineage(tick.lineage));
-    await into.appendTick(tick);
-    if ((await into.readLastTick())?.name !== name) {
+    if ((await into.appendTick(tick)).name !== name)
       throw new Failure('internal', `${into.paths.tick(name)} got another name.`);
-    }
   }
 }

@@ -1,5 +1,5 @@
 import type { CatalogueSummary, CopySummary, StoragePlace } from '../../../workflows/contract/backup/catalogue.ts';
-import type { BackupState, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type { BackupOutline, Catalogue } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { StepWorld } from '../../step/define-step.ts';
@@ -23,7 +23,7 @@ export async function readCopies(
       const about = { root: name, place: toPlace(place.uri, place.site) };
       try {
         const catalogue = await openCatalogue(deps, { cluster, rootUri: place.uri });
-        return { ...about, sets: summarise((await catalogue.readAll()).backups) };
+        return { ...about, sets: summarise((await catalogue.readOutlines()).backups) };
       } catch (error) {
         if (!(error instanceof Failure)) throw error;
         return { ...about, unread: error.message, sets: [] };
@@ -43,7 +43,7 @@ function toPlace(uri: string, site: string | undefined): StoragePlace {
   return { storage: STORAGE.exec(uri)?.[0] ?? uri, ...(site === undefined ? {} : { site }) };
 }
 
-function summarise(backups: readonly BackupState[]): CopySummary['sets'] {
+function summarise(backups: readonly BackupOutline[]): CopySummary['sets'] {
   const complete = backups.filter((state) => isWhole(state) && !state.partial);
   const keys = complete.map(({ record: { set, cluster } }) => ({ set, cluster: cluster.name }));
   const sets = keys.filter((key, index) => keys.findIndex((other) => isDeepStrictEqual(other, key)) === index);

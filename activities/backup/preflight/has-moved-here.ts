@@ -16,7 +16,7 @@ export async function hasMovedHere(
   { deps, ctx }: StepWorld,
 ): Promise<boolean> {
   const place = { cluster: cluster.name, rootUri: root.uri };
-  const { backups } = await (await openCatalogue(deps, place)).readAll();
+  const { backups } = await (await openCatalogue(deps, place)).readOutlines();
   const record = backups.findLast((one) => one.record.set === set)?.record;
   if (record === undefined) return false;
   const isHere = (table: Pick<TableDescription, 'table' | 'attributes'> | undefined): boolean =>

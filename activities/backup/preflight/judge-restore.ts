@@ -172,7 +172,7 @@ function judgeExpansion({ cluster, expansion }: RestoreFacts): BackupFinding[] {
   return findingIf(bytes > (freeBytes ?? Infinity), () =>
     backupFinding('root.full', {
       cluster,
-      message: `The compressed WALs are expanded into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
+      message: `The WALs are expanded or copied into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
       fix: 'Free space, or choose a time that is nearer to a backup.',
     }),
   );

@@ -1,16 +1,21 @@
 import type { ExpiredWals } from '../../../workflows/contract/backup/archive.ts';
+import type { BackupId } from '../../../workflows/contract/backup/record.ts';
+import type { GroupOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
 import { toStored, type WalArchive } from '../catalogue/wal-archive.ts';
 import { getLockedAfterMs } from './root-lock.ts';
 import { createEndedHolders } from './take-over.ts';
-import { type ReadChain, readChain } from '../wals/read-chain.ts';
-import { findNeededBases, isExpired } from '../wals/wal-chain.ts';
+import { listOutdatedNotes } from '../wals/outdated-notes.ts';
+import { toEndedMs } from '../wals/outlines.ts';
+import { type ReadChain, readChain, readIndexed, withBackups } from '../wals/read-chain.ts';
+import { summariseArchive } from '../wals/summarise-archive.ts';
+import { findNeededBases } from '../wals/wal-chain.ts';
 
 /** So many are removed between two looks at the lease. */
-const GROUP = 16;
-const AT_ONCE = 8;
+const GROUP = 128;
+const AT_ONCE = 32;
 /** A tick may have seen a break that happened a little after what it covers. */
 const TICK_MARGIN_MS = 3_600_000;
 
@@ -27,39 +32,101 @@ export interface ExpiringArchive {
   world: StepWorld;
 }
 
-/** Lets WALs go that no instant of the window needs (H48). Nothing goes while anything cannot be read. */
+/**
+ * Lets WALs go that no instant of the window needs (H48), and brings the summary of the archive up to date. Nothing goes while
+ * anything cannot be read.
+ */
 export async function expireArchive(expiring: ExpiringArchive): Promise<ExpiredWals> {
   const { archive, catalogue, clusterId, world } = expiring;
   // Before the backups are read: one that is sealed in between is in either list.
-  const all = await catalogue.leases.list();
-  const ended = new Set((await createEndedHolders(world).find(all)).map(({ runId }) => runId));
-  const holders = all.filter(({ mode, runId }) => mode !== 'next' && !ended.has(runId));
-  const { backups, damaged } = await catalogue.readAll();
-  const chain = await readChain(archive, { clusterId, backups });
+  const sinceMs = await listHoldingTimes(expiring);
+  const { backups, damaged } = await catalogue.readOutlines();
+  const onProgress = (done: number): void => world.ctx.progress({ phase: `read ${done} entries of the index` });
+  const chain = await readChain(archive, { clusterId, backups, isStored: true, onProgress });
   const newest = chain.ticks.at(-1)?.tick;
   const nothing = { wals: 0, bytes: 0, horizonMs: chain.horizonMs };
   if (!newest || chain.damaged.length + damaged.length > 0) return nothing;
+  const lockedAfterMs = getLockedAfterMs(world.deps, expiring.rootUri);
+  await removeEach(expiring, await listOutdatedNotes(archive, { ticks: chain.ticks, lockedAfterMs }), async (paths) => {
+    for (const path of paths) await archive.store.files.remove(path);
+  });
   // What could be restored when a run began to use the root stays until its end: a backup needs the WALs since its start.
-  const sinceMs = holders.map(({ since }) => Date.parse(since));
   const windowFromMs = Math.min(newest.coveredToMs, ...sinceMs) - (expiring.windowMs ?? newest.windowMs);
-  const { walsFromMs } = findNeededBases(chain, windowFromMs);
-  const horizonMs = Math.max(walsFromMs, chain.horizonMs);
-  const expired = chain.wals.filter((wal) => isExpired(wal, horizonMs));
-  if (expired.length === 0) return nothing;
-  const locked = await archive.listWrittenAfter(getLockedAfterMs(world.deps, expiring.rootUri));
-  const gone = expired.filter((wal) => !locked.has(archive.paths.entry(wal)));
-  if (gone.length === 0) return nothing;
-  await archive.raiseHorizon(horizonMs);
-  await removeEach(expiring, gone, (wal) => archive.removeWal(wal));
-  const ticks = listOldTicks(chain, horizonMs).filter((name) => !locked.has(archive.paths.tick(name)));
-  await removeEach(expiring, ticks, (name) => archive.removeTick(name));
-  return { wals: gone.length, bytes: gone.reduce((sum, wal) => sum + toStored(wal).bytes, 0), horizonMs };
+  const horizonMs = await findHorizon(catalogue, { chain, windowFromMs, lockedAfterMs });
+  if (horizonMs === undefined) return nothing;
+  const gone = await removeWals(expiring, chain, { horizonMs, lockedAfterMs });
+  if (gone.wals === 0) return nothing;
+  await removeOldTicks(expiring, chain, { horizonMs, lockedAfterMs });
+  await summariseArchive(archive, { isStored: true });
+  return { ...gone, horizonMs };
+}
+
+async function listHoldingTimes({ catalogue, world }: ExpiringArchive): Promise<number[]> {
+  const all = await catalogue.leases.list();
+  const ended = new Set((await createEndedHolders(world).find(all)).map(({ runId }) => runId));
+  return all.filter(({ mode, runId }) => mode !== 'next' && !ended.has(runId)).map(({ since }) => Date.parse(since));
+}
+
+interface Limits {
+  horizonMs: number;
+  /** By the clock of the storage. A WAL is older than its entry. */
+  lockedAfterMs: number;
+}
+
+function hasExpired({ oldest }: GroupOutline, { horizonMs, lockedAfterMs }: Limits): boolean {
+  return oldest !== undefined && oldest.endedMs < horizonMs && oldest.writtenMs <= lockedAfterMs;
+}
+
+/**
+ * undefined if nothing can go. The worker may only remember the bases that would replace older ones, so they are read again
+ * before they count.
+ */
+async function findHorizon(
+  catalogue: RootCatalogue,
+  { chain, windowFromMs, lockedAfterMs }: { chain: ReadChain; windowFromMs: number; lockedAfterMs: number },
+): Promise<number | undefined> {
+  const confirmed = new Set<BackupId>();
+  for (let facts = chain; ;) {
+    const { bases, walsFromMs } = findNeededBases(facts, windowFromMs);
+    const horizonMs = Math.max(walsFromMs, chain.horizonMs);
+    if (!chain.groups.some((group) => hasExpired(group, { horizonMs, lockedAfterMs }))) return undefined;
+    if ([...bases].every((id) => confirmed.has(id))) return horizonMs;
+    const { backups, damaged } = await catalogue.readOutlines([...bases]);
+    if (damaged.length > 0) return undefined;
+    for (const id of bases) confirmed.add(id);
+    facts = withBackups(chain, backups);
+  }
+}
+
+async function removeWals(
+  expiring: ExpiringArchive,
+  chain: ReadChain,
+  limits: Limits,
+): Promise<Omit<ExpiredWals, 'horizonMs'>> {
+  const { archive, world } = expiring;
+  const gone = { wals: 0, bytes: 0 };
+  for await (const { wals, files } of readIndexed(archive, chain, (group) => hasExpired(group, limits))) {
+    const locked = files.filter(({ modifiedMs }) => modifiedMs > limits.lockedAfterMs);
+    const lockedPaths = new Set(locked.map(({ name }) => `${archive.paths.index}/${name}`));
+    const going = wals.filter((wal) => toEndedMs(wal) < limits.horizonMs && !lockedPaths.has(archive.paths.entry(wal)));
+    if (going.length > 0 && gone.wals === 0) await archive.raiseHorizon(limits.horizonMs);
+    await removeEach(expiring, going, (wal) => archive.removeWal(wal));
+    gone.wals += going.length;
+    gone.bytes += going.reduce((sum, wal) => sum + toStored(wal).bytes, 0);
+    world.ctx.progress({ phase: `expired ${gone.wals} WALs` });
+  }
+  return gone;
 }
 
 /** The newest always stays: the next tick goes on from it. */
-function listOldTicks({ ticks }: ReadChain, horizonMs: number): string[] {
-  const old = ticks.slice(0, -1).filter(({ tick }) => tick.coveredToMs < horizonMs - TICK_MARGIN_MS);
-  return old.map(({ name }) => name);
+async function removeOldTicks(expiring: ExpiringArchive, { ticks }: ReadChain, limits: Limits): Promise<void> {
+  const { archive } = expiring;
+  const old = ticks.slice(0, -1).filter(({ tick }) => tick.coveredToMs < limits.horizonMs - TICK_MARGIN_MS);
+  const names = new Set(old.map(({ name }) => name));
+  const going = (await archive.listTicks()).filter(
+    ({ name, modifiedMs }) => names.has(name) && modifiedMs <= limits.lockedAfterMs,
+  );
+  await removeEach(expiring, going, ({ name }) => archive.removeTick(name));
 }
 
 async function removeEach<T>(
@@ -71,6 +138,5 @@ async function removeEach<T>(
     world.ctx.signal.throwIfAborted();
     await requireHeld();
     await inParallel({ items: items.slice(done, done + GROUP), limit: AT_ONCE }, remove);
-    world.ctx.progress({ phase: 'expiring WALs', done, total: items.length, unit: 'wals' });
   }
 }

@@ -20,8 +20,8 @@ export interface LeasedRoot extends RootView {
 }
 
 /** Changes between two looks at the lease: someone who cleans a run may let others in at any moment. */
-const GROUP = 16;
-const AT_ONCE = 8;
+const GROUP = 64;
+const AT_ONCE = 16;
 
 /** @throws Failure `root.lease-lost` before anything is changed by a run that was cleaned meanwhile. */
 export async function withLeasedRoot<T>(

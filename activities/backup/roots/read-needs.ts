@@ -11,7 +11,9 @@ export interface ReadNeeds {
 }
 
 /** Lists of files that are read side by side; each may have 100,000 entries. */
-const AT_ONCE = 4;
+const AT_ONCE = 8;
+/** An error ends the reading within so many lists. */
+const GROUP = 64;
 
 /**
  * Reads what of a root must stay, as it is now: the listing first, then the catalogue, then every list of files and
@@ -29,9 +31,9 @@ export async function readNeeds(
   const catalogue = await root.catalogue.readAll();
   const needs = createRootNeeds({ listing, catalogue, expiring: await decide(catalogue) });
   const { sources } = needs;
-  for (let done = 0; done < sources.length; done += AT_ONCE) {
+  for (let done = 0; done < sources.length; done += GROUP) {
     world.ctx.signal.throwIfAborted();
-    const group = sources.slice(done, done + AT_ONCE);
+    const group = sources.slice(done, done + GROUP);
     await inParallel({ items: group, limit: AT_ONCE }, async (source) => needs.add(source, await read(root, source)));
     world.ctx.progress({ phase: `read ${done + group.length} of ${sources.length} lists of files` });
   }
@@ -51,5 +53,5 @@ async function read(root: RootView, source: NeedSource): Promise<{ paths: string
 async function readFiles({ cluster, catalogue, rootUri }: RootView, source: NeedSource) {
   if ('table' in source) return (await catalogue.readFiles(source.record, source.table)).files;
   const { name, temporary } = source.manifest;
-  return cluster.listSnapshotFiles({ name, rootUri, temporary });
+  return cluster.listSnapshotFiles({ name, rootUri, temporary, look: 'none' });
 }

@@ -4,6 +4,7 @@ import { createCataloguePaths } from '../catalogue/catalogue-paths.ts';
 import { changeEach, type LeasedRoot, type RootView } from './leased-root.ts';
 import type { RootListing } from '../../hbase/backup-verbs.ts';
 import type { Trash } from './judge-trash.ts';
+import { readNames } from './named-trash.ts';
 import { listFinal } from './root-needs.ts';
 
 /** What expiries have moved away, theirs and others'; laid out as a root is, so that HBase's own code reads it. */
@@ -14,6 +15,8 @@ export interface FoundTrash {
   manifests: ReadonlyMap<SnapshotName, { folder: string; complete: boolean }>;
   /** Folder and size of each file, by its path relative to the root. */
   files: ReadonlyMap<string, { folder: string; bytes: number }>;
+  /** The same of the files that are still in the root, and only named there. */
+  named: ReadonlyMap<string, { folder: string; bytes: number }>;
 }
 
 export function toTrashFolder({ rootUri }: RootView, runId: RunId): string {
@@ -26,27 +29,30 @@ export async function readTrash(root: RootView): Promise<FoundTrash> {
   const folders = entries.map(({ name }) => `${trash}/${name}`);
   const manifests = new Map<SnapshotName, { folder: string; complete: boolean }>();
   const files = new Map<string, { folder: string; bytes: number }>();
+  const named: typeof files = new Map();
   for (const folder of folders) {
+    for (const { path, bytes } of await readNames(root, folder)) named.set(path, { folder, bytes });
     const listing = await root.cluster.listRoot(folder);
     for (const { name, complete } of listing.manifests) {
       if (complete || !manifests.has(name)) manifests.set(name, { folder, complete });
     }
     for (const { path, bytes } of listing.files) files.set(path, { folder, bytes });
   }
-  return { folders, manifests, files };
+  return { folders, manifests, files, named };
 }
 
 /** What is in the folders that are named, and the rest. */
 export function splitTrash(
-  { folders, manifests, files }: FoundTrash,
-  named: readonly string[],
+  { folders, manifests, files, named }: FoundTrash,
+  oldFolders: readonly string[],
 ): { old: FoundTrash; young: FoundTrash } {
   const select = (isOld: boolean): FoundTrash => {
-    const isIn = (folder: string): boolean => named.includes(folder) === isOld;
+    const isIn = (folder: string): boolean => oldFolders.includes(folder) === isOld;
     return {
       folders: folders.filter(isIn),
       manifests: new Map([...manifests].filter(([, { folder }]) => isIn(folder))),
       files: new Map([...files].filter(([, { folder }]) => isIn(folder))),
+      named: new Map([...named].filter(([, { folder }]) => isIn(folder))),
     };
   };
   return { old: select(true), young: select(false) };
@@ -56,9 +62,10 @@ export function toNames({ manifests, files }: FoundTrash): Trash {
   return { manifests: [...manifests.keys()], files: [...files.keys()] };
 }
 
-export function countTrash({ manifests, files }: FoundTrash): ExpiryCounts {
-  const bytes = [...files.values()].reduce((sum, file) => sum + file.bytes, 0);
-  return { manifests: manifests.size, files: files.size, bytes };
+/** `named` are the files that count beside those that were moved. */
+export function countTrash({ manifests, files }: FoundTrash, named: Iterable<{ bytes: number }>): ExpiryCounts {
+  const all = [...files.values(), ...named];
+  return { manifests: manifests.size, files: all.length, bytes: all.reduce((sum, { bytes }) => sum + bytes, 0) };
 }
 
 export function toManifestPath(rootUri: string, name: SnapshotName): string {

@@ -1,19 +1,20 @@
-import type { ArchivedWal, RestorableInterval } from '../../../workflows/contract/backup/archive.ts';
+import type { RestorableInterval } from '../../../workflows/contract/backup/archive.ts';
 import type { PlannedInstant } from '../../../workflows/contract/backup/plans.ts';
 import type { BackupId, BackupRecord, BackupState, Catalogue } from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { Problem } from '../../../workflows/contract/failures.ts';
 import { chooseSource } from '../catalogue/choose-backup.ts';
+import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
 import { createWalArchive, listArchives, type WalArchive } from '../catalogue/wal-archive.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { nameRestored } from '../../restoring/name-restored.ts';
 import { listArchivesOf, toSetName } from './name-archive.ts';
-import { type InstantAnswer, judgeInstant } from './wal-chain.ts';
+import { findBase, hasWrites, type InstantAnswer, judgeInstant, type WantedInstant } from './wal-chain.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
 import { readSchemasAt, type SchemaAtInstant } from './schema-at-instant.ts';
-import { type ReadChain, readChain } from './read-chain.ts';
+import { type ReadChain, readChain, readIndexed, requireNoDamage } from './read-chain.ts';
 
 export interface InstantWish {
   request: RestoreRequest & { toMs: number };
@@ -43,29 +44,19 @@ const NAMED_INTERVALS = 20;
 export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
   const { request } = wish;
   const { set, archive, chain, others } = await readArchiveOf(wish);
-  if (chain.damaged.length > 0) throw toDamage(chain);
-  const candidates = chain.backups
-    .filter((state) => isWanted(state, request))
+  requireNoDamage(chain);
+  const candidates = wish.catalogue.backups
+    .filter((state) => state.record.adopted !== true && isWanted(state, request))
     .toSorted((a, b) => b.record.endMs - a.record.endMs);
-  for (const { record } of candidates) {
+  const { toMs } = request;
+  for (const { record } of candidates.filter((state) => state.record.endMs <= toMs)) {
     const tables = nameRestored(record, request).tables.map(({ backedUp }) => backedUp.table);
-    if (tables.length === 0) continue;
-    const answer = judgeInstant(chain, { tables, toMs: request.toMs, backup: record.id });
-    if ('refused' in answer) continue;
-    const bytes = answer.wals.reduce((sum, wal) => sum + wal.bytes, 0);
-    const { fromMs, wals } = answer;
-    const expandedBytes = wals.reduce((sum, wal) => sum + (wal.gzip ? wal.bytes : 0), 0);
+    const fromMs = findBase(chain, { tables, toMs, backup: record.id })?.walsFromMs;
+    if (fromMs === undefined) continue;
     return {
       record,
-      schemas: await readSchemasAt(archive, { ticks: chain.ticks, record, toMs: request.toMs }),
-      instant: {
-        set,
-        toMs: request.toMs,
-        fromMs,
-        wals: wals.length,
-        bytes,
-        ...(expandedBytes > 0 && { expandedBytes }),
-      },
+      schemas: await readSchemasAt(archive, { ticks: chain.ticks, record, toMs }),
+      instant: { set, toMs, fromMs, ...(await measureWals(archive, chain, { fromMs, toMs })) },
     };
   }
   const newest = candidates.find(({ record }) => record.endMs <= request.toMs) ?? candidates[0];
@@ -76,26 +67,40 @@ export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
   throw new Failure('restore.instant', message + elsewhere.join(''), {}, { problems });
 }
 
+async function measureWals(
+  archive: WalArchive,
+  chain: ReadChain,
+  times: { fromMs: number; toMs: number },
+): Promise<Pick<PlannedInstant, 'wals' | 'bytes' | 'expandedBytes'>> {
+  const total = { wals: 0, bytes: 0 };
+  let expandedBytes = 0;
+  for await (const { wals } of readIndexed(archive, chain, (group) => hasWrites(group, times))) {
+    for (const { bytes, gzip } of wals.filter((wal) => hasWrites(wal, times))) {
+      total.wals += 1;
+      total.bytes += bytes;
+      expandedBytes += gzip ? bytes : 0;
+    }
+  }
+  return { ...total, ...(expandedBytes > 0 && { expandedBytes }) };
+}
+
 /**
  * Judged again under the lease of the run, since what was planned may have expired before it had one.
  *
- * @returns the WALs that lead there from the backup, and since when they are needed
+ * @returns since when WALs are needed, and the chain that was judged
  * @throws Failure `restore.instant`
  */
 export async function requireInstant(
   archive: WalArchive,
-  {
-    backups,
-    toMs,
-    ...wanted
-  }: { backups: readonly BackupState[]; tables: TableName[]; toMs: number; backup: BackupId },
-): Promise<{ fromMs: number; wals: ArchivedWal[] }> {
-  const clusterId = (await archive.readArchive())?.clusterId ?? '';
-  const chain = await readChain(archive, { clusterId, backups });
-  if (chain.damaged.length > 0) throw toDamage(chain);
-  const answer = judgeInstant(chain, { ...wanted, toMs });
-  if ('refused' in answer) throw toRefusal(toMs, answer);
-  return answer;
+  catalogue: RootCatalogue,
+  wanted: WantedInstant & { backup: BackupId },
+): Promise<{ fromMs: number; chain: ReadChain }> {
+  const [about, { backups }] = await Promise.all([archive.readArchive(), catalogue.readOutlines([wanted.backup])]);
+  const chain = await readChain(archive, { clusterId: about?.clusterId ?? '', backups });
+  requireNoDamage(chain);
+  const answer = judgeInstant(chain, wanted);
+  if ('refused' in answer) throw toRefusal(wanted.toMs, answer);
+  return { fromMs: answer.fromMs, chain };
 }
 
 /** A set without an archive is told by name, with those that have one. */
@@ -155,10 +160,4 @@ function toRefusal(toMs: number, { refused, choices }: Extract<InstantAnswer, { 
 function toProblem(table: TableName, { fromMs, toMs, endsBy }: RestorableInterval): Problem {
   const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toISOString());
   return { field: table, message: `${from} to ${to} (${endsBy})` };
-}
-
-function toDamage({ damaged }: ReadChain): Failure {
-  const problems = damaged.slice(0, NAMED_INTERVALS).map(({ path, why }) => ({ field: path, message: why }));
-  const message = `${damaged.length} files of the archive cannot be read, so it is unknown what can be replayed. The first one is ${damaged[0]?.path ?? ''}.`;
-  return new Failure('backup.damaged', message, {}, { problems });
 }

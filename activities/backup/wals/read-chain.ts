@@ -1,9 +1,15 @@
-import type { BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { ArchivedWal } from '../../../workflows/contract/backup/archive.ts';
+import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
+import type { GroupOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import { createWalArchive, type DamagedFile, listArchives, type WalArchive } from '../catalogue/wal-archive.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import type { FileStore } from '../../hbase/cluster.ts';
+import type { FileEntry, FileStore } from '../../hbase/cluster.ts';
 import { toSetName } from './name-archive.ts';
+import { summariseArchive, type SummaryOptions, toDigests } from './summarise-archive.ts';
 import { type ChainFacts, findNeededBases } from './wal-chain.ts';
+
+/** A message names so many damaged files. */
+const NAMED_DAMAGED = 20;
 
 export interface ReadChain extends ChainFacts {
   /** What cannot be read: no instant across it, and nothing expires beside it. */
@@ -13,20 +19,45 @@ export interface ReadChain extends ChainFacts {
 /** The horizon is read last: whatever was removed while the rest was read is before it. */
 export async function readChain(
   archive: WalArchive,
-  { clusterId, backups }: Pick<ChainFacts, 'clusterId' | 'backups'>,
+  { clusterId, backups, ...options }: Pick<ChainFacts, 'clusterId' | 'backups'> & SummaryOptions,
 ): Promise<ReadChain> {
-  const ticks = await archive.listTicks();
-  const wals = await archive.listWals();
-  const horizonMs = await archive.readHorizon();
-  return {
-    clusterId,
-    // When the last edit of an adopted one was made is not known, so no WAL leads on from it.
-    backups: backups.filter(({ record }) => record.adopted !== true),
-    ticks: ticks.ticks,
-    wals: wals.wals,
-    horizonMs,
-    damaged: [...ticks.damaged, ...wals.damaged],
-  };
+  const summary = await summariseArchive(archive, options);
+  return withBackups({ ...summary, clusterId, backups: [], horizonMs: await archive.readHorizon() }, backups);
+}
+
+/** When the last edit of an adopted backup was made is not known, so no WAL leads on from it. */
+export function withBackups(chain: ReadChain, backups: readonly BackupOutline[]): ReadChain {
+  return { ...chain, backups: backups.filter(({ record }) => record.adopted !== true) };
+}
+
+/**
+ * Reads the entries of some groups of the index, and of those that have changed since the chain was read. They come group by
+ * group, since those of one day may not fit into memory together.
+ *
+ * @throws Failure `backup.damaged`
+ */
+export async function* readIndexed(
+  archive: WalArchive,
+  { groups }: Pick<ChainFacts, 'groups'>,
+  isWanted: (group: GroupOutline) => boolean,
+): AsyncIterable<{ wals: ArchivedWal[]; files: FileEntry[] }> {
+  for await (const page of archive.listIndex(toDigests(groups.filter((group) => !isWanted(group))))) {
+    for (const { files } of page) {
+      if (files === undefined) continue;
+      const { wals, damaged } = await archive.readWals(files);
+      requireNoDamage({ damaged });
+      yield { wals, files };
+    }
+  }
+}
+
+/** @throws Failure `backup.damaged` */
+export function requireNoDamage({ damaged }: Pick<ReadChain, 'damaged'>): void {
+  const [first] = damaged;
+  if (first === undefined) return;
+  const problems = damaged.slice(0, NAMED_DAMAGED).map(({ path, why }) => ({ field: path, message: why }));
+  const message = `${damaged.length} files of the archive cannot be read, so it is unknown what can be replayed. The first one is ${first.path}.`;
+  throw new Failure('backup.damaged', message, {}, { problems });
 }
 
 /**
@@ -41,7 +72,7 @@ export async function readNeededBases({
 }: {
   files: FileStore;
   rootUri: string;
-  backups: readonly BackupState[];
+  backups: readonly BackupOutline[];
   nowMs: number;
 }): Promise<ReadonlySet<BackupId>> {
   const needed = new Set<BackupId>();
@@ -54,7 +85,7 @@ export async function readNeededBases({
 
 async function readNeededOf(
   archive: WalArchive,
-  { set, backups, nowMs }: { set: string; backups: readonly BackupState[]; nowMs: number },
+  { set, backups, nowMs }: { set: string; backups: readonly BackupOutline[]; nowMs: number },
 ): Promise<Iterable<BackupId>> {
   const ofSet = backups.filter(({ record }) => record.set === toSetName(set));
   try {

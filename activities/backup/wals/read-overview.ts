@@ -1,9 +1,9 @@
 import type { ArchiveOverview } from '../../../workflows/contract/backup/archive.ts';
-import type { BackupState } from '../../../workflows/contract/backup/record.ts';
-import type { ArchiveTick } from '../../../workflows/contract/backup/records/archive.ts';
+import type { BackupOutline } from '../../../workflows/contract/backup/record.ts';
+import type { TickOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
-import { toStored, createWalArchive } from '../catalogue/wal-archive.ts';
+import { createWalArchive } from '../catalogue/wal-archive.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { listArchivesOf } from './name-archive.ts';
 import { findIntervals, findSpans, findNeededBases, listSeenTables } from './wal-chain.ts';
@@ -17,7 +17,9 @@ interface OverviewQuestion {
   nowMs: number;
   rootUri: string;
   files: FileStore;
-  backups: readonly BackupState[];
+  backups: readonly BackupOutline[];
+  /** Takes the index as the last tick has found it. */
+  isGlance?: boolean;
 }
 
 /** What can be restored of a set, and what its archive is. */
@@ -28,11 +30,12 @@ export async function readOverview({
   rootUri,
   files,
   backups,
+  isGlance = false,
 }: OverviewQuestion): Promise<ArchiveOverview> {
   const all = await listArchivesOf({ files, rootUri }, set);
   const about = all.findLast(({ plan }) => plan.cluster.name === cluster) ?? all.at(-1);
   const archive = createWalArchive({ files, rootUri, set: about?.set ?? set, nowMs: () => nowMs });
-  const chain = await readChain(archive, { clusterId: about?.clusterId ?? '', backups });
+  const chain = await readChain(archive, { clusterId: about?.clusterId ?? '', backups, isGlance });
   const last = chain.ticks.at(-1)?.tick;
   const windowFromMs = nowMs - (last?.windowMs ?? 0);
   return {
@@ -47,14 +50,14 @@ export async function readOverview({
     spans: findSpans(chain),
     neededBases: [...findNeededBases(chain, windowFromMs).bases],
     ...(about && last && toMoved(last, about.plan.cluster.name)),
-    wals: chain.wals.length,
-    bytes: chain.wals.reduce((sum, wal) => sum + toStored(wal).bytes, 0),
+    wals: chain.groups.reduce((sum, { wals }) => sum + wals, 0),
+    bytes: chain.groups.reduce((sum, { bytes }) => sum + bytes, 0),
     holders: (await listStanding(archive)).map(({ id }) => id),
     damaged: chain.damaged,
   };
 }
 
-function toMoved({ breaks, tables }: ArchiveTick, from: ClusterName): Pick<ArchiveOverview, 'moved'> {
+function toMoved({ breaks, tables }: TickOutline['tick'], from: ClusterName): Pick<ArchiveOverview, 'moved'> {
   const found = breaks.find(({ table, movedTo }) => movedTo !== undefined && tables.includes(table));
   return found?.movedTo === undefined
     ? {}

@@ -1,9 +1,10 @@
 import type { BackedUpTable, BackupRecord } from '../../../workflows/contract/backup/record.ts';
+import type { TickOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { parseDescriptorFile } from '../../facts/table-lineage.ts';
 import type { RecordedSchema } from '../preflight/schema-change.ts';
-import type { NamedTick, WalArchive } from '../catalogue/wal-archive.ts';
+import type { WalArchive } from '../catalogue/wal-archive.ts';
 import type { TickLineage } from './tick-lineage.ts';
 
 type Family = RecordedSchema['families'][number];
@@ -27,7 +28,7 @@ interface TicksAround {
 /** The schema that each table of a backup had at a later instant. A WAL has no entry for an alter. */
 export async function readSchemasAt(
   archive: WalArchive,
-  { ticks, record, toMs }: { ticks: readonly NamedTick[]; record: BackupRecord; toMs: number },
+  { ticks, record, toMs }: { ticks: readonly TickOutline[]; record: BackupRecord; toMs: number },
 ): Promise<Map<TableName, SchemaAtInstant>> {
   const around = [
     ticks.findLast(({ tick }) => record.endMs <= tick.lineageMs && tick.lineageMs <= toMs),
@@ -43,7 +44,7 @@ export async function readSchemasAt(
   );
 }
 
-async function readTables(archive: WalArchive, named: NamedTick | undefined): Promise<TickLineage[] | 'damaged'> {
+async function readTables(archive: WalArchive, named: TickOutline | undefined): Promise<TickLineage[] | 'damaged'> {
   try {
     return named === undefined ? [] : await archive.readLineage(named.tick.lineage);
   } catch (error) {

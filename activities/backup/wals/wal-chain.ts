@@ -1,20 +1,19 @@
+import type { ChainBreak, RestorableInterval } from '../../../workflows/contract/backup/archive.ts';
+import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import type {
-  ArchivedWal,
-  ChainBreak,
-  HeldName,
-  RestorableInterval,
-} from '../../../workflows/contract/backup/archive.ts';
-import type { BackupId, BackupRecord, BackupState } from '../../../workflows/contract/backup/record.ts';
+  GroupOutline,
+  MissingWals,
+  TickOutline,
+} from '../../../workflows/contract/backup/records/archive-summary.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
-import type { NamedTick } from '../catalogue/wal-archive.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
 
-/** Everything that decides which instants can be restored. Times are server clocks. */
+/** Everything that decides which instants can be restored. Times are server clocks. It is never changed. */
 export interface ChainFacts {
   clusterId: string;
-  ticks: readonly NamedTick[];
-  wals: readonly ArchivedWal[];
-  backups: readonly BackupState[];
+  ticks: readonly TickOutline[];
+  groups: readonly GroupOutline[];
+  backups: readonly BackupOutline[];
   /** What was written before it may have gone (H48). */
   horizonMs: number;
 }
@@ -29,7 +28,7 @@ export interface CoveredSpan {
 
 /** One base and how far it can be brought. */
 export interface BaseReach {
-  base: BackupState;
+  base: BackupOutline;
   /** Nothing in the base is after it, nor can a replay stop before it (H42). */
   fromMs: number;
   toMs: number;
@@ -38,8 +37,14 @@ export interface BaseReach {
   endsBy: string;
 }
 
+export interface WantedInstant {
+  tables: readonly TableName[];
+  toMs: number;
+  backup?: BackupId | undefined;
+}
+
 export type InstantAnswer =
-  | { base: BackupState; fromMs: number; wals: ArchivedWal[] }
+  | { base: BackupOutline; fromMs: number }
   | { refused: string; choices: { table: TableName; intervals: RestorableInterval[] }[] };
 
 const NAMED = 3;
@@ -49,13 +54,16 @@ const NAMED_TABLES = 10;
  * The stretches that are covered without a gap. A tick goes on from the one that it names, as long as that one is
  * there and every WAL that it had to archive is in the index.
  */
-export function findSpans({ ticks, wals, horizonMs }: Omit<ChainFacts, 'backups' | 'clusterId'>): CoveredSpan[] {
-  const indexed = new Set(wals.map(({ name }) => name));
+export function findSpans({ ticks, groups, horizonMs }: Omit<ChainFacts, 'backups' | 'clusterId'>): CoveredSpan[] {
+  const unexpired = groups
+    .flatMap(({ missing }) => missing)
+    .filter(({ newest }) => newest.some((wal) => (wal.lastMs ?? wal.startedMs) >= horizonMs));
+  const missingByTick = Map.groupBy(unexpired, ({ tick }) => tick);
   const spans: CoveredSpan[] = [];
-  let before: NamedTick | undefined;
+  let before: TickOutline | undefined;
   for (const named of ticks) {
     const { tick } = named;
-    const missing = tick.archived.filter((wal) => !indexed.has(wal.name) && (wal.lastMs ?? wal.startedMs) >= horizonMs);
+    const missing = missingByTick.get(named.name) ?? [];
     const last = spans.at(-1);
     const goesOn = last !== undefined && tick.continues === before?.name && last.toMs === tick.coveredFromMs;
     const from = missing.length > 0 ? tick.coveredToMs : tick.coveredFromMs;
@@ -74,13 +82,14 @@ export function findSpans({ ticks, wals, horizonMs }: Omit<ChainFacts, 'backups'
 }
 
 function explainGap(
-  { name, tick }: NamedTick,
-  { before, missing }: { before: NamedTick | undefined; missing: HeldName[] },
+  { name, tick }: TickOutline,
+  { before, missing }: { before: TickOutline | undefined; missing: MissingWals[] },
 ): string {
   const at = `a gap in the WALs before ${toIso(tick.coveredToMs)}`;
   if (missing.length > 0) {
-    const names = missing.slice(0, NAMED).map((wal) => wal.name);
-    return `${at}: ${missing.length} archived WALs are not in the index, the first ones are ${names.join(', ')}`;
+    const names = missing.flatMap(({ newest }) => newest.map((wal) => wal.name)).slice(0, NAMED);
+    const count = missing.reduce((sum, one) => sum + one.count, 0);
+    return `${at}: ${count} archived WALs are not in the index, such as ${names.join(', ')}`;
   }
   if (tick.gap !== undefined) return `${at}: ${tick.gap.slice(0, NAMED).join('; ')}`;
   if (tick.continues !== undefined && tick.continues !== before?.name)
@@ -88,18 +97,24 @@ function explainGap(
   return `${at}, recorded by the archive run ${name}`;
 }
 
-/** What a replay of the table cannot cross: what the ticks saw, and bulk loads, which are markers in the WALs. */
-export function findBreaks({ ticks, wals }: Pick<ChainFacts, 'ticks' | 'wals'>, table: TableName): ChainBreak[] {
-  const seen = ticks.flatMap(({ tick }) => tick.breaks).filter((one) => one.table === table);
-  const loads = wals.flatMap(({ tables, name }) =>
-    tables
-      .filter((one) => one.table === table && one.bulkLoadFiles > 0)
-      .map(({ firstMs, lastMs, firstLoadMs = firstMs, lastLoadMs = lastMs, bulkLoadFiles }): ChainBreak => {
-        const why = `${bulkLoadFiles} files were bulk-loaded, whose rows are in no WAL (${name})`;
-        return { table, kind: 'bulk-load', fromMs: firstLoadMs, toMs: lastLoadMs, why };
-      }),
-  );
-  return [...seen, ...loads].toSorted((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+/** What is derived from the facts once: a judgement asks for each of 80 tables, and for each of 1,000 backups. */
+interface Derived {
+  spans: CoveredSpan[];
+  /** What a replay cannot cross: what the ticks saw, and bulk loads. Oldest first. */
+  breaks: Map<TableName, ChainBreak[]>;
+  reaches: Map<TableName, BaseReach[]>;
+}
+
+const derived = new WeakMap<ChainFacts, Derived>();
+
+function derive(facts: ChainFacts): Derived {
+  const known = derived.get(facts);
+  if (known) return known;
+  const all = [...facts.ticks.flatMap(({ tick }) => tick.breaks), ...facts.groups.flatMap(({ loads }) => loads)];
+  const inOrder = all.toSorted((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+  const made = { spans: findSpans(facts), breaks: Map.groupBy(inOrder, ({ table }) => table), reaches: new Map() };
+  derived.set(facts, made);
+  return made;
 }
 
 /** How far each base of a table can be brought, oldest first. A break that ended before the base began is in it. */
@@ -109,9 +124,19 @@ export function findReaches(facts: ChainFacts, table: TableName): BaseReach[] {
 
 /** Also of the bases that reach no time, because their chain ends before they do. */
 function listReaches(facts: ChainFacts, table: TableName): BaseReach[] {
-  const spans = findSpans(facts);
-  const breaks = findBreaks(facts, table);
-  const bases = facts.backups.filter((state) => isBase(state, { table, clusterId: facts.clusterId }));
+  const { reaches } = derive(facts);
+  const found = reaches.get(table) ?? measureReaches(facts, table);
+  reaches.set(table, found);
+  return found;
+}
+
+function measureReaches(facts: ChainFacts, table: TableName): BaseReach[] {
+  const { spans, breaks: byTable } = derive(facts);
+  const breaks = byTable.get(table) ?? [];
+  const { clusterId, horizonMs } = facts;
+  const bases = facts.backups.filter(
+    (state) => toWalsFromMs(state.record) >= horizonMs && isBase(state, { table, clusterId }),
+  );
   return bases
     .toSorted((a, b) => toFromMs(a.record) - toFromMs(b.record))
     .flatMap((base) => {
@@ -142,26 +167,27 @@ export function findIntervals(facts: ChainFacts, table: TableName): RestorableIn
   return merged;
 }
 
-/** The newest base that brings all of these tables to the instant, and the WALs from it; or why there is none. */
-export function judgeInstant(
-  facts: ChainFacts,
-  { tables, toMs, backup }: { tables: readonly TableName[]; toMs: number; backup?: BackupId },
-): InstantAnswer {
-  const reaches = tables.map((table) =>
-    findReaches(facts, table).filter((reach) => reach.fromMs <= toMs && toMs <= reach.toMs),
-  );
-  const shared = (reaches[0] ?? []).filter(
-    ({ base: { record } }) =>
-      (backup === undefined || record.id === backup) &&
-      reaches.every((each) => each.some((reach) => reach.base.record.id === record.id)),
-  );
-  const best = shared.at(-1);
-  if (best) {
-    const wals = facts.wals.filter((wal) => isNeeded(wal, { fromMs: best.walsFromMs, toMs }));
-    return { base: best.base, fromMs: best.walsFromMs, wals };
-  }
+/** The newest base that brings all of these tables to the instant, and since when it needs WALs; or why there is none. */
+export function judgeInstant(facts: ChainFacts, { tables, toMs, backup }: WantedInstant): InstantAnswer {
+  const best = findBase(facts, { tables, toMs, backup });
+  if (best) return { base: best.base, fromMs: best.walsFromMs };
+  const reaches = tables.map((table) => findReachesTo(facts, table, toMs));
   const choices = tables.map((table) => ({ table, intervals: findIntervals(facts, table) }));
   return { refused: explainRefusal(facts, { tables, toMs, backup, reaches }), choices };
+}
+
+/** The same without the reasons. */
+export function findBase(facts: ChainFacts, { tables, toMs, backup }: WantedInstant): BaseReach | undefined {
+  const [first, ...others] = tables;
+  return (first === undefined ? [] : findReachesTo(facts, first, toMs)).findLast(
+    ({ base }) =>
+      (backup === undefined || base.record.id === backup) &&
+      others.every((table) => findReachesTo(facts, table, toMs).some((reach) => reach.base === base)),
+  );
+}
+
+function findReachesTo(facts: ChainFacts, table: TableName, toMs: number): BaseReach[] {
+  return listReaches(facts, table).filter((reach) => reach.fromMs <= toMs && toMs <= reach.toMs);
 }
 
 function explainRefusal(
@@ -225,18 +251,17 @@ function listOldest(reaches: readonly BaseReach[], windowFromMs: number): BaseRe
   });
 }
 
-/** WALs that nothing needs once `walsFromMs` is the horizon. One without entries goes by when it began. */
-export function isExpired({ lastMs, startedMs }: ArchivedWal, walsFromMs: number): boolean {
-  return (lastMs ?? startedMs) < walsFromMs && startedMs < walsFromMs;
-}
-
-function isNeeded({ firstMs, lastMs }: ArchivedWal, { fromMs, toMs }: { fromMs: number; toMs: number }): boolean {
+/** Whether a WAL, or a group of them, has writes between these times. */
+export function hasWrites(
+  { firstMs, lastMs }: Pick<GroupOutline, 'firstMs' | 'lastMs'>,
+  { fromMs, toMs }: { fromMs: number; toMs: number },
+): boolean {
   return firstMs !== undefined && lastMs !== undefined && lastMs >= fromMs && firstMs <= toMs;
 }
 
 /** Sound, and what its last drill has shown is no other. A partial one will do for the tables that are in it. */
 function isBase(
-  { record, damaged, expiringSince, lastDrill }: BackupState,
+  { record, damaged, expiringSince, lastDrill }: BackupOutline,
   { table, clusterId }: { table: TableName; clusterId: string },
 ): boolean {
   return (
@@ -248,10 +273,10 @@ function isBase(
   );
 }
 
-function toFromMs({ endMs, skewMs }: BackupRecord): number {
+function toFromMs({ endMs, skewMs }: BackupOutline['record']): number {
   return endMs + skewMs;
 }
 
-function toWalsFromMs({ startMs, skewMs }: BackupRecord): number {
+function toWalsFromMs({ startMs, skewMs }: BackupOutline['record']): number {
   return startMs - skewMs;
 }

@@ -21,7 +21,8 @@ module TemporalHBase
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster), :applications => Applications.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
       :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster),
-      :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster)
+      :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster),
+      :file_groups => FileGroups.new(files), :snapshot_pages => SnapshotPages.new(cluster)
     }
   end
 
@@ -40,10 +41,10 @@ module TemporalHBase
   end
 
   # What runs as a job on a gateway: script <settings file>. Its folder is that of the file, its exit code the job's.
-  def self.run_detached(job, limits = {})
+  def self.run_detached(job, limits = {}, store_limits = Cluster::STORE_LIMITS)
     settings_file = java.io.File.new(ARGV[0]).getAbsoluteFile
     settings = Json.parse(File.read(settings_file.getPath))
-    exit_code = job.new(areas(Cluster.new(limits)), settings, settings_file.getParent).run
+    exit_code = job.new(areas(Cluster.new(limits, store_limits)), settings, settings_file.getParent).run
     $stdout.flush
     # Threads of HBase and ZooKeeper may hold the JVM (HB74).
     java.lang.Runtime.getRuntime.halt(exit_code)

@@ -151,15 +151,16 @@ module TemporalHBase
 
   # One cluster as its own configuration on this host names it: connection, file systems and pools, nothing else.
   class Cluster
-    # An object store that does not answer would be tried for minutes. Each open file holds a connection, and a region may have
-    # a hundred of them.
+    # An object store that does not answer would be tried for minutes, and one that throttles for more than a day. A change could
+    # then act long after its step has given up (H27).
     STORE_LIMITS = {
-      'fs.s3a.attempts.maximum' => 4, 'fs.s3a.retry.limit' => 3, 'fs.s3a.connection.establish.timeout' => 5000,
-      'fs.s3a.connection.maximum' => 500, 'fs.azure.io.retry.max.retries' => 4,
+      'fs.s3a.attempts.maximum' => 4, 'fs.s3a.retry.limit' => 3, 'fs.s3a.retry.throttle.limit' => 3,
+      'fs.s3a.connection.establish.timeout' => 5000, 'fs.azure.io.retry.max.retries' => 4,
       'fs.azure.io.retry.min.backoff.interval' => 500, 'fs.azure.io.retry.backoff.interval' => 500,
-      # One by one without it.
-      'fs.azure.delete.threads' => 16
+      'fs.oss.attempts.maximum' => 3
     }
+    # Each open file holds a connection, and a region may have a hundred of them. Azure deletes one by one without threads.
+    STORE_POOLS = { 'fs.s3a.connection.maximum' => 500, 'fs.azure.delete.threads' => 16 }
 
     BULK_FAN_OUT = 6
     KEY_FAN_OUT = 8
@@ -168,9 +169,10 @@ module TemporalHBase
     # one batch of rows.
     attr_reader :conf, :fan_out, :bulk_fan_out, :key_fan_out, :nameservices
 
-    def initialize(limits = {})
+    # A job that must outlast an outage of the store passes no `store_limits`, and so keeps those of the site.
+    def initialize(limits = {}, store_limits = STORE_LIMITS)
       @conf = bounded(HB::HBaseConfiguration.create)
-      limits.each { |name, value| @conf.setInt(name, value) }
+      store_limits.merge(limits).each { |name, value| @conf.setInt(name, value) }
       # Without it a cell that is read or written loses its tags (HB153).
       @conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
       Login.start(@conf)
@@ -249,7 +251,7 @@ module TemporalHBase
       conf.setInt('hbase.security.relogin.maxbackoff', 200)
       # A dead server's WAL whose lease is not recovered would be tried for five minutes.
       conf.setInt('hbase.hlog.open.timeout', 10_000)
-      STORE_LIMITS.each { |name, value| conf.setInt(name, value) }
+      STORE_POOLS.each { |name, value| conf.setInt(name, value) }
       stop_reading_ahead(conf)
       default_fs = conf.get('fs.defaultFS')
       root = conf.get('hbase.rootdir')

@@ -23,12 +23,19 @@ module TemporalHBase
 
     def list_files(request)
       path, files = resolve(request.fetch('path'))
-      files.listStatus(path).map do |status|
-        { 'name' => status.getPath.getName, 'directory' => status.isDirectory, 'bytes' => status.getLen,
-          'modifiedMs' => status.getModificationTime }
-      end
-    rescue Java::JavaIo::FileNotFoundException
-      []
+      Storages.children(files, path).map { |status| Files.entry(status) }
+    end
+
+    def self.entry(status)
+      { 'name' => status.getPath.getName, 'directory' => status.isDirectory, 'bytes' => status.getLen,
+        'modifiedMs' => status.getModificationTime }
+    end
+
+    # The names in each subfolder, by the name of that folder. A bucket lists them all together.
+    def list_subfolders(request)
+      path, files = resolve(request.fetch('path'))
+      found = Storages.appears_whole?(files) ? list_below(files, path) : list_each(files, path)
+      found.group_by(&:first).map { |folder, pairs| { 'name' => folder, 'files' => pairs.map(&:last).sort } }
     end
 
     def measure_files(request)
@@ -49,9 +56,9 @@ module TemporalHBase
 
     def remove_file(request)
       path, files = writable(request.fetch('path'))
-      return false unless files.exists(path)
+      return false unless Storages.exists?(files, path)
       removed = request.change { files.delete(path, request['recursive'] == true) }
-      raise Java::JavaIo::IOException.new("#{path} could not be removed") unless removed || !files.exists(path)
+      raise Java::JavaIo::IOException.new("#{path} could not be removed") unless removed || !Storages.exists?(files, path)
       removed
     end
 
@@ -60,7 +67,7 @@ module TemporalHBase
       from, files = writable(request.fetch('from'))
       to, others = writable(request.fetch('to'))
       raise Refusal.new('bad-request', "#{from} and #{to} are on two file systems") unless files.getUri == others.getUri
-      return false unless files.exists(from)
+      return false unless Storages.exists?(files, from)
       request.change do
         files.mkdirs(to.getParent)
         rename(request, files, from, to)
@@ -69,7 +76,7 @@ module TemporalHBase
 
     def read_encryption_zone(request)
       path, files = resolve(request.fetch('path'))
-      path = path.getParent until files.exists(path)
+      path = path.getParent until Storages.exists?(files, path)
       Files.encryption_zone(files, path)
     end
 
@@ -105,7 +112,7 @@ module TemporalHBase
     # final name, and appears when it is closed.
     def create(name, content, within = nil)
       path, files = resolve(name)
-      return false if files.exists(path)
+      return false if Storages.exists?(files, path)
       raise Refusal.new('not-found', "#{within} is gone, so #{path} is not created") unless within.nil? || exists?(within)
       # Each folder would cost an object store several requests.
       files.mkdirs(path.getParent) unless Storages.object_store?(files)
@@ -119,11 +126,12 @@ module TemporalHBase
       raise Refusal.new('bad-request', "#{path} is a folder") if status.isDirectory
       raise Refusal.new('bad-request', "#{path} is larger than #{READ_LIMIT} bytes") if status.getLen > READ_LIMIT
       content(files, path)
-    rescue Java::JavaIo::FileNotFoundException
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(files, path, e)
       nil
     rescue Java::JavaIo::IOException
       # Azure says of a file that is deleted meanwhile that a condition is not met.
-      raise if files.nil? || !Storages.seen_empty?(files) || files.exists(path)
+      raise if files.nil? || !Storages.seen_empty?(files) || Storages.exists?(files, path)
       nil
     end
 
@@ -141,7 +149,7 @@ module TemporalHBase
       context(files).rename(from, to, [kinds::NONE].to_java(kinds))
       true
     rescue Java::JavaIo::FileNotFoundException
-      raise if files.exists(from)
+      raise if Storages.exists?(files, from)
       false
     end
 
@@ -149,14 +157,7 @@ module TemporalHBase
     def refuse_when_marked(name)
       return if name.nil?
       path, files = resolve(name)
-      raise Refusal.new('marked', "the mark #{name} exists, so the fence is not applied") if files.exists(path)
-    end
-
-    private
-
-    def exists?(name)
-      path, files = resolve(name)
-      files.exists(path)
+      raise Refusal.new('marked', "the mark #{name} exists, so the fence is not applied") if Storages.exists?(files, path)
     end
 
     def resolve(name)
@@ -166,15 +167,39 @@ module TemporalHBase
       [files.makeQualified(path), files]
     end
 
+    private
+
+    def exists?(name)
+      path, files = resolve(name)
+      Storages.exists?(files, path)
+    end
+
+    def list_below(files, path)
+      listed = files.listFiles(path, true)
+      found = []
+      found << listed.next.getPath while listed.hasNext
+      found.select { |file| file.depth == path.depth + 2 }.map { |file| [file.getParent.getName, file.getName] }
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(files, path, e)
+      []
+    end
+
+    def list_each(files, path)
+      folders = Storages.children(files, path).select { |status| status.isDirectory }.map { |status| status.getPath }
+      @cluster.fan_out.map(folders) do |folder|
+        Storages.children(files, folder).map { |status| [folder.getName, status.getPath.getName] }
+      end.flatten(1)
+    end
+
     # A copy and then a delete, which an attempt that was withdrawn meanwhile must not come to (H27). Few of these file
     # systems have a `FileContext`.
     def rename_in_store(request, files, from, to)
-      raise Java::JavaIo::IOException.new("#{to} already exists") if files.exists(to)
+      raise Java::JavaIo::IOException.new("#{to} already exists") if Storages.exists?(files, to)
       moved = @cluster.fan_out.map([to]) do |name|
         request.interruptible { Storages.seen_empty?(files) ? move_whole(request, files, from, name) : files.rename(from, name) }
       end
       return true if moved.first
-      raise Java::JavaIo::IOException.new("cannot rename #{from} to #{to}") if files.exists(from)
+      raise Java::JavaIo::IOException.new("cannot rename #{from} to #{to}") if Storages.exists?(files, from)
       false
     end
 
@@ -190,7 +215,7 @@ module TemporalHBase
     # The deepest one first.
     def missing_folders(files, path)
       missing = []
-      until path.nil? || files.exists(path)
+      until path.nil? || Storages.exists?(files, path)
         missing << path
         path = path.getParent
       end
@@ -225,7 +250,7 @@ module TemporalHBase
       draft = HadoopFs::Path.new(path.getParent, '.' + path.getName + '.' + unique)
       write(files, draft, text)
       return true if files.rename(draft, path)
-      raise Java::JavaIo::IOException.new("cannot rename #{draft} to #{path}") unless files.exists(path)
+      raise Java::JavaIo::IOException.new("cannot rename #{draft} to #{path}") unless Storages.exists?(files, path)
       false
     ensure
       files.delete(draft, false) if draft
@@ -289,7 +314,8 @@ module TemporalHBase
       return count(files.listFiles(path, true)) if Storages.object_store?(files)
       summary = files.getContentSummary(path)
       { 'bytes' => summary.getLength, 'files' => summary.getFileCount }
-    rescue Java::JavaIo::FileNotFoundException
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(files, path, e)
       { 'bytes' => 0, 'files' => 0 }
     end
 

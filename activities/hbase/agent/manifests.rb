@@ -38,9 +38,11 @@ module TemporalHBase
     end
 
     def children(path)
-      @files.listStatus(path).to_a
-    rescue Java::JavaIo::FileNotFoundException
-      []
+      Storages.children(@files, path)
+    end
+
+    def exists?(path)
+      Storages.exists?(@files, path)
     end
   end
 
@@ -61,7 +63,7 @@ module TemporalHBase
     def self.find(root, name, temporary = false)
       raise Refusal.new('bad-request', "not the name of a snapshot: #{name}") unless name =~ NAME
       folder = HadoopFs::Path.new(temporary ? root.unfinished : root.snapshots, name)
-      root.files.exists(folder) ? new(root, folder) : nil
+      root.exists?(folder) ? new(root, folder) : nil
     end
 
     # What the file system or HBase say of a file that is gone or does not hold what it should: the innermost cause,
@@ -71,12 +73,13 @@ module TemporalHBase
     end
 
     def self.complete?(root, folder)
-      [INFO, DATA].all? { |name| root.files.exists(HadoopFs::Path.new(folder, name)) }
+      ([INFO, DATA] - root.children(folder).map { |status| status.getPath.getName }).empty?
     end
 
     def initialize(root, folder)
       @root = root
       @folder = folder
+      SnapshotSchemas.finish_replacing(root, folder)
       @description = read { utilities.readSnapshotInfo(root.files, folder) }
       # 2.x tells the table as a protobuf string too.
       @table = HB::TableName.valueOf(@description.getTable)
@@ -94,16 +97,18 @@ module TemporalHBase
       @regions ||= infos.reject { |_, info| info.getEncodedName == mob_region || parent?(info) }.map { |_, info| info }
     end
 
-    # One entry a file, though several regions may name it.
-    def store_files
-      infos.inject({}) do |found, pair|
-        manifest, info = pair
+    # The entries of whole regions, from the one with this number on, until there are `limit`. Then the number of the next
+    # region, or nil after the last. Several regions may name one file.
+    def store_files(from_region, limit)
+      found = []
+      infos.drop(from_region).each_with_index do |(manifest, info), at|
+        return [found, from_region + at] if found.size >= limit
         manifest.getFamilyFilesList.each do |family|
           folder = family.getFamilyName.toStringUtf8
-          family.getStoreFilesList.each { |file| add(found, info.getEncodedName, folder, file) }
+          family.getStoreFilesList.each { |file| found << store_file(info.getEncodedName, folder, file) }
         end
-        found
-      end.values
+      end
+      [found, nil]
     end
 
     private
@@ -129,7 +134,7 @@ module TemporalHBase
 
     def refuse_without_data
       return if @description.getVersion < ONE_FILE_FORMAT
-      damaged("#{DATA} is missing") unless @root.files.exists(HadoopFs::Path.new(@folder, DATA))
+      damaged("#{DATA} is missing") unless @root.exists?(HadoopFs::Path.new(@folder, DATA))
     end
 
     # Regions of a table meet end to end; keys as hex sort as their bytes do.
@@ -167,11 +172,8 @@ module TemporalHBase
       @mob_region ||= Java::OrgApacheHadoopHbaseMob::MobUtils.getMobRegionInfo(@table).getEncodedName
     end
 
-    def add(found, region, family, file)
-      name = file.getName
-      found["#{region}/#{family}/#{name}"] = StoreFile.new(
-        self, region, family, name, file.hasFileSize ? file.getFileSize : nil, region == mob_region
-      )
+    def store_file(region, family, file)
+      StoreFile.new(self, region, family, file.getName, file.hasFileSize ? file.getFileSize : nil, region == mob_region)
     end
   end
 
@@ -212,40 +214,28 @@ module TemporalHBase
       @archive_path ||= @manifest.root.relative(link.getArchivePath)
     end
 
-    # [bytes, is missing]: wherever HBase would find it; also missing when its length is not the manifest's.
-    def look
-      length = status.getLen
-      whole = reference? || @told_bytes.nil? || @told_bytes == length
-      [whole ? length : @told_bytes, !whole]
-    rescue Java::JavaIo::FileNotFoundException
-      [reference? ? 0 : @told_bytes || 0, true]
+    # Where the file is most likely. HBase looks in three other places before the archive, each of which takes an object store
+    # several requests.
+    def likely_path
+      @manifest.root.exported? ? link.getArchivePath : link.getOriginPath
     end
 
-    # No server has one of its blocks, though its length is still right.
-    def lost?
-      found = status
-      blocks = @manifest.root.files.getFileBlockLocations(found, 0, found.getLen)
-      found.getLen > 0 && blocks.any? { |block| block.getHosts.length == 0 }
-    rescue Java::JavaIo::FileNotFoundException
-      false
+    # Wherever HBase would find it; nil if it is nowhere.
+    def find_status
+      link.getFileStatus(@manifest.root.files)
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(@manifest.root.files, likely_path, e)
+      nil
+    end
+
+    # It is also missing when its length is not the manifest's.
+    def describe(status)
+      told_bytes = reference? ? nil : @told_bytes
+      is_whole = !status.nil? && (told_bytes.nil? || told_bytes == status.getLen)
+      { 'path' => archive_path, 'kind' => kind, 'bytes' => is_whole ? status.getLen : told_bytes || 0, 'missing' => !is_whole }
     end
 
     private
-
-    # HBase looks in three other places before the archive, each of which takes an object store several requests.
-    def status
-      @status ||= find_status
-    end
-
-    def find_status
-      root = @manifest.root
-      return link.getFileStatus(root.files) unless root.exported?
-      begin
-        root.files.getFileStatus(HadoopFs::Path.new(root.path, archive_path))
-      rescue Java::JavaIo::FileNotFoundException
-        link.getFileStatus(root.files)
-      end
-    end
 
     def links
       Java::OrgApacheHadoopHbaseIo::HFileLink

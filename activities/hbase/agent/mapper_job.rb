@@ -11,10 +11,7 @@ module TemporalHBase
       # One task that fails does not keep the others from being done.
       'mapreduce.map.failures.maxpercent' => '100', 'mapreduce.local.map.tasks.maximum' => LOCAL_MAPPERS,
       # The agent's own limits are for one that looks again at once.
-      'hbase.client.pause' => '100', 'hbase.client.retries.number' => '15',
-      # Many mappers at once are just who is slowed down.
-      'fs.azure.io.retry.max.retries' => '30', 'fs.azure.io.retry.min.backoff.interval' => '3000',
-      'fs.azure.io.retry.backoff.interval' => '3000'
+      'hbase.client.pause' => '100', 'hbase.client.retries.number' => '15'
     }
     NO_HOST = '-'
 
@@ -127,4 +124,4 @@ module TemporalHBase
   end
 end
 
-TemporalHBase.run_detached(TemporalHBase::MapperJob)
+TemporalHBase.run_detached(TemporalHBase::MapperJob, {}, {})

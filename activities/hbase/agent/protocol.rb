@@ -162,6 +162,7 @@ module TemporalHBase
     # The caller starts another agent for its next request, and that one has the configuration as it is then.
     def watch_idleness
       Thread.new do
+        @site_files.keystore_changed?(@cluster.conf)
         loop do
           sleep 1
           leave(0) if idle_for?(@idle_ms) || outdated?
@@ -175,7 +176,7 @@ module TemporalHBase
 
     # A busy agent does not look at the files. A request can arrive while an idle one does, so idleness is asked again.
     def outdated?
-      idle_for?(IDLE_MS_WHEN_OUTDATED) && @site_files.changed? && idle_for?(IDLE_MS_WHEN_OUTDATED)
+      idle_for?(IDLE_MS_WHEN_OUTDATED) && @site_files.changed?(@cluster.conf) && idle_for?(IDLE_MS_WHEN_OUTDATED)
     end
 
     # Open ZooKeeper and network threads may hold the JVM (HB74): close with a limit, then halt.

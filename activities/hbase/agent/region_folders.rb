@@ -13,7 +13,7 @@ module TemporalHBase
       folder = HadoopFs::Path.new(root.path, "data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}")
       regions = root.children(folder).map { |status| status.getPath }.select { |path| path.getName =~ /\A[0-9a-f]+\z/ }
       @cluster.bulk_fan_out.map(regions) do |path|
-        { 'name' => path.getName, 'references' => count_references(root, path) }.merge(read_description(root, path))
+        { 'name' => path.getName, 'references' => list_references(root, path) }.merge(read_description(root, path))
       end
     end
 
@@ -31,10 +31,10 @@ module TemporalHBase
     end
 
     # A file such as `recovered.edits/12.seqid` has the name of a reference too.
-    def count_references(root, path)
+    def list_references(root, path)
       families = root.children(path).select { |status| status.isDirectory && status.getPath.getName !~ NO_FAMILY }
       names = families.map { |family| root.children(family.getPath).map { |file| file.getPath.getName } }.flatten
-      names.select { |name| region_server::StoreFileInfo.isReference(name) }.size
+      names.select { |name| region_server::StoreFileInfo.isReference(name) }
     end
   end
 end

@@ -4,7 +4,9 @@ module TemporalHBase
     # The cells of one row, which travel to the worker and back in one message.
     class Versions
       MOST_BYTES = 32 << 20
-      attr_reader :found
+      # A reply ends with the rows that bring it above this size.
+      ENOUGH_BYTES = 1 << 20
+      attr_reader :found, :bytes
 
       def initialize(table)
         @table = table
@@ -65,12 +67,12 @@ module TemporalHBase
     # Every visible version. Qualifiers are hex here and times are text, so that a copy is exact: clients may stamp by
     # nanoseconds, beyond what a number of JSON carries.
     def read_versions(request)
-      RowParts.patiently do |cell_by_cell|
-        versions = Versions.new(request.table)
-        scan = RowParts.scan_of_row(request.fetch('row'))
-        @cluster.table(request.table) { |table| RowParts.read(request, RowParts.open(table, scan, cell_by_cell), 1, versions) }
-        versions.found
+      read = []
+      request.fetch('rows').each_slice(Cluster::KEY_FAN_OUT) do |rows|
+        read.concat(@cluster.key_fan_out.map(rows) { |row| read_row_versions(request, row) })
+        break if read.inject(0) { |sum, versions| sum + versions.bytes } > Versions::ENOUGH_BYTES
       end
+      read.map { |versions| versions.found }
     end
 
     # At once, so that no reader sees half of it, unless a cell has tags: only a batch carries those (HB153). A delete is of this
@@ -106,6 +108,15 @@ module TemporalHBase
     end
 
     private
+
+    def read_row_versions(request, row)
+      RowParts.patiently do |cell_by_cell|
+        versions = Versions.new(request.table)
+        scan = RowParts.scan_of_row(row)
+        @cluster.table(request.table) { |table| RowParts.read(request, RowParts.open(table, scan, cell_by_cell), 1, versions) }
+        versions
+      end
+    end
 
     def place(cell)
       [Descriptors.bytes(cell['family']), Hex.decode(cell['qualifier']), Integer(cell['time'])]

@@ -1,35 +1,11 @@
 module TemporalHBase
   # Verbs over manifests and the files they name, below this cluster's root or any other.
   class SnapshotFiles
+    # What S3, Azure and the client of OSS say of an archived object.
+    ARCHIVED = /InvalidObjectState|storage class|BlobArchived|archived blob|Null IO stream/
+
     def initialize(cluster)
       @cluster = cluster
-    end
-
-    # nil also for a folder without its first file, as an export that was cut off may leave it.
-    def read_snapshot_files(request)
-      root = Root.new(@cluster, request['rootUri'])
-      folder = HadoopFs::Path.new(root.snapshots, request.fetch('name'))
-      return nil unless root.files.exists(HadoopFs::Path.new(folder, Manifest::INFO))
-      entries = Manifest.new(root, folder).store_files
-      # Both halves of a split refer to one parent file, which is there, and copied, once.
-      looks = look_at(entries)
-      sizes = looks.map { |size, missing| missing ? 0 : size }
-      bytes = Hash[entries.map { |entry| entry.archive_path }.zip(sizes)].values
-      { 'files' => entries.size, 'references' => entries.select { |e| e.reference? }.size,
-        'mobFiles' => entries.select { |e| e.kind == 'mob' }.size, 'bytes' => bytes.inject(0) { |sum, n| sum + n },
-        'missing' => looks.select { |_, missing| missing }.size,
-        'lost' => request['rootUri'] ? @cluster.bulk_fan_out.map(entries) { |entry| entry.lost? }.count(true) : 0 }
-    end
-
-    def list_snapshot_files(request)
-      manifest = find(request)
-      return nil if manifest.nil?
-      # A file that a region names itself is copied as such, whatever else refers to it: `hfile` comes first.
-      entries = manifest.store_files.sort_by { |e| [e.archive_path, e.kind] }
-      entries = entries.group_by { |e| e.archive_path }.values.map { |same| same.first }
-      entries.zip(look_at(entries)).map do |entry, look|
-        { 'path' => entry.archive_path, 'kind' => entry.kind, 'bytes' => look[0], 'missing' => look[1] }
-      end
     end
 
     def describe_snapshot(request)
@@ -37,15 +13,27 @@ module TemporalHBase
       manifest && describe(manifest)
     end
 
-    # Everything of a backup root that HBase's own tools write into it: millions of files, so they come in pages.
+    # The files of a backup root that HBase's own tools write into it: millions, so they come in pages.
     def list_root(request)
       root = Root.new(@cluster, request.fetch('rootUri'))
       found = []
       walk(root, root.archive, (request['after'] || '').split('/').drop(1), found, request)
-      last = found.last['path'] if found.size == request.fetch('limit')
-      return { 'manifests' => [], 'files' => found, 'last' => last } if request['after']
-      manifests = manifests(root, root.snapshots, false) + manifests(root, root.unfinished, true)
-      { 'manifests' => manifests, 'files' => found, 'last' => last }
+      { 'files' => found, 'last' => found.size >= request.fetch('limit') ? found.last['path'] : nil }
+    end
+
+    # A root has one for each table of each backup.
+    def list_manifests(request)
+      root = Root.new(@cluster, request.fetch('rootUri'))
+      is_temporary = request['temporary'] == true
+      after = request['after'] || ''
+      folders = root.children(is_temporary ? root.unfinished : root.snapshots)
+      later = folders.select { |status| status.getPath.getName > after && status.getPath.getName != '.tmp' }
+      page = later.sort_by { |status| status.getPath.getName }.first(request.fetch('limit'))
+      @cluster.bulk_fan_out.map(page) do |status|
+        request.stop_if_cancelled
+        { 'name' => status.getPath.getName, 'temporary' => is_temporary, 'modifiedMs' => status.getModificationTime,
+          'complete' => status.isDirectory && Manifest.complete?(root, status.getPath) }
+      end
     end
 
     def digest_files(request)
@@ -59,21 +47,28 @@ module TemporalHBase
     end
 
     # Combined checksums do not depend on the sizes of blocks (HDFS-13056). One that is unknown is not the same.
-    def same_checksums?(request)
+    def find_same_checksums(request)
       own = Root.new(@cluster, nil)
       copies = Root.new(@cluster, request.fetch('rootUri'))
-      manifest = Manifest.find(copies, request.fetch('name'))
-      return false if manifest.nil?
-      here, there = [own, copies].map { |root| combining(root) }
-      paths = manifest.store_files.map { |entry| entry.archive_path }.uniq
-      @cluster.bulk_fan_out.map(paths) do |path|
-        source = StoreFile.link(own, path).getFileStatus(own.files).getPath
-        same?(here.getFileChecksum(source), there.getFileChecksum(HadoopFs::Path.new(copies.path, path)))
-      end.all?
-    rescue Java::JavaIo::IOException
-      false
+      here = combining(own)
+      there = combining(copies)
+      @cluster.bulk_fan_out.map(request.fetch('paths')) do |path|
+        request.stop_if_cancelled
+        source = lambda { StoreFile.link(own, path).getFileStatus(own.files).getPath }
+        same?(here, source, there, HadoopFs::Path.new(copies.path, path)) ? path : nil
+      end.compact
     ensure
       [here, there].compact.each { |files| files.close }
+    end
+
+    # An object in an archive class shows its length, and refuses to be read (HB164).
+    def find_unreadable(request)
+      root = Root.new(@cluster, request.fetch('rootUri'))
+      @cluster.fan_out.map(request.fetch('paths')) do |path|
+        request.stop_if_cancelled
+        why = refusal_to_read(root.files, HadoopFs::Path.new(root.path, path))
+        why && { 'path' => path, 'why' => why }
+      end.compact
     end
 
     private
@@ -84,16 +79,28 @@ module TemporalHBase
       HadoopFs::FileSystem.newInstance(root.path.toUri, conf)
     end
 
-    def same?(one, other)
-      !one.nil? && one.equals(other)
+    def same?(here, source, there, copy)
+      original = here.getFileChecksum(source.call)
+      !original.nil? && original.equals(there.getFileChecksum(copy))
+    rescue Java::JavaIo::IOException
+      false
+    end
+
+    def refusal_to_read(files, path)
+      stream = files.open(path)
+      # Otherwise S3 is asked for the whole file.
+      stream.setReadahead(java.lang.Long.new(0)) if files.getUri.getScheme == 's3a'
+      stream.read(0, Java::byte[1].new, 0, 1)
+      nil
+    rescue Java::JavaIo::IOException => e
+      told = ([e] + ErrorReport.chain(e)).map { |cause| cause.message.to_s }.find { |text| text =~ ARCHIVED }
+      told ? ErrorReport.clip(told) : raise
+    ensure
+      stream.close if stream
     end
 
     def find(request)
       Manifest.find(Root.new(@cluster, request['rootUri']), request.fetch('name'), request['temporary'] == true)
-    end
-
-    def look_at(entries)
-      @cluster.bulk_fan_out.map(entries) { |entry| entry.look }
     end
 
     def describe(manifest)
@@ -110,14 +117,6 @@ module TemporalHBase
     def region(info)
       { 'encodedName' => info.getEncodedName, 'startKey' => Hex.encode(info.getStartKey),
         'endKey' => Hex.encode(info.getEndKey) }
-    end
-
-    def manifests(root, folder, temporary)
-      folders = root.children(folder).reject { |status| status.getPath.getName == '.tmp' }
-      @cluster.bulk_fan_out.map(folders) do |status|
-        { 'name' => status.getPath.getName, 'temporary' => temporary, 'modifiedMs' => status.getModificationTime,
-          'complete' => status.isDirectory && Manifest.complete?(root, status.getPath) }
-      end
     end
 
     # Below archive/data/<namespace>/<table>. S3 and its likes list a thousand files there with one request, which the walk would
@@ -137,8 +136,8 @@ module TemporalHBase
       end
       later = listed.select { |names, _| (names <=> place) > 0 }.sort_by { |names, _| names }
       later.first(request.fetch('limit') - found.size).each { |_, status| found << entry(root, status) }
-    rescue Java::JavaIo::FileNotFoundException
-      nil
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(root.files, folder, e)
     end
 
     def entry(root, status)

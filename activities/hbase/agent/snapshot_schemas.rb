@@ -3,14 +3,23 @@ module TemporalHBase
   # what the TTL of that descriptor has expired, before any alter could reach it (HB127).
   class SnapshotSchemas
     OWN_PREFIX = 'thb_'
+    DRAFT = ".#{Manifest::DATA}.draft"
+
+    # On Azure a change that was cut off has left a whole draft, and a manifest that is empty or absent.
+    def self.finish_replacing(root, folder)
+      return unless Storages.seen_empty?(root.files) && folder.getName.index(OWN_PREFIX) == 0
+      path, draft = [Manifest::DATA, DRAFT].map { |name| HadoopFs::Path.new(folder, name) }
+      lengths = Hash[root.children(folder).map { |status| [status.getPath.getName, status.getLen] }]
+      return unless lengths.fetch(DRAFT, 0) > 0 && lengths.fetch(Manifest::DATA, 0) == 0
+      HadoopFs::FileUtil.copy(root.files, draft, root.files, path, false, true, root.conf)
+    end
 
     def initialize(cluster)
       @cluster = cluster
     end
 
     def alter_snapshot(request)
-      name = request.fetch('name')
-      raise Refusal.new('protected-path', "#{name} is left alone: it is not a snapshot of a run") unless name.index(OWN_PREFIX) == 0
+      name = own_name(request)
       root = Root.new(@cluster, nil)
       manifest = Manifest.find(root, name) || raise(Refusal.new('not-found', "snapshot #{name} does not exist"))
       descriptor = @cluster.admin { |admin| Descriptors.of(admin).changed(manifest.descriptor, request.fetch('change')) }
@@ -20,7 +29,36 @@ module TemporalHBase
       nil
     end
 
+    # Puts the manifest of an export in its place before the export runs, so that the cleaner keeps the files that come first
+    # (HB98). One that is there already stays. The export writes it again.
+    def place_manifest(request)
+      name = own_name(request)
+      from = Root.new(@cluster, request.fetch('fromRoot'))
+      to = Root.new(@cluster, request.fetch('toRoot'))
+      folder = HadoopFs::Path.new(to.snapshots, name)
+      return nil if Manifest.complete?(to, folder)
+      exported = request['exported'] || name
+      original = Manifest.find(from, exported) || raise(Refusal.new('not-found', "snapshot #{exported} does not exist"))
+      request.change do
+        HadoopFs::FileUtil.copy(from.files, HadoopFs::Path.new(from.snapshots, "#{exported}/#{Manifest::DATA}"),
+                                to.files, HadoopFs::Path.new(folder, Manifest::DATA), false, true, to.conf)
+        write(to.files, HadoopFs::Path.new(folder, Manifest::INFO), original.description.toBuilder.setName(name).build.toByteArray)
+        give_away(to, folder, request['owner']) if request['owner']
+      end
+      nil
+    end
+
     private
+
+    def own_name(request)
+      name = request.fetch('name')
+      return name if name.index(OWN_PREFIX) == 0 && name =~ Manifest::NAME
+      raise Refusal.new('protected-path', "#{name} is left alone: it is not a snapshot of a run")
+    end
+
+    def give_away(root, folder, owner)
+      (root.children(folder).map { |status| status.getPath } + [folder]).each { |path| root.files.setOwner(path, owner, nil) }
+    end
 
     def modern?
       TemporalHBase.java_class?('org.apache.hadoop.hbase.shaded.protobuf.ProtobufUtil')
@@ -44,12 +82,20 @@ module TemporalHBase
     def replace(root, path, content)
       return write(root.files, path, content) if Storages.appears_whole?(root.files)
       before = root.files.getFileStatus(path)
-      draft = HadoopFs::Path.new(path.getParent, ".#{path.getName}.draft")
+      draft = HadoopFs::Path.new(path.getParent, DRAFT)
       write(root.files, draft, content)
+      return overwrite(root.files, path, draft, content) if Storages.seen_empty?(root.files)
       root.files.setPermission(draft, before.getPermission)
       root.files.setOwner(draft, before.getOwner, nil) unless root.files.getFileStatus(draft).getOwner == before.getOwner
       kinds = HadoopFs::Options::Rename
       HadoopFs::FileContext.getFileContext(root.files.getUri, root.conf).rename(draft, path, [kinds::OVERWRITE].to_java(kinds))
+    end
+
+    # Azure's clients delete the old file before they rename (HB165). HBase takes an absent manifest for one without files, but an
+    # empty one for damaged, and then its cleaner deletes nothing.
+    def overwrite(files, path, draft, content)
+      write(files, path, content)
+      files.delete(draft, false)
     end
 
     def write(files, path, content)

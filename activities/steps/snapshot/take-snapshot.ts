@@ -1,10 +1,8 @@
 import type { TakeSnapshotInput } from '../../../workflows/contract/copy.ts';
 import type { SnapshotName } from '../../../workflows/contract/names.ts';
-import type { RunRef } from '../../../workflows/contract/run.ts';
-import { type ChangeWorld, defineStep, type StepWorld } from '../../step/define-step.ts';
+import { type ChangeWorld, defineStep } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster, SnapshotFiles } from '../../hbase/cluster.ts';
-import { toFixState } from '../../hbase/versions.ts';
 import { requireNotCutOver } from '../../migration/fencing/marks.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
 import { waitUntil } from '../../step/wait-until.ts';
@@ -18,24 +16,21 @@ const LONGEST_OF_A_BACKUP_MS = 30 * 60_000;
 
 type Taking = TakeSnapshotInput & { skipFlush?: boolean };
 
-/** The first releases whose ExportSnapshot copies what a reference stands for (HB44). */
-const EXPORTS_REFERENCES = ['2.5.14', '2.6.3'];
-
-/** Every file the snapshot names is there, and none is a reference that ExportSnapshot fails on (H24). */
+/** Every file that the snapshot names is there. */
 export const takeSnapshot = defineStep({
   name: 'takeSnapshot',
   on: ({ run }) => run.source,
-  plan: ({ table, snapshot, isLocal }) => ({
+  plan: ({ table, snapshot }) => ({
     command: `snapshot '${table}', '${snapshot}', {TTL => -2}`,
     undo: `delete_snapshot '${snapshot}'`,
-    doneWhen: `the snapshot is listed, no file of it is missing${isLocal ? '' : ' and none is a split or merge reference that HBase cannot export'}`,
+    doneWhen: 'the snapshot is listed, and no file of it is missing',
   }),
-  observe: async (input, { cluster, record, deps }) => {
+  observe: async (input, { cluster, record }) => {
     const { snapshot } = input;
     const files = await cluster.readSnapshotFiles(snapshot);
     if (files) await requireNoted(record, 'snapshot', snapshot);
     const loadedUntil = files && (await record.readKept(toKept(snapshot)));
-    const flaw = await findFlaw(files, input, deps);
+    const flaw = findFlaw(files);
     return files && flaw === undefined
       ? {
           done: true,
@@ -57,30 +52,9 @@ function toKept(snapshot: SnapshotName): string {
   return `loaded-until-${snapshot}`;
 }
 
-async function findFlaw(
-  files: SnapshotFiles | undefined,
-  { run, isLocal }: TakeSnapshotInput,
-  deps: StepWorld['deps'],
-): Promise<string | undefined> {
+function findFlaw(files: SnapshotFiles | undefined): string | undefined {
   if (!files) return 'is not there';
-  const { references, missing } = files;
-  const why = references > 0 && !isLocal ? await whyNoReferences(run, deps) : undefined;
-  if (why !== undefined) return `has ${references} split or merge references${why}`;
-  return missing > 0 ? `lacks ${missing} files` : undefined;
-}
-
-/**
- * undefined where they do no harm. With a staging root both clusters export. In a backup root, files are found by the
- * regions that name them.
- */
-async function whyNoReferences({ source, target }: RunRef, deps: StepWorld['deps']): Promise<string | undefined> {
-  if (source === target) return '';
-  for (const name of [source, target]) {
-    const { version } = await (await deps.cluster(name)).readFacts();
-    if (toFixState(version, EXPORTS_REFERENCES) === 'fixed') continue;
-    return `, which HBase ${version} of ${name} cannot export (from ${EXPORTS_REFERENCES.join(' and ')} on it can); a major compaction of the table removes them`;
-  }
-  return undefined;
+  return files.missing > 0 ? `lacks ${files.missing} files` : undefined;
 }
 
 /**
@@ -119,14 +93,13 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
     // Before each try: a fence may have gone up since the last one.
     const refusal = await takeOnce({ ...input, skipFlush, ...(await findHowToTake(input, world)) }, cluster);
     const files = await cluster.readSnapshotFiles(snapshot);
-    const flaw = await findFlaw(files, input, world.deps);
+    const flaw = findFlaw(files);
     if (flaw === undefined) return { found: true };
     if (files) {
       skipFlush = true;
       const sinceMs = await record.keepFirst(flushed, async () => ctx.nowMs());
-      // Ours by name and not yet exported: a later one sees the parents compacted away.
+      // It is ours by name, and not yet exported.
       await cluster.deleteSnapshot(snapshot);
-      if (flaw.includes('references')) await requireCompactions(input, { cluster, flaw });
       // The other tables of a backup, and the runs that need its root, do not wait for this one.
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
         throw new Failure('backup.failed', `Its snapshot ${flaw}, again and again: run major_compact '${table}'.`);
@@ -134,26 +107,6 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
     if (look < TRIES) return { missing: `snapshot ${flaw}, trying again`, table };
     throw new Failure('step.not-converged', `The snapshot of ${table} ${flaw}.`, { cluster: cluster.name, table });
   });
-}
-
-/** @throws Failure if no compaction will remove the references, so that waiting does not help (HB134). */
-async function requireCompactions(
-  { run, table }: TakeSnapshotInput,
-  { cluster, flaw }: { cluster: HBaseCluster; flaw: string },
-): Promise<void> {
-  const found = await cluster.readTable(table);
-  if (!found) return;
-  const commands = [
-    ...(found.attributes['COMPACTION_ENABLED'] === 'false' ? [`alter '${table}', COMPACTION_ENABLED => 'true'`] : []),
-    ...(found.readOnly ? [`alter '${table}', READONLY => 'false'`] : []),
-    ...(found.enabled ? [] : [`enable '${table}'`]),
-  ];
-  if (commands.length === 0) return;
-  const message =
-    `The snapshot of ${table} ${flaw}. But the table does not compact as it is. ` +
-    `Run \`${commands.join('; ')}; major_compact '${table}'\`, and set it back when the compaction has ended.`;
-  const code = run.source === run.target ? 'backup.failed' : 'hbase.unsupported';
-  throw new Failure(code, message, { cluster: cluster.name, table });
 }
 
 /** A call that failed may have worked all the same: its caller looks. */

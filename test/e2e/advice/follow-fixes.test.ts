@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makeOwnRoots } from '../backup/own-roots.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
-import { openBench, openSharedBench, readFailure, runWorkflow, sharedSandbox } from '../support.ts';
+import { openBench, openSharedBench, runWorkflow, sharedSandbox } from '../support.ts';
 import { followFixes, openStage, readFindings, toCommand } from './follow-fixes.ts';
 import { FIXES_OF_TABLES } from './tried-fixes.ts';
 
@@ -54,28 +54,4 @@ test('restore.needs-snapshot: after its commands the table has no references lef
   const countAfterReopening = () => shell.run(`close_compacted_files '${clone}'`, `count_references '${clone}'`);
   await expect.poll(countAfterReopening, { timeout: 60_000 }).toBe('0');
   expect(await shell.readCells(clone)).toEqual(await shell.readCells(table));
-});
-
-test('backup.failed: a table that keeps its references fails at once, and is backed up after the commands', async () => {
-  await using bench = await openSharedBench();
-  await using shell = openPlainClient(bench.sandbox.clusters.old);
-  const set = newNamespace();
-  const table = `${set}:t`;
-  await shell.run(
-    `create_namespace '${set}'`,
-    `create '${table}', 'd', { COMPACTION_ENABLED => 'false' }; fill '${table}', 'd', 1..90; flush '${table}'`,
-    `plain_admin.splitRegionAsync(regions('${table}').first.getRegionName, 'r040'.to_java_bytes).get`,
-    `major_compact '${table}'; alter '${table}', READONLY => 'true'`,
-  );
-  const before = await shell.readCells(table);
-  const backUp = () => runWorkflow(bench, 'backUpTables', { cluster: 'old', root: 'backups', set, tables: [table] });
-  const { type, message } = await readFailure(backUp());
-  expect([type, await shell.run(`count_references '${table}'`)]).toEqual(['backup.failed', '2']);
-
-  await shell.run(toCommand({ fix: message }));
-  const countAfterReopening = () => shell.run(`close_compacted_files '${table}'`, `count_references '${table}'`);
-  await expect.poll(countAfterReopening, { timeout: 60_000 }).toBe('0');
-  await shell.run(`alter '${table}', COMPACTION_ENABLED => 'false', READONLY => 'true'`);
-  expect(await backUp()).toMatchObject({ tables: [table] });
-  expect(await shell.readCells(table)).toEqual(before);
 });

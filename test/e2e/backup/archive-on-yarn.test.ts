@@ -16,6 +16,7 @@ import { tickPurpose } from '../../../workflows/contract/backup/archive.ts';
 import { createPlainContext } from '../../support/plain-context.ts';
 import { tell } from '../../support/tell.ts';
 import { bulkLoad } from '../migrate/bulk-load.ts';
+import { listArchived } from '../../support/list-archived.ts';
 
 const TABLE = 'ticks:t';
 const ROWS = 30;
@@ -64,7 +65,7 @@ test('a tick on YARN: a job copies the WALs, and tells of each what an agent fin
   expect(jobs).toEqual([expect.stringContaining('/archiveHeldWals/all/1')]);
   expect(wals).toMatchObject({ missing: [], lost: [] });
   expect(recorded).toMatchObject({ breaks: [], coveredFromMs: first.recorded.coveredToMs });
-  const indexed = (await archive.listWals()).wals;
+  const indexed = (await listArchived(archive)).wals;
   expect(indexed).toHaveLength(wals.count);
   for (const { bytes, sha256, entries, tables, firstMs, lastMs, ...wal } of indexed) {
     const toUri = archive.paths.wal(wal);

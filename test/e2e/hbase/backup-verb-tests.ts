@@ -39,7 +39,8 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
         expect(file).toMatchObject({ kind: 'hfile', missing: false, path: expect.stringMatching(pattern) });
       }
       expect(await cluster.listSnapshotFiles({ name })).toEqual(files);
-      expect(await cluster.hasSameChecksums(place)).toBe(true);
+      const paths = (files ?? []).map(({ path }) => path);
+      expect(await cluster.findSameChecksums({ rootUri, paths })).toEqual(paths);
       const listing = await cluster.listRoot(rootUri);
       expect(listing.manifests).toMatchObject([{ name, temporary: false, complete: true }]);
       expect(toSizes(listing.files)).toEqual(toSizes(files ?? []));
@@ -81,7 +82,8 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
       const [first, ...others] = (await cluster.listSnapshotFiles(place)) ?? [];
       expect(await cluster.files.remove(`${rootUri}/${first?.path}`)).toBe(true);
       expect(await cluster.listSnapshotFiles(place)).toEqual([{ ...first, missing: true }, ...others]);
-      expect(await cluster.hasSameChecksums(place)).toBe(false);
+      const paths = others.map(({ path }) => path);
+      expect(await cluster.findSameChecksums({ rootUri, paths: [first.path, ...paths] })).toEqual(paths);
       await expect(cluster.digestSnapshot(whole)).rejects.toMatchObject(damaged);
 
       const folder = `${rootUri}/.hbase-snapshot/${name}`;

@@ -83,7 +83,7 @@ export function defineVerbTests(open: () => HBaseCluster): void {
         .poll(async () => (await cluster.readRequestCounts([table])).map(({ writes }) => writes), { timeout: 15_000 })
         .toEqual(names.map(() => 0));
       const folders = (await cluster.listRegionFolders(table)).toSorted((a, b) => a.name.localeCompare(b.name));
-      expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: 0 })));
+      expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: [] })));
     });
   });
 

@@ -1,6 +1,5 @@
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { Random } from '../../model/random.ts';
-import type { ModelMember } from '../../model/world.ts';
 import { arrangeAccidents } from './accidents.ts';
 import { clean, isLeaks, isToldLoad } from './ending.ts';
 import { isNamedSnapshot, takeInventory } from './leftovers.ts';
@@ -50,8 +49,6 @@ export async function runJourney(
     const onStatus = (status: MigrationStatus) => {
       takeStatus(schedule, status);
       journey.act(status);
-      if (status.blockers.some(({ message }) => message.includes('merge references')))
-        dropReferences(world.member(status.source));
       // A reset can make a run ask for WALs that it has released since.
       for (const { table, phase, failure } of status.tables)
         if (phase === 'restored' && failure !== undefined) handle().signal('retryTable', { table });
@@ -79,11 +76,6 @@ export async function runJourney(
     told: [...schedule.told, ...schedule.workers.told],
     log: schedule.log,
   };
-}
-
-/** The model compacts nothing by itself. A major compaction would also change what back-dated writes show. */
-function dropReferences({ state }: ModelMember): void {
-  for (const { regions } of state.tables.values()) for (const region of regions) region.hasReferences = false;
 }
 
 /** The journey cancels, terminates and resets at moments of its own. */

@@ -9,6 +9,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
 import { cliOn } from '../command-line.ts';
+import { listArchived } from '../../support/list-archived.ts';
 
 const test = inOrder.concurrent;
 
@@ -39,7 +40,7 @@ function toCopy(runId: string): JobSpec {
 
 /** Edits of one table in the archive. */
 async function editsOf(site: Site, table: string): Promise<number> {
-  const { wals } = await archiveOf(site).listWals();
+  const { wals } = await listArchived(archiveOf(site));
   return wals.flatMap(({ tables }) => tables).reduce((sum, one) => sum + (one.table === table ? one.edits : 0), 0);
 }
 
@@ -311,7 +312,7 @@ describe('archiveWals', () => {
       await expect(stop(site, { dropWals: true })).rejects.toMatchObject({ cause: { type: 'request.invalid' } });
       site.roots.set('backups', root);
       expect((await stop(site, { dropWals: true })).droppedWals).toBeGreaterThan(0);
-      expect(await archiveOf(site).listTicks()).toEqual({ ticks: [], damaged: [] });
+      expect(await archiveOf(site).listTicks()).toEqual([]);
       // Nothing is left that a gap could be measured by.
       expect((await tick(site)).gap).toBeUndefined();
     });

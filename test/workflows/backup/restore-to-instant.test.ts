@@ -9,6 +9,7 @@ import { type ModelEnvironment, type Site, startModelEnvironment } from '../mode
 import { toQuota } from '../../model/model-fixture.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type Handle, readFailure } from '../workflow-environment.ts';
+import { listArchived } from '../../support/list-archived.ts';
 
 let env: ModelEnvironment;
 beforeAll(async () => {
@@ -164,7 +165,7 @@ describe.concurrent('restoreTables to an instant', () => {
     await env.withWorld(async (site) => {
       const { instantMs } = await live(site);
       const archive = archiveOf(site);
-      for (const wal of (await archive.listWals()).wals) {
+      for (const wal of (await listArchived(archive)).wals) {
         const startedMs = Date.now() + 7_200_000;
         const ahead = { ...wal, startedMs, name: wal.name.replace(/\d+$/, String(startedMs)) };
         await site.source.cluster.copyFile({ from: archive.paths.wal(wal), toUri: archive.paths.wal(ahead) });
@@ -192,7 +193,7 @@ describe.concurrent('restoreTables to an instant', () => {
         if (phase === 'working') await held.seen();
         await untilPhase(handle, phase);
         await archive.raiseHorizon(instantMs);
-        for (const wal of (await archive.listWals()).wals) await archive.removeWal(wal);
+        for (const wal of (await listArchived(archive)).wals) await archive.removeWal(wal);
         if (phase === 'working') held.release();
         await leases.release(other.runId);
         const { type, message } = await readFailure(handle);

@@ -16,6 +16,10 @@ export interface SourceClocks {
 export interface ExportToRootInput extends CopyInput {
   /** Tells, when the run has died, whether a sealed record names the export. */
   backupId: BackupId;
+  /** An earlier backup whose files need no proof again. */
+  knownBy?: BackupId | undefined;
+  /** The backup records a digest of each file. */
+  digests?: boolean;
   /** Set if it comes from another backup root, and not from the cluster. */
   copyOf?: CopyOf;
 }
@@ -35,7 +39,7 @@ export interface DigestFilesInput {
   snapshot: SnapshotName;
   root: RootRef;
   backupId: BackupId;
-  /** The newest earlier backup that has digests of the table's files. */
+  /** An earlier backup of the table. The digests that it has are not computed again. */
   knownBy?: BackupId;
   /** The export compared lengths alone, so each file that is read is compared with the cluster's own (H43). */
   isUnproven: boolean;

@@ -40,6 +40,11 @@ export interface BackupState {
   partial: boolean;
 }
 
+/** A backup without the regions and families of its tables, which are nearly all of a record. */
+export interface BackupOutline extends Omit<BackupState, 'record'> {
+  record: Omit<BackupRecord, 'tables'> & { tables: Pick<BackedUpTable, 'table' | 'attributes' | 'read'>[] };
+}
+
 /** An entry of the catalogue that cannot be read: reported, never skipped, and nothing of its root expires. */
 export interface DamagedBackup {
   id: string;
@@ -93,9 +98,9 @@ export interface BackupAudit {
   tampered?: string[];
 }
 
-export interface Catalogue {
+export interface Catalogue<Backup extends BackupOutline = BackupState> {
   /** Oldest first. */
-  backups: BackupState[];
+  backups: Backup[];
   damaged: DamagedBackup[];
   /** Roots that backups were copied to, also those that have expired here since. */
   copyRoots?: string[];

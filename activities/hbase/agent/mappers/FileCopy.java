@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.Progressable;
@@ -89,11 +90,20 @@ public final class FileCopy {
         told = write(found, out);
       }
       files.mkdirs(to.getParent());
-      if (files.rename(draft, to)) return told;
+      if (rename(draft)) return told;
       if (files.exists(to)) return null;
       throw new IOException("cannot rename " + draft + " to " + to);
     } finally {
       files.delete(draft, false);
+    }
+  }
+
+  /** S3A throws where other file systems answer false. */
+  private boolean rename(Path draft) throws IOException {
+    try {
+      return files.rename(draft, to);
+    } catch (FileAlreadyExistsException taken) {
+      return false;
     }
   }
 

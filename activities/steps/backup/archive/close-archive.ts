@@ -1,6 +1,7 @@
 import type { StopArchivePlan, StopArchiveReport } from '../../../../workflows/contract/backup/archive.ts';
 import { defineActivity, openSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';
 import { releaseHolders } from '../../../backup/wals/release-holders.ts';
+import { summariseArchive } from '../../../backup/wals/summarise-archive.ts';
 import { listStanding, openLeased, releaseHolder, type TickWorld } from '../../../backup/wals/tick-world.ts';
 
 /** The cluster keeps no WALs any more for the archive, and its record goes. What is archived stays, unless told. */
@@ -31,8 +32,8 @@ async function endChain(tick: TickWorld, { request }: StopArchivePlan): Promise<
   for (const holder of await listStanding(archive)) await releaseHolder(tick, holder);
   await cluster.files.remove(archive.paths.drafts, { recursive: true });
   if (!request.dropWals) return 0;
-  const droppedWals = (await archive.listWals()).wals.length;
-  await archive.raiseHorizon((await archive.listTicks()).ticks.at(-1)?.tick.coveredToMs ?? 0);
+  const { groups, ticks } = await summariseArchive(archive);
+  await archive.raiseHorizon(ticks.at(-1)?.tick.coveredToMs ?? 0);
   await archive.removeAll();
-  return droppedWals;
+  return groups.reduce((sum, { wals }) => sum + wals, 0);
 }

@@ -8,6 +8,8 @@ import { ARCHIVE, STOP } from '../../../../workflows/contract/backup/requests/ar
 import type { ArchiveFile } from '../../../backup/catalogue/parse-archive.ts';
 import { nameArchive } from '../../../backup/wals/name-archive.ts';
 import type { StepDeps } from '../../../step/deps.ts';
+import type { WalArchive } from '../../../backup/catalogue/wal-archive.ts';
+import type { FileEntry } from '../../../hbase/file-store.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { toRequestFailure } from '../../../backup/roots/check-names.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
@@ -113,9 +115,19 @@ async function requireUnlocked(asked: AskedOperation<StopArchiveRequest>, deps: 
     root,
   } = asked;
   const { archive } = await openOwn(asked, deps);
-  if ((await archive.listWrittenAfter(getLockedAfterMs(deps, root.uri))).size === 0) return;
+  if (!(await hasWrittenAfter(archive, getLockedAfterMs(deps, root.uri)))) return;
   const message = `cannot be done yet: ${root.name} has "lockedFor", and locks the newest WALs of ${set}. Stop the archive without "dropWals" now, and once more with "dropWals" when the lock is over`;
   throw toRequestFailure([{ field: 'dropWals', message }]);
+}
+
+/** By the clock of the storage. */
+async function hasWrittenAfter(archive: WalArchive, ms: number): Promise<boolean> {
+  if (ms === Infinity) return false;
+  const isLater = ({ modifiedMs }: FileEntry): boolean => modifiedMs > ms;
+  const others = await Promise.all([archive.listTicks(), archive.store.files.list(archive.paths.summaries)]);
+  if (others.flat().some(isLater)) return true;
+  for await (const page of archive.listIndex()) if (page.some(({ files }) => files?.some(isLater))) return true;
+  return false;
 }
 
 /** Where a root was moved with all that is in it, the archive goes on under the name that its peers have. */

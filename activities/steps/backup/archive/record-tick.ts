@@ -96,18 +96,11 @@ function decideBase({
 
 /** A damaged tick was a gap already, and its own attempt is not what it goes on from. */
 async function findBefore({ archive, input }: TickWorld): Promise<NamedTick | undefined> {
-  const { ticks } = await readNewest(archive);
-  return ticks.filter(({ name }) => !name.endsWith(`~${input.run.runId}`)).at(-1);
-}
-
-async function readNewest(archive: TickWorld['archive']): Promise<{ ticks: NamedTick[] }> {
-  try {
-    const last = await archive.readLastTick();
-    return { ticks: last ? [last] : [] };
-  } catch (error) {
-    if (error instanceof Failure && error.code === 'backup.damaged') return archive.listTicks();
-    throw error;
+  for (const file of (await archive.listTicks()).toReversed()) {
+    const [found] = (await archive.readTicks([file])).ticks;
+    if (found !== undefined) return found.name.endsWith(`~${input.run.runId}`) ? undefined : found;
   }
+  return undefined;
 }
 
 type Coverage = Pick<ArchiveTick, 'coveredFromMs' | 'coveredToMs' | 'gap'>;

@@ -1,12 +1,15 @@
 import type { DigestFilesInput } from '../../../../workflows/contract/backup/back-up.ts';
 import type { BackedUpFile, BackedUpTable } from '../../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.ts';
-import { type FilesToRead, readFiles } from '../../../backup/compare/file-digests.ts';
+import { type FilesToRead, readFiles, toPaths } from '../../../backup/compare/file-digests.ts';
+import { readKnownFiles } from '../../../backup/compare/known-files.ts';
 import { noteAdoption } from '../../../backup/roots/note-adoption.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import type { FileDigest } from '../../../hbase/backup-verbs.ts';
+import { getStorageKind } from '../../../inventory/storage-uri.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
+
+const PROBED_AT_ONCE = 1_000;
 
 /**
  * Reads the exported files that no earlier backup has read: HBase never changes a file, so each is read once. Digests
@@ -30,8 +33,11 @@ async function digest(input: DigestFilesInput, world: StepWorld): Promise<Requir
   const catalogue = await openCatalogue(world.deps, { cluster: run.source, rootUri: root.uri });
   const listed = await cluster.listSnapshotFiles({ name: snapshot, rootUri: root.uri });
   if (!listed) throw new Failure('backup.failed', `${root.uri}: the export of ${table} is gone.`, { table });
-  const known = new Map((await readKnown(catalogue, input)).map((file) => [`${file.path} ${file.bytes}`, file.sha256]));
-  const files = listed.map(({ path, bytes }) => ({ path, bytes, sha256: known.get(`${path} ${bytes}`) }));
+  const known = await readKnownFiles(catalogue, input);
+  const files = listed.map(({ path, bytes }) => {
+    const earlier = known.get(path);
+    return { path, bytes, sha256: earlier?.bytes === bytes ? earlier.sha256 : undefined };
+  });
   const fresh = files.filter(({ sha256 }) => sha256 === undefined);
   const done = new Set((await catalogue.readDigests({ id, table })).map(({ path }) => path));
   const isLeft = ({ path }: BackedUpFile): boolean => !done.has(path);
@@ -39,6 +45,7 @@ async function digest(input: DigestFilesInput, world: StepWorld): Promise<Requir
   const own = await readOriginals(input, place, world);
   const read = files.filter(({ sha256 }) => sha256 !== undefined);
   requireSame(input, { read: read.filter(({ path }) => own.has(path)), own });
+  await requireReadable(input, { cluster, files: read.filter(isLeft) }, world);
   await catalogue.addDigests({ id, table }, read.filter(isLeft));
   await readFiles({ ...place, rootUri: root.uri }, world, async (group) => {
     requireSame(input, { read: group, own });
@@ -69,16 +76,20 @@ async function readOriginals(
   return own;
 }
 
-/** What has expired since the plan, or cannot be read, is not known: then everything is read. */
-async function readKnown(catalogue: RootCatalogue, { knownBy, table }: DigestFilesInput): Promise<BackedUpFile[]> {
-  if (knownBy === undefined) return [];
-  try {
-    // Its files may be in the trash since, and those in the root new copies.
-    if ((await catalogue.readOne(knownBy)).expiringSince !== undefined) return [];
-    return (await catalogue.readTableFiles(knownBy, table)).files;
-  } catch (error) {
-    if (error instanceof Failure && ['backup.unknown', 'backup.damaged'].includes(error.code)) return [];
-    throw error;
+/** A rule of the bucket may have moved the files of earlier backups to an archive class, where they still show their length (HB164). */
+async function requireReadable(
+  { root, table }: DigestFilesInput,
+  { cluster, files }: Pick<FilesToRead, 'cluster' | 'files'>,
+  { ctx }: StepWorld,
+): Promise<void> {
+  if (getStorageKind(root.uri) !== 'objects') return;
+  for (let done = 0; done < files.length; done += PROBED_AT_ONCE) {
+    ctx.progress({ phase: 'checking files of earlier backups', table, done, total: files.length, unit: 'files' });
+    const paths = toPaths(files.slice(done, done + PROBED_AT_ONCE));
+    const [first] = await cluster.findUnreadable({ rootUri: root.uri, paths });
+    if (first === undefined) continue;
+    const message = `${table}: ${root.uri}/${first.path} is in an archive class and cannot be read, so this backup could not be restored. Remove the rule that archives objects of the root, and bring them back; or back up into another root. The storage says: ${first.why}`;
+    throw new Failure('backup.failed', message, { table });
   }
 }
 

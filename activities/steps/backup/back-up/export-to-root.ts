@@ -4,9 +4,10 @@ import type { NoteValues } from '../../../run-record/note-values.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { explainUnreadable } from '../../../backup/roots/explain-unreadable.ts';
-import { isBefore } from '../../../hbase/versions.ts';
-import { toExportArgs, toExportJob } from '../../../copying/export-job.ts';
-import { runCopy, SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { openExportProof } from '../../../backup/compare/export-proof.ts';
+import { toExportArgs } from '../../../copying/export-job.ts';
+import { SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { runExport } from '../../../copying/run-export.ts';
 
 /** Into the backup root, where files of earlier backups are skipped: a full backup at the price of an increment. */
 export const exportToRoot = defineActivity({
@@ -26,16 +27,15 @@ async function run(input: ExportToRootInput, world: StepWorld): Promise<CopyResu
   const note = { rootUri: toRoot, snapshot, table, backupId };
   if (copyOf === undefined) await record.note('root-export', snapshot, note);
   else await noteCopy({ ...input, copyOf }, note, world);
-  const job = await toExportJob(input, { step: 'exportToRoot', cluster: ref.source, ...input }, world);
-  const findCause = copyOf && ((logTail: string) => explainUnreadable({ ...input, root: copyOf.from }, logTail, world));
-  const copied = await runCopy({ input, world, cluster: ref.source, job, phase: 'export', toRoot, findCause });
-  // Its files are read next.
-  if (copyOf !== undefined) return copied;
-  const cluster = await world.deps.cluster(ref.source);
-  // Before, a checksum depends on the sizes of blocks: files that are equal would often seem not to be.
-  const isCombined = !isBefore((await cluster.readFacts()).hadoopVersion, '3.1.1');
-  const isSame = isCombined && (await cluster.hasSameChecksums({ name: snapshot, rootUri: toRoot }));
-  return isSame ? { ...copied, checksum: 'composite-crc' } : copied;
+  const place = { step: 'exportToRoot', cluster: ref.source, ...input } as const;
+  if (copyOf !== undefined) {
+    // Its files are read next.
+    const findCause = (logTail: string) => explainUnreadable({ ...input, root: copyOf.from }, logTail, world);
+    return runExport({ input, world, place, phase: 'export', findCause });
+  }
+  const proof = await openExportProof(input, world);
+  const copied = await runExport({ input, world, place, phase: 'export', meanwhile: proof.proveArrived });
+  return (await proof.hasSameChecksums()) ? { ...copied, checksum: 'composite-crc' } : copied;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { BackupPlan } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackupId, BackupState } from '../../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline } from '../../../../workflows/contract/backup/record.ts';
 import { BACKUP } from '../../../../workflows/contract/backup/requests/back-up-tables.ts';
 import type { BackupRequest } from '../../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
@@ -39,7 +39,7 @@ async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Pro
     // What only warns is told by the run: a backup that is not made helps nobody.
     acceptWarnings: findings.map(({ code }) => code),
   });
-  const { backups } = await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readAll();
+  const { backups } = await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readOutlines();
   const planned = tables.map(({ table, sizeBytes }) => {
     const knownBy = findKnowing(backups, { table, clusterId: place.clusterId });
     return { table, snapshot: mintSnapshotName(runId, { table }), sizeBytes, knownBy };
@@ -56,17 +56,21 @@ async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Pro
 }
 
 function findKnowing(
-  backups: readonly BackupState[],
+  backups: readonly BackupOutline[],
   { table, clusterId }: { table: TableName; clusterId: string },
 ): BackupId | undefined {
   // A file of one that expires may be in the trash: its new copy has to be read.
   // Those of an adopted one were never compared with the cluster (H43).
-  const isKnowing = ({ record: { cluster, tables, adopted }, expiringSince }: BackupState): boolean =>
-    adopted !== true &&
-    expiringSince === undefined &&
-    cluster.clusterId === clusterId &&
-    tables.some((one) => one.table === table && one.read !== undefined);
-  return backups.findLast(isKnowing)?.record.id;
+  const usable = backups
+    .filter(({ record, expiringSince }) => record.adopted !== true && expiringSince === undefined)
+    .map(({ record }) => record)
+    .filter(({ cluster }) => cluster.clusterId === clusterId);
+  const withDigests = usable.findLast(({ tables }) =>
+    tables.some((one) => one.table === table && one.read !== undefined),
+  );
+  const isChecked = ({ tables, checksum }: BackupOutline['record']): boolean =>
+    checksum !== 'length-only' && tables.some((one) => one.table === table);
+  return (withDigests ?? usable.findLast(isChecked))?.id;
 }
 
 /** Nobody looks at a scheduled run: a name that is wrong by now must not cost the backup of all others. */

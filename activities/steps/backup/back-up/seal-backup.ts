@@ -1,9 +1,4 @@
-import type {
-  BackupFiles,
-  BackedUpTable,
-  BackupRecord,
-  BackupState,
-} from '../../../../workflows/contract/backup/record.ts';
+import type { BackupFiles, BackedUpTable, BackupRecord } from '../../../../workflows/contract/backup/record.ts';
 import type { ExportedTable, SealBackupInput, SealedBackup } from '../../../../workflows/contract/backup/back-up.ts';
 import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.ts';
 import { digestFileList, sealRecord, toFollowed } from '../../../backup/catalogue/seal.ts';
@@ -37,8 +32,7 @@ export const sealBackup = defineActivity({
 async function seal(input: SealBackupInput, world: StepWorld): Promise<SealedBackup> {
   const { plan, run } = input;
   const catalogue = await openCatalogue(world.deps, { cluster: run.source, rootUri: plan.root.uri });
-  const { backups } = await catalogue.readAll();
-  const standing = findSealed(backups, input);
+  const [standing, { backups }] = await Promise.all([findSealed(catalogue, input), catalogue.readOutlines()]);
   if (standing) return toAnswer(standing);
   await catalogue.leases.requireHeld(run.runId, 'export');
   const [first] = input.exported;
@@ -66,15 +60,16 @@ async function writeOrFind(
     await catalogue.writeRecord(record);
     return record;
   } catch (error) {
-    const standing = findSealed((await catalogue.readAll()).backups, input);
+    const standing = await findSealed(catalogue, input);
     if (standing?.runId === input.run.runId) return standing;
     throw error;
   }
 }
 
 /** Finds the record of an earlier attempt whose answer was lost. A new one would have other times. */
-function findSealed(backups: readonly BackupState[], { plan }: SealBackupInput): BackupRecord | undefined {
-  return backups.find(({ record }) => record.id === plan.backupId)?.record;
+async function findSealed(catalogue: RootCatalogue, { plan }: SealBackupInput): Promise<BackupRecord | undefined> {
+  const found = await catalogue.readRecord(plan.backupId);
+  return found && 'value' in found ? found.value : undefined;
 }
 
 interface TableParts {

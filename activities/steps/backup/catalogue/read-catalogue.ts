@@ -11,7 +11,7 @@ export const readCatalogue = defineActivity({
   run: ({ set, ...place }, world) =>
     withRoot({ place, world, phase: `reading the catalogue of ${place.root}` }, async ({ catalogue, rootUri }) => {
       const { files } = await world.deps.cluster(place.cluster);
-      const { backups, damaged, copyRoots } = await catalogue.readAll();
+      const { backups, damaged, copyRoots } = await catalogue.readOutlines('all');
       const archives = await readArchives(files, rootUri);
       const wanted = backups.filter(({ record }) => set === undefined || record.set === set);
       const holders = await catalogue.leases.list();

@@ -10,7 +10,7 @@ export const readInstants = defineActivity({
     withRoot({ place, world, phase: `reading the archive of ${set}` }, async (root) => {
       const { files } = await world.deps.cluster(place.cluster);
       const nowMs = world.deps.nowMs();
-      const { backups } = await root.catalogue.readAll();
+      const { backups } = await root.catalogue.readOutlines('all');
       return readOverview({ set, cluster: place.cluster, nowMs, rootUri: root.rootUri, files, backups });
     }),
 });

@@ -48,7 +48,7 @@ async function plan(
     request: { ...request, set: record.set },
     backupId: record.id,
     namespace: scratchNamespace(runId),
-    tables: record.tables.map((table) => toPlanned(runId, table)),
+    tables: toPlanned(runId, record.tables),
     findings,
   };
 }
@@ -65,20 +65,31 @@ function choose(catalogue: Catalogue, { backup, set }: DrillRequest): BackupStat
   });
 }
 
-/** So much of each table is read cell by cell, through the gateways: about twenty minutes. Of the rest, each file is. */
+/** So much of a backup is read cell by cell, through the gateways: about twenty minutes. Of the rest, each file is. */
 const MOST_READ_BYTES = 50 * 1_024 ** 3;
 
 /** Digests prove what the files hold, so a sample shows that HBase can read them. Without digests all cells are the proof. */
-export function toPlanned(runId: string, { table, snapshot, bytes, read }: BackedUpTable): PlannedDrillTable {
-  const isSample = read !== undefined && bytes > MOST_READ_BYTES;
-  return {
+export function toPlanned(runId: string, tables: readonly BackedUpTable[]): PlannedDrillTable[] {
+  const shareBytes = findShare(tables.filter(({ read }) => read !== undefined).map(({ bytes }) => bytes));
+  return tables.map(({ table, snapshot, bytes, read }) => ({
     table: `${scratchNamespace(runId)}:${mintScratchName(table)}`,
     from: table,
     exported: snapshot,
     snapshot: mintSnapshotName(runId, { table }),
     sizeBytes: bytes,
-    ...(isSample ? { everyNthRegion: Math.ceil(bytes / MOST_READ_BYTES) } : {}),
-  };
+    ...(read !== undefined && bytes > shareBytes && { everyNthRegion: Math.ceil(bytes / shareBytes) }),
+  }));
+}
+
+/** Small tables are read whole, and the others share equally what is left of the budget. */
+function findShare(sizes: readonly number[]): number {
+  let leftBytes = MOST_READ_BYTES;
+  for (const [at, bytes] of sizes.toSorted((a, b) => a - b).entries()) {
+    const shareBytes = leftBytes / (sizes.length - at);
+    if (bytes > shareBytes) return shareBytes;
+    leftBytes -= bytes;
+  }
+  return Infinity;
 }
 
 /**

@@ -1,8 +1,9 @@
 import type { BackupState } from '../../../../workflows/contract/backup/record.ts';
-import type { EmptiedTrash, EmptyTrashInput, ExpiryCounts } from '../../../../workflows/contract/backup/expiry.ts';
+import type { EmptiedTrash, EmptyTrashInput } from '../../../../workflows/contract/backup/expiry.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { listOutdated } from '../../../backup/audit/audit-retention.ts';
 import { changeEach, type LeasedRoot, requireAlone, withLeasedRoot } from '../../../backup/roots/leased-root.ts';
+import { deleteNamed, listUnneeded, type NamedFile } from '../../../backup/roots/named-trash.ts';
 import { countAll, putBackNeeded } from '../../../backup/roots/put-back-needed.ts';
 import { countTrash, type FoundTrash, splitTrash } from '../../../backup/roots/root-trash.ts';
 import { findGone } from '../../../backup/roots/root-needs.ts';
@@ -25,26 +26,31 @@ export const emptyTrash = defineActivity({
 });
 
 async function empty(held: LeasedRoot, input: EmptyTrashInput): Promise<EmptiedTrash> {
+  let deleted: NamedFile[] = [];
   for (let putBack = 0; ;) {
     const look = await putBackNeeded(held);
     const { stops } = look.verdict;
     putBack += countAll(look);
     // Moving takes its time: what is deleted goes by a look that had nothing to put back. It may also end a stop.
     if (countAll(look) > 0) continue;
-    if (stops.length > 0) return { stops, putBack, freed: NOTHING, expired: [] };
+    if (stops.length > 0) return { stops, putBack, freed: countTrash(NO_TRASH, deleted), expired: [] };
     const { old, young } = splitTrash(look.trash, input.trash);
     const isOld = ({ record }: BackupState) => !record.tables.some(({ snapshot }) => young.manifests.has(snapshot));
     if (!(await markExpired(held, findGone(look.catalogue, look.needs.listing).filter(isOld)))) continue;
     const known = new Set(look.catalogue.backups.map(({ record }) => record.id));
+    const unneeded = listUnneeded(look.needs, old.named);
+    const count = await deleteNamed(held, unneeded, look.needs.listing);
+    deleted = [...deleted, ...unneeded.slice(0, count)];
+    if (count < unneeded.length) continue;
     await deleteTrash(held, old);
     // Another expiry, or an attempt before this one, may have finished it.
     const expired = new Set([...input.expiring.filter((id) => !known.has(id)), ...(await removeRecords(held))]);
     await removeOutdatedEvents(held);
-    return { stops, putBack, freed: countTrash(old), expired: [...expired] };
+    return { stops, putBack, freed: countTrash(old, deleted), expired: [...expired] };
   }
 }
 
-const NOTHING: ExpiryCounts = { manifests: 0, files: 0, bytes: 0 };
+const NO_TRASH: FoundTrash = { folders: [], manifests: new Map(), files: new Map(), named: new Map() };
 
 /** False when somebody keeps one of them since: its files are needed then. */
 async function markExpired(held: LeasedRoot, gone: BackupState[]): Promise<boolean> {

@@ -2,6 +2,7 @@ import type { MovedToTrash } from '../../../../workflows/contract/backup/expiry.
 import { defineActivity } from '../../../step/define-step.ts';
 import { findUnreferenced } from '../../../backup/roots/find-unreferenced.ts';
 import { changeEach, type LeasedRoot, withLeasedRoot } from '../../../backup/roots/leased-root.ts';
+import { writeNames } from '../../../backup/roots/named-trash.ts';
 import { readNeeds } from '../../../backup/roots/read-needs.ts';
 import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import {
@@ -11,6 +12,7 @@ import {
   toManifestPath,
   toTrashFolder,
 } from '../../../backup/roots/root-trash.ts';
+import { getStorageKind } from '../../../inventory/storage-uri.ts';
 
 /** Nothing is deleted yet: what turns out to be needed goes back. */
 export const moveToTrash = defineActivity({
@@ -43,11 +45,14 @@ async function move(held: LeasedRoot): Promise<MovedToTrash> {
     const inTrash = found?.folder === folder ? toState(found.complete) : undefined;
     return moveOver(toManifestPath(rootUri, name), { to: toManifestPath(folder, name), inTrash });
   });
-  await changeEach(held, { items: files, phase: 'moving files to the trash' }, ({ path, bytes }) => {
-    const found = trash.files.get(path);
-    const inTrash = found?.folder === folder ? toState(found.bytes === bytes) : undefined;
-    return moveOver(`${rootUri}/${path}`, { to: `${folder}/${path}`, inTrash });
-  });
+  if (getStorageKind(rootUri) === 'objects') await writeNames(held, folder, files);
+  else {
+    await changeEach(held, { items: files, phase: 'moving files to the trash' }, ({ path, bytes }) => {
+      const found = trash.files.get(path);
+      const inTrash = found?.folder === folder ? toState(found.bytes === bytes) : undefined;
+      return moveOver(`${rootUri}/${path}`, { to: `${folder}/${path}`, inTrash });
+    });
+  }
   return toAnswer(stops, await readTrash(held));
 }
 
@@ -56,5 +61,5 @@ function toState(isWhole: boolean): 'whole' | 'part' {
 }
 
 function toAnswer(stops: string[], trash: FoundTrash): MovedToTrash {
-  return { stops, inTrash: countTrash(trash), folders: trash.folders };
+  return { stops, inTrash: countTrash(trash, trash.named.values()), folders: trash.folders };
 }

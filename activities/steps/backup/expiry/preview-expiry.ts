@@ -44,7 +44,7 @@ async function preview({ request, root }: ResolvedRequest<ExpiryRequest>, world:
     { ...read.needs, findStops },
     getLockedAfterMs(deps, root.uri),
   );
-  const old = stops.length > 0 ? { manifests: 0, files: 0, bytes: 0 } : countTrash(trash);
+  const old = stops.length > 0 ? { manifests: 0, files: 0, bytes: 0 } : countTrash(trash, []);
   return {
     root: root.name,
     set: request.set,

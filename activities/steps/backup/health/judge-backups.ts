@@ -63,7 +63,7 @@ interface FoundInRoot {
 function readSetInRoot({ set, ...place }: WatchedSet, world: StepWorld): Promise<FoundInRoot> {
   return withRoot({ place, world, phase: `judging ${set}` }, async ({ catalogue, rootUri }) => {
     const { files } = await world.deps.cluster(place.cluster);
-    const { backups, damaged, copyRoots } = await catalogue.readAll();
+    const { backups, damaged, copyRoots } = await catalogue.readOutlines();
     const { archives, damaged: unreadable } = await readArchives(files, rootUri);
     const holders = await catalogue.leases.list();
     const copies = await readCopies({ ...place, copyRoots }, world);
@@ -72,7 +72,7 @@ function readSetInRoot({ set, ...place }: WatchedSet, world: StepWorld): Promise
     const nowMs = world.deps.nowMs();
     return {
       catalogue: summary,
-      archive: await readOverview({ set, cluster: place.cluster, nowMs, rootUri, files, backups }),
+      archive: await readOverview({ set, cluster: place.cluster, nowMs, rootUri, files, backups, isGlance: true }),
     };
   });
 }

@@ -33,7 +33,7 @@ async function check(
   if (!root.isReadOnly) await catalogue.leases.requireHeld(run.runId, 'export');
   if (instant) {
     const archive = await openArchive(deps, { ...place, set: instant.set });
-    await requireInstant(archive, { ...(await catalogue.readAll()), tables, toMs: instant.toMs, backup: backupId });
+    await requireInstant(archive, catalogue, { tables, toMs: instant.toMs, backup: backupId });
   }
   const state = await catalogue.readOne(backupId);
   // Decided while this run waited: what is in the trash of an expiry is not damaged.

@@ -2,8 +2,9 @@ import type { ImportFromRootInput } from '../../../../workflows/contract/backup/
 import type { CopyResult } from '../../../../workflows/contract/copy.ts';
 import { explainUnreadable } from '../../../backup/roots/explain-unreadable.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
-import { toExportArgs, toExportJob } from '../../../copying/export-job.ts';
-import { runCopy, SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { toExportArgs } from '../../../copying/export-job.ts';
+import { SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { runExport } from '../../../copying/run-export.ts';
 
 /** From the backup root into the cluster's own, under a name of this run, so that nothing of another's is replaced. */
 export const importFromRoot = defineActivity({
@@ -18,13 +19,13 @@ export const importFromRoot = defineActivity({
 });
 
 async function run(input: ImportFromRootInput, world: StepWorld): Promise<CopyResult> {
-  const { run: ref, snapshot, table, toRoot, schemaChange } = input;
+  const { run: ref, snapshot, table, schemaChange } = input;
   const { cluster, record } = await openSide(ref, world);
   await record.note('imported-snapshot', snapshot, { snapshot, table });
-  const job = await toExportJob(input, { step: 'importFromRoot', cluster: ref.source, ...input }, world);
+  const place = { step: 'importFromRoot', cluster: ref.source, ...input } as const;
   const original = { ...input, table: input.from, root: { uri: input.fromRoot, isReadOnly: input.isRootReadOnly } };
   const findCause = (logTail: string) => explainUnreadable(original, logTail, world);
-  const copied = await runCopy({ input, world, cluster: ref.source, job, phase: 'import', toRoot, findCause });
+  const copied = await runExport({ input, world, place, phase: 'import', findCause });
   if (schemaChange !== undefined) await cluster.alterSnapshot(snapshot, schemaChange);
   return copied;
 }

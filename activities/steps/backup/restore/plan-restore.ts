@@ -9,6 +9,7 @@ import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
+import { takesOnePath } from '../../../backup/wals/verify-wals.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
 import { type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
@@ -54,7 +55,8 @@ async function plan(
     withSchema(table, { request, facts, isOwnBackup, atInstant: schemas?.get(table.backedUp.table) }),
   );
   const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
-  const expansion = root.isReadOnly ? undefined : await readExpansion({ root, cluster }, instant?.expandedBytes);
+  const stagedBytes = takesOnePath(facts.version) ? instant?.bytes : instant?.expandedBytes;
+  const expansion = root.isReadOnly ? undefined : await readExpansion({ root, cluster }, stagedBytes);
   const findings = [
     ...judgeRestore({ ...known, expansion, nowMs: deps.nowMs() }),
     ...judgeReadOnly(root, cluster.name),

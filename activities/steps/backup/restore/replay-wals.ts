@@ -1,7 +1,7 @@
 import type { ArchivedWal, ReplayedWals, ReplayInput } from '../../../../workflows/contract/backup/archive.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import { toStored, type WalArchive } from '../../../backup/catalogue/wal-archive.ts';
-import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
+import type { WalArchive } from '../../../backup/catalogue/wal-archive.ts';
+import { defineActivity, type RunSide, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { JobSpec } from '../../../jobs/jobs.ts';
@@ -11,21 +11,22 @@ import { toFullName } from '../../../copying/transfer-job.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { toCopyLimitMs } from '../../../copying/export-job.ts';
 import { SHARED_JVM_BYTES } from '../../../hbase/map-reduce.ts';
-import { parseVersion } from '../../../hbase/versions.ts';
-import { inParallel } from '../../../in-parallel.ts';
 import { requireInstant } from '../../../backup/wals/choose-instant.ts';
+import { type ReadChain, readIndexed } from '../../../backup/wals/read-chain.ts';
+import { sumBytes } from '../../../backup/compare/file-digests.ts';
+import { takesOnePath, verifyWals, type WalToReplay } from '../../../backup/wals/verify-wals.ts';
+import { hasWrites } from '../../../backup/wals/wal-chain.ts';
 import { openArchive } from '../../../backup/wals/open-archive.ts';
 
 const WAL_PLAYER = 'org.apache.hadoop.hbase.mapreduce.WALPlayer';
 /** WALPlayer writes as a client, and a client's own codec drops the tags of a cell, such as its TTL (HB21). */
 const CODEC_WITH_TAGS = 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
-/** The list is one argument of a process. On 1.x WALPlayer takes a single path (HB56). */
-const WALS_OF_A_JOB = 50;
-const AT_ONCE = 4;
+/** A mapper for each. The claim of a job has their paths, and an agent reads no file above 16 MB. */
+const WALS_OF_A_JOB = 4_000;
 
 /**
- * Brings scratch tables from their bases to an instant, by WALPlayer over an explicit list of files, each of which was
- * read and compared with its index first: never a folder, never ignoring what is missing (H45). What it counted is
+ * Brings scratch tables from their bases to an instant, by WALPlayer over files that were each read and compared with
+ * their index first: never a folder of the archive, never ignoring what is missing (H45). What it counted is
  * compared with what the index says. Edits of one cell with one timestamp may land in any order.
  */
 export const replayWals = defineActivity({
@@ -43,97 +44,92 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
   const { run, root, set, backupId, tables, toMs } = input;
   const { deps } = world;
   const place = { cluster: run.source, rootUri: root.uri };
-  const [cluster, catalogue, archive] = await Promise.all([
-    deps.cluster(run.source),
+  const [side, catalogue, archive] = await Promise.all([
+    openSide(run, world),
     openCatalogue(deps, place),
     openArchive(deps, { ...place, set }),
   ]);
-  const names = new Set(tables.map(({ from }) => from));
-  const judge = async () =>
-    requireInstant(archive, { ...(await catalogue.readAll()), tables: [...names], toMs, backup: backupId });
-  const { fromMs, wals: since } = await judge();
-  const wals = since.filter((wal) => isReplayed(wal, { names, fromMs, toMs }));
-  let inputs: string[];
+  const judge = () =>
+    requireInstant(archive, catalogue, { tables: tables.map(({ from }) => from), toMs, backup: backupId });
+  const { fromMs, chain } = await judge();
+  const { found, editsByTable } = await listReplayed(archive, chain, { ...input, fromMs });
+  const parts = await toParts(found, { input, fromMs, archive, side });
+  const wals = parts.flatMap((part) => part.wals);
   try {
-    inputs = await verifyAll(wals, { input, fromMs, archive, cluster, world });
+    await verifyWals({ ...side, run, world }, wals);
   } finally {
     // One that is missing by now may have expired, and is no damage then.
     await judge();
   }
-  const { version } = await cluster.readFacts();
-  const size = parseVersion(version).major < 2 ? 1 : WALS_OF_A_JOB;
-  const total = { wals: wals.length, bytes: 0, entries: 0 };
-  for (let at = 0; at < wals.length; at += size) {
-    const part = wals.slice(at, at + size);
-    const job = toJob(input, { part, inputs: inputs.slice(at, at + size), fromMs, number: at / size });
+  let [done, entries] = [0, 0];
+  for (const [number, part] of parts.entries()) {
+    const job = toJob(input, { part, fromMs, number });
     const finished = await runJob({ world, cluster: run.source, job, phase: 'replaying WALs' });
-    total.entries += requireRead(input, { part, fromMs, finished });
-    total.bytes += part.reduce((sum, { bytes }) => sum + bytes, 0);
-    world.ctx.progress({ phase: 'replaying WALs', done: at + part.length, total: wals.length, unit: 'wals' });
+    entries += requireRead(input, { part: part.wals, fromMs, finished });
+    done += part.wals.length;
+    world.ctx.progress({ phase: 'replaying WALs', done, total: wals.length, unit: 'wals' });
   }
-  const edits = [...names].map((table) => [table, countEdits(wals, table)] as const);
-  return { ...total, edits: edits.reduce((sum, [, count]) => sum + count, 0), editsByTable: Object.fromEntries(edits) };
+  const edits = Object.values(editsByTable).reduce((sum, count) => sum + count, 0);
+  return { wals: wals.length, bytes: sumBytes(wals), entries, edits, editsByTable };
 }
 
-function countEdits(wals: readonly ArchivedWal[], table: TableName): number {
-  return wals.flatMap(({ tables }) => tables).reduce((sum, one) => sum + (one.table === table ? one.edits : 0), 0);
+type FoundWal = Omit<ArchivedWal, 'tables'>;
+
+/** The WALs that have edits of the tables in this time, according to their index. */
+async function listReplayed(
+  archive: WalArchive,
+  chain: ReadChain,
+  { tables: wanted, fromMs, toMs }: ReplayInput & { fromMs: number },
+): Promise<{ found: FoundWal[]; editsByTable: Record<TableName, number> }> {
+  const edits = new Map(wanted.map(({ from }) => [from, 0]));
+  const found: FoundWal[] = [];
+  for await (const { wals } of readIndexed(archive, chain, (group) => hasWrites(group, { fromMs, toMs }))) {
+    for (const { tables, ...wal } of wals) {
+      const own = tables.filter(({ table }) => edits.has(table));
+      if (!own.some((one) => one.edits > 0 && hasWrites(one, { fromMs, toMs }))) continue;
+      found.push(wal);
+      for (const one of own) edits.set(one.table, (edits.get(one.table) ?? 0) + one.edits);
+    }
+  }
+  return { found, editsByTable: Object.fromEntries(edits) };
 }
 
-/** It has edits of the tables in this time, according to its index. */
-function isReplayed(
-  { tables }: ArchivedWal,
-  { names, fromMs, toMs }: { names: ReadonlySet<TableName>; fromMs: number; toMs: number },
-): boolean {
-  return tables.some((one) => names.has(one.table) && one.edits > 0 && one.lastMs >= fromMs && one.firstMs <= toMs);
-}
-
-interface Replay {
+interface Staging {
   input: ReplayInput;
   fromMs: number;
   archive: WalArchive;
-  cluster: HBaseCluster;
-  world: StepWorld;
+  side: RunSide;
 }
 
-/** @returns Where to read each of them. */
-async function verifyAll(wals: ArchivedWal[], verified: Replay): Promise<string[]> {
-  const { archive, cluster, world, fromMs } = verified;
-  const { ctx } = world;
-  const folders = [...new Set(wals.map((wal) => archive.paths.wal(wal).replace(/\/[^/]*$/, '')))];
-  const listed = await inParallel({ items: folders, limit: AT_ONCE }, async (folder) =>
-    (await cluster.files.list(folder)).map(({ name, bytes }): [string, number] => [`${folder}/${name}`, bytes]),
-  );
-  const standing = new Map(listed.flat());
-  const isStaged = ({ startedMs, gzip }: ArchivedWal): boolean =>
-    gzip !== undefined || startedMs < fromMs || startedMs > verified.input.toMs;
-  const staging = wals.some(isStaged) ? await openStaging(verified) : '';
-  let done = 0;
-  return inParallel({ items: wals, limit: AT_ONCE }, async (wal) => {
-    ctx.signal.throwIfAborted();
-    const uri = archive.paths.wal(wal);
-    if (standing.get(uri) !== toStored(wal).bytes) throw toDamaged(wal, 'is missing or of another length');
-    const copy = async (toUri: string, { bytes, sha256 }: Pick<ArchivedWal, 'bytes' | 'sha256'>): Promise<void> => {
-      // What is there already is read, and not copied.
-      const found = await cluster.copyFile({ from: uri, toUri, bytes });
-      if (found.sha256 !== sha256) throw toDamaged(wal, 'does not match its index');
-    };
-    // First as it is: damage that is only met while it is expanded would look like an error of the storage.
-    if (wal.gzip !== undefined) await copy(uri, wal.gzip);
-    const toUri = isStaged(wal) ? `${staging}/wal-${wals.indexOf(wal) + 1}.${fromMs}` : uri;
-    await copy(toUri, wal);
-    done += 1;
-    ctx.progress({ phase: 'verifying WALs', done, total: wals.length, unit: 'wals' });
-    return toUri;
-  });
+/** What one WALPlayer reads. */
+interface ReplayPart {
+  wals: WalToReplay[];
+  /** Its argument. */
+  paths: string;
 }
 
 /**
  * From 2.4 on WALPlayer goes by the names of the files, and skips others without a word (HB57): those that were being written
- * when the base began, and those that a clock ahead has named (HB101). So it gets them by another name, and
- * compressed ones expanded.
+ * when the base began, and those that a clock ahead has named (HB101). So it gets them by another name, and compressed ones
+ * expanded. On 1.x it takes a single path (HB56), so it gets a folder with copies of all.
  */
-async function openStaging({ input: { run, root }, archive, cluster, world }: Replay): Promise<string> {
-  const { record } = await openSide(run, world);
+async function toParts(found: FoundWal[], staging: Staging): Promise<ReplayPart[]> {
+  const { input, fromMs, archive, side } = staging;
+  const takesFolder = takesOnePath((await side.cluster.readFacts()).version);
+  const isStaged = ({ startedMs, gzip }: FoundWal): boolean =>
+    takesFolder || gzip !== undefined || startedMs < fromMs || startedMs > input.toMs;
+  const place = found.some(isStaged) ? await openStaging(staging) : '';
+  const shares = Map.groupBy(found, (_, at) => `${place}/part-${Math.floor(at / WALS_OF_A_JOB) + 1}`);
+  return [...shares].map(([folder, share]) => {
+    const wals = share.map((wal, at): WalToReplay => {
+      const uri = archive.paths.wal(wal);
+      return { ...wal, uri, playedUri: isStaged(wal) ? `${folder}/wal-${at + 1}.${fromMs}` : uri };
+    });
+    return { wals, paths: takesFolder ? folder : wals.map(({ playedUri }) => playedUri).join(',') };
+  });
+}
+
+async function openStaging({ input: { run, root }, archive, side: { cluster, record } }: Staging): Promise<string> {
   const uri = root.isReadOnly ? await toFullUri(cluster, `${record.folder}/wals`) : archive.paths.staging(run.runId);
   await record.note('staging', 'wals', { uri });
   await ensureStagingOwner(cluster.files, { uri, runId: run.runId });
@@ -144,21 +140,18 @@ async function toFullUri(cluster: HBaseCluster, path: string): Promise<string> {
   return path.startsWith('/') ? `${(await cluster.readFacts()).defaultFs.replace(/\/$/, '')}${path}` : path;
 }
 
-function toDamaged({ server, name }: ArchivedWal, what: string): Failure {
-  return new Failure('backup.damaged', `The archived WAL ${name} of ${server} ${what}; nothing was replayed.`);
-}
-
 function toJob(
   { run, tables, toMs }: ReplayInput,
-  { part, inputs, fromMs, number }: { part: ArchivedWal[]; inputs: string[]; fromMs: number; number: number },
+  { part, fromMs, number }: { part: ReplayPart; fromMs: number; number: number },
 ): JobSpec {
-  const bytes = part.reduce((sum, wal) => sum + wal.bytes, 0);
+  const bytes = sumBytes(part.wals);
   return {
-    key: `${run.runId}/replayWals/all/${number + 1}`,
+    // Up to 0.3.0 the jobs had other files, and the subject `all`.
+    key: `${run.runId}/replayWals/parts/${number + 1}`,
     timeLimitMs: toCopyLimitMs(bytes),
     kind: 'tool',
     className: WAL_PLAYER,
-    args: [inputs.join(','), ...toArguments(tables)],
+    args: [part.paths, ...toArguments(tables)],
     settings: {
       'wal.start.time': String(fromMs),
       'wal.end.time': String(toMs),
@@ -180,7 +173,7 @@ function toArguments(tables: ReplayInput['tables']): string[] {
 /** A WAL within the two times is read whole; one that crosses an end at most whole. */
 function requireRead(
   { run, toMs }: ReplayInput,
-  { part, fromMs, finished }: { part: ArchivedWal[]; fromMs: number; finished: FinishedJob },
+  { part, fromMs, finished }: { part: WalToReplay[]; fromMs: number; finished: FinishedJob },
 ): number {
   const { counters, exitCode, logTail } = finished;
   const read = counters['Map input records'] ?? counters['MAP_INPUT_RECORDS'];
@@ -196,6 +189,6 @@ function requireRead(
   throw new Failure('job.failed', message, { cluster: run.source, logTail: endOf(logTail) });
 }
 
-function countEntries(wals: readonly ArchivedWal[]): number {
+function countEntries(wals: readonly WalToReplay[]): number {
   return wals.reduce((sum, { entries }) => sum + entries, 0);
 }

@@ -1,8 +1,9 @@
 import type { CopyResult, CopySnapshotInput, CopyWay } from '../../../../workflows/contract/copy.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import { ensureStagingOwner } from '../../../run-record/staging-owner.ts';
-import { toExportArgs, toExportJob, toStagingFolder } from '../../../copying/export-job.ts';
-import { runCopy, SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { toExportArgs, toStagingFolder } from '../../../copying/export-job.ts';
+import { SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { runExport } from '../../../copying/run-export.ts';
 
 interface Destination {
   toFolder(input: CopySnapshotInput): string;
@@ -31,8 +32,7 @@ async function run(input: CopySnapshotInput, world: StepWorld): Promise<CopyResu
   const { run: ref } = input;
   await DESTINATIONS[input.via ?? 'direct'].note(input, world);
   const place = { step: 'exportSnapshot', cluster: ref.source, ...toPlace(input) } as const;
-  const job = await toExportJob(input, place, world);
-  return runCopy({ input, world, cluster: ref.source, job, phase: 'export', toRoot: place.toRoot });
+  return runExport({ input, world, place, phase: 'export' });
 }
 
 function toPlace(input: CopySnapshotInput) {

@@ -1,7 +1,8 @@
 import type { CopyResult, CopySnapshotInput } from '../../../../workflows/contract/copy.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
-import { toExportArgs, toExportJob, toStagingFolder } from '../../../copying/export-job.ts';
-import { runCopy, SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { toExportArgs, toStagingFolder } from '../../../copying/export-job.ts';
+import { SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
+import { runExport } from '../../../copying/run-export.ts';
 
 /** Copies from the staging folder into the target's root, by the target's own binaries. */
 export const importSnapshot = defineActivity({
@@ -21,6 +22,5 @@ async function run(input: CopySnapshotInput, world: StepWorld): Promise<CopyResu
   await record.note('imported-snapshot', snapshot, { snapshot, table });
   const fromRoot = toStagingFolder(input.fromRoot, snapshot);
   const place = { step: 'importSnapshot', cluster: ref.target, fromRoot, toRoot } as const;
-  const job = await toExportJob(input, place, world);
-  return runCopy({ input, world, cluster: ref.target, job, phase: 'import', toRoot });
+  return runExport({ input, world, place, phase: 'import' });
 }

@@ -4,7 +4,6 @@ import type { PeerId, TableName } from '../../../../workflows/contract/names.ts'
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { HELD_UP_MS } from '../../../facts/read-clocks.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
-import { inParallel } from '../../../in-parallel.ts';
 import { readFailover } from '../../../migration/failover/failover-record.ts';
 import { toUnshippedFolder, toUnshippedPrefix } from '../../../migration/failover/unshipped-files.ts';
 import { readTouched } from '../../../migration/proof-window/read-touched.ts';
@@ -14,8 +13,7 @@ import { readNotedPeers } from '../../../replication/retired-peers.ts';
 import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
 
-const ROWS_IN_A_FILE = 1_000;
-const ROWS_AT_ONCE = 8;
+const ROWS_AT_ONCE = 1_000;
 
 /**
  * The WALs since the proven times name every row with a write that has not arrived. Each of these rows that differs becomes a
@@ -122,24 +120,46 @@ interface Pair {
 }
 
 /** @returns the number of rows that differ. */
-async function exportTable(
-  { source, target, ctx, folder, suffix }: Pair,
-  table: TableName,
-  rows: string[],
-): Promise<number> {
-  let exported = 0;
-  for (let done = 0; done < rows.length; done += ROWS_IN_A_FILE) {
-    const items = rows.slice(done, done + ROWS_IN_A_FILE);
-    const read = await inParallel({ items, limit: ROWS_AT_ONCE }, async (row) => {
-      const [here, there] = await Promise.all([source.readVersions(table, row), target.readVersions(table, row)]);
-      const isEqual = JSON.stringify(here) === JSON.stringify(there);
-      return isEqual ? [] : [`${JSON.stringify({ table, row, source: here, target: there })}\n`];
-    });
-    const lines = read.flat();
-    const path = `${folder}/${toUnshippedPrefix(table)}${done / ROWS_IN_A_FILE}${suffix}`;
-    if (lines.length > 0) await source.files.create(path, lines.join(''), { isPrivate: true });
-    exported += lines.length;
-    ctx.progress({ phase: 'exporting rows', table, done: done + items.length, total: rows.length, unit: 'rows' });
+async function exportTable(pair: Pair, table: TableName, rows: string[]): Promise<number> {
+  const { source, ctx, folder, suffix } = pair;
+  let [exported, files] = [0, 0];
+  for (let done = 0; done < rows.length; done += ROWS_AT_ONCE) {
+    const batch = rows.slice(done, done + ROWS_AT_ONCE);
+    for (let left = await findDifferent(pair, table, batch); left.length > 0;) {
+      const { lines, read } = await readLines(pair, table, left);
+      const path = `${folder}/${toUnshippedPrefix(table)}${files}${suffix}`;
+      if (lines.length > 0) await source.files.create(path, lines.join(''), { isPrivate: true });
+      files += 1;
+      exported += lines.length;
+      left = left.slice(read);
+    }
+    ctx.progress({ phase: 'exporting rows', table, done: done + batch.length, total: rows.length, unit: 'rows' });
   }
   return exported;
+}
+
+/** Most of the rows have arrived, and only their digests leave the clusters. */
+async function findDifferent({ source, target }: Pair, table: TableName, rows: string[]): Promise<string[]> {
+  const digest = async (cluster: HBaseCluster): Promise<Map<string, string>> =>
+    new Map((await cluster.digestRows({ table, rows, withTags: true })).map((one) => [one.row, one.digest]));
+  const [here, there] = await Promise.all([digest(source), digest(target)]);
+  return rows.filter((row) => here.get(row) !== there.get(row));
+}
+
+/** The lines of the first `read` of these rows. */
+async function readLines(
+  { source, target }: Pair,
+  table: TableName,
+  rows: string[],
+): Promise<{ lines: string[]; read: number }> {
+  const [here, there] = await Promise.all([
+    source.readVersionsOfRows(table, rows),
+    target.readVersionsOfRows(table, rows),
+  ]);
+  const read = Math.min(here.length, there.length);
+  const lines = rows.slice(0, read).flatMap((row, at) => {
+    const isEqual = JSON.stringify(here[at]) === JSON.stringify(there[at]);
+    return isEqual ? [] : [`${JSON.stringify({ table, row, source: here[at], target: there[at] })}\n`];
+  });
+  return { lines, read };
 }

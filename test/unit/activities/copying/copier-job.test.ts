@@ -4,6 +4,8 @@ import { type CopierWork, findCopierRefusal, toCopierJob } from '../../../../act
 import type { CopierChoice, CopierKind } from '../../../../activities/inventory/schema.ts';
 import type { ProgramJob } from '../../../../activities/jobs/jobs.ts';
 import type { StepDeps } from '../../../../activities/step/deps.ts';
+import { digestOf } from '../../../../activities/digest.ts';
+import { requireSameInput } from '../../../../activities/jobs/job-claims.ts';
 
 const WORK = {
   cluster: 'old',
@@ -30,6 +32,7 @@ function toDeps(copier: CopierChoice): StepDeps {
       storageRoots: new Map([['azure', azure]]),
     },
     cluster: async () => ({
+      readFacts: async () => ({ hadoopVersion: '3.3.6' }),
       readIdentity: async () => ({ settings: HA }),
       files: { readEncryptionZone: async (uri: string) => (uri.endsWith('/zone') ? '/zone' : undefined) },
     }),
@@ -46,6 +49,18 @@ async function lineOf(choice: Choice, more?: Partial<CopierWork>): Promise<strin
 }
 
 describe('toCopierJob', () => {
+  test.each<[Choice, Partial<CopierWork>, string]>([
+    [['distcp'], { bandwidthMb: 0 }, '-bandwidth 2000'],
+    [['distcp', '-bandwidth', '7'], { bandwidthMb: 0 }, ''],
+    [['distcp'], { to: 's3a://b/x' }, '-direct'],
+    [['jindo-distcp', '/opt/jindo.jar'], { isChanging: true }, '--ignore'],
+  ])('%j with %j: is started with "%s", and has the claim of earlier releases', async (choice, more, added) => {
+    const { job } = await jobOf(choice, more);
+    const { tunedArgs = job.args, ...claimed } = job;
+    expect(tunedArgs.filter((arg) => !job.args.includes(arg)).join(' ')).toBe(added);
+    expect(() => requireSameInput(job, { inputDigest: digestOf({ ...claimed, key: undefined }) })).not.toThrow();
+  });
+
   test.each<[Choice, string]>([
     [
       ['distcp', '-log', '/tmp/l'],

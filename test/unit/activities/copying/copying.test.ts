@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toCopyLimitMs, toExportJob } from '../../../../activities/copying/export-job.ts';
+import { readExportFacts, toCopyLimitMs, toExportJob } from '../../../../activities/copying/export-job.ts';
 import { createStepsFixture, TABLE } from '../steps/steps-fixture.ts';
 
 const FIRST = { 'snapshot.export.skip.tmp': 'true' };
@@ -18,7 +18,8 @@ test.each<[string, string, Record<string, string>]>([
   const toRoot = to.startsWith('/') ? `hdfs://new:8020${to}` : to;
   const copy = { run, table: TABLE, snapshot: 's', generation: 1, totalBytes: 1, mappers: 1, bandwidthMb: 0 };
   const place = { step: 'exportSnapshot', cluster: 'old', fromRoot: 'hdfs://old:8020/hbase', toRoot } as const;
-  const job = await settle(toExportJob({ ...copy, fromRoot: place.fromRoot, toRoot }, place, stepWorld));
+  const input = { ...copy, fromRoot: place.fromRoot, toRoot };
+  const job = toExportJob(input, place, await settle(readExportFacts(input, place, stepWorld)));
   expect(job).toMatchObject({ kind: 'tool', args: expect.arrayContaining(['-no-checksum-verify']) });
   const { settings } = job as { settings: Record<string, string> };
   const ofExport = Object.entries(settings).filter(([name]) => /^(snapshot|fs)\./.test(name));

@@ -32,6 +32,7 @@ test('tool: queue and options of the clusters file come first, the job own setti
     'hbase',
     'x.Tool',
     CLASSIC,
+    '-Dfs.s3a.fast.upload=true',
     '-Dmapreduce.job.queuename=batch',
     TAG,
     '-Da.b=1=2',

@@ -42,7 +42,7 @@ export const archivedWal = z.looseObject({
 });
 export type ArchivedWal = KnownFields<z.output<typeof archivedWal>>;
 
-const heldName = z.looseObject({
+export const heldName = z.looseObject({
   server: z.string(),
   name: z.string(),
   startedMs: ms,
@@ -52,7 +52,7 @@ const heldName = z.looseObject({
 export type HeldName = KnownFields<z.output<typeof heldName>>;
 
 /** What a replay cannot cross: no gap in the WALs, but something that is not in them (H41). */
-const chainBreak = z.looseObject({
+export const chainBreak = z.looseObject({
   table: z.string(),
   kind: z.enum(['created', 'dropped', 're-created', 'restored', 'altered', 'unlogged', 'bulk-load']),
   /** Server time: no replay from before `fromMs` can pass it, and by `toMs` it had happened. */

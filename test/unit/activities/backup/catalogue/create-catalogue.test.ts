@@ -41,11 +41,11 @@ describe('writing a backup', () => {
     await whole.catalogue.writeRecord(record);
     const written = [...whole.files.contents];
     expect(written.at(-1)?.[0]).toBe(`${OWN}/backups/${ID}/record.json`);
-    expect(written).toHaveLength(5);
+    expect(written).toHaveLength(14);
     for (let count = 0; count < written.length; count += 1) {
       const { catalogue } = createTestCatalogue(new Map(written.slice(0, count)));
       expect(await catalogue.readAll()).toEqual({ backups: [], damaged: [] });
-      expect(await catalogue.listUnfinished()).toEqual(count === 0 ? [] : [ID]);
+      expect(await catalogue.hasFolder(ID)).toBe(count > 0);
       await expect(catalogue.readOne(ID)).rejects.toMatchObject({ code: 'backup.unknown' });
     }
     const { backups } = await whole.catalogue.readAll();
@@ -99,7 +99,7 @@ describe('writing a backup', () => {
     const { catalogue } = createTestCatalogue();
     await writeBackup(catalogue, ID);
     await expect(catalogue.removeUnfinished(ID)).rejects.toMatchObject({ code: 'internal' });
-    expect(await catalogue.listUnfinished()).toEqual([]);
+    expect(await catalogue.readRecord(ID)).toHaveProperty('value');
   });
 });
 
@@ -250,5 +250,5 @@ test('1,000 backups: are read in order, a few requests at a time', async () => {
   expect(backups.map(({ record }) => record.id)).toEqual(Array.from({ length: 1_000 }, (_, index) => toId(index + 1)));
   expect(backups.filter(({ keptFor }) => keptFor === 'r')).toHaveLength(333);
   expect(most).toBeGreaterThan(1);
-  expect(most).toBeLessThanOrEqual(8);
+  expect(most).toBeLessThanOrEqual(32);
 });

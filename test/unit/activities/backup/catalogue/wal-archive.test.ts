@@ -8,6 +8,7 @@ import type { ArchivedWal } from '../../../../../workflows/contract/backup/archi
 import { createMemoryFiles } from '../../../../support/memory-files.ts';
 import { archiveFileOf, tickOf, walOf } from './archive-fixture.ts';
 import { OWN, ROOT } from './catalogue-fixture.ts';
+import { listArchived } from '../../../../support/list-archived.ts';
 
 function open(set = 'shop') {
   const files = createMemoryFiles();
@@ -43,7 +44,7 @@ describe('createWalArchive', () => {
     const { archive } = open();
     const [early, late] = [walOf({ name: 'a.5', startedMs: 5 }), walOf({ name: 'b.40', startedMs: 40 })];
     await write(archive, late, early, early);
-    expect((await archive.listWals()).wals).toEqual([early, late]);
+    expect((await listArchived(archive)).wals).toEqual([early, late]);
     const other = archive.writeWal({ ...early, sha256: 'other' });
     await expect(other).rejects.toMatchObject({ code: 'backup.conflict' });
     await archive.removeWal(early);
@@ -55,10 +56,10 @@ describe('createWalArchive', () => {
     await write(archive, WAL);
     await files.create(`${OWN}/wal-index/shop/0000000000001~x.json`, '{"formatVersion":2}');
     await files.create(`${OWN}/ticks/shop/20261121T071500000Z~x.json`, 'torn');
-    expect((await archive.listWals()).damaged.map(({ path }) => path)).toEqual([
+    expect((await listArchived(archive)).damaged.map(({ path }) => path)).toEqual([
       `${OWN}/wal-index/shop/0000000000001~x.json`,
     ]);
-    expect((await archive.listTicks()).damaged).toHaveLength(1);
+    expect((await archive.readTicks(await archive.listTicks())).damaged).toHaveLength(1);
     await expect(archive.readLastTick()).rejects.toMatchObject({ code: 'backup.damaged' });
   });
 
@@ -69,7 +70,7 @@ describe('createWalArchive', () => {
     expect(behind.tick.at).toBe('2026-11-21T08:00:00.001Z');
     const again = await archive.appendTick(tickOf({ runId: 'r2', at: '2026-11-21T09:00:00.000Z', bytes: 7 }));
     expect(again).toEqual(behind);
-    expect((await archive.listTicks()).ticks).toEqual([first, behind]);
+    expect((await archive.readTicks(await archive.listTicks())).ticks).toEqual([first, behind]);
     expect(await archive.readLastTick()).toEqual(behind);
   });
 
@@ -79,10 +80,7 @@ describe('createWalArchive', () => {
     await archive.markHolder({ number: 3, id: 'h_3', by: 'w' }, 'released');
     await archive.markHolder({ number: 12, id: 'h_12', by: 'w' }, 'held');
     expect((await archive.listHolders()).map(({ number, id, stages }) => [number, id, [...stages].toSorted()])).toEqual(
-      [
-        [3, 'h_3', ['released']],
-        [12, 'h_12', ['held', 'noted']],
-      ],
+      [[12, 'h_12', ['held', 'noted']]],
     );
     expect(await archive.readHorizon()).toBe(0);
     for (const ms of [50, 1_700_000_000_000, 60]) await archive.raiseHorizon(ms);

@@ -1,6 +1,7 @@
 import type { NamedTick } from '../../../../../activities/backup/catalogue/wal-archive.ts';
+import { outlineGroup, outlineTick } from '../../../../../activities/backup/wals/outlines.ts';
 import type { ChainFacts } from '../../../../../activities/backup/wals/wal-chain.ts';
-import type { ArchiveTick, ChainBreak } from '../../../../../workflows/contract/backup/archive.ts';
+import type { ArchivedWal, ArchiveTick, ChainBreak } from '../../../../../workflows/contract/backup/archive.ts';
 import type { BackupState } from '../../../../../workflows/contract/backup/record.ts';
 import { tickOf, writtenWal } from '../catalogue/archive-fixture.ts';
 import { filesOf, stateOf, tableOf, toId } from '../catalogue/catalogue-fixture.ts';
@@ -26,8 +27,14 @@ export function ticksAt(times: readonly number[], changes: Record<number, Partia
   });
 }
 
-export function factsOf(changes: Partial<ChainFacts> = {}): ChainFacts {
-  return {
+/** An archive as its files have it. */
+export interface Archived extends Omit<ChainFacts, 'ticks' | 'groups'> {
+  ticks: NamedTick[];
+  wals: ArchivedWal[];
+}
+
+export function factsOf(changes: Partial<Archived> = {}): ChainFacts & { wals: ArchivedWal[] } {
+  const { ticks, wals, ...rest } = {
     clusterId: 'c-1',
     ticks: ticksAt([100, 200, 300, 400]),
     wals: [writtenWal('w1', { firstMs: 90, lastMs: 250 }), writtenWal('w2', { firstMs: 251, lastMs: 390 })],
@@ -35,6 +42,9 @@ export function factsOf(changes: Partial<ChainFacts> = {}): ChainFacts {
     horizonMs: 0,
     ...changes,
   };
+  // All of these times are in the first group of the index.
+  const group = outlineGroup({ prefix: '0000000', digest: 'd' }, { wals, ticks, damaged: [] });
+  return { ...rest, wals, ticks: ticks.map((tick) => outlineTick(tick, '')), groups: [group] };
 }
 
 export const breakAt = (fromMs: number, toMs: number, kind: ChainBreak['kind'] = 're-created'): ChainBreak => ({

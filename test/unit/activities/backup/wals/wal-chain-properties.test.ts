@@ -6,9 +6,10 @@ import {
   findNeededBases,
   findReaches,
   findSpans,
-  isExpired,
+  hasWrites,
   judgeInstant,
 } from '../../../../../activities/backup/wals/wal-chain.ts';
+import { toEndedMs } from '../../../../../activities/backup/wals/outlines.ts';
 import { tickOf, writtenWal } from '../catalogue/archive-fixture.ts';
 import { baseOf, breakAt, factsOf, TABLE } from './wal-chain-fixture.ts';
 
@@ -69,7 +70,7 @@ describe('every chain', () => {
         const breaks = facts.ticks.flatMap(({ tick }) => tick.breaks);
         expect(breaks.filter((one) => one.fromMs <= toMs && one.toMs >= fromMs)).toEqual([]);
         const missing = facts.wals.filter(
-          (wal) => (wal.firstMs ?? 0) <= toMs && (wal.lastMs ?? 0) >= fromMs && !answer.wals.includes(wal),
+          (wal) => (wal.firstMs ?? 0) <= toMs && (wal.lastMs ?? 0) >= fromMs && !hasWrites(wal, { ...answer, toMs }),
         );
         expect(missing).toEqual([]);
       }),
@@ -95,7 +96,7 @@ describe('every chain', () => {
         const after = {
           ...facts,
           backups: facts.backups.filter(({ record }) => bases.has(record.id)),
-          wals: facts.wals.filter((wal) => !isExpired(wal, walsFromMs)),
+          wals: facts.wals.filter((wal) => toEndedMs(wal) >= walsFromMs),
           horizonMs: walsFromMs,
         };
         for (let toMs = windowFromMs; toMs <= 500; toMs += 7) {
@@ -105,7 +106,7 @@ describe('every chain', () => {
           if ('refused' in kept) throw new Error(`lost ${toMs}: ${kept.refused}`);
           const fromMs = kept.base.record.startMs - kept.base.record.skewMs;
           const needed = facts.wals.filter((wal) => (wal.firstMs ?? 0) <= toMs && (wal.lastMs ?? 0) >= fromMs);
-          expect(kept.wals.map(({ name }) => name)).toEqual(needed.map(({ name }) => name));
+          expect(after.wals.filter((wal) => hasWrites(wal, { ...kept, toMs }))).toEqual(needed);
         }
       }),
       { numRuns: 2_000 },

@@ -209,18 +209,16 @@ describe('the recipe on the model', () => {
     expect([...bench.old.jobs.starts.values()]).toEqual([1, 1]);
   });
 
-  test('a snapshot with references: is taken again until the split has been compacted, and flushed once', async () => {
+  test('a snapshot with references: their files are copied first where ExportSnapshot fails on them', async () => {
     const { bench, planned } = await prepareNew();
-    // Its ExportSnapshot fails on them.
     bench.old.state.traits.version = '2.6.2';
     bench.old.splitRegion(TABLE);
     bench.clock.after(3_000, () => put(bench.old, TABLE, ['42', 'ee']));
-    bench.clock.after(6_000, () => bench.old.compact(TABLE));
     await copy(bench, planned);
     await restore(bench, planned);
     await catchUp(bench, planned);
     expect(await digest(bench, 'new')).toEqual(await digest(bench, 'old'));
-    expect(bench.calls.filter((call) => call === 'old deleteSnapshot').length).toBeGreaterThan(0);
+    expect([...bench.old.jobs.starts.keys()]).toEqual([expect.stringContaining('/referred-'), expect.any(String)]);
   });
 
   test('another try: has a peer and a snapshot of its own, the same for every attempt', async () => {

@@ -160,7 +160,13 @@ test('publishRestore: a clone of split references is done when it has compacted 
   state.tables.get(TABLE)!.regions[0]!.hasReferences = true;
   await fixture.settle(cluster.takeSnapshot(SNAPSHOT, TABLE));
   const compactedMs = fixture.clock.nowMs() + 60_000;
-  const withReferences = (folder) => ({ ...folder, references: Number(fixture.clock.nowMs() < compactedMs) });
+  const [{ path }] = await fixture.settle(cluster.listSnapshotFiles({ name: SNAPSHOT }));
+  const cloned = `shop=orders=1f-${path.split('/').at(-1)}.1f`;
+  // The table splits on, so it always has a reference of its own.
+  const withReferences = (folder) => ({
+    ...folder,
+    references: ['abc.2e', ...(fixture.clock.nowMs() < compactedMs ? [cloned] : [])],
+  });
   replaceVerbs(fixture, {
     listRegionFolders: async (table) => (await cluster.listRegionFolders(table)).map(withReferences),
   });

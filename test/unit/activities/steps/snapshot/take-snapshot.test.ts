@@ -3,14 +3,11 @@ import type { HBaseCluster } from '../../../../../activities/hbase/cluster.ts';
 import { takeSnapshot } from '../../../../../activities/steps/snapshot/take-snapshot.ts';
 import { createStepsFixture, TABLE } from '../steps-fixture.ts';
 
-/** Its ExportSnapshot fails on references. */
-const OLD = { traits: { version: '2.6.2' } };
-
 test.each([
   ['migration', 'new'],
   ['backup', 'old'],
 ])('takeSnapshot: tried again for a %s, also by a later attempt: flushes once', async (_what, target) => {
-  const fixture = await createStepsFixture(OLD);
+  const fixture = await createStepsFixture();
   const tries: (boolean | undefined)[] = [];
   const cluster = async (name: string): Promise<HBaseCluster> => {
     const real = await fixture.deps.cluster(name);
@@ -22,7 +19,7 @@ test.each([
       },
       readSnapshotFiles: async (snapshot) => {
         const files = await real.readSnapshotFiles(snapshot);
-        return files && { ...files, references: tries.length < 10 ? 1 : 0 };
+        return files && { ...files, missing: tries.length < 10 ? 1 : 0 };
       },
     };
   };
@@ -35,25 +32,25 @@ test.each([
 });
 
 test('takeSnapshot: one that is never whole: fails with its flaw as soon as the last try has failed', async () => {
-  const fixture = await createStepsFixture(OLD);
+  const fixture = await createStepsFixture();
   const { clock, run } = fixture;
   const lookedAt: number[] = [];
   const snapshot = 'thb_run0001_orders';
-  const withReferences = async (name: string): Promise<HBaseCluster> => {
+  const withMissing = async (name: string): Promise<HBaseCluster> => {
     const cluster = await fixture.deps.cluster(name);
     return {
       ...cluster,
       readSnapshotFiles: async (snapshot) => {
         const files = await cluster.readSnapshotFiles(snapshot);
         lookedAt.push(clock.nowMs());
-        return files && { ...files, references: 2 };
+        return files && { ...files, missing: 2 };
       },
     };
   };
-  const world = { ...fixture.stepWorld, deps: { ...fixture.deps, cluster: withReferences } };
+  const world = { ...fixture.stepWorld, deps: { ...fixture.deps, cluster: withMissing } };
   const take = (target: string) =>
     fixture.settle(takeSnapshot.run({ run: { ...run, target }, table: TABLE, snapshot }, world));
-  const message = expect.stringMatching(/^The snapshot of shop:orders has 2 split or merge references/) as string;
+  const message = expect.stringMatching(/^The snapshot of shop:orders lacks 2 files/) as string;
   await expect(take('new')).rejects.toMatchObject({ code: 'step.not-converged', message });
   expect(lookedAt.length).toBeGreaterThanOrEqual(8);
   expect(clock.nowMs() - (lookedAt.at(-1) ?? 0)).toBeLessThan(500);
@@ -77,37 +74,10 @@ test('takeSnapshot: a fence that goes up between two tries: no snapshot is begun
   expect(tries).toHaveLength(1);
 });
 
-test('takeSnapshot: references of a table that always splits: taken where HBase exports them, but into no backup', async () => {
-  const take = async (version: string, target: string) => {
-    const { call, old, run, write } = await createStepsFixture({ traits: { version } });
-    for (const row of ['10', '20', '30']) write(row, '01');
-    old.splitRegion(TABLE);
-    return call(takeSnapshot, { run: { ...run, target }, table: TABLE, snapshot: 'thb_run0001_orders' });
-  };
-  for (const version of ['2.5.14', '2.6.3-hadoop3'])
-    expect(await take(version, 'new')).toMatchObject({ changed: true });
-  const message = expect.stringMatching(
-    /references, which HBase 2.6.2 of old cannot export .* major compaction/,
-  ) as string;
-  await expect(take('2.6.2', 'new')).rejects.toMatchObject({ code: 'step.not-converged', message });
-  await expect(take('2.6.3', 'old')).rejects.toMatchObject({ code: 'step.not-converged' });
-});
-
-test('takeSnapshot: one that stays on its cluster may name references and MOB files', async () => {
-  const fixture = await createStepsFixture(OLD);
-  const cluster = async (name: string): Promise<HBaseCluster> => {
-    const real = await fixture.deps.cluster(name);
-    return {
-      ...real,
-      readSnapshotFiles: async (snapshot) => {
-        const files = await real.readSnapshotFiles(snapshot);
-        return files && { ...files, references: 2, mobFiles: 1 };
-      },
-    };
-  };
-  const world = { ...fixture.stepWorld, deps: { ...fixture.deps, cluster } };
-  const wanted = { run: { ...fixture.run, target: 'old' }, table: TABLE, snapshot: 'thb_run0001_orders' };
-  const taken = await fixture.settle(takeSnapshot.run({ ...wanted, isLocal: true }, world));
-  expect(taken.changed).toBe(true);
-  expect((await fixture.old.cluster.listSnapshots()).map(({ name }) => name)).toEqual([wanted.snapshot]);
+test.each(['new', 'old'])('takeSnapshot: the references of a split are taken, also for %s on 2.6.2', async (target) => {
+  const { call, old, run, write } = await createStepsFixture({ traits: { version: '2.6.2' } });
+  for (const row of ['10', '20', '30']) write(row, '01');
+  old.splitRegion(TABLE);
+  await call(takeSnapshot, { run: { ...run, target }, table: TABLE, snapshot: 'thb_run0001_orders' });
+  expect(await old.cluster.readSnapshotFiles('thb_run0001_orders')).toMatchObject({ references: 2 });
 });

@@ -11,6 +11,7 @@ import { settleNotes } from '../../../../../../activities/steps/run/settle-notes
 import type { ArchivedWals, ArchivePlan } from '../../../../../../workflows/contract/backup/archive.ts';
 import { createPlainContext } from '../../../../../support/plain-context.ts';
 import { createStepsFixture, type StepsFixture, toRow } from '../../steps-fixture.ts';
+import { listArchived } from '../../../../../support/list-archived.ts';
 
 const ROOT = { name: 'backups', uri: 'hdfs://old:8020/backups' };
 const HOLDER = 'hold1';
@@ -50,7 +51,7 @@ async function hold(set = 'shop'): Promise<Held> {
 }
 
 async function readIndex({ settle, archive }: Held) {
-  const { wals } = await settle(archive.listWals());
+  const { wals } = await settle(listArchived(archive));
   return wals;
 }
 

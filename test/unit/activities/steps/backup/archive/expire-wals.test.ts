@@ -7,6 +7,7 @@ import type { ArchivePlan } from '../../../../../../workflows/contract/backup/ar
 import { tickOf, writtenWal } from '../../../backup/catalogue/archive-fixture.ts';
 import { writeBackup } from '../../../backup/catalogue/catalogue-fixture.ts';
 import { createStepsFixture, type StepsFixture } from '../../steps-fixture.ts';
+import { listArchived } from '../../../../../support/list-archived.ts';
 
 const ROOT = { name: 'backups', uri: 'hdfs://old:8020/backups' };
 const SET = 'nightly';
@@ -61,7 +62,7 @@ function planOf(windowMs: number): ArchivePlan {
 const catalogue = (nowMs = 0) =>
   createCatalogue({ files: fixture.old.cluster.files, rootUri: ROOT.uri, nowMs: () => nowMs });
 const expire = (windowMs: number) => fixture.call(expireWals, { run: fixture.run, plan: planOf(windowMs) });
-const left = async () => (await archive.listWals()).wals.map(({ name }) => name);
+const left = async () => (await listArchived(archive)).wals.map(({ name }) => name);
 
 describe('expireWals', () => {
   test('in a locked root, nothing goes that was written within the lock', async () => {
@@ -80,8 +81,8 @@ describe('expireWals', () => {
     expect(await archive.readHorizon()).toBe(990);
     const files = await fixture.old.cluster.files.list(`${archive.paths.wals}/rs1~2c16020~2c1`);
     expect(files.map(({ name }) => name)).toEqual(['crossing.2', 'new.3']);
-    expect((await bystander.listWals()).wals).toHaveLength(3);
-    expect((await archive.listTicks()).ticks).toHaveLength(2);
+    expect((await listArchived(bystander)).wals).toHaveLength(3);
+    expect((await archive.readTicks(await archive.listTicks())).ticks).toHaveLength(2);
     expect(await expire(1_000)).toMatchObject({ wals: 0 });
   });
 

@@ -54,7 +54,11 @@ test('toPlanned: cells of a large table are sampled only if the digests of its f
     ...buildTable({ table: 'shop:a', snapshot: 's', files: 1 }),
     bytes: gibibytes * 1_024 ** 3,
   });
-  expect(toPlanned('run1', { ...table(10_000), read }).everyNthRegion).toBe(200);
-  expect(toPlanned('run1', { ...table(50), read })).not.toHaveProperty('everyNthRegion');
-  expect(toPlanned('run1', table(10_000))).not.toHaveProperty('everyNthRegion');
+  const toSamples = (...tables) => toPlanned('run1', tables).map(({ everyNthRegion }) => everyNthRegion);
+  const digested = (gb) => ({ ...table(gb), read });
+  expect(toSamples(digested(10_000))).toEqual([200]);
+  expect(toSamples(digested(50))).toEqual([undefined]);
+  expect(toSamples(table(10_000), digested(50))).toEqual([undefined, undefined]);
+  expect(toSamples(digested(1_000), digested(10), digested(40))).toEqual([50, undefined, 2]);
+  expect(toSamples(...Array.from({ length: 80 }, () => digested(40)))).toEqual(Array.from({ length: 80 }, () => 64));
 });

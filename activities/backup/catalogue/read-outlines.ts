@@ -1,0 +1,90 @@
+/**
+ * Ticks and health checks come every few minutes, and the records of 1,000 backups of 3,000 regions are 250 MB. A record never
+ * changes (H47), so a worker remembers its outline. New backups and new events show in two listings. A record that was lost or
+ * damaged does not, so each call also reads those again that were read longest ago.
+ */
+
+import type { BackupId, BackupOutline, BackupRecord, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type { FileStore } from '../../hbase/file-store.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { type CatalogueStore, listNames, READERS } from './catalogue-store.ts';
+import { type BackupFiles, createSharing, readFound, type RecordOutline, toCatalogue } from './read-catalogue.ts';
+import { compareNames } from './seal.ts';
+
+/** A root with no more backups than this is read whole each time. */
+const READ_AGAIN = 32;
+
+interface Remembered {
+  /** What the listings said of the backup before it was read. */
+  listed: string;
+  found: BackupFiles<RecordOutline>;
+}
+
+/** By ID, in the order in which they were read. */
+export type RememberedBackups = Map<BackupId, Remembered>;
+
+const memories = new WeakMap<FileStore, Map<string, RememberedBackups>>();
+
+/** What this worker remembers of a root, as one gateway sees it. */
+export function getRemembered(files: FileStore, rootUri: string): RememberedBackups {
+  const roots = memories.get(files) ?? new Map<string, RememberedBackups>();
+  const remembered: RememberedBackups = roots.get(rootUri) ?? new Map();
+  memories.set(files, roots.set(rootUri, remembered));
+  return remembered;
+}
+
+/** @param current - These are read again in any case. */
+export async function readOutlines(
+  store: CatalogueStore,
+  remembered: RememberedBackups,
+  current: readonly BackupId[] | 'all',
+): Promise<Catalogue<BackupOutline>> {
+  const listings = await listBackups(store);
+  for (const id of remembered.keys()) if (!listings.has(id)) remembered.delete(id);
+  const due = new Set(
+    current === 'all' ? listings.keys() : [...current, ...[...remembered.keys()].slice(0, READ_AGAIN)],
+  );
+  const share = createSharing();
+  const found = await inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
+    const known = remembered.get(id);
+    if (known?.listed === listed && !due.has(id)) return known.found;
+    const { record, events } = await readFound(store, id, hasEvents);
+    const outline = {
+      id,
+      events,
+      record: record && 'value' in record ? { value: toOutline(record.value, share) } : record,
+    };
+    remembered.delete(id);
+    if (isSettled(outline)) remembered.set(id, { listed, found: outline });
+    return outline;
+  });
+  return toCatalogue(store, found);
+}
+
+/** In the order of the IDs. */
+async function listBackups(store: CatalogueStore): Promise<Map<BackupId, { listed: string; hasEvents: boolean }>> {
+  const [folders, subfolders] = await Promise.all([
+    listNames(store, store.paths.backups),
+    store.files.listSubfolders(store.paths.events),
+  ]);
+  const begun = new Set(folders);
+  const events = new Map(
+    subfolders.filter(({ name }) => !name.startsWith('.')).map(({ name, files }) => [name, files]),
+  );
+  const ids = [...new Set([...begun, ...events.keys()])].toSorted(compareNames);
+  const toListed = (id: BackupId): string => [begun.has(id), ...(events.get(id) ?? [])].join(' ');
+  return new Map(ids.map((id) => [id, { listed: toListed(id), hasEvents: events.has(id) }]));
+}
+
+function toOutline({ tables, ...rest }: BackupRecord, share: <T>(value: T) => T): RecordOutline {
+  return {
+    ...rest,
+    tables: tables.map(({ table, attributes, read }) => ({ table, attributes: share(attributes), read })),
+  };
+}
+
+/** The record of a backup that is being made appears without a change in the listings, and damage may be repaired. */
+function isSettled({ record, events }: BackupFiles<RecordOutline>): boolean {
+  if (events.damaged.length > 0) return false;
+  return record === undefined ? events.events.some(({ event }) => event.kind === 'expired') : 'value' in record;
+}

@@ -1,0 +1,168 @@
+/** ExportSnapshot compares only lengths (H43). Each new file is proven as soon as it has arrived, while others are still copied. */
+
+import type { ExportToRootInput } from '../../../workflows/contract/backup/back-up.ts';
+import type { BackedUpFile } from '../../../workflows/contract/backup/record.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { usesTmp } from '../../copying/export-job.ts';
+import type { SnapshotFile } from '../../hbase/backup-verbs.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { isYarn } from '../../hbase/map-reduce.ts';
+import { isBefore } from '../../hbase/versions.ts';
+import { getStorageKind } from '../../inventory/storage-uri.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
+import { openCatalogue } from '../roots/open-catalogue.ts';
+import { hasManyBytes, readFiles, sumBytes, toGroups, toPaths } from './file-digests.ts';
+import { readKnownFiles } from './known-files.ts';
+
+/** A block takes up to 150 ms, so a call takes seconds. */
+const CHECKSUMS = { files: 500, bytes: 32 * 1024 ** 3 };
+/** The gateway reads so much between two looks at the export. */
+const GATEWAY_BATCH = { files: 2_000, bytes: 4 * 1024 ** 3 };
+/** A job is worth its start from this size on. What is left at the end of the export is read by the next step. */
+const JOB_BATCH_BYTES = 64 * 1024 ** 3;
+const LEAST_PAUSE_MS = 2_000;
+/** Listings take at most a tenth of the time. */
+const PAUSE_PER_LISTING = 10;
+
+export interface ExportProof {
+  /** Proves some of the files that have arrived. It decides nothing: a file that differs is left to the end. */
+  proveArrived(this: void): Promise<void>;
+  /** After the export: whether HDFS has the checksum of the original for each file that no earlier backup has proven. */
+  hasSameChecksums(): Promise<boolean>;
+}
+
+interface Proving {
+  input: ExportToRootInput;
+  world: StepWorld;
+  cluster: HBaseCluster;
+  catalogue: RootCatalogue;
+  /** Checksums can be compared. Otherwise each file is read on both sides. */
+  hasChecksums: boolean;
+  isByJobs: boolean;
+  known: Map<string, BackedUpFile>;
+  /** By the clock of the storage. A file that is younger was written again since the earlier backup. */
+  knownUntilMs: number;
+  /** Paths. */
+  same: Set<string>;
+  read: Set<string>;
+  tried: Set<string>;
+}
+
+export async function openExportProof(input: ExportToRootInput, world: StepWorld): Promise<ExportProof> {
+  const proving = await open(input, world);
+  const { ctx } = world;
+  let dueMs = ctx.nowMs() + LEAST_PAUSE_MS;
+  return {
+    proveArrived: async () => {
+      if (ctx.nowMs() < dueMs) return;
+      const startedMs = ctx.nowMs();
+      const batch = chooseBatch(proving, await listArrived(proving));
+      if (batch.length > 0) await prove(proving, batch);
+      else dueMs = ctx.nowMs() + Math.max(LEAST_PAUSE_MS, PAUSE_PER_LISTING * (ctx.nowMs() - startedMs));
+    },
+    hasSameChecksums: () => hasSameChecksums(proving),
+  };
+}
+
+async function open(input: ExportToRootInput, world: StepWorld): Promise<Proving> {
+  const { run, table, toRoot, backupId, knownBy } = input;
+  const cluster = await world.deps.cluster(run.source);
+  const catalogue = await openCatalogue(world.deps, { cluster: run.source, rootUri: toRoot });
+  const [facts, known, sealedMs, digested] = await Promise.all([
+    cluster.readFacts(),
+    readKnownFiles(catalogue, input),
+    knownBy === undefined ? undefined : catalogue.readSealedMs(knownBy),
+    catalogue.readDigests({ id: backupId, table }),
+  ]);
+  // Before 3.1.1, a checksum depends on the sizes of blocks: files that are equal would often seem not to be.
+  const isInBucket = [toRoot, facts.rootDir].some((uri) => getStorageKind(uri) === 'objects');
+  const hasChecksums = !isInBucket && !isBefore(facts.hadoopVersion, '3.1.1');
+  const isByJobs = isYarn(facts) && hasManyBytes(input.totalBytes);
+  const progress = { same: new Set<string>(), read: new Set(toPaths(digested)), tried: new Set<string>() };
+  return { input, world, cluster, catalogue, hasChecksums, isByJobs, known, knownUntilMs: sealedMs ?? 0, ...progress };
+}
+
+async function listArrived({ input: { snapshot, toRoot }, cluster }: Proving): Promise<SnapshotFile[]> {
+  const place = { name: snapshot, rootUri: toRoot, temporary: usesTmp(toRoot), look: 'archive' } as const;
+  try {
+    return ((await cluster.listSnapshotFiles(place)) ?? []).filter(({ missing }) => !missing);
+  } catch (error) {
+    // The export is writing or moving its manifest. Whether that is whole is judged after its end.
+    if (error instanceof Failure && ['backup.damaged', 'hbase.failed'].includes(error.code)) return [];
+    throw error;
+  }
+}
+
+function needsChecksum({ hasChecksums, known, knownUntilMs, same }: Proving, file: SnapshotFile): boolean {
+  const isKnown = known.get(file.path)?.bytes === file.bytes && (file.modifiedMs ?? Infinity) <= knownUntilMs;
+  return hasChecksums && !isKnown && !same.has(file.path);
+}
+
+function needsDigest({ input, hasChecksums, known, read }: Proving, { path, bytes }: SnapshotFile): boolean {
+  const earlier = known.get(path);
+  const isKnown = earlier?.bytes === bytes && earlier.sha256 !== undefined;
+  return (!hasChecksums || input.digests === true) && !isKnown && !read.has(path);
+}
+
+function chooseBatch(proving: Proving, arrived: SnapshotFile[]): SnapshotFile[] {
+  const due = arrived.filter(
+    (file) => !proving.tried.has(file.path) && (needsChecksum(proving, file) || needsDigest(proving, file)),
+  );
+  if (!proving.isByJobs || !due.some((file) => needsDigest(proving, file)))
+    return toGroups(due, GATEWAY_BATCH)[0] ?? [];
+  return sumBytes(due) >= JOB_BATCH_BYTES ? due : [];
+}
+
+async function prove(proving: Proving, batch: SnapshotFile[]): Promise<void> {
+  for (const { path } of batch) proving.tried.add(path);
+  await compareChecksums(proving, batch);
+  // A digest that is kept counts as compared with the original.
+  const unread = batch.filter((file) => needsDigest(proving, file) && !needsChecksum(proving, file));
+  if (unread.length > 0) await keepDigests(proving, unread);
+}
+
+async function compareChecksums(proving: Proving, files: SnapshotFile[]): Promise<boolean> {
+  const { cluster, input, same } = proving;
+  const due = files.filter((file) => needsChecksum(proving, file));
+  for (const group of toGroups(due, CHECKSUMS)) {
+    const found = await cluster.findSameChecksums({ rootUri: input.toRoot, paths: toPaths(group) });
+    for (const path of found) same.add(path);
+    if (found.length < group.length) return false;
+  }
+  return true;
+}
+
+async function keepDigests(proving: Proving, files: SnapshotFile[]): Promise<void> {
+  const { input, cluster, catalogue, hasChecksums } = proving;
+  const { run, table, toRoot, backupId } = input;
+  // The progress that is shown stays that of the export.
+  const world = { ...proving.world, ctx: { ...proving.world.ctx, progress: () => undefined } };
+  const readIn = async (root: { rootUri?: string }): Promise<Map<string, string | undefined>> => {
+    const digests = new Map<string, string | undefined>();
+    await readFiles({ run, cluster, table, files, ...root }, world, (read) => {
+      for (const { path, sha256 } of read) digests.set(path, sha256);
+    });
+    return digests;
+  };
+  const copies = await readIn({ rootUri: toRoot });
+  const originals = hasChecksums ? copies : await readIn({});
+  const proven = files
+    .map(({ path, bytes }) => ({ path, bytes, sha256: copies.get(path) }))
+    .filter(({ path, sha256 }) => sha256 !== undefined && sha256 === originals.get(path));
+  await catalogue.addDigests({ id: backupId, table }, proven);
+}
+
+async function hasSameChecksums(proving: Proving): Promise<boolean> {
+  if (!proving.hasChecksums) return false;
+  const { snapshot, toRoot, table } = proving.input;
+  const files = await proving.cluster.listSnapshotFiles({ name: snapshot, rootUri: toRoot, look: 'archive' });
+  if (files === undefined) return false;
+  let done = 0;
+  for (const group of toGroups(files, { ...CHECKSUMS, files: 10 * CHECKSUMS.files })) {
+    proving.world.ctx.progress({ phase: 'comparing checksums', table, done, total: files.length, unit: 'files' });
+    if (!(await compareChecksums(proving, group))) return false;
+    done += group.length;
+  }
+  return true;
+}

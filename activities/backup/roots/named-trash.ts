@@ -1,0 +1,65 @@
+/**
+ * In a bucket a rename is a copy, which a versioned or locked bucket keeps, and for which a cheaper class charges. So the files
+ * stay in place there, and the trash has only their names.
+ */
+
+import { z } from 'zod';
+import { formatVersion, size } from '../../../workflows/contract/backup/records/file.ts';
+import { digestOf } from '../../digest.ts';
+import type { RootListing } from '../../hbase/backup-verbs.ts';
+import { parseFile } from '../../parse-file.ts';
+import { changeEach, type LeasedRoot, type RootView } from './leased-root.ts';
+import { isExportedFile, type RootNeeds } from './root-needs.ts';
+
+const NAMES_IN_A_FILE = 5_000;
+/** So many are deleted between two looks at the manifests: within a second, unless a look itself takes longer. */
+const LEAST_BETWEEN_LOOKS = 256;
+const MANIFESTS_PER_DELETION = 20;
+
+const namesFile = z.looseObject({ formatVersion, files: z.array(z.object({ path: z.string(), bytes: size })) });
+export type NamedFile = z.output<typeof namesFile>['files'][number];
+
+export async function writeNames(held: LeasedRoot, folder: string, files: NamedFile[]): Promise<void> {
+  const parts = [...Map.groupBy(files, (_, at) => Math.floor(at / NAMES_IN_A_FILE)).values()];
+  await changeEach(held, { items: parts, phase: 'naming files for the trash' }, (part) =>
+    held.cluster.files.create(
+      `${folder}/names/${digestOf(part)}.json`,
+      JSON.stringify({ formatVersion: 1, files: part }),
+    ),
+  );
+}
+
+/** A list that cannot be read only leaves its files to the next expiry. */
+export async function readNames({ cluster: { files } }: RootView, folder: string): Promise<NamedFile[]> {
+  const named: NamedFile[][] = [];
+  for (const { name } of await files.list(`${folder}/names`)) {
+    const parsed = parseFile((await files.read(`${folder}/names/${name}`)) ?? '', namesFile);
+    named.push('value' in parsed ? parsed.value.files : []);
+  }
+  return named.flat();
+}
+
+/** Those that the second look finds in the root, and not needed. */
+export function listUnneeded(needs: RootNeeds, named: ReadonlyMap<string, unknown>): NamedFile[] {
+  return needs.listing.files.filter(({ path }) => named.has(path) && isExportedFile(path) && !needs.isNeeded(path));
+}
+
+/**
+ * An export that heeds no lease would take these files for copied, but it writes its manifest first (H39).
+ *
+ * @returns how many of them were deleted before a new manifest appeared.
+ */
+export async function deleteNamed(held: LeasedRoot, files: NamedFile[], { manifests }: RootListing): Promise<number> {
+  const { cluster, rootUri } = held;
+  const known = new Set(['.tmp', ...manifests.map(({ name }) => name)]);
+  const atOnce = Math.max(LEAST_BETWEEN_LOOKS, Math.floor(manifests.length / MANIFESTS_PER_DELETION));
+  for (let done = 0; done < files.length; done += atOnce) {
+    for (const folder of [`${rootUri}/.hbase-snapshot/.tmp`, `${rootUri}/.hbase-snapshot`])
+      if ((await cluster.files.list(folder)).some(({ name }) => !known.has(name))) return done;
+    const items = files.slice(done, done + atOnce);
+    await changeEach(held, { items, phase: `deleting files after the first ${done}` }, ({ path }) =>
+      cluster.files.remove(`${rootUri}/${path}`),
+    );
+  }
+  return files.length;
+}

@@ -1,0 +1,133 @@
+import type { ArchivedWal } from '../../../workflows/contract/backup/archive.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import type { RunRef } from '../../../workflows/contract/run.ts';
+import { toCopyLimitMs } from '../../copying/export-job.ts';
+import { digestOf } from '../../digest.ts';
+import { isYarn } from '../../hbase/map-reduce.ts';
+import { isBefore } from '../../hbase/versions.ts';
+import { inParallel } from '../../in-parallel.ts';
+import type { JobSpec, MapperTask } from '../../jobs/jobs.ts';
+import type { RunSide, StepWorld } from '../../step/define-step.ts';
+import { endOf, reasonIn, runJob } from '../../step/run-job.ts';
+import { READERS } from '../catalogue/catalogue-store.ts';
+import { toStored } from '../catalogue/wal-archive.ts';
+import { hasManyBytes, sumBytes } from '../compare/file-digests.ts';
+
+const AT_ONCE = 4;
+/** About 2 GB of full WALs. A mapper takes seconds to begin. */
+const WALS_OF_A_TASK = 16;
+/** The claim of a job has up to 1 kB for each, and an agent reads no file above 16 MB. */
+const WALS_OF_A_JOB = 4_000;
+
+/** An archived WAL without what it says of each table. */
+export interface WalToReplay extends Omit<ArchivedWal, 'tables'> {
+  uri: string;
+  /** Where WALPlayer reads it: `uri`, or a plain copy under another name. */
+  playedUri: string;
+}
+
+/** On 1.x WALPlayer takes a single path (HB56), so every WAL is copied into one folder. */
+export function takesOnePath(version: string): boolean {
+  return isBefore(version, '2.0.0');
+}
+
+interface Verifying extends RunSide {
+  run: RunRef;
+  world: StepWorld;
+}
+
+interface CheckedCopy {
+  wal: WalToReplay;
+  toUri: string;
+  bytes: number;
+  sha256: string;
+}
+
+/**
+ * Reads each WAL whole and compares it with its index, and makes the copies that WALPlayer needs (H45). Mappers do that where
+ * there are many bytes and YARN. What was verified stays so for the next attempt.
+ *
+ * @throws Failure `backup.damaged`
+ */
+export async function verifyWals(verifying: Verifying, wals: readonly WalToReplay[]): Promise<void> {
+  const { cluster, record, world } = verifying;
+  await requireLengths(verifying, wals);
+  const isByJob = hasManyBytes(sumBytes(wals)) && isYarn(await cluster.readFacts());
+  const size = isByJob ? WALS_OF_A_JOB : WALS_OF_A_TASK * AT_ONCE;
+  for (let done = 0; done < wals.length; done += size) {
+    const part = wals.slice(done, done + size);
+    const name = `verified-wals-${digestOf(part.map(({ playedUri }) => playedUri)).slice(0, 16)}`;
+    await record.keepFirst(name, async () => {
+      await (isByJob ? verifyByJob(verifying, { part, name }) : verifyByGateway(verifying, part));
+      return true;
+    });
+    world.ctx.progress({ phase: 'verifying WALs', done: done + part.length, total: wals.length, unit: 'wals' });
+  }
+}
+
+/** One listing for each server. */
+async function requireLengths({ cluster }: Verifying, wals: readonly WalToReplay[]): Promise<void> {
+  const folders = [...Map.groupBy(wals, ({ uri }) => uri.slice(0, uri.lastIndexOf('/')))];
+  await inParallel({ items: folders, limit: AT_ONCE }, async ([folder, own]) => {
+    const standing = new Map((await cluster.files.list(folder)).map(({ name, bytes }) => [`${folder}/${name}`, bytes]));
+    const wrong = own.find((wal) => standing.get(wal.uri) !== toStored(wal).bytes);
+    if (wrong) throw toDamaged(wrong, 'is missing or of another length');
+  });
+}
+
+/** A compressed WAL is first read as it is: damage that is only met while it is expanded would look like an error of the storage. */
+function listCopies(wal: WalToReplay): CheckedCopy[] {
+  const { uri, playedUri, bytes, sha256, gzip } = wal;
+  return [...(gzip ? [{ wal, toUri: uri, ...gzip }] : []), { wal, toUri: playedUri, bytes, sha256 }];
+}
+
+async function verifyByGateway({ cluster, world }: Verifying, part: WalToReplay[]): Promise<void> {
+  await inParallel({ items: part, limit: AT_ONCE }, async (wal) => {
+    for (const { toUri, bytes, sha256 } of listCopies(wal)) {
+      world.ctx.signal.throwIfAborted();
+      // What is there already is read, and not copied.
+      const found = await cluster.copyFile({ from: wal.uri, toUri, bytes });
+      if (found.sha256 !== sha256) throw toDamaged(wal, 'does not match its index');
+    }
+  });
+}
+
+async function verifyByJob(
+  { run, cluster, record, world }: Verifying,
+  { part, name }: { part: WalToReplay[]; name: string },
+): Promise<void> {
+  const shares = Map.groupBy(part, (_, at) => `wals-${Math.floor(at / WALS_OF_A_TASK)}`);
+  const tasks = [...shares].map(([task, wals]) => ({ task, copies: wals.flatMap(listCopies) }));
+  const folder = record.digestsPath(name);
+  const job: JobSpec = {
+    key: `${run.runId}/replayWals/${name}/1`,
+    timeLimitMs: toCopyLimitMs(sumBytes(part)),
+    kind: 'mapper',
+    work: { mapper: 'CheckedCopies', folder, own: {}, tasks: tasks.map(toTask) },
+    settings: {
+      'mapreduce.job.name': `temporal-hbase-${run.runId}-verify-wals`,
+      // Mappers have no login of their own.
+      'mapreduce.job.hdfs-servers': [part[0]?.uri, folder].join(','),
+    },
+  };
+  const { exitCode, logTail } = await runJob({ world, cluster: cluster.name, job, phase: 'verifying WALs' });
+  await inParallel({ items: tasks, limit: READERS }, async ({ task, copies }) => {
+    const told = await cluster.files.read(`${folder}/${task}`);
+    if (told === '') return;
+    const damaged = told === undefined ? undefined : copies[Number(told)];
+    if (damaged) throw toDamaged(damaged.wal, 'does not match its index');
+    const message = `The job that verifies archived WALs ended with exit code ${exitCode}. ${reasonIn(logTail)}`;
+    throw new Failure('job.failed', message.trimEnd(), { cluster: cluster.name, logTail: endOf(logTail) });
+  });
+}
+
+function toTask({ task, copies }: { task: string; copies: CheckedCopy[] }): MapperTask {
+  return {
+    name: task,
+    words: copies.flatMap(({ wal, toUri, bytes, sha256 }) => [wal.uri, toUri, String(bytes), sha256]),
+  };
+}
+
+function toDamaged({ server, name }: WalToReplay, what: string): Failure {
+  return new Failure('backup.damaged', `The archived WAL ${name} of ${server} ${what}; nothing was replayed.`);
+}

@@ -1,0 +1,61 @@
+package temporalhbase;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.Writer;
+import java.util.concurrent.locks.LockSupport;
+
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hbase.io.HFileLink;
+
+/**
+ * Copies a store file from one root into the archive of another, as ExportSnapshot does: under its final name, and not if a file
+ * of its length is there. HBase's cleaner would delete a draft. The word is its path; the file has the bytes that were copied.
+ */
+public final class StoreFileCopies extends TaskMapper {
+  @Override
+  void run(String name, String[] words, Writer out, Context context) throws IOException {
+    Configuration conf = new Configuration(context.getConfiguration());
+    String from = conf.get(PREFIX + "from");
+    conf.set("hbase.rootdir", from);
+    FileSystem source = new Path(from).getFileSystem(conf);
+    HFileLink link = FileDigests.toLink(words[0], conf);
+    long bytes = link.getFileStatus(source).getLen();
+    Path to = new Path(conf.get(PREFIX + "to"), words[0]);
+    FileSystem target = to.getFileSystem(conf);
+    String owner = conf.get(PREFIX + "owner");
+    boolean isThere = target.exists(to) && target.getFileStatus(to).getLen() == bytes;
+    if (!isThere) {
+      makeFolder(target, to.getParent(), owner);
+      try (InputStream in = link.open(source); OutputStream copy = target.create(to, true)) {
+        copy(in, copy, conf.getLong(PREFIX + "bandwidthMb", 0), context);
+      }
+      if (target.getFileStatus(to).getLen() != bytes) throw new IOException(to + " does not have " + bytes + " bytes");
+    }
+    if (owner != null) target.setOwner(to, owner, null);
+    out.write(String.valueOf(isThere ? 0 : bytes));
+  }
+
+  /** HBase writes into these folders when it clones the file. */
+  private static void makeFolder(FileSystem files, Path folder, String owner) throws IOException {
+    if (owner == null || files.exists(folder)) return;
+    makeFolder(files, folder.getParent(), owner);
+    files.mkdirs(folder);
+    files.setOwner(folder, owner, null);
+  }
+
+  private static void copy(InputStream in, OutputStream out, long bandwidthMb, Context context) throws IOException {
+    byte[] buffer = new byte[1 << 20];
+    long startedNanos = System.nanoTime();
+    long bytes = 0;
+    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+      out.write(buffer, 0, count);
+      bytes += count;
+      context.progress();
+      if (bandwidthMb > 0) LockSupport.parkNanos(startedNanos + (long) (1e9 * bytes / (bandwidthMb << 20)) - System.nanoTime());
+    }
+  }
+}

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { createCatalogue } from '../../../../../activities/backup/catalogue/create-catalogue.ts';
+import { createMemoryFiles } from '../../../../support/memory-files.ts';
+import { toId, writeBackup } from './catalogue-fixture.ts';
+
+const ROOT = 'hdfs://nn/backups';
+const toRecordPath = (number) => `${ROOT}/.temporal-hbase/backups/${toId(number)}/record.json`;
+
+async function open(count) {
+  const plain = createMemoryFiles();
+  const reads = [];
+  const files = { ...plain, read: (path) => (reads.push(path), plain.read(path)) };
+  // Each step opens the catalogue again.
+  const catalogue = () => createCatalogue({ files, rootUri: ROOT, nowMs: () => 0 });
+  for (let number = 1; number <= count; number += 1) await writeBackup(catalogue(), toId(number));
+  await catalogue().readOutlines();
+  reads.length = 0;
+  return { catalogue, reads, contents: plain.contents };
+}
+
+test('a worker reads as many records of 200 backups as of 50', async () => {
+  for (const count of [50, 200]) {
+    const { catalogue, reads } = await open(count);
+    expect([(await catalogue().readOutlines()).backups.length, reads.length]).toEqual([count, 32]);
+  }
+});
+
+test('a new backup and a new event show at once', async () => {
+  const { catalogue } = await open(100);
+  await writeBackup(catalogue(), toId(101));
+  await catalogue().appendEvent(toId(90), { kind: 'audit', at: '2026-12-01T00:00:00.000Z', by: 'v', damaged: ['f'] });
+  const { backups } = await catalogue().readOutlines();
+  expect(backups).toHaveLength(101);
+  expect(backups.filter(({ damaged }) => damaged.length > 0).map(({ record }) => record.id)).toEqual([toId(90)]);
+});
+
+test('a damaged record shows at once if it is asked for, otherwise within one round, and then until it is repaired', async () => {
+  const { catalogue, contents } = await open(100);
+  const listDamaged = async (current) => (await catalogue().readOutlines(current)).damaged.map(({ id }) => id);
+  const undamaged = contents.get(toRecordPath(99));
+  for (const number of [98, 99]) contents.set(toRecordPath(number), '{');
+  expect(await listDamaged([toId(98)])).toEqual([toId(98)]);
+  for (let call = 0; call < 3; call += 1) await listDamaged();
+  expect(await listDamaged()).toEqual([toId(98), toId(99)]);
+  contents.set(toRecordPath(99), undamaged);
+  expect(await listDamaged()).toEqual([toId(98)]);
+});
