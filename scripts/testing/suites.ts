@@ -47,6 +47,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   cdh6: e2e('profiles/cdh6*'),
   emr: e2e('profiles/emr'),
   bucket: e2e('profiles/bucket*'),
+  stores: e2e('stores/*'),
   'large-backup': e2e('backup/large-in-bucket'),
   bound: e2e('bound/*'),
   busy: e2e('busy/*'),

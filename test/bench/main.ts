@@ -4,6 +4,8 @@ import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { BUSY_PARTS, runBusyBench } from './busy/busy-bench.ts';
 import { formatBusyBench } from './busy/busy-figures.ts';
+import { ESTATE_PARTS, runEstateBench } from './estate/estate-bench.ts';
+import { formatEstateBench } from './estate/estate-figures.ts';
 import { formatResult } from './figures.ts';
 import { FORECAST_PARTS, runForecastBench } from './forecast/forecast-bench.ts';
 import { formatForecastBench } from './forecast/forecast-figures.ts';
@@ -23,6 +25,7 @@ interface Asked {
   cutovers: number | undefined;
   rate: number | undefined;
   gateSeconds: number | undefined;
+  percent: number | undefined;
   note(text: string): void;
   /** The last answer that it gets is printed, also if a later part fails. */
   keep(answer: Answer): void;
@@ -84,6 +87,16 @@ const BENCHES = {
         keep: (result) => keep({ result, table: formatBackupBench(result) }),
       }),
   },
+  estate: {
+    parts: ESTATE_PARTS,
+    run: ({ isAsked, percent = 100, note, keep }: Asked): Promise<void> =>
+      runEstateBench({
+        parts: ESTATE_PARTS.filter(isAsked),
+        percent,
+        note,
+        keep: (result) => keep({ result, table: formatEstateBench(result) }),
+      }),
+  },
   storages: {
     parts: STORAGE_PARTS,
     run: ({ isAsked, note, keep }: Asked): Promise<void> =>
@@ -131,6 +144,7 @@ function parse(args: string[]) {
       only: { type: 'string', multiple: true },
       cutovers: { type: 'string' },
       rate: { type: 'string' },
+      percent: { type: 'string' },
       'gate-seconds': { type: 'string' },
     },
   });
@@ -141,13 +155,15 @@ function parse(args: string[]) {
   const names: readonly string[] = bench.parts;
   const parts = (values.only ?? []).filter((each) => each !== name);
   const only = parts.length === 0 ? names : parts;
-  const counts = [values.cutovers, values.rate, values['gate-seconds']].map((text) => text && Number(text));
+  const counts = [values.cutovers, values.rate, values['gate-seconds'], values.percent].map(
+    (text) => text && Number(text),
+  );
   const isKnown = only.every((part) => names.includes(part));
   if (!isKnown || !counts.every((count = 1) => Number.isSafeInteger(count) && count >= 1))
     throw new TypeError('no such part or count');
-  const [cutovers, rate, gateSeconds] = counts;
+  const [cutovers, rate, gateSeconds, percent] = counts;
   const isAsked = (part: string) => only.includes(part);
-  return { bench, json: values.json ?? false, isAsked, cutovers, rate, gateSeconds };
+  return { bench, json: values.json ?? false, isAsked, cutovers, rate, gateSeconds, percent };
 }
 
 function refuse(error: unknown): never {

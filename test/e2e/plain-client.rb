@@ -96,6 +96,16 @@ def merge_first_regions(name)
   plain_admin.mergeRegionsAsync(names[0], names[1], false).get
 end
 
+# For a table of 16 regions whose keys begin with two hexadecimal digits. Each of them is split once.
+def split_another_region(name)
+  starts = regions(name).map { |region| String.from_java_bytes(region.getStartKey) }
+  row = (0..15).map { |digit| format('%x8', digit) }.find { |key| !starts.include?(key) }&.to_java_bytes
+  plain_admin.splitRegionAsync(regions(name).find { |region| region.containsRow(row) }.getRegionName, row).get if row
+rescue java.util.concurrent.ExecutionException, java.io.IOException => e
+  # A snapshot or a change of the schema has the table.
+  e.message
+end
+
 def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end
@@ -109,8 +119,12 @@ end
 
 # The paths of the files of the family d.
 def store_files(name, pattern = '*')
+  store_files_of name, "*/d/#{pattern}"
+end
+
+def store_files_of(name, pattern)
   conf = plain_connection.getConfiguration
-  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/*/d/#{pattern}")
+  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/#{pattern}")
   files.getFileSystem(conf).globStatus(files).map { |file| file.getPath }
 end
 
@@ -151,6 +165,20 @@ def remove_archived_files(name)
   conf = plain_connection.getConfiguration
   folder = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/archive/data/#{name.sub(':', '/')}")
   raise "#{folder} was not removed" unless folder.getFileSystem(conf).delete(folder, true)
+end
+
+# The number of cells and their digest, for a table that is too large to print.
+def digest_cells(name)
+  digest = java.security.MessageDigest.getInstance('SHA-256')
+  count = 0
+  plain_connection.getTable(table_name(name)).getScanner(org.apache.hadoop.hbase.client.Scan.new.setCaching(100)).each do |result|
+    result.rawCells.each do |cell|
+      count += 1
+      digest.update("#{org.apache.hadoop.hbase.CellUtil.getCellKeyAsString(cell).sub(%r{/seqid=.*}, '')} ".to_java_bytes)
+      digest.update(cell.getValueArray, cell.getValueOffset, cell.getValueLength)
+    end
+  end
+  "#{count} #{org.apache.hadoop.hbase.util.Bytes.toHex(digest.digest)}"
 end
 
 # As `host:port`.

@@ -150,13 +150,6 @@ def compact_whole(name)
   wait_for_compactions name
 end
 
-def compact_anyway(name)
-  descriptor = plain_admin.getDescriptor(table_name(name))
-  plain_admin.modifyTable(client.TableDescriptorBuilder.newBuilder(descriptor).setCompactionEnabled(true).build)
-  compact_whole name
-  plain_admin.modifyTable(descriptor)
-end
-
 def split_at(name, number)
   row = row_key(number, 's')
   plain_admin.splitRegionAsync(primary_regions(name).find { |region| region.containsRow(row) }.getRegionName, row).get

@@ -6,6 +6,11 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { FolderRights } from '../../hbase/file-store.ts';
 import { explainUnusableUri } from '../../inventory/storage-uri.ts';
 
+/** What Amazon answers to an upload without a checksum into a bucket with Object Lock. */
+const WANTS_CHECKSUM = /Content-MD5.* is required/i;
+const SEND_CHECKSUMS =
+  'A bucket with Object Lock needs Hadoop 3.4.2 or later on the gateway, with fs.s3a.create.checksum.algorithm set to CRC32 in core-site.xml.';
+
 /** What a plan must know of a root, as one cluster's gateway sees it. */
 export interface RootState {
   /** The `hbase.rootdir` of a cluster, whichever that is, that is this folder, or lies around it or inside it. */
@@ -58,6 +63,7 @@ async function orUnwritable(root: RootRef, read: () => Promise<RootState>): Prom
   } catch (error) {
     // A broken connection heals by itself and is tried again; what the file system said is told.
     if (!isAnswer(error)) throw error;
-    return { clusterIds: [], unwritable: [error.message, explainUnusableUri(root.uri)].filter(Boolean).join(' ') };
+    const advice = WANTS_CHECKSUM.test(error.message) ? SEND_CHECKSUMS : explainUnusableUri(root.uri);
+    return { clusterIds: [], unwritable: [error.message, advice].filter(Boolean).join(' ') };
   }
 }

@@ -37,7 +37,7 @@ import { writeSyntheticBackups } from './synthetic-backups.ts';
 const CLUSTER = 'new';
 const SET = { cluster: CLUSTER, set: 'bench' };
 export const ONE: Shape = { tables: 1, regions: 4, first: 0, rows: 12_000, bytesPerRow: 100_000 };
-const LARGE: Shape = { ...ONE, rows: 50_000 };
+export const LARGE: Shape = { ...ONE, rows: 50_000 };
 const SIX: Shape = { tables: 6, regions: 4, first: 0, rows: 2_000, bytesPerRow: 100_000 };
 const CHANGE = { regions: 4, first: 50_000, rows: 600, bytesPerRow: 100_000 };
 
@@ -49,7 +49,8 @@ interface Shape extends Omit<Filling, 'tables'> {
   tables: number;
 }
 
-interface BackupBench {
+export interface BackupBench {
+  workerPid: number;
   /** Storage root of the sandbox. */
   root: string;
   sandbox: SandboxDescription;
@@ -75,7 +76,7 @@ export async function withBackupBench<R>(
   await using started = await startSandbox({ ...options, defaultTimings: true, onProgress: note });
   await using _links = await moveGatewaysAway(started);
   const sandbox = started.description;
-  await using _worker = await startWorkerProcess(sandbox);
+  await using worker = await startWorkerProcess(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
   const client = new Client({ connection });
   try {
@@ -88,7 +89,7 @@ export async function withBackupBench<R>(
     };
     // As operators do before anything; a worker that runs for weeks has its agents warm.
     await new MigrationClient({ client }).checkClusters();
-    return await use({ sandbox, root: 'backups', note, execute });
+    return await use({ workerPid: worker.pid, sandbox, root: 'backups', note, execute });
   } finally {
     await connection.close();
   }

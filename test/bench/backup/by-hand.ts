@@ -10,8 +10,12 @@ const FOR_BUCKETS = ['-Dsnapshot.export.skip.tmp=true', '-Dsnapshot.export.buffe
 const TIMEOUT_MS = 10 * 60_000;
 
 /** What an operator types, one process per line. */
-function hbase({ binDir }: SandboxCluster, args: string[], input = ''): Promise<string> {
-  return runProgramOrFail([path.join(binDir, 'hbase'), ...args], { timeoutMs: TIMEOUT_MS, input });
+export function hbase(
+  { binDir }: SandboxCluster,
+  args: string[],
+  { input = '', timeoutMs = TIMEOUT_MS } = {},
+): Promise<string> {
+  return runProgramOrFail([path.join(binDir, 'hbase'), ...args], { timeoutMs, input });
 }
 
 export interface Filling {
@@ -47,7 +51,7 @@ export interface SnapshotByHand {
 
 /** One shell for all of them. */
 async function shell(cluster: SandboxCluster, lines: string[]): Promise<void> {
-  await hbase(cluster, ['shell', '-n'], `${lines.join('\n')}\n`);
+  await hbase(cluster, ['shell', '-n'], { input: `${lines.join('\n')}\n` });
 }
 
 export function takeSnapshots(cluster: SandboxCluster, snapshots: SnapshotByHand[]): Promise<void> {

@@ -5,7 +5,7 @@ import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { openBench, readFailure, runWorkflow, sharedSandbox } from '../support.ts';
 import { makeOwnRoots } from './own-roots.ts';
-import { untilLater } from './restore-an-instant.ts';
+import { untilLater } from './until-later.ts';
 
 const CELL_TTL_MS = 20_000;
 

@@ -6,7 +6,7 @@ import { runCli } from '../cli/run-cli.ts';
 import { openBench, readFailure, runWorkflow } from '../support.ts';
 import { useScenes } from '../way-back/scene.ts';
 import { makeOwnRoots, runHdfs, waitForFiring } from './own-roots.ts';
-import { untilLater } from './restore-an-instant.ts';
+import { untilLater } from './until-later.ts';
 
 const openScene = useScenes();
 

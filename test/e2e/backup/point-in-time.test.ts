@@ -16,7 +16,7 @@ import {
   sharedSandbox,
   startTraffic,
 } from '../support.ts';
-import { untilLater } from './restore-an-instant.ts';
+import { untilLater } from './until-later.ts';
 
 let opened: OpenedClusters;
 beforeAll(() => {

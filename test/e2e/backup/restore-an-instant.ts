@@ -1,5 +1,4 @@
 import { expect } from 'vitest';
-import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { checkLedger, WRITER_FAMILIES } from '../../../sandbox/index.ts';
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
@@ -7,12 +6,7 @@ import type { BackupDetails } from '../../../workflows/contract/backup/record.ts
 import { newNamespace, openClusters } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { type Bench, runWorkflow, startTraffic } from '../support.ts';
-
-/** @returns a time after `ms`, which has come. */
-export function untilLater(ms: number): Promise<number> {
-  const what = `a time after ${new Date(ms).toISOString()}`;
-  return waitUntil(() => (Date.now() > ms ? Date.now() : undefined), { what, timeoutMs: 60_000 });
-}
+import { untilLater } from './until-later.ts';
 
 /** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
 export async function expectInstantRestored(bench: Bench, root: string): Promise<void> {

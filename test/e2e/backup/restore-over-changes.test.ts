@@ -4,7 +4,7 @@ import { runCli } from '../cli/run-cli.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { openSharedBench, runWorkflow } from '../support.ts';
-import { untilLater } from './restore-an-instant.ts';
+import { untilLater } from './until-later.ts';
 
 const SPLITS = "SPLITS => ['r030', 'r060']";
 const BORDERS = '..r030 r030..r060 r060..';

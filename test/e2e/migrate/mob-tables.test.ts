@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startSandbox } from '../../../sandbox/index.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackupDetails } from '../../../workflows/contract/backup/record.ts';
-import { untilLater } from '../backup/restore-an-instant.ts';
+import { untilLater } from '../backup/until-later.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
 import {
   ACCEPTED,

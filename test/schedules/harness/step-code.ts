@@ -28,9 +28,26 @@ export function loadReleasedSteps(version: Release): StepCode {
     configurable: true,
     value: (error: object) => error instanceof Failure || released.Failure.prototype.isPrototypeOf(error),
   });
+  const createDeps = load<StepCode>('./test/model/model-deps.ts').createModelDeps;
   return {
     createActivities: load<StepCode>('./worker/activities.ts').createActivities,
-    createModelDeps: load<StepCode>('./test/model/model-deps.ts').createModelDeps,
+    createModelDeps: (...args) => {
+      const deps = createDeps(...args);
+      return { ...deps, cluster: async (name) => withReleasedVerbs(await deps.cluster(name)) };
+    },
     temporalHost: load<StepCode>('./activities/step/temporal-host.ts').temporalHost,
+  };
+}
+
+/** These verbs had another shape up to 0.3.0. */
+function withReleasedVerbs(cluster) {
+  return {
+    ...cluster,
+    hasSameChecksums: async (place) => {
+      const paths = (await cluster.listSnapshotFiles(place)).map(({ path: file }) => file);
+      return (await cluster.findSameChecksums({ rootUri: place.rootUri, paths })).length === paths.length;
+    },
+    listRegionFolders: async (table) =>
+      (await cluster.listRegionFolders(table)).map((folder) => ({ ...folder, references: folder.references.length })),
   };
 }

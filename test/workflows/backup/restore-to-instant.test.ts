@@ -136,7 +136,7 @@ describe.concurrent('restoreTables to an instant', () => {
       const full = await readFailure(
         await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
       );
-      expect(full.message).toContain('The compressed WALs are expanded into');
+      expect(full.message).toContain('The WALs are expanded or copied into');
       fileSystem.capacityBytes = capacityBytes;
 
       const compressed = [...site.source.state.fileSystem.nodes].filter(([path]) => path.endsWith('.gz'));
@@ -158,6 +158,45 @@ describe.concurrent('restoreTables to an instant', () => {
       const failure = await readFailure(await site.launch('restoreTables', toRequest(instantMs)));
       expect([failure.type, failure.message]).toEqual(['backup.damaged', expect.stringContaining('is missing')]);
       expect(leftOver(site)).toEqual([]);
+    });
+  });
+
+  test.each([false, true])(
+    'WALs of gigabytes are verified by a job, and one job replays them; damaged: %s',
+    async (isDamaged) => {
+      await env.withWorld(async (site) => {
+        const { instantMs } = await live(site);
+        const archive = archiveOf(site);
+        const { nodes } = site.source.state.fileSystem;
+        const find = (uri) => nodes.get(new URL(uri).pathname.replaceAll('%25', '%'));
+        for (const wal of (await listArchived(archive)).wals) {
+          const bytes = 2 * 1024 ** 3;
+          find(archive.paths.entry(wal)).content = JSON.stringify({ ...wal, bytes });
+          Object.assign(find(archive.paths.wal(wal)), { bytes }, isDamaged && { payload: [] });
+        }
+        const handle = await site.launch('restoreTables', toRequest(instantMs));
+        if (isDamaged) expect((await readFailure(handle)).message).toContain('does not match its index');
+        else await handle.result();
+        const jobs = [...site.source.jobs.starts.keys()].flatMap((key) => /replayWals\/([a-z]+)/.exec(key)?.[1] ?? []);
+        expect(jobs).toEqual(isDamaged ? ['verified'] : ['verified', 'parts']);
+        if (!isDamaged) expect(await read(site.source, 'shop:a_then', '30')).toBe('aa');
+        expect(leftOver(site)).toEqual([]);
+      });
+    },
+  );
+
+  test('on HBase 1.x, whose WALPlayer takes one path, it gets a folder of copies', async () => {
+    await env.withWorld(async (site) => {
+      const { instantMs } = await live(site);
+      site.source.state.traits.version = '1.7.1';
+      const played = [];
+      site.faults.decide = ({ verb, args: [job] }) => {
+        if (verb === 'jobs.ensure' && job.className?.endsWith('WALPlayer')) played.push(job.args[0]);
+        return { kind: 'none' };
+      };
+      const report = await restore(site, instantMs, { acceptWarnings: ['restore.older-line'] });
+      expect([report.replayed.wals, played]).toEqual([1, [expect.stringMatching(/\/staging\/\w+\/part-1$/)]]);
+      expect([await read(site.source, 'shop:a_then', '30'), leftOver(site)]).toEqual(['aa', []]);
     });
   });
 

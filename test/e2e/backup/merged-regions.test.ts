@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { newNamespace } from '../hbase/open-clusters.ts';
+import { openPlainClient } from '../plain-client.ts';
+import { BACKUP_ROOT, openSharedBench, runWorkflow, sharedSandbox } from '../support.ts';
+
+/** It has the references of a merge and of a split, and keeps them. */
+async function createTable(shell, name) {
+  const table = `${name}:t`;
+  await shell.run(
+    `create_namespace '${name}'`,
+    `create '${table}', 'd', { COMPACTION_ENABLED => 'false', SPLITS => ['r020', 'r040'] }`,
+    `fill '${table}', 'd', 1..90; flush '${table}'; merge_first_regions '${table}'`,
+    `plain_admin.splitRegionAsync(regions('${table}').last.getRegionName, 'r060'.to_java_bytes).get`,
+  );
+  expect(await shell.run(`count_references '${table}'`)).toBe('4');
+  return table;
+}
+
+test.each([
+  ['old', 'new'],
+  ['new', 'old'],
+])('references of a table on %s that does not compact: restored on %s, which keeps the snapshot', async (from, to) => {
+  const name = newNamespace();
+  await using bench = await openSharedBench();
+  await using source = openPlainClient(sharedSandbox().clusters[from]);
+  await using target = openPlainClient(sharedSandbox().clusters[to]);
+  const table = await createTable(source, name);
+  const place = { root: BACKUP_ROOT, set: name };
+  const backup = await runWorkflow(bench, 'backUpTables', {
+    ...place,
+    cluster: from,
+    tables: [table],
+    allowOtherCluster: true,
+  });
+  expect(backup).toMatchObject({ files: 3, newBytes: backup.bytes });
+
+  await runWorkflow(bench, 'restoreTables', {
+    ...place,
+    cluster: to,
+    acceptWarnings: ['restore.older-line', 'restore.other-cluster'],
+  });
+  const listKept = () => target.run(`plain_admin.listSnapshots.map(&:getName).grep(/${name}/).join(' ')`);
+  const kept = await listKept();
+  expect(kept).toMatch(/^thb_\S+$/);
+  await target.run('plain_admin.runCatalogJanitor', 'plain_admin.runCleanerChore', `reopen_regions '${table}'`);
+  expect(await target.readCells(table)).toEqual(await source.readCells(table));
+
+  await target.run(`alter '${table}', COMPACTION_ENABLED => 'true'; major_compact '${table}'`);
+  const countAfterReopening = () => target.run(`close_compacted_files '${table}'`, `count_references '${table}'`);
+  await expect.poll(countAfterReopening, { timeout: 60_000 }).toBe('0');
+  await target.run(`delete_snapshot '${kept}'`, 'plain_admin.runCleanerChore', `reopen_regions '${table}'`);
+  expect(await target.readCells(table)).toEqual(await source.readCells(table));
+});

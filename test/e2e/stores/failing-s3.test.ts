@@ -1,0 +1,121 @@
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { probeRoot } from '../../../activities/backup/roots/read-root.ts';
+import { installStorageClient } from '../../../sandbox/hbase/install-extras.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { planS3Storage } from '../../../sandbox/storage/s3-storage.ts';
+import { startFaultProxy } from '../../support/fault-proxy.ts';
+import { startAgent, startStorage } from './store-site.ts';
+
+let storage;
+let proxy;
+let settings;
+
+beforeAll(async () => {
+  storage = await startStorage(planS3Storage);
+  proxy = await startFaultProxy(Number(new URL(storage.coreSite['fs.s3a.endpoint']).port));
+  settings = { ...storage.coreSite, 'fs.s3a.endpoint': `http://127.0.0.1:${proxy.port}` };
+});
+beforeEach(() => void (proxy.decide = () => undefined));
+afterAll(async () => {
+  proxy[Symbol.dispose]();
+  await storage[Symbol.asyncDispose]();
+});
+
+describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
+  const rootUri = `s3a://sandbox/${line}`;
+  let site;
+  beforeAll(
+    async () => void (site = await startAgent(line, { jars: await installStorageClient('s3', line), settings })),
+  );
+  afterAll(() => site[Symbol.asyncDispose]());
+
+  test('an archived object shows its length, and is found by a read of one byte', async () => {
+    const paths = ['archive/cold', 'archive/warm'];
+    for (const file of paths) await site.files.create(`${rootUri}/${file}`, 'cells');
+    const message = "The operation is not valid for the object's storage class";
+    proxy.decide = ({ method, url }) =>
+      method === 'GET' && url.includes('/cold') ? { status: 403, code: 'InvalidObjectState', message } : undefined;
+    expect(await site.files.list(`${rootUri}/archive`)).toMatchObject([{ bytes: 5 }, { bytes: 5 }]);
+    expect(await site.call('findUnreadable', { rootUri, paths })).toEqual([
+      { path: 'archive/cold', why: expect.stringContaining('storage class') },
+    ]);
+  });
+
+  test('a delete that is throttled fails, and does not act later', async () => {
+    const file = `${rootUri}/throttled`;
+    await site.files.create(file, 'kept');
+    proxy.decide = ({ method }) =>
+      ['DELETE', 'POST'].includes(method) ? { status: 503, code: 'SlowDown' } : undefined;
+    // The agent's own error, and not the end of the call's time limit.
+    await expect(site.files.remove(file)).rejects.toMatchObject({ code: 'hdfs.failed', message: /503|SlowDown/ });
+    expect(await site.files.read(file)).toBe('kept');
+  });
+
+  test('a copy whose name someone takes meanwhile reads that file', async () => {
+    const [from, toUri] = [`${rootUri}/wal`, `${rootUri}/copies/wal`];
+    await site.files.create(from, 'edits');
+    proxy.decide = async ({ method, url }) => {
+      if (method === 'PUT' && url.includes('/.wal.')) await site.files.create(toUri, 'edits');
+    };
+    expect(await site.call('copyFile', { from, toUri })).toMatchObject({ created: false, bytes: 5 });
+  });
+
+  test('a large folder comes in groups, and those that are known without their files', async () => {
+    const folder = `${rootUri}/index`;
+    const page = { prefixLength: 1, known: {}, limit: 2 };
+    expect(await site.files.listGroups(folder, page)).toEqual({ groups: [] });
+    for (const name of ['a1', 'a2', 'b1', 'c1', 'x/1', 'x/2']) await site.files.create(`${folder}/${name}`, name);
+    const first = await site.files.listGroups(folder, page);
+    expect(first).toMatchObject({ groups: [{ prefix: 'a', files: [{ name: 'a1' }, { name: 'a2' }] }], last: 'a' });
+    const { groups } = await site.files.listGroups(folder, { ...page, known: { a: first.groups[0].digest } });
+    expect(groups.map(({ prefix, files }) => [prefix, files?.length])).toEqual([
+      ['a', undefined],
+      ['b', 1],
+      ['c', 1],
+    ]);
+    expect(await site.files.listSubfolders(folder)).toEqual([{ name: 'x', files: ['1', '2'] }]);
+  });
+});
+
+test('a bucket that wants checksums, as with Object Lock on Amazon: the probe names the setting, and that helps', async () => {
+  const message =
+    'Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock parameters';
+  const hasChecksum = ({ headers }) =>
+    Object.keys(headers).some((name) => /^content-md5$|^x-amz-(sdk-)?checksum-|copy-source$/.test(name));
+  proxy.decide = (asked) =>
+    asked.method === 'PUT' && !hasChecksum(asked) ? { status: 400, code: 'InvalidRequest', message } : undefined;
+  const probe = async (more) => {
+    await using site = await startAgent('2.6.1', {
+      jars: await installStorageClient('s3', '2.6.1'),
+      settings: { ...settings, ...more },
+    });
+    return (await probeRoot(site, { name: 'locked', uri: 's3a://sandbox/locked' })).unwritable;
+  };
+  expect(await probe({})).toContain('fs.s3a.create.checksum.algorithm set to CRC32');
+  expect(await probe({ 'fs.s3a.create.checksum.algorithm': 'CRC32' })).toBeUndefined();
+});
+
+test('a key that is replaced in a keystore is used without a restart by hand', async () => {
+  const { 'fs.s3a.secret.key': key, ...open } = settings;
+  const keystore = path.join(storage.stateDir, 'keys.jceks');
+  const provider = `localjceks://file${keystore}`;
+  const jars = await installStorageClient('s3', '2.6.1');
+  await using site = await startAgent('2.6.1', {
+    jars,
+    settings: { ...open, 'hadoop.security.credential.provider.path': provider },
+  });
+  const store = async (value) => {
+    await rm(keystore, { force: true });
+    const create = ['create', 'fs.s3a.secret.key', '-value', value, '-provider', provider];
+    await runProgramOrFail([site.host.hbase, 'org.apache.hadoop.security.alias.CredentialShell', ...create], {
+      timeoutMs: 120_000,
+    });
+  };
+  await store('the-former-key');
+  await expect(site.files.list('s3a://sandbox/keys')).rejects.toMatchObject({ code: 'hbase.denied' });
+  await store(key);
+  await expect.poll(() => site.agent.isRunning, { timeout: 30_000 }).toBe(false);
+  expect(await site.files.list('s3a://sandbox/keys')).toEqual([]);
+});

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { createRandom } from '../model/random.ts';
+import { CONTINUED_RELEASES } from '../support/releases.ts';
+import { createBackupStory, PLACE, TABLES } from './harness/backup-story.ts';
+import { describeRows } from './harness/upgrade/describe-rows.ts';
+import { getBuilds } from './harness/upgrade/upgrade.ts';
+
+const SET = { ...PLACE, tables: ['shop:*'], set: 'shop' };
+const TICK_MS = 20 * 60_000;
+const TICKS = 24;
+
+test.each(CONTINUED_RELEASES)(
+  "%s and today's code take turns at an archive: both see the same, and restore it",
+  async (release) => {
+    const { from, to } = await getBuilds(release);
+    const random = createRandom(1);
+    const story = await createBackupStory(1, from);
+    const { old, clock, run, workers } = story;
+    const runOn = async (build, type, input) => {
+      workers.upgrade(build, 100);
+      return run(type, input);
+    };
+    const rowsAt = new Map();
+    let expiredWals = 0;
+    for (let number = 0; number < TICKS; number += 1) {
+      for (const table of TABLES)
+        old.mutate(table, { row: `${10 + number}`, family: 'd', qualifier: '61', type: 'put', value: 'ff' });
+      await clock.runFor(TICK_MS / 2);
+      rowsAt.set(clock.nowMs(), describeRows(old, TABLES));
+      await clock.runFor(TICK_MS / 2);
+      const build = random.pick([from, to]);
+      expiredWals += (await runOn(build, 'archiveWals', { ...SET, window: '2h' })).expired.wals;
+      await clock.runFor(60_000);
+      if (number % 4 === 0) await run('backUpTables', SET);
+      const question = { ...PLACE, set: 'shop' };
+      const [before, today] = [await runOn(from, 'listInstants', question), await runOn(to, 'listInstants', question)];
+      expect(today).toMatchObject(before);
+    }
+    expect(expiredWals).toBeGreaterThan(0);
+    const [instantMs, rows] = [...rowsAt].at(-5);
+    for (const [at, build] of [from, to].entries()) {
+      const suffix = `_${at}`;
+      await runOn(build, 'restoreTables', {
+        ...PLACE,
+        set: 'shop',
+        to: new Date(instantMs).toISOString(),
+        as: { suffix },
+      });
+      expect(describeRows(old, TABLES, suffix)).toBe(rows);
+    }
+    expect([...workers.broken]).toEqual([]);
+    clock.stop();
+  },
+);

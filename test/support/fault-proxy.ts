@@ -1,0 +1,56 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, request, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+export interface HttpServer extends Disposable {
+  port: number;
+}
+
+export async function serveHttp(listener: RequestListener): Promise<HttpServer> {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return {
+    port: (server.address() as AddressInfo).port,
+    [Symbol.dispose]: () => {
+      server.closeAllConnections();
+      server.close();
+    },
+  };
+}
+
+/** An error as S3, OSS and Azure answer it. */
+export interface Fault {
+  status: number;
+  code: string;
+  message?: string;
+}
+
+export function formatFault({ code, message = code }: Fault): string {
+  return `<?xml version="1.0" encoding="UTF-8"?><Error><Code>${code}</Code><Message>${message}</Message></Error>`;
+}
+
+export interface FaultProxy extends HttpServer {
+  /** Is asked before each request is passed on. */
+  decide(asked: IncomingMessage): Fault | undefined | Promise<Fault | undefined>;
+}
+
+/** Stands in front of a storage server of this machine. It passes the header `Host` on, since S3's clients sign it. */
+export async function startFaultProxy(port: number): Promise<FaultProxy> {
+  const proxy: FaultProxy = {
+    decide: () => undefined,
+    ...(await serveHttp(async (asked, answer) => {
+      const fault = await proxy.decide(asked);
+      if (fault !== undefined) {
+        await once(asked.resume(), 'end');
+        answer.writeHead(fault.status, { 'content-type': 'application/xml', 'x-ms-error-code': fault.code });
+        return void answer.end(formatFault(fault));
+      }
+      const { method, url: path, headers } = asked;
+      const passed = request({ host: '127.0.0.1', port, method, path, headers }, (told) =>
+        told.pipe(answer.writeHead(told.statusCode, told.headers)),
+      );
+      asked.pipe(passed.on('error', () => answer.destroy()));
+    })),
+  };
+  return proxy;
+}

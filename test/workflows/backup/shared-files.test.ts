@@ -1,0 +1,105 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type ModelEnvironment, startModelEnvironment } from '../model-environment.ts';
+import { readFailure } from '../workflow-environment.ts';
+import { backUp, exportedFiles, PLACE, show, write } from './backup-site.ts';
+
+let env: ModelEnvironment;
+beforeAll(async () => {
+  env = await startModelEnvironment();
+});
+afterAll(() => env.stop());
+
+const BUCKET = { ...PLACE, root: 'bucket' };
+const BUCKET_URI = 's3a://bucket/backups';
+
+/** @returns its files. */
+function addBucket({ world, roots }) {
+  const nodes = new Map();
+  world.fileSystems.add({ uri: 's3a://bucket', nodes, capacityBytes: 1e12, usedBytes: 0, extraBytes: () => 0 });
+  roots.set(BUCKET.root, { name: BUCKET.root, uri: BUCKET_URI });
+  return nodes;
+}
+
+/** `see` gets each call to a cluster before it is made. */
+function watchCalls({ faults }, see) {
+  faults.decide = (call) => (see(call), { kind: 'none' });
+}
+
+const listHFiles = (nodes) => [...nodes.keys()].filter((path) => path.startsWith('/backups/archive/'));
+
+describe.concurrent('files that backups share', () => {
+  test('on HDFS only the new ones are compared, and one that was written again since', async () => {
+    await env.withWorld(async (site) => {
+      await site.addTables(['shop:a']);
+      await backUp(site);
+      const before = exportedFiles(site, 'shop:a');
+      const compared = [];
+      watchCalls(site, ({ verb, args }) => verb === 'findSameChecksums' && compared.push(...args[0].paths));
+      write(site.source, 'shop:a', ['10', 'aa']);
+      expect((await show(site, await backUp(site))).record.checksum).toBe('composite-crc');
+      expect([compared.length, exportedFiles(site, 'shop:a').length]).toEqual([1, before.length + 1]);
+
+      for (const [, node] of before) Object.assign(node, { payload: [], modifiedMs: Date.now() + 1 });
+      const { message } = await readFailure(
+        await site.launch('backUpTables', { ...PLACE, tables: ['shop:a'], set: 'shop' }),
+      );
+      expect(message).toContain('differs from the file of old');
+    });
+  });
+
+  test('in a bucket no checksum is asked for, and no backup is sealed on an archived object', async () => {
+    await env.withWorld(async (site) => {
+      const nodes = addBucket(site);
+      await site.addTables(['shop:a']);
+      const verbs = new Set();
+      watchCalls(site, ({ verb }) => verbs.add(verb));
+      await backUp(site, BUCKET);
+      expect(verbs).not.toContain('findSameChecksums');
+      const [path] = listHFiles(nodes);
+      nodes.get(path).isArchived = true;
+      const { message } = await readFailure(
+        await site.launch('backUpTables', { ...BUCKET, tables: ['shop:a'], set: 'shop' }),
+      );
+      expect(message).toContain(`s3a://bucket${path} is in an archive class`);
+      expect((await site.run('listBackups', BUCKET)).backups).toHaveLength(1);
+    });
+  });
+
+  async function backUpTwice(site) {
+    const nodes = addBucket(site);
+    await site.addTables(['shop:a']);
+    const first = await backUp(site, BUCKET);
+    write(site.source, 'shop:a', ['10', 'aa']);
+    await backUp(site, BUCKET);
+    return { nodes, first, before: listHFiles(nodes) };
+  }
+  const EXPIRY = { ...BUCKET, keep: { last: 1 }, grace: '0s' };
+
+  test('an expiry in a bucket deletes them where they are, without a copy', async () => {
+    await env.withWorld(async (site) => {
+      const { nodes, first, before } = await backUpTwice(site);
+      const moved = [];
+      watchCalls(site, ({ verb, args }) => verb === 'files.move' && moved.push(args[0]));
+      expect(await site.run('expireBackups', EXPIRY)).toMatchObject({
+        expired: [first],
+        freed: { manifests: 1, files: 1 },
+      });
+      expect(moved).toEqual([expect.stringContaining('/.hbase-snapshot/')]);
+      expect(listHFiles(nodes)).toHaveLength(before.length - 1);
+      expect([...nodes.keys()].filter((path) => path.includes('/trash/'))).toEqual([]);
+    });
+  });
+
+  test('an expiry in a bucket deletes none that the export of another tool has begun to need after its second look', async () => {
+    await env.withWorld(async (site) => {
+      const { nodes, before } = await backUpTwice(site);
+      watchCalls(site, ({ verb, args }) => {
+        if (verb !== 'files.create' || !args[0].includes('~expired~')) return;
+        const [, manifest] = [...nodes].find(([path]) => path.includes('/trash/') && path.endsWith('data.manifest'));
+        nodes.set('/backups/.hbase-snapshot/.tmp/by-hand/data.manifest', manifest);
+      });
+      expect(await site.run('expireBackups', EXPIRY)).toMatchObject({ freed: { files: 0 } });
+      expect(listHFiles(nodes)).toEqual(before);
+    });
+  });
+});
