@@ -251,9 +251,9 @@ export interface SnapshotPlace {
 
 /**
  * What is asked of the file system. `none`: nothing, so no file is missing. `archive`: only the archive folder of the root, to
- * which an export writes. `lengths`, the default: wherever HBase would find the file.
+ * which an export writes. `lengths`, the default: wherever HBase would find the file. `blocks`: also whether it is `lost`.
  */
-export type FileLook = 'none' | 'archive' | 'lengths';
+export type FileLook = 'none' | 'archive' | 'lengths' | 'blocks';
 
 const manifestEntry = z.object({
   /**
@@ -275,7 +275,7 @@ const manifestEntry = z.object({
 export type ManifestEntry = z.output<typeof manifestEntry>;
 export const snapshotPage = z.object({ files: z.array(manifestEntry), nextRegion: count.optional() });
 
-export interface SnapshotFile extends Omit<ManifestEntry, 'lost'> {
+export interface SnapshotFile extends ManifestEntry {
   /** A reference stands for it, whatever its `kind` is. */
   isReferred?: true;
 }

@@ -17,7 +17,7 @@ const ENTRIES_IN_A_PAGE = 5_000;
 const ROOT_FILES_IN_A_PAGE = 10_000;
 
 interface EntriesQuestion extends SnapshotPlace {
-  look: FileLook | 'blocks';
+  look: FileLook;
   /** A folder without its first file counts as absent, and not as damaged. */
   needsInfo?: true;
 }

@@ -14,7 +14,8 @@ export function compactsByItself({ readOnly, attributes }: Pick<TableDescription
 
 /**
  * The number of references in a clone whose files only its snapshot keeps. Those of later splits do not count, so a table that
- * splits all day comes to none. No release links to a file that only references name, as after a merge.
+ * splits all day comes to none. A file that only references name, as after a merge, has no parent region to link it, so
+ * it counts on every release.
  */
 export async function countUnsafeReferences(
   cluster: HBaseCluster,

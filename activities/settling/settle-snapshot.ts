@@ -77,13 +77,12 @@ async function afterCompactions(
   { snapshot, table }: NoteValues['imported-snapshot'],
   { cluster, world }: Settling,
 ): Promise<Leftover> {
-  const count = (): Promise<number> => countUnsafeReferences(cluster, { table, snapshot });
+  const count = (): Promise<number> => countInClone(cluster, { table, snapshot });
   const isCompacting = async (): Promise<boolean> => {
     const clone = await cluster.readTable(table);
     return clone === undefined || (clone.enabled && compactsByItself(clone));
   };
-  // An export that was cut off may have left a manifest that cannot be read, and then no clone.
-  if (found.state !== 'there' || !(await hasWholeManifest(cluster, snapshot)) || (await count()) === 0) return found;
+  if (found.state !== 'there' || (await count()) === 0) return found;
   if (!(await isCompacting())) {
     const why = `${table} reads files of split regions that only this snapshot keeps, and does not compact as it is. It can go after a major compaction`;
     return { state: 'kept', why, command: `delete_snapshot '${snapshot}'` };
@@ -99,11 +98,12 @@ async function afterCompactions(
   return { ...found, act };
 }
 
-async function hasWholeManifest(cluster: HBaseCluster, name: SnapshotName): Promise<boolean> {
+async function countInClone(cluster: HBaseCluster, clone: NoteValues['imported-snapshot']): Promise<number> {
   try {
-    return (await cluster.describeSnapshot({ name })) !== undefined;
+    return await countUnsafeReferences(cluster, clone);
   } catch (error) {
-    if (error instanceof Failure && error.code === 'backup.damaged') return false;
+    // An export that was cut off may have left a manifest that cannot be read, and then no clone.
+    if (error instanceof Failure && error.code === 'backup.damaged') return 0;
     throw error;
   }
 }

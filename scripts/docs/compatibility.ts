@@ -26,10 +26,14 @@ const BEYOND_THE_RECORD = `## How far the tests go
 | --- | --- | --- | --- |
 | \`hdfs://\`, \`s3a://\`, \`abfs://\` | tested | tested | tested |
 | \`wasb://\` | tested, except archived WALs | tested | no test |
+| \`oss://\` | tested against a stand-in, except archived WALs | the same | no test |
 | \`file://\` | tested | no test | no test |
 
 - A backup root is tested with increments, archived WALs, restores on another cluster, drills, \`backup verify\` and expiry. Object Lock is tested on MinIO.
 - Azurite speaks only the protocol of Blob Storage, over plain HTTP. A real account behind \`abfss://\` speaks that of Data Lake Storage.
+- \`oss://\` is tested with the real \`hadoop-aliyun\` of Hadoop 2.10.2 and 3.4.3, against a small server of our tests that has no login and no uploads in parts.
+  That shows what the client does, and nothing about the service.
+- Archived objects, throttling, Amazon's demand for checksums and failed logins are simulated, mostly by a proxy in front of MinIO and Azurite.
 - The copiers DistCp and AzCopy are tested, AzCopy only up to and down from Azurite.
 - The [least rights](security.md#least-rights) are tested on 2.6.1: each workflow succeeds with its row, and is denied without any one right of it.
 - A test looks for twenty secrets in payloads, logs, arguments and errors after a migration and a backup.
@@ -44,7 +48,7 @@ These should work, but no test shows it. Begin with one small table.
   added or removed during a backup; a real systemd-logind, for which an ssh server that kills what a session has started is used.
 - **Security:** Kerberos on only one cluster, with a KMS, or with permissions of HDFS; Ranger; a replay of cells with ACLs or labels; fewer rights for \`clean\`,
   \`unfence\`, \`stopArchive\`, \`backup verify\` and the \`root\` commands.
-- **Storages:** real accounts of S3 and Azure; \`viewfs\`, \`oss\` with and without OSS-HDFS, \`gs\`, \`obs\` and \`cosn\`; the copiers \`jindo-distcp\` (JindoDistCp) and \`s3-dist-cp\`, whose arguments follow their makers' documentation.
+- **Storages:** real accounts of S3 and Azure; real OSS, JindoSDK and OSS-HDFS; \`viewfs\`, \`gs\`, \`obs\` and \`cosn\`; the copiers \`jindo-distcp\` (JindoDistCp) and \`s3-dist-cp\`, whose arguments follow their makers' documentation.
 - **On HBase 1.x:** restores, drills, exports, imports, CopyTable, snapshots as rollback points and standing replications.
 - **Rollback, failover and failback:** on HBase 1.x, with Kerberos, in a bucket, with Phoenix or MOB. The curves of \`report\` on HBase 1.x.
 - **Phoenix:** drills, and backups restored to a cluster that has tables.

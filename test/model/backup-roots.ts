@@ -55,6 +55,7 @@ export function listSnapshotFiles(
     missing: look !== 'none' && found.read(path) === undefined,
     kind: isReference ? 'reference' : 'hfile',
     ...(isReference && { isReferred: true }),
+    ...(look === 'blocks' && fileSystem.nodes.get(root + path)?.isLost && { lost: true }),
     ...(look === 'archive' && { modifiedMs: fileSystem.nodes.get(root + path)?.modifiedMs }),
   }));
 }

@@ -1,13 +1,15 @@
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, request, type RequestListener } from 'node:http';
+import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 export interface HttpServer extends Disposable {
   port: number;
 }
 
-export async function serveHttp(listener: RequestListener): Promise<HttpServer> {
-  const server = createServer(listener).listen(0, '127.0.0.1');
+export async function serveHttp(
+  listener: (asked: IncomingMessage, answer: ServerResponse) => unknown,
+): Promise<HttpServer> {
+  const server = createServer((asked, answer) => void listener(asked, answer)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return {
     port: (server.address() as AddressInfo).port,
@@ -43,11 +45,12 @@ export async function startFaultProxy(port: number): Promise<FaultProxy> {
       if (fault !== undefined) {
         await once(asked.resume(), 'end');
         answer.writeHead(fault.status, { 'content-type': 'application/xml', 'x-ms-error-code': fault.code });
-        return void answer.end(formatFault(fault));
+        answer.end(formatFault(fault));
+        return;
       }
       const { method, url: path, headers } = asked;
       const passed = request({ host: '127.0.0.1', port, method, path, headers }, (told) =>
-        told.pipe(answer.writeHead(told.statusCode, told.headers)),
+        told.pipe(answer.writeHead(told.statusCode, told.rawHeaders)),
       );
       asked.pipe(passed.on('error', () => answer.destroy()));
     })),

@@ -27,7 +27,7 @@ interface Asked {
 }
 
 export interface OssServer extends HttpServer {
-  /** By key; it has one bucket of any name. */
+  /** By key; its one bucket is called `bucket`. */
   objects: Map<string, Stored>;
 }
 
@@ -55,8 +55,9 @@ export async function startOssServer(): Promise<OssServer> {
   return { ...server, objects };
 }
 
+/** The older SDK leaves the bucket out of the path. */
 function toKey(path: string): string {
-  return decodeURIComponent(path.replace(/^\/[^/]*\/?/, ''));
+  return decodeURIComponent(path.replace(/^\/(bucket\/?)?/, ''));
 }
 
 function answer(objects: Map<string, Stored>, method: string, asked: Asked): Answer {
@@ -91,7 +92,8 @@ function get(stored: Stored, { headers: { range } }: Asked): Answer {
 function deleteAll(objects: Map<string, Stored>, { body }: Asked): Answer {
   const keys = [...body.toString().matchAll(/<Key>([^<]*)</g)].map(([, key]) => key);
   for (const key of keys) objects.delete(key);
-  return { body: `<DeleteResult>${keys.map((Key) => toXml('Deleted', { Key })).join('')}</DeleteResult>` };
+  const told = body.includes('<Quiet>true') ? [] : keys;
+  return { body: `<DeleteResult>${told.map((Key) => toXml('Deleted', { Key })).join('')}</DeleteResult>` };
 }
 
 /** Both versions of the listing. */

@@ -158,6 +158,10 @@ async function hasSameChecksums(proving: Proving): Promise<boolean> {
   const { snapshot, toRoot, table } = proving.input;
   const files = await proving.cluster.listSnapshotFiles({ name: snapshot, rootUri: toRoot, look: 'archive' });
   if (files === undefined) return false;
+  // Their checksums are not asked for again, so only this finds a file that the cluster has lost since the earlier backup (H56).
+  const own =
+    proving.known.size === 0 ? [] : await proving.cluster.listSnapshotFiles({ name: snapshot, look: 'blocks' });
+  if (own?.some(({ lost }) => lost)) return false;
   let done = 0;
   for (const group of toGroups(files, { ...CHECKSUMS, files: 10 * CHECKSUMS.files })) {
     proving.world.ctx.progress({ phase: 'comparing checksums', table, done, total: files.length, unit: 'files' });

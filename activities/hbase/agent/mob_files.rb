@@ -43,7 +43,7 @@ module TemporalHBase
       rows = 0
       each_row(request) do |result|
         row = Hex.encode(result.getRow)
-        return { 'isBorrowed' => true, 'nextRow' => row } unless result.rawCells.all? { |cell| owned[file_of(cell)] }
+        return { 'isBorrowed' => true, 'nextRow' => row } unless values_of(result).all? { |cell| owned[file_of(cell)] }
         return { 'isBorrowed' => false, 'nextRow' => row } if (rows += 1) > PAGE_ROWS && row != request.fetch('startRow')
         request.stop_if_cancelled if (rows % CACHING).zero?
       end
@@ -77,6 +77,11 @@ module TemporalHBase
           scanner.close
         end
       end
+    end
+
+    # A compaction of 2.4 gives delete markers the tag of a reference, though they name no file.
+    def values_of(result)
+      result.rawCells.reject { |cell| HB::CellUtil.isDelete(cell) }
     end
 
     def file_of(cell)

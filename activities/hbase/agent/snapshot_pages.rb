@@ -35,12 +35,14 @@ module TemporalHBase
     end
 
     def list_likely(request, root, entries)
+      Hash[read_likely(request, root, entries).map { |status| [status.getPath.getName, status] }]
+    end
+
+    def read_likely(request, root, entries)
       folder = entries.first.likely_path.getParent
-      statuses = if blocks?(request, root) then list_with_blocks(root, folder)
-                 elsif entries.size >= LISTED_FROM then root.children(folder)
-                 else entries.map { |entry| Storages.status(root.files, entry.likely_path) }.compact
-                 end
-      Hash[statuses.map { |status| [status.getPath.getName, status] }]
+      return list_with_blocks(root, folder) if blocks?(request, root)
+      return root.children(folder) if entries.size >= LISTED_FROM
+      entries.map { |entry| Storages.status(root.files, entry.likely_path) }.compact
     end
 
     def blocks?(request, root)

@@ -13,7 +13,7 @@ async function keepSplitting(shell, table) {
   const split = () => shell.run(`split_another_region '${table}'`);
   await split();
   let last = Promise.resolve();
-  const timer = setInterval(() => (last = last.then(split)), SPLIT_EVERY_MS);
+  const timer = setInterval(() => void (last = last.then(split)), SPLIT_EVERY_MS);
   return {
     [Symbol.asyncDispose]: async () => {
       clearInterval(timer);

@@ -49,6 +49,19 @@ async function waitForCleaners(name: string): Promise<void> {
   await expect.poll(read, { timeout: 120_000, interval: 2_000 }).toContain('FileNotFoundException');
 }
 
+test('a MOB table with delete markers that a compaction of 2.4 has kept: is restored on 2.6', async () => {
+  const table = 'marked:photos';
+  await source.run(
+    `create_namespace 'marked'; create '${table}', ${MOB.replace('}', ', KEEP_DELETED_CELLS => true }')}`,
+    toFilled(table, '1..5', 'a'),
+    `deleteall '${table}', 'r002'; flush '${table}'; major_compact '${table}'; close_compacted_files '${table}'`,
+  );
+  const place = { root: 'backups', set: 'marked' };
+  await runWorkflow(bench, 'backUpTables', { ...place, cluster: 'old', tables: [table] });
+  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new' });
+  expect(await target.readCells(table)).toEqual(await source.readCells(table));
+});
+
 test('MOB tables from 2.4 to 2.6, with a MOB compaction during the copy, and one renamed: keep their values when the cleaners have run', async () => {
   const tables = ['mob:photos', 'mob:quiet'];
   await source.run(
