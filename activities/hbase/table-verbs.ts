@@ -16,8 +16,11 @@ export interface TableVerbs {
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
   /** What the servers say that each region reads. undefined: the table does not exist, or this HBase cannot be asked. */
   listStoreFiles(table: TableName): Promise<RegionFiles[] | undefined>;
-  /** Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB148). */
-  findBorrowedMobCell(page: RegionFamily & { startRow: string; stopRow: string }): Promise<MobPage>;
+  /**
+   * Reads one page of a MOB family, up to the first row whose value is in a file that HBase does not keep for it (HB148).
+   * `seeksMarker`: up to the first delete marker that has the tag of such a value (HB166).
+   */
+  findBorrowedMobCell(page: RegionFamily & { startRow: string; stopRow: string; seeksMarker?: true }): Promise<MobPage>;
   /** Asks for a major compaction, unless the region is compacting, and does not wait for it. @returns whether it was compacting. */
   compactFamily(store: RegionFamily): Promise<boolean>;
   listNamespaces(): Promise<string[]>;

@@ -6,7 +6,7 @@ import type { RunRecord } from '../run-record/run-record.ts';
 import { MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
 
 /** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
-const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
+export const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
 /** Longer than any backlog lives; it is lifted when the run ends. */
 const KEEP_MS = 30 * 24 * 3_600_000;
 /** The part of a hold below this names the snapshot: 11 days more or less do not matter. */

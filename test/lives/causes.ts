@@ -39,6 +39,12 @@ const AGAIN: Advice = {};
 const CAUSES: readonly Cause[] = [
   { name: 'MOB', says: /MOB family, which \w+ cannot hold/, isTrue: (subject) => hasEverSet(subject, ':IS_MOB') },
   {
+    name: 'MOB with deleted cells',
+    says: /cannot get MOB files of its own/,
+    isTrue: (subject) =>
+      hasEverSet(subject, ':IS_MOB') && ['TRUE', 'TTL'].some((to) => hasEverSet(subject, ':KEEP_DELETED_CELLS', to)),
+  },
+  {
     name: 'NEW_VERSION_BEHAVIOR',
     says: /^verification.*rows differ/,
     isTrue: (subject) => hasEverSet(subject, ':NEW_VERSION_BEHAVIOR'),

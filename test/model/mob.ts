@@ -11,7 +11,9 @@ export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBor
   }
   return {
     findBorrowedMobCell: async (page) =>
-      requireOpen(page).borrowsMob === true ? { isBorrowed: true, nextRow: page.startRow } : { isBorrowed: false },
+      requireOpen(page).borrowsMob === true && !page.seeksMarker
+        ? { isBorrowed: true, nextRow: page.startRow }
+        : { isBorrowed: false },
     compactFamily: async (store) => {
       const region = requireOpen(store);
       const { readOnly, attributes } = requireTable(state, store.table);

@@ -37,13 +37,16 @@ module TemporalHBase
     end
 
     # One page of one family of one region. It ends at the first row that names a file which the region has not written
-    # into the table's own folder, since HBase keeps no other (HB148).
+    # into the table's own folder, since HBase keeps no other (HB148). With `seeksMarker` it ends at the first delete marker
+    # instead: the scan returns only those that a compaction has tagged as a reference (HB166).
     def find_borrowed_mob_cell(request)
       owned = Hash.new { |known, name| known[name] = own?(request, name) }
       rows = 0
       each_row(request) do |result|
         row = Hex.encode(result.getRow)
-        return { 'isBorrowed' => true, 'nextRow' => row } unless values_of(result).all? { |cell| owned[file_of(cell)] }
+        markers, values = result.rawCells.partition { |cell| HB::CellUtil.isDelete(cell) }
+        is_found = request['seeksMarker'] ? !markers.empty? : !values.all? { |cell| owned[file_of(cell)] }
+        return { 'isBorrowed' => true, 'nextRow' => row } if is_found
         return { 'isBorrowed' => false, 'nextRow' => row } if (rows += 1) > PAGE_ROWS && row != request.fetch('startRow')
         request.stop_if_cancelled if (rows % CACHING).zero?
       end
@@ -77,11 +80,6 @@ module TemporalHBase
           scanner.close
         end
       end
-    end
-
-    # A compaction of 2.4 gives delete markers the tag of a reference, though they name no file.
-    def values_of(result)
-      result.rawCells.reject { |cell| HB::CellUtil.isDelete(cell) }
     end
 
     def file_of(cell)

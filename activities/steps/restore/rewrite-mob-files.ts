@@ -7,6 +7,7 @@ import { digestOf } from '../../digest.ts';
 import type { HBaseCluster, RegionInfo } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { toMobRewritten } from '../../restoring/mob-files.ts';
+import { type MobMarkers, openMobMarkers } from '../../restoring/mob-markers.ts';
 import type { StepContext } from '../../step/context.ts';
 import { defineActivity, openSide, type StepWorld } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
@@ -16,6 +17,8 @@ const STORES_AT_ONCE = 4;
 const LONGEST_PAUSE_MS = 30_000;
 /** A compaction that HBase has begun by itself can come in between, and leaves the values where they are. */
 const MOST_COMPACTIONS = 5;
+/** HBase reports no compaction that fails, so after so many requests without a result its known cause is looked for. */
+const FRUITLESS_REQUESTS = 4;
 /** A server ignores requests while its compactions are switched off. Its queue may also be long, so the step is only held. */
 const IDLE_LIMIT_MS = 10 * 60_000;
 
@@ -36,10 +39,12 @@ export const rewriteMobFiles = defineActivity({
 
 async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWorld): Promise<StepResult> {
   const target = await openSide(run, world, 'target');
+  const markers = openMobMarkers(target, { table, snapshot });
   const changed = await whileCompacting(target, { table, name: snapshot }, (found) => {
     const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
-    return compactUntilOwn({ cluster: target.cluster, table, families, stores: new Map() }, world.ctx);
+    return compactUntilOwn({ cluster: target.cluster, table, families, markers, stores: new Map() }, world.ctx);
   });
+  await markers.holdAgain();
   await target.record.keepFirst(toMobRewritten(snapshot), async () => true);
   return { changed };
 }
@@ -48,6 +53,7 @@ interface Rewriting {
   cluster: HBaseCluster;
   table: TableName;
   families: FamilyName[];
+  markers: MobMarkers;
   /** By region and family. The daughters of a split have other names, so they begin again. */
   stores: Map<string, StoreProgress>;
 }
@@ -58,6 +64,8 @@ interface StoreProgress {
   /** The files of the region when a compaction was last asked for. */
   askedWith?: string[];
   compactions: number;
+  /** Requests that found the region idle, and its files as they were. */
+  fruitless: number;
   /** The region was compacting when it was last asked. */
   isBusy?: boolean;
 }
@@ -88,12 +96,12 @@ async function compactUntilOwn(rewriting: Rewriting, ctx: StepContext): Promise<
 
 /** @returns true when all cells of the store have their own files. Otherwise it asks for a compaction. */
 async function advance(
-  { cluster, table, families, stores }: Rewriting,
+  { cluster, table, families, markers, stores }: Rewriting,
   { region, family, files }: { region: RegionInfo; family: FamilyName; files: string[] },
 ): Promise<boolean> {
   const store = { table, region: region.encodedName, family };
   const key = `${store.region}/${family}`;
-  const progress = stores.get(key) ?? { nextRow: region.startKey, compactions: 0 };
+  const progress = stores.get(key) ?? { nextRow: region.startKey, compactions: 0, fruitless: 0 };
   stores.set(key, progress);
   while (progress.nextRow !== undefined) {
     if (!region.online) return false;
@@ -102,6 +110,8 @@ async function advance(
     if (!page.isBorrowed) continue;
     // The files are those of all families, so the compactions of the others are counted too.
     if (progress.askedWith?.some((file) => !files.includes(file))) progress.compactions += 1;
+    else if (progress.isBusy === false && ++progress.fruitless === FRUITLESS_REQUESTS)
+      await markers.release(region, family);
     if (progress.compactions >= MOST_COMPACTIONS * families.length) throw toNotRewritten(cluster, table);
     progress.askedWith = files;
     progress.isBusy = await cluster.compactFamily(store);

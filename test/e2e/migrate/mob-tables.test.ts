@@ -9,6 +9,7 @@ import {
   approveWhenReady,
   type Bench,
   openBench,
+  readFailure,
   runWorkflow,
   waitForGateWithoutBlockedTable,
 } from '../support.ts';
@@ -49,7 +50,7 @@ async function waitForCleaners(name: string): Promise<void> {
   await expect.poll(read, { timeout: 120_000, interval: 2_000 }).toContain('FileNotFoundException');
 }
 
-test('a MOB table with delete markers that a compaction of 2.4 has kept: is restored on 2.6', async () => {
+test('delete markers that a major compaction of 2.4 has kept: refused with KEEP_DELETED_CELLS, and migrated after the advice', async () => {
   const table = 'marked:photos';
   await source.run(
     `create_namespace 'marked'; create '${table}', ${MOB.replace('}', ', KEEP_DELETED_CELLS => true }')}`,
@@ -58,7 +59,16 @@ test('a MOB table with delete markers that a compaction of 2.4 has kept: is rest
   );
   const place = { root: 'backups', set: 'marked' };
   await runWorkflow(bench, 'backUpTables', { ...place, cluster: 'old', tables: [table] });
-  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new' });
+  const { message } = await readFailure(runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new' }));
+  expect(message).toContain('Set KEEP_DELETED_CELLS of that family to false');
+
+  await source.run(`alter '${table}', { NAME => 'd', KEEP_DELETED_CELLS => false }`);
+  const request = { source: 'old', target: 'new', tables: [table], acceptWarnings: [...ACCEPTED, 'family.mob-splits'] };
+  const { workflowId } = await bench.hbase.startMigration({ ...request, cutover: { switchClients: 'switch-writers' } });
+  await waitForGateWithoutBlockedTable(bench, workflowId);
+  expect(Number(await target.run(`setting '${table}', 'hbase.hstore.time.to.purge.deletes'`))).toBeGreaterThan(0);
+  await approveWhenReady(bench, workflowId);
+  expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
   expect(await target.readCells(table)).toEqual(await source.readCells(table));
 });
 

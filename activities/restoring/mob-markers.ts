@@ -1,0 +1,70 @@
+/**
+ * A major compaction of HBase 2.0 to 2.4 keeps the delete markers of a MOB family, and tags them as references. From 2.5 on, a
+ * requested major compaction fails on such a marker unless it drops it (HB166).
+ */
+
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { FamilyName, SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import type { HBaseCluster, RegionInfo } from '../hbase/cluster.ts';
+import type { RunSide } from '../step/define-step.ts';
+import { PURGE_HOLD } from './restored-state.ts';
+
+export interface MobMarkers {
+  /**
+   * If the store has such markers, lets compactions drop them. Nothing is shipped to the table yet, and the writes that come later
+   * bring their own markers.
+   *
+   * @throws Failure `hbase.refused` if the family itself keeps them.
+   */
+  release(region: RegionInfo, family: FamilyName): Promise<void>;
+  /** Also after an attempt that was cut off. */
+  holdAgain(): Promise<void>;
+}
+
+export function openMobMarkers(
+  { cluster, record }: RunSide,
+  { table, snapshot }: { table: TableName; snapshot: SnapshotName },
+): MobMarkers {
+  const name = `purge hold of ${snapshot}`;
+  const setHold = async (value: string): Promise<void> => {
+    if ((await cluster.readTable(table))?.attributes[PURGE_HOLD] !== value)
+      await cluster.alterTable(table, { attributes: { [PURGE_HOLD]: value } });
+  };
+  let releasing: Promise<void> | undefined;
+  return {
+    release: async (region, family) => {
+      if (!(await hasTaggedMarker(cluster, { table, region, family }))) return;
+      const found = await cluster.readTable(table);
+      const keeps = found?.families.find((one) => one.name === family)?.keepDeletedCells ?? '';
+      if (!/^(FALSE)?$/i.test(keeps)) throw toKeptMarkers(cluster, { table, family });
+      const hold = found?.attributes[PURGE_HOLD];
+      if (hold !== undefined) await (releasing ??= record.keepFirst(name, async () => hold).then(() => setHold('0')));
+    },
+    holdAgain: async () => {
+      const kept = await record.readKept(name);
+      if (kept !== undefined) await setHold(kept.value as string);
+    },
+  };
+}
+
+async function hasTaggedMarker(
+  cluster: HBaseCluster,
+  { table, region, family }: { table: TableName; region: RegionInfo; family: FamilyName },
+): Promise<boolean> {
+  const store = { table, region: region.encodedName, family, stopRow: region.endKey, seeksMarker: true } as const;
+  for (let startRow: string | undefined = region.startKey; startRow !== undefined;) {
+    const page = await cluster.findBorrowedMobCell({ ...store, startRow });
+    if (page.isBorrowed) return true;
+    startRow = page.nextRow;
+  }
+  return false;
+}
+
+function toKeptMarkers({ name }: HBaseCluster, { table, family }: { table: TableName; family: FamilyName }): Failure {
+  const message =
+    `${table} on ${name} cannot get MOB files of its own: its family ${family} has KEEP_DELETED_CELLS, and delete markers of ` +
+    'HBase 2.4 or earlier on which a major compaction fails. Set KEEP_DELETED_CELLS of that family to false on the source, and ' +
+    'copy or back up the table again. The copy then lacks the deleted cells; what a plain read returns is the same. ' +
+    'Without the source, restore the backup on HBase 2.4 or earlier.';
+  return new Failure('hbase.refused', message, { cluster: name, table });
+}
