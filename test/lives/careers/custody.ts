@@ -16,6 +16,8 @@ export class Custody {
   readonly #owed = new Set<string>();
   /** Cells that clients have deleted or overwritten on the other cluster, which no watch sees before the next compare. */
   readonly #changedThere = new Set<string>();
+  /** Cells that clients have written on the other cluster. They stay there when a later write at home ends the debt for their row. */
+  readonly #writtenThere = new Set<string>();
   /** When each event on the table in use began, and how many states the table had had by then. */
   #events: { beganMs: number; states: number }[] = [];
 
@@ -51,7 +53,10 @@ export class Custody {
       }
       const after = new Set((await readState(shell, table))?.cells);
       const known = new Set([...before.cells, ...states.flatMap(({ cells }) => cells)]);
-      for (const cell of after.difference(known)) this.#owed.add(cell);
+      for (const cell of after.difference(known)) {
+        this.#owed.add(cell);
+        this.#writtenThere.add(cell);
+      }
       for (const cell of before.cells.filter((one) => !after.has(one))) {
         this.#owed.delete(cell);
         // A restore that HBase has refused leaves the writes that it was to undo.
@@ -76,7 +81,7 @@ export class Custody {
     const problems = judgeCells(found, {
       states,
       mayLack: ({ text }) => this.#changedThere.has(text),
-      mayHave: ({ text }) => this.#owed.has(text),
+      mayHave: ({ text }) => this.#owed.has(text) || this.#writtenThere.has(text),
     });
     if (problems.length > 0)
       subject.end('wrong', `the failover has vouched for ${provenUntil}: ${problems.join('; ')}`);
@@ -85,6 +90,7 @@ export class Custody {
   moveOn(): void {
     this.#events = [];
     this.#changedThere.clear();
+    this.#writtenThere.clear();
   }
 
   /** @param residues what the reports of the career have named as left. */
