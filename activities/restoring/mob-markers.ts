@@ -4,7 +4,8 @@
  */
 
 import { Failure } from '../../workflows/contract/failure.ts';
-import type { FamilyName, SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
+import type { RewriteMobInput } from '../../workflows/contract/operation.ts';
 import type { HBaseCluster, RegionInfo } from '../hbase/cluster.ts';
 import type { RunSide } from '../step/define-step.ts';
 import { PURGE_HOLD } from './restored-state.ts';
@@ -21,10 +22,8 @@ export interface MobMarkers {
   holdAgain(): Promise<void>;
 }
 
-export function openMobMarkers(
-  { cluster, record }: RunSide,
-  { table, snapshot }: { table: TableName; snapshot: SnapshotName },
-): MobMarkers {
+export function openMobMarkers({ cluster, record }: RunSide, input: RewriteMobInput): MobMarkers {
+  const { table, snapshot } = input;
   const name = `purge hold of ${snapshot}`;
   const setHold = async (value: string): Promise<void> => {
     if ((await cluster.readTable(table))?.attributes[PURGE_HOLD] !== value)
@@ -36,7 +35,7 @@ export function openMobMarkers(
       if (!(await hasTaggedMarker(cluster, { table, region, family }))) return;
       const found = await cluster.readTable(table);
       const keeps = found?.families.find((one) => one.name === family)?.keepDeletedCells ?? '';
-      if (!/^(FALSE)?$/i.test(keeps)) throw toKeptMarkers(cluster, { table, family });
+      if (!/^(FALSE)?$/i.test(keeps)) throw toKeptMarkers(cluster, { ...input, family });
       const hold = found?.attributes[PURGE_HOLD];
       if (hold !== undefined) await (releasing ??= record.keepFirst(name, async () => hold).then(() => setHold('0')));
     },
@@ -60,11 +59,14 @@ async function hasTaggedMarker(
   return false;
 }
 
-function toKeptMarkers({ name }: HBaseCluster, { table, family }: { table: TableName; family: FamilyName }): Failure {
-  const message =
-    `${table} on ${name} cannot get MOB files of its own: its family ${family} has KEEP_DELETED_CELLS, and delete markers of ` +
-    'HBase 2.4 or earlier on which a major compaction fails. Set KEEP_DELETED_CELLS of that family to false on the source, and ' +
-    'copy or back up the table again. The copy then lacks the deleted cells; what a plain read returns is the same. ' +
-    'Without the source, restore the backup on HBase 2.4 or earlier.';
+function toKeptMarkers(
+  { name }: HBaseCluster,
+  { run, table, family }: RewriteMobInput & { family: FamilyName },
+): Failure {
+  const advice =
+    run.source === run.target
+      ? 'Restore it on HBase 2.4 or earlier.'
+      : `Run \`alter '${table}', {NAME => '${family}', KEEP_DELETED_CELLS => false}\` on both clusters. Its deleted cells are then lost; what a plain read returns stays the same.`;
+  const message = `${table} on ${name} cannot get MOB files of its own: its family ${family} has KEEP_DELETED_CELLS, and delete markers of HBase 2.4 or earlier on which a major compaction fails. ${advice}`;
   return new Failure('hbase.refused', message, { cluster: name, table });
 }

@@ -4,7 +4,7 @@ import type { RewriteMobInput } from '../../../workflows/contract/operation.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { StepResult } from '../../../workflows/contract/run.ts';
 import { digestOf } from '../../digest.ts';
-import type { HBaseCluster, RegionInfo } from '../../hbase/cluster.ts';
+import type { HBaseCluster, RegionInfo, TableDescription } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { toMobRewritten } from '../../restoring/mob-files.ts';
 import { type MobMarkers, openMobMarkers } from '../../restoring/mob-markers.ts';
@@ -39,12 +39,13 @@ export const rewriteMobFiles = defineActivity({
 
 async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWorld): Promise<StepResult> {
   const target = await openSide(run, world, 'target');
-  const markers = openMobMarkers(target, { table, snapshot });
-  const changed = await whileCompacting(target, { table, name: snapshot }, (found) => {
+  const markers = openMobMarkers(target, { run, table, snapshot });
+  const compact = (found: TableDescription): Promise<boolean> => {
     const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
     return compactUntilOwn({ cluster: target.cluster, table, families, markers, stores: new Map() }, world.ctx);
-  });
-  await markers.holdAgain();
+  };
+  // Also after a failure: the length of the hold says from which snapshot the table was restored.
+  const changed = await whileCompacting(target, { table, name: snapshot }, compact).finally(() => markers.holdAgain());
   await target.record.keepFirst(toMobRewritten(snapshot), async () => true);
   return { changed };
 }

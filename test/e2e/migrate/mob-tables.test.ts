@@ -12,6 +12,7 @@ import {
   readFailure,
   runWorkflow,
   waitForGateWithoutBlockedTable,
+  waitForStatus,
 } from '../support.ts';
 
 /** What HBase does within a day, it does here within seconds. No cache hides a file that was deleted. */
@@ -57,15 +58,20 @@ test('delete markers that a major compaction of 2.4 has kept: refused with KEEP_
     toFilled(table, '1..5', 'a'),
     `deleteall '${table}', 'r002'; flush '${table}'; major_compact '${table}'; close_compacted_files '${table}'`,
   );
-  const place = { root: 'backups', set: 'marked' };
+  const place = { root: 'copies', set: 'marked' };
   await runWorkflow(bench, 'backUpTables', { ...place, cluster: 'old', tables: [table] });
   const { message } = await readFailure(runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new' }));
-  expect(message).toContain('Set KEEP_DELETED_CELLS of that family to false');
+  expect(message).toContain('Restore it on HBase 2.4 or earlier');
 
-  await source.run(`alter '${table}', { NAME => 'd', KEEP_DELETED_CELLS => false }`);
   const request = { source: 'old', target: 'new', tables: [table], acceptWarnings: [...ACCEPTED, 'family.mob-splits'] };
   const { workflowId } = await bench.hbase.startMigration({ ...request, cutover: { switchClients: 'switch-writers' } });
-  await waitForGateWithoutBlockedTable(bench, workflowId);
+  const findRefusal = ({ blockers }) => blockers.find(({ code }) => code === 'table-quarantined');
+  const blocked = await waitForStatus(bench, workflowId, { what: 'the refusal', is: findRefusal });
+  for (const shell of [source, target]) await shell.run(/`(alter .+)`/.exec(findRefusal(blocked).message)[1]);
+  await expect
+    .poll(() => bench.hbase.retryTable(workflowId, table), { timeout: 120_000, interval: 1_000 })
+    .toBeDefined();
+  await waitForStatus(bench, workflowId, { what: 'the gate', timeoutMs: 300_000, is: ({ canCutOver }) => canCutOver });
   expect(Number(await target.run(`setting '${table}', 'hbase.hstore.time.to.purge.deletes'`))).toBeGreaterThan(0);
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });

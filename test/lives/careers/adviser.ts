@@ -12,6 +12,8 @@ type Blocker = MigrationStatus['blockers'][number];
 
 const POLL_MS = 2_000;
 const COMMAND = /(?<=temporal-hbase )(?:retry \S+ [\w:]+(?: --repair)?|without \S+ --tables [\w:]+|resume [\w-]+)/g;
+/** A command of HBase's shell that has to come before the retry. */
+const ALTER = /Run `(alter [^`]+)` on both clusters/;
 /** In these phases a run waits for a person, so it has to accept what it advises. */
 const RESTING = new Set(['awaiting-approval', 'replicating']);
 /** Another table's retry may begin between a look and its answer. */
@@ -69,6 +71,11 @@ export class Adviser {
     if (tries.followed > 2 * forward.length) return subject.end('hang', `the advice goes in a circle: ${said}`);
     const command = forward[tries.followed % forward.length] ?? commands[0];
     if (command === undefined) return subject.end('hang', `no command leads on: ${said}`);
+    const [, alter] = ALTER.exec(message) ?? [];
+    if (alter !== undefined) {
+      await subject.undergo({ kind: { toLines: () => [alter], effect: 'alters' }, n: 0 }, 'after');
+      await this.#round.stage.shells[this.#round.away].run(alter);
+    }
     const { exitCode, stderr } = await this.#round.stage.runCommand(command.split(' '));
     if (exitCode !== 0) {
       const isFinal = RESTING.has(phase) && !stderr.includes('already') && (tries.refused += 1) > MOST_REFUSALS;
