@@ -26,7 +26,7 @@ const BEYOND_THE_RECORD = `## How far the tests go
 | --- | --- | --- | --- |
 | \`hdfs://\`, \`s3a://\`, \`abfs://\` | tested | tested | tested |
 | \`wasb://\` | tested, except archived WALs | tested | no test |
-| \`oss://\` | tested against a stand-in, except archived WALs | the same | no test |
+| \`oss://\` | tested against a test server, except archived WALs | the same | no test |
 | \`file://\` | tested | no test | no test |
 
 - A backup root is tested with increments, archived WALs, restores on another cluster, drills, \`backup verify\` and expiry. Object Lock is tested on MinIO.

@@ -44,8 +44,13 @@ async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWor
     const families = found.families.filter(({ mob }) => mob).map(({ name }) => name);
     return compactUntilOwn({ cluster: target.cluster, table, families, markers, stores: new Map() }, world.ctx);
   };
-  // Also after a failure: the length of the hold says from which snapshot the table was restored.
-  const changed = await whileCompacting(target, { table, name: snapshot }, compact).finally(() => markers.holdAgain());
+  let changed: boolean;
+  try {
+    changed = await whileCompacting(target, { table, name: snapshot }, compact);
+  } finally {
+    // Also after a failure: the length of the hold says from which snapshot the table was restored.
+    await markers.holdAgain();
+  }
   await target.record.keepFirst(toMobRewritten(snapshot), async () => true);
   return { changed };
 }
