@@ -5,6 +5,7 @@ import { SESSION_VARIABLE } from '../../../sandbox/host/session-processes.ts';
 import { loadTables, startWriter } from '../../../sandbox/index.ts';
 import { toEnterFile } from '../../../sandbox/network/hosts.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import { runCli } from '../cli/run-cli.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { useHosts } from '../profiles/hosts-world.ts';
@@ -44,6 +45,11 @@ test('a killed source loses only the writes that the failover has named', { time
   const operator = createOperator(bench, workflowId);
   const standing = await operator.until('the standing replication', ({ phase }) => phase === 'replicating');
   await writer.waitForAcknowledged(200, 120_000);
+  // The safe time passes the compare only after the watch has made each of its checks, and a probe has arrived.
+  const comparedMs = standing.tables[0]!.verification!.provenUntilMs;
+  const readSafeMs = async () =>
+    Date.parse(JSON.parse((await runCli(bench, ['status', workflowId, '--json'])).stdout).arrivedUntil);
+  await expect.poll(readSafeMs, { timeout: 180_000, interval: 5_000 }).toBeGreaterThan(comparedMs);
 
   await links!.breakLink('old servers to new', 'cut');
   const cutMs = Date.now();
@@ -59,7 +65,7 @@ test('a killed source loses only the writes that the failover has named', { time
   expect(asked.stderr).toContain(`${table}: every write before `);
   const { failover } = await bench.hbase.readStatus(workflowId);
   const provenMs = Date.parse(failover!.tables[0]!.provenUntil!);
-  expect(provenMs).toBeGreaterThan(standing.tables[0]!.verification!.provenUntilMs);
+  expect(provenMs).toBeGreaterThan(comparedMs);
   expect(cutMs - provenMs).toSatisfy((ageMs: number) => ageMs > 0 && ageMs < 60_000);
   expect(await operator.run('failover', '--digest', failover!.digest)).toContain('close the network from old to new');
   await writer.unfence();
