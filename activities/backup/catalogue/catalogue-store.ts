@@ -2,6 +2,8 @@ import pLimit from 'p-limit';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
+import type { FileEntry } from '../../hbase/file-store.ts';
+import { compareNames } from './seal.ts';
 import type { CataloguePaths } from './catalogue-paths.ts';
 import type { ParsedFile } from '../../parse-file.ts';
 
@@ -51,10 +53,14 @@ function requireReadable({ path, content }: { path: string; content: string }): 
   throw new Failure('request.invalid', message);
 }
 
-/** Names of the entries of a folder; what is hidden are drafts of files that are being created. */
+/** The entries of a folder, in the order of their names. Hidden ones are drafts of files that are being created, and are left out. */
+export async function listVisible(store: CatalogueStore, folder: string): Promise<FileEntry[]> {
+  const entries = await store.files.list(folder);
+  return entries.filter(({ name }) => !name.startsWith('.')).toSorted((a, b) => compareNames(a.name, b.name));
+}
+
 export async function listNames(store: CatalogueStore, folder: string): Promise<string[]> {
-  const names = (await store.files.list(folder)).map(({ name }) => name);
-  return names.filter((name) => !name.startsWith('.')).toSorted();
+  return (await listVisible(store, folder)).map(({ name }) => name);
 }
 
 /** Reading is many small requests to one agent: a few at a time, however many are asked for. */

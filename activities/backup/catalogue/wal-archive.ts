@@ -4,14 +4,20 @@ import type { PeerId } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileEntry, FileGroup, FileStore } from '../../hbase/file-store.ts';
-import { boundReads, type CatalogueStore, ensureFile, listNames, requireUndamaged } from './catalogue-store.ts';
+import {
+  boundReads,
+  type CatalogueStore,
+  ensureFile,
+  listNames,
+  listVisible,
+  requireUndamaged,
+} from './catalogue-store.ts';
 import { createLeases, type Leases } from './leases.ts';
 import { type ArchiveFile, parseArchive, parseHolder, parseLineage, parseTick, parseWal } from './parse-archive.ts';
 import type { ParsedFile } from '../../parse-file.ts';
 import { createWalArchivePaths, GROUP_DIGITS, toArchivesFolder, type WalArchivePaths } from './wal-archive-paths.ts';
 import type { CatalogueSummary } from '../../../workflows/contract/backup/catalogue.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
-import { compareNames } from './seal.ts';
 
 /** About 3 MB. The agent lists the folder from its beginning for each page. */
 const NAMES_IN_A_PAGE = 20_000;
@@ -242,11 +248,8 @@ async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files
   return { wals: found.flatMap(({ value }) => value ?? []), damaged: found.flatMap(({ damaged }) => damaged ?? []) };
 }
 
-async function listTicks({ files }: CatalogueStore, { ticks }: WalArchivePaths): Promise<FileEntry[]> {
-  return (await files.list(ticks))
-    .filter(({ name }) => !name.startsWith('.'))
-    .toSorted((a, b) => compareNames(a.name, b.name))
-    .map((file) => ({ ...file, name: file.name.replace(/\.json$/, '') }));
+async function listTicks(store: CatalogueStore, { ticks }: WalArchivePaths): Promise<FileEntry[]> {
+  return (await listVisible(store, ticks)).map((file) => ({ ...file, name: file.name.replace(/\.json$/, '') }));
 }
 
 async function readTicks(store: CatalogueStore, paths: WalArchivePaths, ticks: readonly { name: string }[]) {

@@ -1,6 +1,6 @@
 import type { TickOutline } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import type { FileEntry } from '../../hbase/file-store.ts';
-import { compareNames } from '../catalogue/seal.ts';
+import { listVisible } from '../catalogue/catalogue-store.ts';
 import { groupHolderNotes, type WalArchive } from '../catalogue/wal-archive.ts';
 
 /** A note that comes late must still find that its holder was released (H27). */
@@ -15,18 +15,14 @@ const MOST_AT_A_TICK = 256;
  * and lineages that no tick names. The paths of one item must be removed in their order.
  */
 export async function listOutdatedNotes(
-  { store: { files }, paths }: WalArchive,
+  { store, paths }: WalArchive,
   { ticks, lockedAfterMs }: { ticks: readonly TickOutline[]; lockedAfterMs: number },
 ): Promise<string[][]> {
-  const list = async (folder: string): Promise<FileEntry[]> =>
-    (await files.list(folder))
-      .filter(({ name }) => !name.startsWith('.'))
-      .toSorted((a, b) => compareNames(a.name, b.name));
   const [holders, summaries, horizons, lineages] = await Promise.all([
-    list(paths.holders),
-    list(paths.summaries),
-    list(paths.horizons),
-    list(paths.lineages),
+    listVisible(store, paths.holders),
+    listVisible(store, paths.summaries),
+    listVisible(store, paths.horizons),
+    listVisible(store, paths.lineages),
   ]);
   const toItem = (folder: string, notes: FileEntry[]): string[][] =>
     notes.some(({ modifiedMs }) => modifiedMs > lockedAfterMs) ? [] : [notes.map(({ name }) => `${folder}/${name}`)];

@@ -80,10 +80,10 @@ async function outlineIndex(
       onProgress?.(readWals);
     });
   const listed = new Set<string>();
-  let unstoredWals = 0;
+  let storedWals = 0;
   for await (const page of archive.listIndex(toDigests(begun.groups.filter(isSound)))) {
-    if (isStored && readWals > unstoredWals) await storeSummary(archive, { ...begun, groups: [...outlines.values()] });
-    unstoredWals = readWals;
+    if (isStored && readWals > storedWals) await storeSummary(archive, { ...begun, groups: [...outlines.values()] });
+    storedWals = readWals;
     for (const { prefix } of page) listed.add(prefix);
     await outlineEach(page.filter(({ files }) => files !== undefined));
   }
