@@ -25,7 +25,13 @@ export interface RecheckRules {
 }
 
 /** While writers run a difference is mostly a row on its way (HB67). */
-export const LIVE_RULES: RecheckRules = { looks: 4, firstPauseMs: 100, longestPauseMs: 5_000, timeLimitMs: 600_000 };
+export const LIVE_RULES: RecheckRules = {
+  looks: 4,
+  firstPauseMs: 100,
+  longestPauseMs: 5_000,
+  timeLimitMs: 600_000,
+  leavesMovingRows: true,
+};
 /** After the drain nothing is on its way, but a sink may acknowledge before it has written (HB20). */
 export const EXACT_RULES: RecheckRules = { looks: 2, firstPauseMs: 50, longestPauseMs: 200, timeLimitMs: 10_000 };
 

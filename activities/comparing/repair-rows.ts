@@ -26,15 +26,21 @@ export interface RepairOptions extends JudgeOptions {
 export interface RepairedRows extends Recheck, WithFailsafe {
   /** Were different, and are proven equal now. */
   repairedRows: number;
-  /** Why none was repaired. */
+  /** Why the rows that still differ are not repaired. */
   whyNotRepaired?: string;
   /** Only their number has prevented it. */
   isTooLarge?: true;
 }
 
+interface RowChange {
+  row: string;
+  puts: StoredCell[];
+  deletes: StoredCell[];
+}
+
 /** Judges rows, repairs on the target what stays different, and judges these rows again. The source is right. */
 export async function judgeAndRepair(tally: Tally, options: RepairOptions): Promise<RepairedRows> {
-  const found = await judgeSuspects(tally, options);
+  const found = await addHotRows(await judgeSuspects(tally, options), options);
   const { different } = found;
   if (different.length === 0) return { ...found, repairedRows: 0 };
   const whyNotRepaired = (await whyNotWrite(options)) ?? (await whyNotDelete(options, { tally, different }));
@@ -60,7 +66,41 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
     moving: [...found.moving, ...left.moving],
     repairedRows,
     failsafe,
+    ...(left.different.length > 0 && { whyNotRepaired: describeHiddenRepair(comparison) }),
   };
+}
+
+function describeHiddenRepair({ target }: Comparison): string {
+  return `they differ after their repair too: a delete on ${target.name} hides what it writes, or someone writes there. Copy the table again`;
+}
+
+/** A row that clients keep writing is never seen equal or still. It differs if one of its cells stays wrong over a catch-up. */
+async function addHotRows(recheck: Recheck, options: RepairOptions): Promise<Recheck> {
+  const { comparison, rules } = options;
+  if (recheck.moving.length === 0 || !rules.leavesMovingRows || comparison.level !== 'cells') return recheck;
+  const readChanges = (rows: string[]): Promise<RowChange[]> =>
+    inParallel({ items: rows, limit: ROWS_AT_ONCE }, (row) => readChange(comparison, row));
+  const earlier = (await readChanges(recheck.moving)).filter((change) => listWrongCells(change).length > 0);
+  if (earlier.length === 0 || !(await options.isCaughtUp())) return recheck;
+  // A sink may acknowledge before it has written (HB20).
+  await comparison.ctx.sleep(rules.longestPauseMs);
+  const later = await readChanges(earlier.map(({ row }) => row));
+  const wrongBefore = new Set(earlier.flatMap(listWrongCells));
+  const hot = new Set(
+    later.flatMap((change) => (listWrongCells(change).some((cell) => wrongBefore.has(cell)) ? change.row : [])),
+  );
+  return {
+    different: [...recheck.different, ...[...hot].map((row): DifferentRow => ({ row, kind: 'otherCells' }))],
+    healed: recheck.healed - hot.size,
+    moving: recheck.moving.filter((row) => !hot.has(row)),
+  };
+}
+
+function listWrongCells({ row, puts, deletes }: RowChange): string[] {
+  return [
+    ...puts.map((cell) => `put ${row} ${toPlace(cell)}`),
+    ...deletes.map((cell) => `delete ${row} ${toPlace(cell)}`),
+  ];
 }
 
 async function whyNotDelete(
@@ -88,19 +128,23 @@ async function whyNotWrite({ comparison }: RepairOptions): Promise<string | unde
   return missing.length === 0 ? undefined : `${targetTable} on ${target.name} lacks the families ${missing.join(', ')}`;
 }
 
+async function readChange({ source, target, table, targetTable, ctx }: Comparison, row: string): Promise<RowChange> {
+  ctx.progress({ table: table.table, phase: 'repairing rows that differ', unit: 'rows' });
+  // The target first: what the source has lost by then is deleted there by replication, or in the next round.
+  const onTarget = await target.readVersions(targetTable, row);
+  const whole = await source.readVersions(table.table, row);
+  const onSource = whole.filter(({ family }) => table.leftOut?.includes(family) !== true);
+  return { row, ...planRepair({ onSource, onTarget }) };
+}
+
 async function repairRow(options: RepairOptions, { row }: DifferentRow): Promise<void> {
-  const { source, target, table, targetTable, ctx } = options.comparison;
+  const { target, targetTable, ctx } = options.comparison;
   for (let round = 0; round < MOST_ROUNDS; round += 1) {
-    // The target first: what the source has lost by then is deleted there by replication, or in the next round.
-    const onTarget = await target.readVersions(targetTable, row);
-    const whole = await source.readVersions(table.table, row);
-    const onSource = whole.filter(({ family }) => table.leftOut?.includes(family) !== true);
-    const change = planRepair({ onSource, onTarget });
+    const change = await readChange(options.comparison, row);
     if (change.puts.length + change.deletes.length === 0) return;
     ctx.signal.throwIfAborted();
     await options.requireWritable?.();
-    await target.writeVersions(targetTable, { row, ...change });
-    ctx.progress({ table: table.table, phase: 'repairing rows that differ', unit: 'rows' });
+    await target.writeVersions(targetTable, change);
   }
 }
 

@@ -64,6 +64,22 @@ test('the write that never arrived is exported, and the failback makes the old t
   expect([run.marks.flatMap(({ broken }) => broken), hasRow(run.old, '77')]).toEqual([[], false]);
 });
 
+test('a delete that never arrived hides the repair: the blocker says so, and retry copies the table', async () => {
+  const run = await replicate();
+  run.old.mutate('shop:orders', put('78'));
+  await run.clock.runFor(60_000);
+  loseSource(run);
+  run.old.mutate('shop:orders', { ...put('78'), type: 'delete-column' });
+  await failOver(run);
+  await bringSourceBack(run);
+  await run.send('failBack', { cutover: CUTOVER });
+  const { blockers, tables } = await run.until(({ phase }) => phase === 'awaiting-approval');
+  expect(blockers.find(({ table }) => table === 'shop:orders')?.message).toContain('a delete on old hides');
+  for (const { table } of tables.filter(({ phase }) => phase === 'mismatch')) await run.send('retryTable', { table });
+  await run.approve();
+  expect([(await run.end()).phase, hasRow(run.old, '78')]).toEqual(['done', true]);
+});
+
 test('a bulk load just before a failback does not fail its cutover', async () => {
   const run = await replicate();
   loseSource(run);

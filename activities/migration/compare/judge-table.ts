@@ -4,13 +4,7 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import type { StepDeps } from '../../step/deps.ts';
 import { isCaughtUp } from './caught-up.ts';
 import type { Comparison, Tally } from '../../comparing/comparison.ts';
-import {
-  EXACT_RULES,
-  type JudgeOptions,
-  judgeSuspects,
-  LIVE_RULES,
-  type RecheckRules,
-} from '../../comparing/recheck-rows.ts';
+import { EXACT_RULES, type JudgeOptions, judgeSuspects, LIVE_RULES } from '../../comparing/recheck-rows.ts';
 import { judgeAndRepair, type RepairOptions } from '../../comparing/repair-rows.ts';
 import { toVerdict } from './verdict.ts';
 
@@ -36,11 +30,9 @@ export interface JudgedLook {
 /** Looks again at the rows that differed, and says what is proven. */
 export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<JudgedLook> {
   const { comparison, tally, live, repair } = look;
-  // Only a row that stands still can be repaired, so a repair waits for such a moment.
-  const liveRules: RecheckRules = repair ? LIVE_RULES : { ...LIVE_RULES, leavesMovingRows: true };
   const options = {
     comparison,
-    rules: live ? liveRules : EXACT_RULES,
+    rules: live ? LIVE_RULES : EXACT_RULES,
     isCaughtUp: () => (live ? isCaughtUp({ comparison, ...live }) : Promise.resolve(true)),
   };
   const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);

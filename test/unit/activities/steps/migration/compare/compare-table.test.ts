@@ -91,6 +91,29 @@ describe('compareTable', () => {
     expect(verdict).not.toHaveProperty('examplesFile');
   });
 
+  test.each([7_000, 500, 50])(
+    'asked to repair a row that clients write every %i ms: it is repaired',
+    async (everyMs) => {
+      const fixture = await replicatedFixture();
+      mutateTarget(fixture, { row: toRow(3), qualifier: '7a' });
+      for (let atMs = 0; atMs < 700_000; atMs += everyMs)
+        fixture.clock.after(atMs, () => void fixture.write(toRow(3), 'ab'));
+      const startedMs = fixture.clock.nowMs();
+      const verdict = await fixture.call(compareTable, compareInput(fixture, { repair: true }));
+      expect(verdict).toMatchObject({ result: 'equal', repairedRows: 1 });
+      expect(fixture.clock.nowMs() - startedMs).toBeLessThan(30_000);
+    },
+  );
+
+  test('asked to repair a row that is only written all the time: nothing is written', async () => {
+    const fixture = await replicatedFixture();
+    for (let atMs = 0; atMs < 60_000; atMs += 50) fixture.clock.after(atMs, () => void fixture.write(toRow(3), 'ab'));
+    await fixture.clock.runFor(1_000);
+    const verdict = await fixture.call(compareTable, compareInput(fixture, { repair: true }));
+    expect(verdict).toMatchObject({ result: 'equal', recomparedRows: 1, repairedRows: 0 });
+    expect(verdict).not.toHaveProperty('failsafe');
+  });
+
   test('asked to repair past the mark: clients write to the target, so nothing is touched', async () => {
     const fixture = await replicatedFixture();
     mutateTarget(fixture, { row: 'fe' });
