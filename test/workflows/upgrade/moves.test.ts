@@ -121,6 +121,14 @@ describe.each(CONTINUED_RELEASES.filter((release) => release !== '0.2.0'))("with
       await site.until(run, ({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined);
       site.source.state.isCutOff = false;
       await run.executeUpdate('failBack', { args: [{ by: 'ann', cutover: CUTOVER }] });
+      await site.until(run, ({ phase }) => phase === 'awaiting-approval');
+      // The writers also delete, and a delete that never arrived hides what a repair writes.
+      for (const { table, verification } of (await readStatus(run)).tables.filter(
+        ({ phase }) => phase === 'mismatch',
+      )) {
+        expect(verification?.whyNotRepaired).toContain('a delete on old hides');
+        await run.executeUpdate('retryTable', { args: [{ by: 'ann', table }] });
+      }
       await approveWhenAsked(site, run);
       expect(await run.result()).toMatchObject({ phase: 'done', source: 'new', target: 'old' });
       await waitUntil('clients write to the source', () => site.clients.acknowledged.at(-1)?.cluster === 'old');
