@@ -53,13 +53,16 @@ export async function openExportProof(input: ExportToRootInput, world: StepWorld
   const proving = await open(input, world);
   const { ctx } = world;
   let dueMs = ctx.nowMs() + LEAST_PAUSE_MS;
+  let arrived: SnapshotFile[] = [];
   return {
     proveArrived: async () => {
-      if (ctx.nowMs() < dueMs) return;
       const startedMs = ctx.nowMs();
-      const batch = chooseBatch(proving, await listArrived(proving));
+      if (startedMs >= dueMs) {
+        arrived = await listArrived(proving);
+        dueMs = ctx.nowMs() + Math.max(LEAST_PAUSE_MS, PAUSE_PER_LISTING * (ctx.nowMs() - startedMs));
+      }
+      const batch = chooseBatch(proving, arrived);
       if (batch.length > 0) await prove(proving, batch);
-      else dueMs = ctx.nowMs() + Math.max(LEAST_PAUSE_MS, PAUSE_PER_LISTING * (ctx.nowMs() - startedMs));
     },
     hasSameChecksums: () => hasSameChecksums(proving),
   };

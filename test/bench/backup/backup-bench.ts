@@ -2,12 +2,7 @@ import { Client, Connection } from '@temporalio/client';
 import { createCatalogue } from '../../../activities/backup/catalogue/create-catalogue.ts';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { newId } from '../../../client/temporal/new-id.ts';
-import {
-  startSandbox,
-  startWorkerProcess,
-  type SandboxDescription,
-  type SandboxOptions,
-} from '../../../sandbox/index.ts';
+import { startSandbox, type SandboxDescription, type SandboxOptions } from '../../../sandbox/index.ts';
 import { createDeps } from '../../../worker/deps.ts';
 import { DEFAULT_TASK_QUEUE } from '../../../workflows/contract/workflow-types.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
@@ -15,6 +10,7 @@ import type { ExpiryReport } from '../../../workflows/contract/backup/expiry.ts'
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { moveGatewaysAway } from '../far-gateways.ts';
 import type { PartsOptions } from '../figures.ts';
+import { buildPackagedWorker } from '../migration.ts';
 import {
   deleteSnapshots,
   exportByHand,
@@ -76,7 +72,7 @@ export async function withBackupBench<R>(
   await using started = await startSandbox({ ...options, defaultTimings: true, onProgress: note });
   await using _links = await moveGatewaysAway(started);
   const sandbox = started.description;
-  await using worker = await startWorkerProcess(sandbox);
+  await using worker = await (await buildPackagedWorker())(sandbox);
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
   const client = new Client({ connection });
   try {
