@@ -22,6 +22,7 @@ import { listScheduledSets, readSetSchedules } from './read-set-schedules.ts';
 import type { ClusterName } from '../workflows/contract/names.ts';
 import { createRuntimeMetrics } from './metrics.ts';
 import { runNamedCommand } from './named-command.ts';
+import { readWaitAttribute } from './read-wait-attribute.ts';
 
 /** Steps' view of the world, wired to real clusters. Nothing connects before it is used. */
 export interface ConnectedDeps extends StepDeps {
@@ -68,6 +69,7 @@ export function createDeps(inventory: Inventory): ConnectedDeps {
     metrics: createRuntimeMetrics(),
     readSchedules: (set) => readSetSchedules(getClient(), set),
     listScheduledSets: () => listScheduledSets(getClient()),
+    readWaitAttribute,
     mintId: () => randomBytes(5).toString('hex'),
     nowMs: () => Date.now(),
     async close() {

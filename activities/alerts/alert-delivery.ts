@@ -11,6 +11,6 @@ export interface AlertDelivery {
 }
 
 /** Names the target and never its URL, headers or environment: they may be secrets. */
-export function toUndelivered({ name }: AlertTarget, why: string): Failure {
-  return new Failure('alert.undelivered', `The alert was not delivered to "${name}": ${why}.`);
+export function toUndelivered({ name }: AlertTarget, why: string, retryAfterMs?: number): Failure {
+  return new Failure('alert.undelivered', `The alert was not delivered to "${name}": ${why}.`, {}, { retryAfterMs });
 }

@@ -31,7 +31,18 @@ async function post(webhook: AlertWebhook, options: AlertDelivery): Promise<void
     throw toUndelivered(target, `its webhook did not answer: ${toCause(error)}`);
   });
   await response.body?.cancel();
-  if (!response.ok) throw toUndelivered(target, `its webhook answered with status ${response.status}`);
+  if (response.ok) return;
+  const retryAfterMs = parseRetryAfter(response.headers.get('retry-after') ?? '');
+  throw toUndelivered(target, `its webhook answered with status ${response.status}`, retryAfterMs);
+}
+
+/** The step has six minutes for its attempts, and must end with its own failure. */
+const LONGEST_RETRY_AFTER_MS = 300_000;
+
+/** The header has seconds or a date. */
+function parseRetryAfter(header: string): number | undefined {
+  const waitMs = /^\d+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now();
+  return waitMs > 0 ? Math.min(waitMs, LONGEST_RETRY_AFTER_MS) : undefined;
 }
 
 async function readUrl({ url, urlEnv, urlFile }: AlertWebhook, options: AlertDelivery): Promise<URL> {

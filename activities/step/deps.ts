@@ -6,6 +6,7 @@ import type { Jobs } from '../jobs/jobs.ts';
 import type { Survival, Unusable } from '../jobs/survival.ts';
 import type { Metrics } from '../metrics.ts';
 import type { RunRecords } from '../run-record/run-record.ts';
+import type { WaitAttributeFact } from '../../workflows/contract/run-labels.ts';
 
 /** What steps reach the world through. The worker wires the real parts, tests wire the model. */
 export interface StepDeps {
@@ -24,6 +25,8 @@ export interface StepDeps {
   readSchedules?(set: string): Promise<ScheduledPart[]>;
   /** The sets that Temporal has a schedule of backups for; absent outside of a worker. */
   listScheduledSets?(): Promise<ScheduledSet[]>;
+  /** Whether the namespace has the search attribute for waits; absent outside of a worker. */
+  readWaitAttribute?(): Promise<WaitAttributeFact>;
   /** Tests on every gateway host whether jobs survive the end of the ssh session; absent if there are no hosts. */
   readSurvival?(cluster: ClusterName): Promise<(Survival | Unusable)[]>;
   /** Absent where no one looks at them. */

@@ -1,16 +1,28 @@
-import type { Client } from '@temporalio/client';
-import { SEARCH_ATTRIBUTES } from '../../workflows/contract/run-labels.ts';
+import type { Client, Connection } from '@temporalio/client';
+import { SEARCH_ATTRIBUTES, WAIT_ATTRIBUTE } from '../../workflows/contract/run-labels.ts';
 import { toStatus } from './grpc-status.ts';
 
 const INVALID_ARGUMENT = 3;
 
+/** The name of each type in Temporal's command line, and its number in the API. */
+const TYPES = {
+  KEYWORD: { name: 'Keyword', number: 2 },
+  BOOL: { name: 'Bool', number: 5 },
+  KEYWORD_LIST: { name: 'KeywordList', number: 7 },
+} as const;
+const ALL = [...Object.values(SEARCH_ATTRIBUTES), WAIT_ATTRIBUTE];
+
 /** The command that adds our search attributes to a namespace. */
 export const CREATE_ATTRIBUTES = [
   'temporal operator search-attribute create',
-  ...Object.values(SEARCH_ATTRIBUTES).map(
-    ({ name, type }) => `--name ${name} --type ${type === 'KEYWORD' ? 'Keyword' : 'KeywordList'}`,
-  ),
+  ...ALL.map(({ name, type }) => `--name ${name} --type ${TYPES[type].name}`),
 ].join(' ');
+
+/** Adds those that the namespace lacks. Temporal Cloud offers no such call. */
+export async function ensureSearchAttributes(connection: Connection, namespace: string): Promise<void> {
+  const searchAttributes = Object.fromEntries(ALL.map(({ name, type }) => [name, TYPES[type].number]));
+  await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
+}
 
 /** The server has refused a request, since the namespace lacks one of our search attributes or has it with another type. */
 export function isUnknownAttribute(error: unknown): boolean {

@@ -72,3 +72,50 @@ test('alerts: a run that is refused while it is planned tells nobody but who sta
   expect(await run.end()).toMatchObject({ message: 'no such table' });
   expect(told).toEqual([]);
 });
+
+/** The webhook of `on-call` refuses while `isDown` says so. */
+function createOutage(isDown: (nowMs: number) => boolean) {
+  const sent = { atOnce: 0, mostAtOnce: 0, delivered: [] as string[] };
+  const { clock, stubs } = createTargets({
+    sendAlert: async ({ target, message: { code, event } }: OutgoingAlert) => {
+      if (target === 'dead') return { changed: true };
+      sent.mostAtOnce = Math.max(sent.mostAtOnce, ++sent.atOnce);
+      await clock.sleep(100);
+      sent.atOnce -= 1;
+      if (isDown(clock.nowMs())) throw failForNow('alert.undelivered', 'status 429');
+      sent.delivered.push(`${code} ${event}`);
+      return { changed: true };
+    },
+  });
+  return { clock, stubs, sent };
+}
+
+test.each([40_000, 35 * MINUTE_MS])(
+  'alerts: a target that refuses for %i ms gets the open alarm afterwards, once',
+  async (downMs) => {
+    let downUntilMs: number | undefined;
+    const { clock, stubs, sent } = createOutage((nowMs) => nowMs < (downUntilMs ??= nowMs + downMs));
+    const run = await startStubbedRun(stubs, { events: [], unlogged: 0 }, clock);
+    await run.until(({ canCutOver }) => canCutOver);
+    await clock.runFor(downMs + 20 * MINUTE_MS);
+    expect(sent.delivered).toEqual(['approval raised']);
+    const { notices } = await run.until(() => true);
+    expect(notices.filter(({ message }) => message.includes('was not reached'))).toHaveLength(1);
+    clock.stop();
+  },
+);
+
+test('alerts: go one at a time, and one whose alarm has ended meanwhile is not raised late', async () => {
+  let isDown = true;
+  const { clock, stubs, sent } = createOutage(() => isDown);
+  const run = await startStubbedRun(stubs, { events: [], unlogged: 0 }, clock);
+  await run.until(({ canCutOver }) => canCutOver);
+  await run.send('pause', { by: 'ann' });
+  await clock.runFor(10 * MINUTE_MS);
+  await run.send('resume', { by: 'ann' });
+  await clock.runFor(10 * MINUTE_MS);
+  isDown = false;
+  await clock.runFor(20 * MINUTE_MS);
+  expect([sent.mostAtOnce, sent.delivered.toSorted()]).toEqual([1, ['approval raised', 'blocked recovered']]);
+  clock.stop();
+});

@@ -6,6 +6,7 @@ import type { StepDeps } from '../../activities/step/deps.ts';
 import { createActivities } from '../../worker/activities.ts';
 import type { Inventory } from '../../activities/inventory/inventory.ts';
 import { readSetSchedules } from '../../worker/read-set-schedules.ts';
+import { readWaitAttribute } from '../../worker/read-wait-attribute.ts';
 import { createRuntimeMetrics } from '../../worker/metrics.ts';
 import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
 import type { MigrateTablesInput } from '../../workflows/contract/migration/requests/migrate-tables.ts';
@@ -81,6 +82,7 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
     const deps: StepDeps = {
       ...modelled,
       readSchedules: (set) => readSetSchedules(getClient(), set),
+      readWaitAttribute,
       metrics: createRuntimeMetrics(),
     };
     const steps = Object.entries(createActivities(deps)).map(([name, run]) => {

@@ -113,7 +113,7 @@ test.each([
 
 test('a metrics port that is in use', TIMEOUT, async () => {
   expect(await runWorker(['--metrics', await listen(createServer())])).toMatchObject(
-    failed(2, 'request.invalid', 'Address already in use'),
+    failed(2, 'request.invalid', 'address already in use'),
   );
 });
 

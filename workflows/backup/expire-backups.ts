@@ -112,7 +112,7 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
     fix: 'nothing to do: the wait lets exports by other tools end',
   });
   try {
-    if (!isDryRun()) await sleep(plan.graceMs);
+    if (!isDryRun()) await sleep(plan.graceMs, { summary: 'until the grace period is over' });
   } finally {
     live.unblock(GRACE);
   }

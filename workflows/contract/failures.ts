@@ -61,6 +61,10 @@ export const FAILURES = {
     [true, 'operator', 4],
     'Make the folder writable for the user of the gateway, with free space, or set "workDir" of the cluster to another one.',
   ),
+  'gateway.sudo': row(
+    [false, 'operator', 4],
+    'Let the login user run commands as "sudoUser" by `sudo` without a password, or log in as that user and omit "sudoUser".',
+  ),
   'gateway.kerberos': row(
     [true, 'operator', 4],
     'Correct `kerberos` in the clusters file, the keytab, the clock of the gateway, the names of the servers in DNS, or the trust between two realms. The step continues by itself as soon as a login succeeds.',
@@ -274,6 +278,10 @@ export const FAILURES = {
   'schedule.foreign': row(
     [false, 'user', 13],
     'Rename the set, or delete that schedule in the Temporal Web UI; schedules that others made are never changed.',
+  ),
+  'serve.failed': row(
+    [false, 'operator', 14],
+    'Fix the cause shown, then start `serve` again. Its runs and schedules are kept.',
   ),
   'sandbox.missing-tool': row([false, 'user', 14], 'Install the named program, or put it on PATH.'),
   'sandbox.failed': row(

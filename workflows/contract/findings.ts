@@ -36,7 +36,7 @@ export interface Finding {
 }
 
 /** It ends each piece of advice that changes a table or a cluster, and that no test carries out. */
-export const NOT_TRIED = 'This was not tried.';
+export const NOT_TRIED = 'This is untested.';
 
 /** A finding in one line. */
 export function formatFinding({ level, code, table, message, fix }: Finding): string {

@@ -3,6 +3,7 @@ import type { ClusterName, FamilyName, RunId, SnapshotName, TableName } from './
 import type { PlannedStep } from './planned-step.ts';
 import type { RunRef, StepResult } from './run.ts';
 import type { OPERATION_TYPES } from './workflow-types.ts';
+import type { WaitAttributeFact } from './run-labels.ts';
 
 /** What every run on one cluster has in common: backups and all that belongs to them, and local snapshots. */
 
@@ -127,7 +128,7 @@ export interface SchemaChange {
  */
 export interface OperationSteps {
   /** Opens the record of a run on one cluster, before its first other write. Claims the tables that the plan names. */
-  openRun(input: { plan: OperationPlan }): Promise<StepResult>;
+  openRun(input: { plan: OperationPlan }): Promise<StepResult & WaitAttributeFact>;
   /** Clones the snapshot, or replaces the table after a failsafe snapshot. Returns when its descriptor and regions are right. */
   publishRestore(input: PublishRestoreInput): Promise<StepResult>;
   /** Returns when the table needs no MOB file of its snapshot any more (H60). Migrations use it too. */

@@ -63,6 +63,17 @@ export const SEARCH_ATTRIBUTES = {
   kind: { name: 'HBaseKind', type: 'KEYWORD' },
 } as const;
 
+/**
+ * Unlike those above, the run itself sets it, so a run from the Web UI has it too. WARNING: it is in users' filters and in
+ * recorded histories; never rename it.
+ */
+export const WAIT_ATTRIBUTE = { name: 'HBaseWaitsForPerson', type: 'BOOL' } as const;
+
+/** A run that sets an attribute which its namespace lacks cannot continue, so its first step asks for it. */
+export interface WaitAttributeFact {
+  hasWaitAttribute?: true;
+}
+
 export type RunAttribute =
   | { key: typeof SEARCH_ATTRIBUTES.clusters; value: string[] }
   | { key: typeof SEARCH_ATTRIBUTES.set; value: string }

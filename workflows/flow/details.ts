@@ -32,9 +32,45 @@ function byteLength(text: string): number {
   return new TextEncoder().encode(text).length;
 }
 
-export function lastNotice({ notices }: { notices: readonly { at: string; message: string }[] }): string {
+interface Noticed {
+  since: string;
+  notices: readonly { at: string; message: string }[];
+}
+
+/** A signal gets no answer, so its refusal is the first line until the phase changes or another notice comes. */
+export function refusedSignal(status: Noticed): string {
+  const refusal = findRefusal(status);
+  return refusal === undefined
+    ? ''
+    : `**Signal refused** at ${shortTime(refusal.at)}: ${toMarkdownText(refusal.message, 300)}`;
+}
+
+export function lastNotice(status: Noticed): string {
+  const last = status.notices.at(-1);
+  if (last === undefined || last === findRefusal(status)) return '';
+  return `Last notice, ${shortTime(last.at)}: ${toMarkdownText(last.message, 200)}`;
+}
+
+function findRefusal({ since, notices }: Noticed): Noticed['notices'][number] | undefined {
   const last = notices.at(-1);
-  return last === undefined ? '' : `Last notice, ${shortTime(last.at)}: ${toMarkdownText(last.message, 200)}`;
+  return last !== undefined && last.at >= since && /^\w+ was refused: /.test(last.message) ? last : undefined;
+}
+
+const MOST_FAILURE_LINES = 5;
+/** These messages have a line for each problem. In others, a line break is foreign text. */
+const WITH_LINES: ReadonlySet<string> = new Set(['request.invalid', 'preflight.failed', 'root.unusable']);
+
+export function failure({ failure: cause }: { failure?: { code: string; message: string } }): string {
+  if (cause === undefined) return '';
+  const [head = '', ...lines] = WITH_LINES.has(cause.code)
+    ? cause.message.split('\n').filter((line) => line.trim() !== '')
+    : [cause.message];
+  const items = lines
+    .slice(0, MOST_FAILURE_LINES)
+    .map((line) => `- ${toMarkdownText(line.replace(/^\s*- /, ''), 400)}`);
+  const more = lines.length > MOST_FAILURE_LINES ? ['- The tab _Timeline_ has all of it, under _Result_.'] : [];
+  const list = items.length === 0 ? [] : ['', ...items, ...more];
+  return [`**Failed** \`${cause.code}\`: ${toMarkdownText(head, 400)}`, ...list].join('\n');
 }
 
 export function andMore(count: number): string[] {

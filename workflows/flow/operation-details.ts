@@ -1,13 +1,13 @@
 import { formatBytes } from '../contract/quantities.ts';
 import type { OperationStatus, OperationTable } from '../contract/operation-status.ts';
-import { andMore, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { andMore, failure, lastNotice, plural, refusedSignal, shortTime, toDetails } from './details.ts';
 import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 const MOST_TABLES = 15;
 
 /** What the Web UI shows on top of an operation, the most important first. */
 export function toOperationDetails(status: OperationStatus): string {
-  return toDetails([headline, failure, blockers, tables, lastNotice].map((part) => part(status)));
+  return toDetails([refusedSignal, headline, failure, blockers, tables, lastNotice].map((part) => part(status)));
 }
 
 function headline({ operation, phase, since, cluster, target, root, set, backupId }: OperationStatus): string {
@@ -18,10 +18,6 @@ function headline({ operation, phase, since, cluster, target, root, set, backupI
   const more = about.filter((part) => part !== '').map((part) => ` · ${part}`);
   const place = `${toMarkdownText(cluster)}${target === undefined ? '' : ` to ${toMarkdownText(target)}`}${root === undefined ? '' : `, root ${toMarkdownText(root)}`}`;
   return `**${phase.replaceAll('-', ' ')}** since ${shortTime(since)}\n\n${operation} of ${place}${more.join('')}`;
-}
-
-function failure({ failure: cause }: OperationStatus): string {
-  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${toMarkdownText(cause.message, 400)}`;
 }
 
 function blockers({ blockers: all = [] }: OperationStatus): string {

@@ -18,6 +18,7 @@ import { recordMetric } from './metrics.ts';
 import { LiveOperation } from './live-operation.ts';
 import { toName } from './live-status.ts';
 import { mayBeginForMs } from './open-work.ts';
+import { addWaitAttribute, showPersonWait } from './person-wait.ts';
 import { auditAndClose, closeReading, settleAll, toLeaksFailure, uniqueResidues } from './settle.ts';
 import { getStepPause, step } from './step-proxies.ts';
 import { withFirstCause } from './workflow-failure.ts';
@@ -80,7 +81,10 @@ function startLiveStatus(operation: OperationKind, input: unknown): LiveOperatio
   const { source, cluster = source, target, root, set } = (input ?? {}) as Record<string, unknown>;
   const about = { cluster: toName(cluster), target: toGiven(target), root: toGiven(root), set: toGiven(set) };
   const start = { operation, workflowId: workflowInfo().workflowId, ...about };
-  const live = new LiveOperation(start, (status) => setCurrentDetails(toOperationDetails(status)));
+  const live = new LiveOperation(start, (status) => {
+    setCurrentDetails(toOperationDetails(status));
+    showPersonWait(status);
+  });
   takeOperationMessages(live);
   setHandler(defineQuery<OperationStatus>(STATUS_QUERY), () => live.status, {
     description: 'Where this operation is, as JSON.',
@@ -104,7 +108,7 @@ export function toRunRef({ runId, workflowId, cluster, target, inventoryDigest }
 
 async function openAndWork<P extends OperationPlan, R>(operation: Operation<P>, spec: OperationSpec<P, R>): Promise<R> {
   const { plan } = operation;
-  await step('openRun', { plan }, { summary: `open the record of run ${plan.runId}` });
+  addWaitAttribute(await step('openRun', { plan }, { summary: `open the record of run ${plan.runId}` }));
   return spec.work(operation);
 }
 

@@ -133,7 +133,10 @@ async function followBatch(
 async function explainEnd({ workflowId }: Child, error: unknown): Promise<unknown> {
   const isTerminated = error instanceof ChildWorkflowFailure && error.cause instanceof TerminatedFailure;
   // H27: a cluster may still begin what the child's last step had asked for, and the undo must see that.
-  if (isTerminated) await CancellationScope.nonCancellable(() => sleep(REQUEST_VALIDITY_MS));
+  if (isTerminated)
+    await CancellationScope.nonCancellable(() =>
+      sleep(REQUEST_VALIDITY_MS, { summary: 'until the requests of a lost worker have expired' }),
+    );
   const isEndedAlone = isTerminated || (isCancelled(error) && !isStopped(error));
   return isEndedAlone ? failWith('cancelled', `Someone ended the child workflow ${workflowId}.`) : error;
 }

@@ -51,7 +51,10 @@ export async function bootstrapTable(input: BootstrapTableInput): Promise<Bootst
   } catch (error) {
     // The parent may roll back as soon as this child ends, so the requests of a lost worker have to expire first (H27).
     const restMs = mayBeginForMs();
-    if (restMs > 0) await CancellationScope.nonCancellable(() => sleep(restMs));
+    if (restMs > 0)
+      await CancellationScope.nonCancellable(() =>
+        sleep(restMs, { summary: 'until the requests of a lost worker have expired' }),
+      );
     if (isCancelled(error)) throw toCancellation(error);
     throw rethrowable(toCause(error), { reached: copy.status.phase });
   }

@@ -33,7 +33,7 @@ export function judgePaths({ source, target, failedProbes }: PreflightFacts): Pr
       return preflightFinding('path.owner-refused', {
         cluster,
         message: `The gateway of ${cluster} can write into ${folder}, and cannot give its files to ${owner}, who owns that root: ${message}`,
-        fix: `Copy by a staging root ("copy": {"via": "staging"}), so that the gateway of ${target.name} writes them. Making the user of ${source.name} a superuser of that HDFS should do too, but was not tried.`,
+        fix: `Copy by a staging root ("copy": {"via": "staging"}), so that the gateway of ${target.name} writes them. Making the user of ${source.name} a superuser of that HDFS should do too, but is untested.`,
       });
     }
     const [code, verb, work] = isRead

@@ -17,7 +17,7 @@ export const openRun = defineActivity({
     for (const name of clustersOf(plan)) await (await world.deps.runs(name)).of(runId).create(plan);
     if (claims.length > 0) await (await world.deps.runs(target)).of(runId).claimTables(claims);
     if (plan.operation === 'snapshot-restore') await requireSnapshots(plan, world.deps);
-    return { changed: true };
+    return { changed: true, ...(await world.deps.readWaitAttribute?.()) };
   },
 });
 

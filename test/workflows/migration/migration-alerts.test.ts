@@ -154,3 +154,18 @@ test('a webhook: hears of a blocker once it has stood for long enough, and that 
   expect(blocked[0]).toMatchObject({ level: 'warn', subject: 'verification shop:b', event: 'raised' });
   expect(Date.parse(blocked[0]?.at ?? '') - Date.parse(blocked[0]?.since ?? '')).toBeGreaterThanOrEqual(300);
 });
+
+test('a webhook that answers 429 is not asked again before its Retry-After', async () => {
+  await using hook = await startWebhook([429, 200]);
+  await env.withWorld(async ({ addTables, alerts, start }) => {
+    alerts.set('on-call', toTarget(hook.url));
+    await addTables(['shop:a']);
+    const handle = await start({ ...requestFor(['shop:a']), alerts: { to: ['on-call'] } });
+    await waitUntil('it was refused', () => hook.received.length > 0, 90_000);
+    await waitUntil('it was tried again', () => hook.received.length > 1, 30_000);
+    // The retry policy alone would try again after one second.
+    expect(Date.now() - Date.parse(hook.received[0].body.at)).toBeGreaterThanOrEqual(3_000);
+    expect(hook.received[1].body.id).toBe(hook.received[0].body.id);
+    await handle.terminate();
+  });
+});

@@ -165,6 +165,8 @@ export interface MigrationStatus {
   /** Name of the source in the clusters file; `target` likewise. On a way back the two are exchanged. */
   source: string;
   target: string;
+  /** The version of HBase on each cluster when the run was planned, by its name. Runs of 0.2.0 lack it. */
+  hbaseVersions?: Record<string, string>;
   /** True for a standing replication, which cuts over only after `startCutover`. Otherwise absent. */
   standing?: true;
   tables: TableStatus[];

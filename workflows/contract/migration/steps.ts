@@ -45,6 +45,7 @@ import type {
   TouchedVerdicts,
   WindowCost,
 } from './proof-window.ts';
+import type { WaitAttributeFact } from '../run-labels.ts';
 
 /**
  * Activities of migrations, beside those that they share with backups.
@@ -54,7 +55,9 @@ import type {
 export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSteps {
   // --- before anything is written
   /** Parses, resolves patterns, looks at both clusters, mints every name. All problems at once; writes nothing. */
-  planMigration(input: PlanMigrationInput): Promise<MigrationPlan & Pick<PlanReport, 'busiestServer' | 'waves'>>;
+  planMigration(
+    input: PlanMigrationInput,
+  ): Promise<MigrationPlan & Pick<PlanReport, 'busiestServer' | 'waves'> & WaitAttributeFact>;
 
   // --- the run record
   /** Opens the record on both clusters and claims every table, before the first other write. */

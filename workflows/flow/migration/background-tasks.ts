@@ -1,5 +1,6 @@
-import { CancellationScope, condition } from '@temporalio/workflow';
+import { CancellationScope } from '@temporalio/workflow';
 import { isDryRun } from '../dry-run.ts';
+import { waitForOtherCommands } from '../other-commands.ts';
 import { ignoreEndOfRun } from '../workflow-failure.ts';
 
 export type TaskName =
@@ -43,16 +44,4 @@ export class BackgroundTasks {
   async stopAll(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((name) => this.stop(name)));
   }
-}
-
-/**
- * Resolves when all other code of this workflow task has come to a wait. Work that starts beside other work begins with it.
- * Otherwise the order of their commands would depend on a number of `await`s, which an interceptor of the user changes.
- */
-export async function waitForOtherCommands(): Promise<void> {
-  // The SDK checks a new condition at once, and again when no promise is left to continue.
-  let isRegistered = false;
-  const checkedAgain = condition(() => isRegistered);
-  isRegistered = true;
-  await checkedAgain;
 }

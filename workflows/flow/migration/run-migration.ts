@@ -1,11 +1,16 @@
 import { CancellationScope, setCurrentDetails, workflowInfo } from '@temporalio/workflow';
 import type { CarriedRun } from '../../contract/migration/carried-run.ts';
+import { createMigrationGauges } from '../../contract/migration/migration-gauges.ts';
+import type { MigrationPlan } from '../../contract/migration/plan.ts';
 import type { ContinuedRun, RunData } from '../../contract/migration/run-state.ts';
-import type { MigrationReport } from '../../contract/migration/status.ts';
+import type { MigrationReport, MigrationStatus } from '../../contract/migration/status.ts';
+import type { WaitAttributeFact } from '../../contract/run-labels.ts';
 import { setHeldStepBoard } from '../held-steps.ts';
 import { toName } from '../live-status.ts';
+import { recordMetric } from '../metrics.ts';
+import { addWaitAttribute, endPersonWait, showPersonWait } from '../person-wait.ts';
 import { setAfterStep } from '../step-proxies.ts';
-import { waitForOtherCommands } from './background-tasks.ts';
+import { waitForOtherCommands } from '../other-commands.ts';
 import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
 import { wasReset } from './reset/was-reset.ts';
 import { HistoryIsLong } from './history-limit.ts';
@@ -20,7 +25,6 @@ import { startAgeTimer } from './run-age.ts';
 import { createRun, type Ending, type Run } from './run.ts';
 import { toCurrentDetails } from './status/current-details.ts';
 import { writeLastKnown } from './status/last-known.ts';
-import { createMigrationGauges } from './status/migration-gauges.ts';
 import { toShownStatus } from './status/shown-status.ts';
 import { MigrationStatusTracker } from './status/status-tracker.ts';
 
@@ -62,7 +66,9 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
     let continues = false;
     try {
       if (!continued) alerts.addTargets(readAlertTargets(input));
-      const plan = continued?.plan ?? (await planRun({ input, isStanding, requests, undoableWork }));
+      const { hasWaitAttribute, ...plan }: MigrationPlan & WaitAttributeFact =
+        continued?.plan ?? (await planRun({ input, isStanding, requests, undoableWork }));
+      addWaitAttribute({ hasWaitAttribute });
       run = createRun({ plan, tracker, requests, undoableWork, recorder, continued });
       alerts.addTargets(plan.request.alerts);
       const ending = await recipe(run);
@@ -76,6 +82,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       await recorder.stop();
       await alerts.close({ continues });
     }
+    endPersonWait();
     return continueInNewRun(input, { run, alerts });
   });
 }
@@ -91,17 +98,22 @@ function createStatus(
     target: toName(target),
     ...(isStanding && { standing: isStanding }),
   };
-  const gauges = createMigrationGauges();
+  const gauges = createMigrationGauges(recordMetric);
   const publish = coalesce(() => {
     setCurrentDetails(toCurrentDetails(toShownStatus(tracker.status, requests.approval)));
     gauges.take(tracker.status);
   });
-  const tracker = new MigrationStatusTracker(first, { publish, writeMemo: writeLastKnown });
+  const tracker = new MigrationStatusTracker(first, { publish, writeMemo: recordMilestone });
   // A new run cannot tell whether it was reset. Only a migration has a mark that it could have forgotten.
   const requests = new OperatorRequests(tracker, { onApproval: publish, mayHaveMark: !first.standing && wasReset() });
   setHeldStepBoard(createHeldStepBoard(tracker));
   tracker.recordMilestone('start');
   return { tracker, requests };
+}
+
+function recordMilestone(status: MigrationStatus): void {
+  writeLastKnown(status);
+  showPersonWait(status);
 }
 
 /** One answer of a step can change the status once for each table. What is shown is no command, so it may come later. */

@@ -52,7 +52,8 @@ export function createRun({ continued, ...start }: RunStart): Run {
   const { plan, tracker } = start;
   const { runId, source, target, findings } = plan;
   const tables = continued ? tracker.status.tables : plan.tables.map(toWaitingTable);
-  tracker.update({ runId, source: source.name, target: target.name, findings, tables });
+  const hbaseVersions = { [source.name]: source.version, [target.name]: target.version };
+  tracker.update({ runId, source: source.name, target: target.name, hbaseVersions, findings, tables });
   if (continued === undefined && plan.pauseForecast !== undefined) tracker.showForecast(plan.pauseForecast);
   return {
     ...start,

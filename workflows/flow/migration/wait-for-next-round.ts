@@ -2,7 +2,7 @@ import { CancellationScope, condition } from '@temporalio/workflow';
 import type { HeldStepBoard, NextRound } from '../held-steps.ts';
 import { step } from '../step-proxies.ts';
 import { isCancelled } from '../workflow-failure.ts';
-import { waitForOtherCommands } from './background-tasks.ts';
+import { waitForOtherCommands } from '../other-commands.ts';
 
 /** A probe is cheap and leaves no event, so it looks more often than a whole step is tried. */
 const MOST_PROBE_PAUSE_MS = 5 * 60_000;

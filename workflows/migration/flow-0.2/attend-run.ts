@@ -15,7 +15,8 @@ import { MESSAGE_RULES } from './message-rules.ts';
 import { judgeLeavingOut, listenForMoves, refuseCancelOfMove } from './move-messages.ts';
 import { STATUS_QUERY } from '../../contract/workflow-types.ts';
 import { takeMessage } from '../../flow/take-message.ts';
-import { createMigrationGauges } from '../../flow/migration/status/migration-gauges.ts';
+import { createMigrationGauges } from '../../contract/migration/migration-gauges.ts';
+import { recordMetric } from '../../flow/metrics.ts';
 import { createRun, type Run } from './run.ts';
 import { fromCarried } from './carry-run.ts';
 import { LiveMigration } from './live-migration.ts';
@@ -48,7 +49,7 @@ export async function attendRun<R>(input: unknown, recipe: Recipe<R>): Promise<R
     ...(isStanding ? { standing: isStanding } : {}),
   };
   const memo = createLastKnownMemo();
-  const gauges = createMigrationGauges();
+  const gauges = createMigrationGauges(recordMetric);
   let approval: Approval | undefined;
   const live = new LiveMigration(start, (status) => {
     showDetails(status, approval);

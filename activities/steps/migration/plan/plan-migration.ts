@@ -23,7 +23,8 @@ async function plan(
   const { inventory } = world.deps;
   const request = checkRequest(input, inventory, isStanding);
   const begun = await findBegun(request, firstRunId, world);
-  if (begun !== undefined) return begun;
+  const ofNamespace = firstRunId === undefined ? {} : await world.deps.readWaitAttribute?.();
+  if (begun !== undefined) return { ...begun, ...ofNamespace };
   if (onlyBegun === true) {
     const message = `${request.source}: workflow ${workflowId} has no run record there.`;
     throw new Failure('run.unknown', message, { cluster: request.source });
@@ -31,12 +32,12 @@ async function plan(
   const facts = await readRequestFacts(request, world);
   // A step of the run before the reset may have claimed them meanwhile.
   const late = await findBegun(request, firstRunId, world);
-  if (late !== undefined) return late;
+  if (late !== undefined) return { ...late, ...ofNamespace };
   const planned = await planByFacts({ facts, workflowId, firstRunId, isPreview }, world);
-  if (isStanding === true) return planned;
+  if (isStanding === true) return { ...planned, ...ofNamespace };
   const source = await world.deps.cluster(request.source);
   const { pauseForecast, ...advice } = await forecastPlan(source, { tables: planned.tables, facts });
-  return { ...withPauseForecast(planned, pauseForecast), ...(isPreview === true && advice) };
+  return { ...withPauseForecast(planned, pauseForecast), ...(isPreview === true && advice), ...ofNamespace };
 }
 
 /**

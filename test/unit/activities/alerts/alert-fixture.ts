@@ -23,6 +23,7 @@ export async function startWebhook(answers: (number | 'hang' | 'cut')[] = [200])
       received.push({ method, path, headers, body: JSON.parse(text) as AlertMessage });
       if (answer === 'hang') return;
       if (answer === 'cut') request.socket.destroy();
+      else if (answer === 429) response.writeHead(answer, { 'retry-after': '3' }).end();
       else response.writeHead(answer, answer === 302 ? { location: '/elsewhere' } : {}).end('thanks');
     });
   });

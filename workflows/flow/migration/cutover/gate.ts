@@ -84,7 +84,7 @@ export async function waitForApproval(run: Run, digest: string): Promise<Approva
     history.stopIfLong();
     const waitMs = Math.min(expiresMs - Date.now(), getMsUntilRenewal(run));
     const isOver = (): boolean => isDecided() || isAnyWholeCompareDue(run);
-    await followWritesDuring(run, () => condition(isOver, waitMs, { summary: 'renews the proofs, or expires' }));
+    await followWritesDuring(run, () => condition(isOver, waitMs, { summary: 'until the proofs are renewed' }));
     if (!isDecided() && Date.now() < expiresMs) await renewAtOpenGate(run, digest);
   }
   closeGate(run);

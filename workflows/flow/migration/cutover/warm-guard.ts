@@ -21,7 +21,7 @@ export function keepGuardWarm(run: Run): void {
         if (notice !== lastNotice) tracker.notice(notice);
         lastNotice = notice;
       }
-      await sleep(RENEWED_EVERY);
+      await sleep(RENEWED_EVERY, { summary: 'until the waiting fence guard is renewed' });
       await condition(() => tracker.status.canCutOver);
     }
   });

@@ -1,4 +1,4 @@
-import { CancellationScope, condition } from '@temporalio/workflow';
+import { CancellationScope, condition, patched } from '@temporalio/workflow';
 import {
   type Alarm,
   type AlarmCode,
@@ -6,13 +6,14 @@ import {
   type AlertMessage,
   toAlertText,
 } from '../../../contract/alerts.ts';
+import { compareLevels } from '../../../contract/findings.ts';
 import type { AlertedAlarms } from '../../../contract/migration/run-state.ts';
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { ignoreCancellation, isCancelled, toCause } from '../../workflow-failure.ts';
-import { waitForOtherCommands } from '../background-tasks.ts';
+import { waitForOtherCommands } from '../../other-commands.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 import { kindOf } from '../run-kind.ts';
 import { getNextDueMs, listAlarms, toEndAlarm } from './alarms.ts';
@@ -25,6 +26,9 @@ interface AlertSettings {
 
 /** At its end, a run waits at most this long until each alert target has answered. */
 const LAST_TRIES_MS = 60_000;
+
+/** The pause before an alert that was not delivered is tried again. It doubles with each failure in a row. */
+const RETRY_PAUSE = { firstMs: 30_000, longestMs: 900_000 };
 
 /** Reads the alert targets from the unchecked input, so that a run that is blocked before its plan can send alerts. */
 export function readAlertTargets(input: unknown): AlertSettings {
@@ -71,23 +75,39 @@ interface SenderSettings {
   timing: Pick<AlertSettings, 'blockerAfterMs'>;
 }
 
-/** Sends each alarm and its end once to one target. Each target has its own loop, so that a dead one delays no other. */
+interface Change {
+  event: 'raised' | 'recovered';
+  alarm: Alarm;
+}
+
+/** Sends each alarm and its end to one target, until it is delivered. Each target has its own loop, so that a dead one delays no other. */
 class AlertSender {
   readonly #settings: SenderSettings;
   readonly #scope = new CancellationScope();
   readonly #sending: Promise<void>;
   readonly #alerted: Map<string, Alarm>;
+  /** Changes that were tried and not delivered, by the key of their alarm. The one that was tried last is last. */
+  readonly #undelivered = new Map<string, Change>();
+  #failuresInRow = 0;
   #hasSent = false;
   #isClosing = false;
 
   constructor(settings: SenderSettings, alerted: readonly Alarm[]) {
     this.#settings = settings;
     this.#alerted = new Map(alerted.map((alarm) => [alarm.key, alarm]));
-    this.#sending = this.#scope.run(() => this.#sendChanges()).catch(ignoreCancellation);
+    this.#sending = this.#scope
+      .run(() => (repeatsAlerts() ? this.#sendInTurn() : this.#sendAllOnce()))
+      .catch(ignoreCancellation);
   }
 
+  /** What the target has got, so that a new run of the workflow sends the rest. */
   get alerted(): Alarm[] {
-    return [...this.#alerted.values()];
+    const alerted = new Map(this.#alerted);
+    for (const [key, { event, alarm }] of this.#undelivered) {
+      if (event === 'raised') alerted.delete(key);
+      else alerted.set(key, alarm);
+    }
+    return [...alerted.values()];
   }
 
   async close({ reportsEnd }: { reportsEnd: boolean }): Promise<void> {
@@ -99,6 +119,7 @@ class AlertSender {
         await this.#sending;
         // The operator who has started a run sees that its plan refuses it.
         const isNews = tracker.status.runId !== undefined || this.#hasSent;
+        if (reportsEnd && repeatsAlerts()) await this.#sendLastRecoveries();
         if (reportsEnd && isNews) await this.#send('raised', toEndAlarm(tracker.status, toIso(Date.now())));
       })
       .catch(ignoreCancellation)
@@ -110,7 +131,52 @@ class AlertSender {
     await ended;
   }
 
-  async #sendChanges(): Promise<void> {
+  /** One at a time, since services such as Slack refuse a burst. A new alert never waits for the pause of an undelivered one. */
+  async #sendInTurn(): Promise<void> {
+    let retryAtMs = 0;
+    for (;;) {
+      if (!isDryRun()) await waitForOtherCommands();
+      if (this.#isClosing) return;
+      const [undelivered] = this.#undelivered.values();
+      const change = this.#findNewChange() ?? (Date.now() >= retryAtMs ? undelivered : undefined);
+      if (change === undefined) await this.#waitForChange(undelivered && retryAtMs);
+      else {
+        await this.#deliver(change);
+        const pauseMs = Math.min(RETRY_PAUSE.firstMs * 2 ** (this.#failuresInRow - 1), RETRY_PAUSE.longestMs);
+        retryAtMs = this.#failuresInRow === 0 ? 0 : Date.now() + pauseMs;
+      }
+    }
+  }
+
+  /** They leave half of the last tries to the alert of the end. */
+  async #sendLastRecoveries(): Promise<void> {
+    const untilMs = Date.now() + LAST_TRIES_MS / 2;
+    for (const alarm of this.#listChanges().recovered) {
+      if (this.#failuresInRow > 0 || Date.now() >= untilMs) return;
+      await this.#deliver({ event: 'recovered', alarm });
+    }
+  }
+
+  /** The worst alarm comes first. */
+  #findNewChange(): Change | undefined {
+    const { raised, recovered } = this.#listChanges();
+    const [worst] = raised.toSorted(compareLevels);
+    if (worst !== undefined) return { event: 'raised', alarm: worst };
+    return recovered[0] && { event: 'recovered', alarm: recovered[0] };
+  }
+
+  /** An alarm that has failed gets its `recovered` too, since its webhook may have answered before its command failed. */
+  async #deliver(change: Change): Promise<void> {
+    const { event, alarm } = change;
+    if (event === 'raised') this.#alerted.set(alarm.key, alarm);
+    else this.#alerted.delete(alarm.key);
+    this.#undelivered.delete(alarm.key);
+    await this.#send(event, alarm, () => this.#undelivered.set(alarm.key, change));
+    this.#failuresInRow = this.#undelivered.has(alarm.key) ? this.#failuresInRow + 1 : 0;
+  }
+
+  /** The loop of runs from before the patch. */
+  async #sendAllOnce(): Promise<void> {
     for (;;) {
       if (!isDryRun()) await waitForOtherCommands();
       if (this.#isClosing) return;
@@ -131,12 +197,12 @@ class AlertSender {
     const keys = new Set(alarms.map(({ key }) => key));
     return {
       raised: alarms.filter(({ key }) => !this.#alerted.has(key)),
-      recovered: this.alerted.filter(({ key }) => !keys.has(key)),
+      recovered: [...this.#alerted.values()].filter(({ key }) => !keys.has(key)),
     };
   }
 
-  /** Wakes when the alarms change, and when the next blocker is old enough. */
-  async #waitForChange(): Promise<void> {
+  /** Wakes when the alarms change, when the next blocker is old enough, and at `retryAtMs`. */
+  async #waitForChange(retryAtMs?: number): Promise<void> {
     const { tracker, timing } = this.#settings;
     const getDueMs = (): number | undefined => getNextDueMs(tracker.status, { ...timing, nowMs: Date.now() });
     const dueMs = getDueMs();
@@ -150,26 +216,37 @@ class AlertSender {
       unchanged = { status: tracker.status, atMs: Date.now() };
       return false;
     };
-    if (dueMs === undefined || hasChanged()) await condition(hasChanged);
-    else await condition(hasChanged, dueMs - Date.now(), { summary: 'until a blocker is reported' });
+    const wakeMs = Math.min(dueMs ?? Infinity, retryAtMs ?? Infinity);
+    const summary = wakeMs === dueMs ? 'until a blocker is reported' : 'until an alert is tried again';
+    if (wakeMs === Infinity || hasChanged()) await condition(hasChanged);
+    else await condition(hasChanged, wakeMs - Date.now(), { summary });
   }
 
   /** A target that does not answer stops nothing, and the status has a notice of it. */
-  async #send(event: AlertEvent, alarm: Alarm): Promise<void> {
+  async #send(event: AlertEvent, alarm: Alarm, onUndelivered?: () => void): Promise<void> {
     const { target, tracker } = this.#settings;
     this.#hasSent = true;
     const message = toMessage(tracker.status, { event, alarm });
     try {
       await step('sendAlert', { target, message }, { summary: `alert ${target}, ${event}: ${message.message}` });
     } catch (error) {
-      if (!isCancelled(error))
-        return tracker.notice(`the alert target ${target} was not reached: ${toCause(error).message}`);
+      if (!isCancelled(error)) {
+        // A status keeps only its last notices, which the repeats of this one would push out.
+        if (this.#failuresInRow === 0)
+          tracker.notice(`the alert target ${target} was not reached: ${toCause(error).message}`);
+        return onUndelivered?.();
+      }
       // A new run of the workflow sends this alert again.
       if (event === 'raised') this.#alerted.delete(alarm.key);
       else this.#alerted.set(alarm.key, alarm);
       throw error;
     }
   }
+}
+
+function repeatsAlerts(): boolean {
+  // WARNING: this name is in recorded histories; never rename it.
+  return isDryRun() || patched('repeats-alerts');
 }
 
 function toMessage(status: MigrationStatus, { event, alarm }: { event: AlertEvent; alarm: Alarm }): AlertMessage {

@@ -33,7 +33,7 @@ export async function endForgottenCopies(
   for (let open = forgotten; open.length > 0;) {
     if (Date.now() - startedMs > LIMIT_MS)
       throw failWith('run.active', `Workflow ${open.join(', ')} did not end after the cancel.`);
-    await sleep(POLL_MS);
+    await sleep(POLL_MS, { summary: 'until the copies from before the reset have ended' });
     const marks = await step('readMarks', { run: ref, copies: [...open] }, { summary: `have they ended: ${names}` });
     open = marks.copying ?? [];
   }

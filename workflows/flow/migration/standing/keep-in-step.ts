@@ -5,7 +5,7 @@ import { formatDuration } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
 import { isDryRun, noteWait } from '../../dry-run.ts';
 import { isCancelled } from '../../workflow-failure.ts';
-import { waitForOtherCommands } from '../background-tasks.ts';
+import { waitForOtherCommands } from '../../other-commands.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import { forgetRemovedPeers } from '../monitor/watch.ts';

@@ -10,7 +10,7 @@ import {
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
-import { andMore, lastNotice, plural, seconds, shortTime, toDetails } from '../../details.ts';
+import { andMore, failure, lastNotice, plural, refusedSignal, seconds, shortTime, toDetails } from '../../details.ts';
 import { formatBytes, toIso } from '../../../contract/quantities.ts';
 import { toMarkdownCode, toMarkdownText } from '../../../contract/markdown.ts';
 
@@ -20,6 +20,7 @@ const MOST_BLOCKERS = 6;
 /** What the Web UI shows on top of a migration, the most important first. */
 export function toCurrentDetails(status: MigrationStatus): string {
   const parts = [
+    refusedSignal,
     headline,
     failure,
     clients,
@@ -39,11 +40,12 @@ export function toCurrentDetails(status: MigrationStatus): string {
   return toDetails(parts.map((part) => part(shown)));
 }
 
-function headline({ phase, since, asOf, source, target, runId, paused }: MigrationStatus): string {
+function headline({ phase, since, asOf, source, target, runId, paused, tables }: MigrationStatus): string {
   const words = phase.replaceAll('-', ' ');
   const run = runId === undefined ? '' : ` · run \`${runId}\``;
+  const counts = tables.length === 0 ? '' : ` · ${countTables(tables)}`;
   const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
-  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${run} · as of ${shortTime(asOf)}`;
+  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${counts}${run} · as of ${shortTime(asOf)}`;
 }
 
 /** A signal gets no answer, so this is where its sender reads whether the clients may be switched. */
@@ -63,18 +65,14 @@ function wayBack(status: MigrationStatus): string {
 function failover(status: MigrationStatus): string {
   const [head, ...lines] = describeFailover(status);
   if (head === undefined) return '';
-  const body = `{"by": "your name", "digest": ${JSON.stringify(status.failover?.digest)}}`;
+  const body = `{"by": "", "digest": ${JSON.stringify(status.failover?.digest)}}`;
   const warning = warnOfOutage(toFailoverSwitch(status));
   const warnings = warning === undefined ? [] : ['', `**${toMarkdownText(warning, 300)}**`];
   const confirm = status.failover?.confirmed
     ? []
-    : [...warnings, '', `**To fail over**, send \`failOver\` with:\n\n\`${body}\``];
+    : [...warnings, '', `**To fail over**, send \`failOver\` with your name in \`by\`:\n\n\`${body}\``];
   const items = lines.slice(0, MOST_BLOCKERS).map((line) => `- ${toMarkdownText(line, 160)}`);
   return [`**${toMarkdownText(head)}**`, '', ...items, ...andMore(lines.length - MOST_BLOCKERS), ...confirm].join('\n');
-}
-
-function failure({ failure: cause }: MigrationStatus): string {
-  return cause === undefined ? '' : `**Failed** \`${cause.code}\`: ${toMarkdownText(cause.message, 300)}`;
 }
 
 function blockers({ blockers: all }: MigrationStatus): string {
@@ -91,13 +89,13 @@ function blockerLine({ code, table, message, since, fix }: Blocker): string {
 
 /**
  * The JSON is the same for the signal and the update, so that it can be pasted into either box. Written with spaces:
- * the page breaks lines only at them, and cuts what is too long.
+ * the page breaks lines only at them, and cuts what is too long. Without a name it is refused.
  */
 function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationStatus): string {
   if (!canCutOver || evidenceDigest === undefined) return '';
   const until = approvalExpiresAt === undefined ? '' : ` (until ${shortTime(approvalExpiresAt)})`;
-  const body = `{"by": "your name", "digest": ${JSON.stringify(evidenceDigest)}}`;
-  return `**To approve**${until}, send the update or signal \`approveCutover\` with:\n\n\`${body}\``;
+  const body = `{"by": "", "digest": ${JSON.stringify(evidenceDigest)}}`;
+  return `**To approve**${until}, send the update or signal \`approveCutover\` with your name in \`by\`:\n\n\`${body}\``;
 }
 
 function cutoverChange({ changedCutover }: MigrationStatus): string {
@@ -137,19 +135,17 @@ function backlog({ phase }: MigrationStatus): string {
     : '';
 }
 
-function tableList({ tables }: MigrationStatus): string {
-  if (tables.length === 0) return '';
+function countTables(tables: readonly TableStatus[]): string {
   const counts = new Map<string, number>();
   for (const { phase } of tables) counts.set(phase, (counts.get(phase) ?? 0) + 1);
-  const summary = [...counts].map(([phase, count]) => `${count} ${phase}`).join(', ');
+  return `**${plural(tables.length, 'table')}**: ${[...counts].map(([phase, count]) => `${count} ${phase}`).join(', ')}`;
+}
+
+function tableList({ tables }: MigrationStatus): string {
+  if (tables.length === 0) return '';
   const urgent = [...tables].sort((a, b) => urgency(b) - urgency(a));
   const lines = urgent.slice(0, MOST_TABLES).map(tableLine);
-  return [
-    `**${plural(tables.length, 'table')}**: ${summary}`,
-    '',
-    ...lines,
-    ...andMore(tables.length - MOST_TABLES),
-  ].join('\n');
+  return ['**Tables**', '', ...lines, ...andMore(tables.length - MOST_TABLES)].join('\n');
 }
 
 function tableLine({ table, phase, sizeBytes, verification, failure: cause, leftOutBy }: TableStatus): string {

@@ -8,7 +8,7 @@ import { toShellWord } from '../../../contract/shell-words.ts';
 import { isDryRun, noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { toCause } from '../../workflow-failure.ts';
-import { waitForOtherCommands } from '../background-tasks.ts';
+import { waitForOtherCommands } from '../../other-commands.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { createRun, getLiveWave, getWave, type Run, toFirstState } from '../run.ts';
 import { startNextMove } from '../start-next-move.ts';

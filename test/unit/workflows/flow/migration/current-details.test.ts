@@ -50,7 +50,7 @@ test('current details: the approval to paste is JSON with the digest', () => {
     status({ canCutOver: true, evidenceDigest: 'e1', approvalExpiresAt: '2026-11-21T10:00:00.000Z' }),
   );
   const json = /`(\{.*\})`/.exec(text)?.[1] ?? '';
-  expect(JSON.parse(json)).toEqual({ by: 'your name', digest: 'e1' });
+  expect(JSON.parse(json)).toEqual({ by: '', digest: 'e1' });
   expect(text).toContain('until 2026-11-21 10:00:00 UTC');
 });
 

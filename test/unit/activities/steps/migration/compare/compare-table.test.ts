@@ -97,7 +97,7 @@ describe('compareTable', () => {
       const fixture = await replicatedFixture();
       mutateTarget(fixture, { row: toRow(3), qualifier: '7a' });
       for (let atMs = 0; atMs < 700_000; atMs += everyMs)
-        fixture.clock.after(atMs, () => void fixture.write(toRow(3), 'ab'));
+        fixture.clock.after(atMs, () => fixture.write(toRow(3), 'ab'));
       const startedMs = fixture.clock.nowMs();
       const verdict = await fixture.call(compareTable, compareInput(fixture, { repair: true }));
       expect(verdict).toMatchObject({ result: 'equal', repairedRows: 1 });
@@ -107,7 +107,7 @@ describe('compareTable', () => {
 
   test('asked to repair a row that is only written all the time: nothing is written', async () => {
     const fixture = await replicatedFixture();
-    for (let atMs = 0; atMs < 60_000; atMs += 50) fixture.clock.after(atMs, () => void fixture.write(toRow(3), 'ab'));
+    for (let atMs = 0; atMs < 60_000; atMs += 50) fixture.clock.after(atMs, () => fixture.write(toRow(3), 'ab'));
     await fixture.clock.runFor(1_000);
     const verdict = await fixture.call(compareTable, compareInput(fixture, { repair: true }));
     expect(verdict).toMatchObject({ result: 'equal', recomparedRows: 1, repairedRows: 0 });

@@ -1,36 +1,42 @@
-import { type LabelsOf, METRICS } from '../../../contract/metrics.ts';
-import type { CutoverAttempt, MigrationStatus } from '../../../contract/migration/status.ts';
-import { recordMetric } from '../../metrics.ts';
-import { waveTables } from './readiness.ts';
+import { type LabelsOf, METRICS, type MetricSpec } from '../metrics.ts';
+import type { CutoverAttempt, MigrationStatus, TableStatus } from './status.ts';
 
-type Migration = LabelsOf<typeof METRICS.statusAt>;
+type RecordMetric = <M extends MetricSpec>(metric: M, value: number, labels: LabelsOf<M>) => void;
+
+interface Series {
+  labels: LabelsOf<typeof METRICS.statusAt>;
+  recordMetric: RecordMetric;
+}
 
 const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
+/** The documented rules alert on these blockers, so a worker overwrites them even if it has not seen them begin. */
+const ALERTED_KINDS = ['approval', 'clients', 'watch-blind', 'held', 'disk'];
 const OUTCOMES = ['cut-over', 'unfenced', 'under-way'] as const;
 
-/** Shows the status of one migration as metrics of the worker that has it. */
+/** Shows the status of one migration as metrics of a worker. */
 export interface MigrationGauges {
   take(status: MigrationStatus): void;
 }
 
 /** A gauge cannot be removed, so a phase or a blocker that is over is reported as 0. */
-export function createMigrationGauges(): MigrationGauges {
+export function createMigrationGauges(recordMetric: RecordMetric): MigrationGauges {
   const phases = new Set<string>();
   const tablePhases = new Set<string>();
-  const kinds = new Set<string>();
+  const kinds = new Set<string>(ALERTED_KINDS);
   const record = (status: MigrationStatus): void => {
     const { source, target, workflowId: migration } = status;
     const labels = { source, target, migration };
     for (const [phase, count] of countUp(phases, [status.phase])) {
       recordMetric(METRICS.phase, count, { ...labels, phase });
     }
-    const nowIn = waveTables(status).map(({ phase }) => phase);
+    const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
+    const nowIn = wave.map(({ phase }) => phase);
     for (const [phase, count] of countUp(tablePhases, nowIn)) {
       recordMetric(METRICS.tables, count, { ...labels, phase });
     }
-    recordBlockers(status, { labels, kinds });
-    recordAttempts(status.cutovers, labels);
-    recordRows(status, labels);
+    recordBlockers(status, { labels, kinds, recordMetric });
+    recordAttempts(status.cutovers, { labels, recordMetric });
+    recordRows(wave, { labels, recordMetric });
     recordMetric(METRICS.statusAt, toSeconds(status.asOf), labels);
   };
   let last: MigrationStatus | undefined;
@@ -47,7 +53,7 @@ export function createMigrationGauges(): MigrationGauges {
 
 function recordBlockers(
   { blockers }: MigrationStatus,
-  { labels, kinds }: { labels: Migration; kinds: Set<string> },
+  { labels, kinds, recordMetric }: Series & { kinds: Set<string> },
 ): void {
   const codes = blockers.map(({ code }) => code);
   for (const [kind, count] of countUp(kinds, codes)) {
@@ -57,15 +63,15 @@ function recordBlockers(
   }
 }
 
-function recordAttempts(cutovers: readonly CutoverAttempt[], labels: Migration): void {
+function recordAttempts(cutovers: readonly CutoverAttempt[], { labels, recordMetric }: Series): void {
   for (const outcome of OUTCOMES) {
     const count = cutovers.filter((attempt) => (attempt.outcome ?? 'under-way') === outcome).length;
     recordMetric(METRICS.attempts, count, { ...labels, outcome });
   }
 }
 
-function recordRows(status: MigrationStatus, labels: Migration): void {
-  const verdicts = waveTables(status).flatMap(({ verification }) => verification ?? []);
+function recordRows(wave: readonly TableStatus[], { labels, recordMetric }: Series): void {
+  const verdicts = wave.flatMap(({ verification }) => verification ?? []);
   recordMetric(METRICS.comparedRows, sum(verdicts.map(({ rowsSource }) => rowsSource)), labels);
   recordMetric(METRICS.differentRows, sum(verdicts.map(({ differentRows }) => differentRows)), labels);
 }
