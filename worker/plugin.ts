@@ -15,6 +15,7 @@ import { WORKFLOWS_PATH } from './bundle-workflows.ts';
 import { createDeps, type ConnectedDeps } from './deps.ts';
 import { warnOfShadowed } from './find-shadowed.ts';
 import { greetClusters } from './greet-clusters.ts';
+import { renewGauges } from './renew-gauges.ts';
 import { UrgentWorkers } from './urgent-workers.ts';
 
 /** Options of `HBasePlugin`. */
@@ -89,9 +90,13 @@ export class HBasePlugin extends SimplePlugin {
 
   override async runWorker(worker: Worker, next: (worker: Worker) => Promise<void>): Promise<void> {
     this.#runningWorkers += 1;
+    const stopped = new AbortController();
+    const renewing = renewGauges(worker, stopped.signal);
     try {
       await this.#urgentWorkers.runBeside(worker, next(worker));
     } finally {
+      stopped.abort();
+      await renewing;
       this.#runningWorkers -= 1;
       if (this.#runningWorkers === 0) await this.#deps.close();
     }

@@ -13,6 +13,7 @@ import { DEFAULT_TASK_QUEUE } from '../workflows/contract/workflow-types.ts';
 import { bundleOurWorkflows } from './bundle-workflows.ts';
 import { connectWorker, toTemporalFailure } from './connect-worker.ts';
 import { endWhenFailed } from './end-when-failed.ts';
+import { type HealthServer, startHealthServer } from './health-server.ts';
 import { HBasePlugin } from './plugin.ts';
 
 /** Settings of `startWorker`. The command `temporal-hbase worker` takes the same ones. */
@@ -27,7 +28,7 @@ export interface WorkerSettings {
   dataConverter?: DataConverter;
   /** Task queue that it polls. Clients must use the same one. @default hbase */
   taskQueue?: string;
-  /** `host:port` where Prometheus reads the metrics (docs/alerts.md). @default no metrics */
+  /** `host:port` of `/metrics` (docs/alerts.md), `/healthz` and `/readyz`. @default no metrics */
   metricsAddress?: string;
   /** `json`: one JSON object per line. The log goes to stderr. @default text */
   logFormat?: 'json' | 'text';
@@ -60,36 +61,39 @@ export interface StartedWorker {
 export async function startWorker(settings: WorkerSettings): Promise<StartedWorker> {
   const plugin = new HBasePlugin({ clusters: settings.clusters });
   checkTaskQueue(settings);
+  const health = settings.metricsAddress === undefined ? undefined : await startHealthServer(settings.metricsAddress);
+  try {
+    const worker = await startPolling({ ...settings, metricsAddress: health?.exporterAddress }, { plugin, health });
+    return { ...worker, stopped: worker.stopped.finally(() => health?.close()) };
+  } catch (error) {
+    health?.close();
+    throw error;
+  }
+}
+
+async function startPolling(
+  settings: WorkerSettings,
+  { plugin, health }: { plugin: HBasePlugin; health: HealthServer | undefined },
+): Promise<StartedWorker> {
   // When a worker fails, an error of the SDK's cleanup takes the place of the cause, which only the log has.
   let loggedCause: unknown;
-  try {
-    installRuntime(settings, (cause) => (loggedCause = cause));
-  } catch (error) {
-    throw toMetricsFailure(error, settings) ?? error;
-  }
+  installRuntime(settings, (cause) => (loggedCause = cause));
   const connection = await connectWorker(settings);
   const worker = await createWorker(settings, { connection, plugin }).catch(async (error: unknown) => {
     await connection.close();
     throw toTemporalFailure(error, settings) ?? toBundleFailure(error, settings) ?? error;
   });
+  health?.watch(worker, connection);
   void plugin.connect(worker);
   const stopped = endWhenFailed(worker, runToEnd(worker, connection)).catch((error: unknown) => {
     throw toTemporalFailure(loggedCause ?? error, settings) ?? loggedCause ?? error;
   });
-  return { stopped, stop: () => worker.shutdown() };
+  return { stopped, stop: () => void (worker.getState() === 'RUNNING' && worker.shutdown()) };
 }
 
 function checkTaskQueue({ taskQueue = DEFAULT_TASK_QUEUE }: WorkerSettings): void {
   if (taskQueue !== '' && !taskQueue.startsWith('__temporal_')) return;
   throw new Failure('request.invalid', `the task queue "${taskQueue}" must not be empty or begin with "__temporal_"`);
-}
-
-function toMetricsFailure(cause: unknown, { metricsAddress }: WorkerSettings): Failure | undefined {
-  if (!(cause instanceof Error && cause.message.includes('prometheus'))) return undefined;
-  const problem = cause.message.includes('invalid socket address')
-    ? 'must be an IP address and a port, such as 0.0.0.0:9464'
-    : `cannot be used: ${cause.message.split(': ').at(-1)}. Choose a free port on an address of this host`;
-  return new Failure('request.invalid', `the metrics address "${metricsAddress}" ${problem}`, {}, { cause });
 }
 
 /** The SDK has no class of errors for a bundle. When the server has answered, a prebuilt one is the likely cause. */

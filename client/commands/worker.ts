@@ -30,7 +30,7 @@ export const workerCommand = defineCommand<WorkerFlags>({
   },
   flags: {
     clusters: text('Clusters file (default: TEMPORAL_HBASE_CLUSTERS)', 'file'),
-    metrics: text('Address for Prometheus metrics (default: none)', 'host:port'),
+    metrics: text('Address of /metrics, /healthz and /readyz (default: none)', 'host:port'),
     workflowBundle: text(
       'File with prebuilt workflows (default: TEMPORAL_HBASE_WORKFLOW_BUNDLE, else built at the start)',
       'file',

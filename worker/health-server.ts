@@ -1,0 +1,75 @@
+/** Serves `/healthz` and `/readyz` beside `/metrics`. The SDK's exporter has no other pages, so it listens on loopback behind this. */
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import { type AddressInfo, isIP } from 'node:net';
+import type { NativeConnection, Worker } from '@temporalio/worker';
+import { Failure } from '../workflows/contract/failure.ts';
+
+const ANSWER_MS = 3_000;
+
+export interface HealthServer {
+  /** Where the SDK's exporter has to listen. */
+  exporterAddress: string;
+  /** Until this is called the worker is starting: healthy, and not ready. */
+  watch(worker: Worker, connection: NativeConnection): void;
+  close(): void;
+}
+
+type Answer = [status: number, text: string, contentType?: string];
+
+/** @throws Failure `request.invalid` if the address cannot be used. */
+export async function startHealthServer(address: string): Promise<HealthServer> {
+  let watched: { worker: Worker; connection: NativeConnection } | undefined;
+  const answer = async (path: string): Promise<Answer> => {
+    const state = watched?.worker.getState() ?? 'STARTING';
+    if (path === '/metrics') return readMetrics(exporterAddress);
+    if (path === '/healthz') return [state === 'FAILED' ? 503 : 200, state];
+    if (path !== '/readyz') return [404, 'The pages are /metrics, /healthz and /readyz.'];
+    if (watched === undefined || state !== 'RUNNING') return [503, state];
+    const { connection, worker } = watched;
+    const { namespace } = worker.options;
+    await connection.withDeadline(Date.now() + ANSWER_MS, () =>
+      connection.workflowService.describeNamespace({ namespace }),
+    );
+    return [200, state];
+  };
+  const server = createServer(({ url = '' }, response) => {
+    void answer(url.replace(/\?.*/, ''))
+      .catch((error: unknown): Answer => [503, error instanceof Error ? error.message : String(error)])
+      .then(([status, text, type = 'text/plain; charset=utf-8']) =>
+        response.writeHead(status, { 'content-type': type }).end(text),
+      );
+  });
+  const exporterAddress = `127.0.0.1:${await findFreePort()}`;
+  await listen(server, address);
+  return {
+    exporterAddress,
+    watch: (worker, connection) => void (watched = { worker, connection }),
+    close: () => server.close().closeAllConnections(),
+  };
+}
+
+async function readMetrics(exporterAddress: string): Promise<Answer> {
+  const response = await fetch(`http://${exporterAddress}/metrics`, { signal: AbortSignal.timeout(ANSWER_MS) });
+  return [response.status, await response.text(), response.headers.get('content-type') ?? 'text/plain'];
+}
+
+async function listen(server: Server, address: string): Promise<void> {
+  const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d{1,5})$/.exec(address) ?? [];
+  const refuse = (problem: string, cause?: unknown): Failure =>
+    new Failure('request.invalid', `the metrics address "${address}" ${problem}`, {}, { cause });
+  if (isIP(host) === 0 || Number(port) > 65_535) throw refuse('must be an IP address and a port, such as 0.0.0.0:9464');
+  await once(server.listen(Number(port), host).unref(), 'listening').catch((cause: unknown) => {
+    const why = cause instanceof Error ? cause.message.replace(/^listen \w+: /, '') : String(cause);
+    throw refuse(`cannot be used: ${why}. Choose a free port on an address of this host`, cause);
+  });
+}
+
+/** The SDK does not report the port that it has got for port 0. */
+async function findFreePort(): Promise<number> {
+  const server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
