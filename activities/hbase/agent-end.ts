@@ -44,6 +44,11 @@ export function toAgentEndFailure({ cluster, host, exit, stderr, wasReady, isOut
   const how = exit.signal === undefined ? `with exit code ${exit.exitCode ?? 'unknown'}` : `by signal ${exit.signal}`;
   if (wasReady) return new Failure('agent.unavailable', `The agent of ${cluster} on ${host} ended ${how}.`, place);
   if (exit.exitCode === LOGIN_FAILED) return toLoginFailure({ cluster, host, stderr });
+  const [ofSudo] =
+    /^(?:sudo: (?!unable to resolve host).*|.*\bsudo: (?:command )?not found|Sorry, user .*)$/m.exec(
+      stderr.trim().split('\n').at(-1) ?? '',
+    ) ?? [];
+  if (ofSudo !== undefined) return new Failure('gateway.sudo', `sudo fails on ${host} of ${cluster}: ${ofSudo}`, place);
   const outside = exit.signal !== undefined || exit.exitCode === undefined;
   const message = `The agent of ${cluster} did not start on ${host}: it ended ${how}. ${findCause(stderr)}`;
   return new Failure(outside ? 'agent.unavailable' : 'agent.misconfigured', message.trim(), place);

@@ -1,19 +1,35 @@
-import { defineCommand } from '../terminal/define-command.ts';
+import { type CommandCall, defineCommand } from '../terminal/define-command.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
 import { requireWorker } from '../temporal/require-worker.ts';
 import { formatColumns } from '../render/columns.ts';
-import { formatFinding, worstLevel } from '../../workflows/contract/findings.ts';
+import { type ClusterReport, formatFinding, worstLevel } from '../../workflows/contract/findings.ts';
 import { text } from '../terminal/flags.ts';
+import { warnOfShortRetention } from '../temporal/retention.ts';
 
-/** Connects to every cluster and judges each fact: needs a worker, since keys and clusters file are on its host. */
-export const checkCommand = defineCommand<{ root?: string }>({
+interface CheckFlags {
+  clusters?: string;
+  root?: string;
+}
+
+interface Question {
+  clusters?: string[];
+  root?: string;
+}
+
+/** Connects to every cluster and judges each fact: by a worker, which has its keys and its clusters file, or from this host. */
+export const checkCommand = defineCommand<CheckFlags>({
   brief: 'Connect to every cluster of the clusters file and check its state',
   examples: [
+    'temporal-hbase check --clusters clusters.yaml',
     'temporal-hbase check',
     'temporal-hbase check old --json',
     'temporal-hbase check new --root far/20261121T030000Z-k3x9',
   ],
   flags: {
+    clusters: text(
+      'Check this clusters file and its storage roots from here, without Temporal (default: a worker checks its own)',
+      'file',
+    ),
     root: text(
       'Check only whether HBase can start on this storage root or folder (default: check the clusters)',
       'name/folder',
@@ -21,14 +37,19 @@ export const checkCommand = defineCommand<{ root?: string }>({
   },
   arguments: [{ placeholder: 'cluster', brief: 'Only this cluster', optional: true }],
   exits: { 5: 'something is found of level error' },
-  async run({ flags, arguments: [cluster], context, output }) {
-    await using connected = await context.connect(flags);
-    await requireWorker(connected);
-    const client = new ClusterClient(toClientOptions(connected, output));
-    const clusters = cluster === undefined ? undefined : [cluster];
-    const reports = await (flags.root === undefined
-      ? client.checkClusters(clusters)
-      : client.checkRoot(flags.root, clusters));
+  async run(call) {
+    const {
+      flags,
+      arguments: [cluster],
+      output,
+    } = call;
+    const question = {
+      ...(cluster !== undefined && { clusters: [cluster] }),
+      ...(flags.root !== undefined && { root: flags.root }),
+    };
+    const reports = await (flags.clusters === undefined
+      ? checkByWorker(question, call)
+      : checkFromHere(question, flags.clusters));
     output.document(reports);
     const rows = reports.flatMap((report) => report.facts.map(({ fact, value }) => [report.cluster, fact, value]));
     const findings = reports.flatMap((report) => report.findings);
@@ -36,3 +57,21 @@ export const checkCommand = defineCommand<{ root?: string }>({
     return worstLevel(findings) === 'error' ? 5 : 0;
   },
 });
+
+async function checkFromHere(question: Question, file: string): Promise<ClusterReport[]> {
+  const { checkDirectly } = await import('../../worker/check-directly.ts');
+  return checkDirectly(file, question);
+}
+
+async function checkByWorker(
+  { clusters, root }: Question,
+  { flags, context, output }: CommandCall<CheckFlags>,
+): Promise<ClusterReport[]> {
+  await using connected = await context.connect(flags);
+  await requireWorker(connected);
+  const client = new ClusterClient(toClientOptions(connected, output));
+  if (root !== undefined) return await client.checkRoot(root, clusters);
+  const warning = await warnOfShortRetention(connected);
+  if (warning !== undefined) output.note(warning);
+  return await client.checkClusters(clusters);
+}

@@ -30,6 +30,8 @@ export interface CommandDefinition<Flags> extends HelpSections {
   flags: FlagParametersForType<Flags, AppContext>;
   /** Names and meanings of positional arguments; `optional` ones come last. */
   arguments?: PositionalArgument[];
+  /** Instead of `arguments`: one or more of this one. */
+  repeatedArgument?: PositionalArgument;
   run(call: CommandCall<Flags>): Promise<number | void>;
 }
 
@@ -47,16 +49,19 @@ export function defineCommand<Flags extends object>(definition: CommandDefinitio
   const [taken] = Object.keys(COMMON_FLAGS).filter((name) => name in definition.flags);
   // It would take the other's place, e.g. a namespace of HBase that of Temporal.
   if (taken !== undefined) throw new TypeError(`a command cannot have a flag "${taken}" of its own`);
+  const repeated = definition.repeatedArgument;
   // Stricli types a tuple per command; ours comes from data, and every positional argument is a string.
   const parameters = {
     flags: { ...definition.flags, ...COMMON_FLAGS },
-    positional: { kind: 'tuple', parameters: (definition.arguments ?? []).map(toPositional) },
+    positional: repeated
+      ? { kind: 'array', parameter: toPositional(repeated), minimum: 1 }
+      : { kind: 'tuple', parameters: (definition.arguments ?? []).map(toPositional) },
   } as unknown as TypedCommandParameters<Readonly<Record<string, unknown>>, string[], AppContext>;
   const command = buildCommand<Readonly<Record<string, unknown>>, string[], AppContext>({
     docs: {
       brief: definition.brief,
       fullDescription: definition.description ?? definition.brief,
-      customUsage: [toUsage(definition.arguments ?? [])],
+      customUsage: [repeated ? `<${repeated.placeholder}>... [options]` : toUsage(definition.arguments ?? [])],
     },
     parameters,
     async func(this: AppContext, parsed: Readonly<Record<string, unknown>>, ...args: string[]) {

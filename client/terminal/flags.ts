@@ -17,6 +17,8 @@ export const count = (brief: string, range?: Range) =>
     optional: true,
   }) as const;
 
+export const port = (brief: string) => ({ ...count(brief, { least: 1, most: 65_535 }), placeholder: 'port' }) as const;
+
 export const WAIT = flag('Follow it to its end; Ctrl-C leaves it running');
 export const ONE_SET = text('Only this set (default: every set)', 'set');
 

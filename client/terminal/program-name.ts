@@ -22,6 +22,7 @@ export const COMMAND_WORDS = [
   'demo',
   'failback',
   'failover',
+  'init',
   'input',
   'leaks',
   'list',
@@ -36,10 +37,12 @@ export const COMMAND_WORDS = [
   'rollback',
   'root',
   'sandbox',
+  'serve',
   'snapshot',
   'status',
   'switched',
   'tune',
+  'ui',
   'unfence',
   'without',
   'worker',
@@ -60,7 +63,7 @@ export function toCalledForm(text: string, program: string): string {
 }
 
 /** These know nothing of a server that is elsewhere. */
-const LOCAL: ReadonlySet<string> = new Set(['completion', 'demo', 'input', 'sandbox']);
+const LOCAL: ReadonlySet<string> = new Set(['completion', 'demo', 'init', 'input', 'sandbox', 'serve']);
 const ROUTES = [
   'backup (?:(?:alert|schedule) )?[a-z]+',
   '(?:snapshot|root) [a-z]+',

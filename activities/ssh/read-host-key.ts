@@ -1,0 +1,38 @@
+import ssh2 from 'ssh2';
+import type { SshTarget } from '../inventory/inventory.ts';
+import { type HostKey, toHostKey } from '../inventory/known-hosts.ts';
+import { judgeHostKey, orderHostKeyAlgorithms, readHostKeyPolicy } from './host-key.ts';
+import { toSshFailure } from './ssh-failure.ts';
+
+const CONNECT_TIMEOUT_MS = 15_000;
+
+/**
+ * Fetches the key that a host shows, and ends the connection before any login.
+ *
+ * @throws Failure `ssh.host-key` if known_hosts has revoked it, or has another key of its type for this host.
+ */
+export async function readHostKey(target: SshTarget): Promise<{ key: HostKey; isKnown: boolean }> {
+  const policy = await readHostKeyPolicy(target);
+  const client = new ssh2.Client();
+  const blob = await new Promise<Buffer>((resolve, reject) => {
+    const fail = (error: unknown): void => reject(toSshFailure(error, { target, phase: 'connecting' }));
+    client.on('error', fail).once('close', () => fail(new Error('the host closed the connection')));
+    client.connect({
+      host: target.host,
+      port: target.port,
+      username: target.user,
+      readyTimeout: CONNECT_TIMEOUT_MS,
+      algorithms: { serverHostKey: orderHostKeyAlgorithms(policy, target) },
+      hostVerifier: (shown: Buffer) => {
+        resolve(shown);
+        return false;
+      },
+    });
+  }).finally(() => client.destroy());
+  const key = toHostKey(blob);
+  const refusal = judgeHostKey(blob, { target, policy });
+  const isContradicted =
+    policy.revoked.some(({ base64 }) => base64 === key.base64) || policy.accepted.some(({ type }) => type === key.type);
+  if (refusal !== undefined && isContradicted) throw refusal;
+  return { key, isKnown: refusal === undefined };
+}

@@ -1,0 +1,175 @@
+import { accessSync, constants, existsSync, lstatSync } from 'node:fs';
+import { link, rm, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { stringify } from 'yaml';
+import { describeFileError } from '../../activities/inventory/file-error.ts';
+import type { ClusterConfig } from '../../activities/inventory/inventory.ts';
+import { formatFingerprint } from '../../activities/inventory/known-hosts.ts';
+import { parseInventory } from '../../activities/inventory/load-inventory.ts';
+import { connectAndProbe, readHostKey } from '../../worker/gateway-probes.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import type { Problem } from '../../workflows/contract/failures.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import { confirm, isAsked } from '../terminal/confirm.ts';
+import type { CommandCall } from '../terminal/define-command.ts';
+import { splitList } from '../terminal/flags.ts';
+import { type Login, parseLogins } from './parse-logins.ts';
+
+export interface InitFlags {
+  file?: string;
+  keyFile?: string;
+  fingerprints?: string;
+}
+
+type InitCall = CommandCall<InitFlags>;
+type Credential = { keyFile: string } | { useAgent: true };
+
+const HEADER = '# The gateways of the clusters. docs/inventory.md has every key, also those for backups and alerts.\n';
+const USUAL_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
+
+export async function initClustersFile(call: InitCall): Promise<void> {
+  const {
+    flags: { file = 'clusters.yaml' },
+    output,
+  } = call;
+  const { logins, problems } = parseLogins(call.arguments);
+  const credentials = listCredentials(call);
+  requireNone([...problems, ...judgeFile(file), ...judgeCredentials(credentials, call)]);
+  const clusters: Record<string, object> = {};
+  const failures: Failure[] = [];
+  for (const login of logins) {
+    try {
+      clusters[login.name] = await probeCluster(
+        { login, hostKey: await confirmHostKey(login, call), credentials },
+        call,
+      );
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      failures.push(error);
+    }
+  }
+  const [first] = failures;
+  if (first !== undefined)
+    throw new Failure(
+      first.code,
+      [
+        ...failures.map(({ message }) => message),
+        `${file} was not written. To write it by hand, see docs/inventory.md.`,
+      ].join('\n'),
+    );
+  await createFile(file, HEADER + stringify({ clusters }, { lineWidth: 0, aliasDuplicateObjects: false }));
+  output.document({ file: path.resolve(file), clusters });
+  output.line(`wrote ${file}`);
+  output.line(`next: temporal-hbase check --clusters ${toShellWord(file)}`);
+  output.line(`then: temporal-hbase serve --clusters ${toShellWord(file)}`);
+}
+
+function requireNone(problems: Problem[]): void {
+  if (problems.length === 0) return;
+  const lines = problems.map(({ field, message }) => `  ${field} ${message}`);
+  throw new Failure('request.invalid', ['no clusters file can be written:', ...lines].join('\n'), {}, { problems });
+}
+
+function judgeFile(file: string): Problem[] {
+  const field = `--file ${JSON.stringify(file)}`;
+  try {
+    if (file === '' || lstatSync(file, { throwIfNoEntry: false }) !== undefined)
+      return [{ field, message: 'already exists, and is never overwritten; edit it, or name another file' }];
+    accessSync(path.dirname(file), constants.W_OK);
+    return [];
+  } catch (error) {
+    return [{ field, message: `cannot be created: ${describeFileError(error)}` }];
+  }
+}
+
+/** A key file comes before the agent, since a service has no agent. */
+function listCredentials({ flags: { keyFile }, context: { env } }: InitCall): Credential[] {
+  if (keyFile !== undefined) return [{ keyFile: keyFile.startsWith('~/') ? keyFile : path.resolve(keyFile) }];
+  const keys = USUAL_KEYS.filter((name) => existsSync(path.join(homedir(), '.ssh', name)));
+  return [
+    ...keys.map((name) => ({ keyFile: `~/.ssh/${name}` })),
+    ...(env['SSH_AUTH_SOCK'] ? [{ useAgent: true as const }] : []),
+  ];
+}
+
+function judgeCredentials(credentials: Credential[], { flags: { keyFile } }: InitCall): Problem[] {
+  if (credentials.length === 0)
+    return [{ field: '--key-file', message: 'is needed, since ~/.ssh has no key and no ssh agent is running' }];
+  const isMissing = keyFile !== undefined && !existsSync(keyFile.replace(/^~(?=\/)/, homedir()));
+  return isMissing ? [{ field: `--key-file ${JSON.stringify(keyFile)}`, message: 'does not exist' }] : [];
+}
+
+/** The entry goes through the parser of the clusters file, so what is probed is what a worker will read. */
+function toConfig({ name }: Login, entry: object): ClusterConfig {
+  const config = parseInventory(path.resolve('clusters.yaml'), stringify({ clusters: { [name]: entry } })).clusters.get(
+    name,
+  );
+  if (config === undefined) throw new Failure('internal', `The entry of ${name} was lost.`);
+  return config;
+}
+
+/** The parser would name lines of a file that does not exist. */
+function requireValid(login: Login, entry: object): void {
+  try {
+    toConfig(login, entry);
+  } catch (cause) {
+    if (!(cause instanceof Failure)) throw cause;
+    const message = `${login.name}: a clusters file cannot hold what was found: ${cause.problems.map((problem) => problem.message).join('; ')}`;
+    throw new Failure('agent.misconfigured', message, {}, { cause });
+  }
+}
+
+/** @returns the line that pins the key. */
+async function confirmHostKey(login: Login, { flags, context, output }: InitCall): Promise<string> {
+  const { name, host, user } = login;
+  const [target] = toConfig(login, { ssh: { host, user, useAgent: true } }).gateways;
+  if (target === undefined) throw new Failure('internal', `${name} has no gateway.`);
+  const { key, isKnown } = await readHostKey(target);
+  const fingerprint = formatFingerprint(key);
+  output.note(
+    `${name}: ${host} has the ${key.type} host key ${fingerprint}${isKnown ? ', as in your known_hosts' : ''}`,
+  );
+  const isAgreed = isKnown || splitList(flags.fingerprints ?? '').includes(fingerprint);
+  const compare = 'ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub';
+  const question = `Does \`${compare}\` on that host show it?`;
+  if (isAgreed || (isAsked(context, { isAgreed }) && (await confirm(context, { question, isAgreed }))))
+    return `${key.type} ${key.base64}`;
+  const message = `${name}: the host key of ${host} was not confirmed. If \`${compare}\` on that host shows ${fingerprint}, give it to --fingerprints.`;
+  throw new Failure('ssh.host-key', message);
+}
+
+async function probeCluster(
+  { login, hostKey, credentials }: { login: Login; hostKey: string; credentials: Credential[] },
+  { output }: InitCall,
+): Promise<object> {
+  const refusals: string[] = [];
+  for (const credential of credentials) {
+    const ssh = { host: login.host, user: login.user, ...credential, hostKeys: [hostKey] };
+    try {
+      const { settings, remarks } = await connectAndProbe(toConfig(login, { ssh }));
+      for (const remark of remarks) output.note(`${login.name}: ${remark}`);
+      requireValid(login, { ssh, ...settings });
+      return { ssh, ...settings };
+    } catch (error) {
+      if (!(error instanceof Failure && error.code === 'ssh.auth')) throw error;
+      refusals.push(`${login.name}: ${error.message}`);
+    }
+  }
+  throw new Failure('ssh.auth', refusals.join('\n'));
+}
+
+/** A hard link appears whole, and fails if someone has created the file meanwhile. */
+async function createFile(file: string, content: string): Promise<void> {
+  const draft = `${file}.${process.pid}.tmp`;
+  try {
+    await writeFile(draft, content, { flag: 'wx' });
+    await link(draft, file);
+  } catch (error) {
+    requireNone([
+      { field: `--file ${JSON.stringify(file)}`, message: `cannot be created: ${describeFileError(error)}` },
+    ]);
+  } finally {
+    await rm(draft, { force: true });
+  }
+}

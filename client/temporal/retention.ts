@@ -1,0 +1,23 @@
+import { formatDuration } from '../../workflows/contract/quantities.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import type { ConnectedClient } from './connect.ts';
+
+export const RETENTION_DAYS = 90;
+/** Less than this loses the evidence of a wave before its review. It is the default of Temporal Cloud. */
+const SHORT_MS = 30 * 86_400_000;
+
+/** `status`, `report`, `audit` and `clean` need the history of a run that has ended. */
+export async function warnOfShortRetention({
+  client,
+  target: { namespace },
+}: ConnectedClient): Promise<string | undefined> {
+  const [answer] = await Promise.allSettled([client.connection.workflowService.describeNamespace({ namespace })]);
+  // A right to start workflows may not include this one, and the check of the clusters does not need it.
+  if (answer.status === 'rejected')
+    return `warning: the retention of ${namespace} cannot be read: ${String(answer.reason)}`;
+  const { config } = answer.value;
+  const retentionMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
+  if (retentionMs >= SHORT_MS) return undefined;
+  const fix = `temporal operator namespace update --namespace ${toShellWord(namespace)} --retention ${RETENTION_DAYS * 24}h`;
+  return `warning: Temporal deletes a run ${formatDuration(retentionMs)} after its end, and with it its report and its audit → ${fix}`;
+}
