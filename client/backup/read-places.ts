@@ -25,8 +25,11 @@ interface Places {
 
 /** The sets of a backups file, or all of one root. @throws Failure `request.invalid` when neither is named. */
 export function readPlaces({ flags, arguments: [file], context }: CommandCall<PlaceQuestion & ObjectiveFlags>): Places {
-  if (file === undefined) return { places: [readPlace(flags)] };
-  const { sets, taskQueue } = loadBackupsFile(file, { nowMs: context.nowMs() });
+  return file === undefined ? { places: [readPlace(flags)] } : readFilePlaces(file, context.nowMs());
+}
+
+export function readFilePlaces(file: string, nowMs: number): Places {
+  const { sets, taskQueue } = loadBackupsFile(file, { nowMs });
   const places = new Map<string, StatusPlace>();
   for (const { name, cluster, root, objective, archive } of sets) {
     const everyMs = archive?.timing.intervals[0]?.everyMs;

@@ -35,7 +35,7 @@ export const listCommand = defineCommand<RunFilter>({
       run.status,
       run.startTime.toISOString(),
       [...(run.noWorker ? ['no-worker'] : []), run.phase ?? '', ...(run.waitsFor ?? [])].join(' ').trim(),
-      run.uiLink,
+      run.detailsLink,
     ]);
     for (const line of formatColumns(rows)) output.line(line);
     const isFiltered = [flags.kind, flags.cluster, flags.set, flags.waiting, flags.oldFlow].some(

@@ -36,7 +36,7 @@ function renderRun(run: ReportedRun): string {
     `<h2>${escapeHtml(run.workflowId)}</h2>`,
     `<p>${escapeHtml(describeRun(run))}</p>`,
     renderTimeline(run),
-    ...requestCurves.map((curve) => renderRequestCurve(curve, attempts)),
+    ...requestCurves.map((curve) => renderRequestCurve(curve, attempts, requestCurves[0]?.clusters[0]?.cluster)),
     ...(requestCurves.length === 0 ? [] : [`<p>${ABOUT_CURVES}</p>`]),
     ...toSections(run).map((section) => renderSection(section, 'h3')),
   ].join('\n');

@@ -1,30 +1,34 @@
 import { createHash } from 'node:crypto';
 import { toPlainLine } from '../../workflows/contract/plain-text.ts';
 
-/** What the pages share: self-contained, without script, readable on paper, in the dark and without colours. */
+/** What the pages share: self-contained, readable on paper, in the dark and without colours. */
 
 interface HtmlPage {
   title: string;
   /** Used beside the style that all pages have. */
   style?: string;
+  /** It may ask the server of the page, and no other. A page that is saved as a file has none. */
+  script?: string;
   /** Escaped already. */
   body: string[];
 }
 
 /**
- * One whole page. Its own policy lets nothing in but its style, by its hash: nothing is loaded, and what should slip
+ * One whole page. Its own policy lets nothing in but its style and its script, by their hashes: nothing is loaded, and what should slip
  * through as markup does not run.
  */
-export function renderPage({ title, style = '', body }: HtmlPage): string {
+export function renderPage({ title, style = '', script, body }: HtmlPage): string {
   const css = `${STYLE}${style}`;
-  const hash = createHash('sha256').update(css).digest('base64');
-  const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
+  const toSource = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+  const ofScript = script === undefined ? '' : `; script-src ${toSource(script)}; connect-src 'self'`;
+  const policy = `default-src 'none'; style-src ${toSource(css)}; base-uri 'none'; form-action 'none'${ofScript}`;
   return [
     '<!doctype html>',
     '<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
     `<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     `<title>${escapeHtml(title)}</title><style>${css}</style></head><body>`,
     ...body,
+    ...(script === undefined ? [] : [`<script>${script}</script>`]),
     '</body></html>',
   ].join('\n');
 }

@@ -2,7 +2,7 @@ import type { WorkflowExecutionInfo } from '@temporalio/client';
 import { inParallel } from '../../activities/in-parallel.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { type Blocker, needsPerson } from '../../workflows/contract/findings.ts';
-import { isLastKnown, LAST_KNOWN } from '../../workflows/contract/migration/last-known.ts';
+import { isLastKnown, LAST_KNOWN, type LastKnown } from '../../workflows/contract/migration/last-known.ts';
 import {
   getKind,
   listTypesOf,
@@ -12,7 +12,7 @@ import {
   type StartedType,
 } from '../../workflows/contract/run-labels.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
-import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
+import { type ConnectedClient, toDetailsLink, toUiLink } from '../temporal/connect.ts';
 import { lookAgain } from '../temporal/look-again.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
 import { askBriefly, describeIfOpen, queryWorkflow } from '../temporal/read-workflow.ts';
@@ -28,6 +28,11 @@ export interface RunFilter {
   oldFlow?: boolean;
 }
 
+interface ListFilter extends RunFilter {
+  /** Only open runs, of every kind that has a status. */
+  isOpen?: true;
+}
+
 export interface ListedRun {
   workflowId: string;
   kind: RunKind;
@@ -39,6 +44,8 @@ export interface ListedRun {
   /** The codes of its blockers. */
   waitsFor?: string[];
   uiLink: string;
+  /** The tab of its newest run that has its state. */
+  detailsLink: string;
   noWorker?: true;
 }
 
@@ -46,6 +53,8 @@ export interface RunList {
   runs: ListedRun[];
   /** The task queues of open runs that no worker polls, with the time of the last poll. */
   silent: Map<string, string | undefined>;
+  /** The memos of migrations and replications, by `detailsLink`. */
+  lastKnown: Map<string, LastKnown>;
 }
 
 const ASKED_AT_ONCE = 8;
@@ -53,16 +62,17 @@ const ASKED_AT_ONCE = 8;
 const SHORT_KINDS: ReadonlySet<RunKind> = new Set(['lookup', 'maintenance', 'watch']);
 
 /** Without a filter it lists migrations and replications, and needs no worker. */
-export async function listRuns(connected: ConnectedClient, filter: RunFilter, nowMs: number): Promise<RunList> {
-  const found = withoutContinued(await lookAgain({ what: 'the list of runs' }, () => readRuns(connected, filter)));
+export async function listRuns(connected: ConnectedClient, filter: ListFilter, nowMs: number): Promise<RunList> {
+  const { runs: listed, lastKnown } = await lookAgain({ what: 'the list of runs' }, () => readRuns(connected, filter));
+  const found = withoutContinued(listed);
   const taskQueues = found.filter(({ closeTime }) => closeTime === undefined).map(({ taskQueue }) => taskQueue);
   const silent = await findSilentQueues(connected.client, { taskQueues, nowMs });
   const runs = found.map((run): ListedRun => {
     return run.closeTime === undefined && silent.has(run.taskQueue) ? { ...run, noWorker: true } : run;
   });
-  if (filter.waiting !== true) return { runs, silent };
+  if (filter.waiting !== true) return { runs, silent, lastKnown };
   const asked = await inParallel({ items: runs, limit: ASKED_AT_ONCE }, (run) => findWaiting(connected, run));
-  return { runs: asked.filter((run) => run !== undefined), silent };
+  return { runs: asked.filter((run) => run !== undefined), silent, lastKnown };
 }
 
 /** A list lags behind, so it may still have a run as open when the next run of its workflow has begun. */
@@ -79,14 +89,18 @@ async function findWaiting(connected: ConnectedClient, listed: ListedRun): Promi
   return (await describeIfOpen(connected.client, run.workflowId)) === undefined ? undefined : run;
 }
 
-async function readRuns({ client, target }: ConnectedClient, filter: RunFilter): Promise<ListedRun[]> {
+async function readRuns({ client, target }: ConnectedClient, filter: ListFilter): Promise<Omit<RunList, 'silent'>> {
   const runs: ListedRun[] = [];
+  const lastKnown = new Map<string, LastKnown>();
   try {
     for await (const run of client.workflow.list({ query: toQuery(filter) })) {
       if (filter.oldFlow === true && !followsOldFlow(run)) continue;
       const { workflowId, type, status, startTime, closeTime, taskQueue } = run;
       const about = { workflowId, kind: getKind(type as StartedType), status: status.name, startTime, closeTime };
-      runs.push({ ...about, taskQueue, ...readMemo(run), uiLink: toUiLink(target, workflowId) });
+      const links = { uiLink: toUiLink(target, workflowId), detailsLink: toDetailsLink(target, run) };
+      runs.push({ ...about, taskQueue, ...readMemo(run), ...links });
+      const memo = run.memo?.[LAST_KNOWN];
+      if (isLastKnown(memo)) lastKnown.set(links.detailsLink, memo);
     }
   } catch (error) {
     if (!isUnknownAttribute(error)) throw error;
@@ -98,18 +112,20 @@ async function readRuns({ client, target }: ConnectedClient, filter: RunFilter):
       { cause: error },
     );
   }
-  return runs;
+  return { runs, lastKnown };
 }
 
 /** The kind is found by the workflow type, so that runs without search attributes are found too. */
-function toQuery({ kind, cluster, set, waiting, oldFlow }: RunFilter): string {
-  const isFiltered = cluster !== undefined || set !== undefined || waiting === true;
+function toQuery({ kind, cluster, set, waiting, oldFlow, isOpen }: ListFilter): string {
+  const isFiltered = cluster !== undefined || set !== undefined || waiting === true || isOpen === true;
   const usual = isFiltered ? RUN_KINDS.filter((one) => !SHORT_KINDS.has(one)) : (['migration', 'replication'] as const);
   const types = listTypesOf(kind === undefined ? usual : [kind]);
   return [
     `WorkflowType IN (${types.map(quote).join(', ')})`,
     // A run that has continued as new is listed once.
-    waiting === true || oldFlow === true ? "ExecutionStatus = 'Running'" : "ExecutionStatus != 'ContinuedAsNew'",
+    waiting === true || oldFlow === true || isOpen === true
+      ? "ExecutionStatus = 'Running'"
+      : "ExecutionStatus != 'ContinuedAsNew'",
     ...(cluster === undefined ? [] : [`${SEARCH_ATTRIBUTES.clusters.name} = ${quote(cluster)}`]),
     ...(set === undefined ? [] : [`${SEARCH_ATTRIBUTES.set.name} = ${quote(set)}`]),
   ].join(' AND ');

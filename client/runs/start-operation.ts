@@ -3,7 +3,7 @@ import type { FlagParametersForType } from '@stricli/core';
 import { formatFinding } from '../../workflows/contract/findings.ts';
 import type { OperationPreview, OperationType } from '../../workflows/contract/operation.ts';
 import { formatSteps } from '../render/steps.ts';
-import { toUiLink } from '../temporal/connect.ts';
+import { toDetailsLink, toUiLink } from '../temporal/connect.ts';
 import { requireWorker } from '../temporal/require-worker.ts';
 import { confirm, isAsked } from '../terminal/confirm.ts';
 import type { AppContext } from '../terminal/context.ts';
@@ -56,7 +56,7 @@ export async function startOperation(
   const command = findCommand(type);
   output.note(isOlder ? `${workflowId} was started before; nothing was started now` : `started ${workflowId}`);
   output.note(`  follow:  temporal-hbase ${command} ${toShellWord(workflowId)}`);
-  output.note(`  web:     ${uiLink}`);
+  output.note(`  web:     ${toDetailsLink(connected.target, { workflowId, runId })}`);
   const { tellPickup } = await import('./tell-pickup.ts');
   await tellPickup({ connected, workflowId, output });
   if (flags.wait === true) {

@@ -10,6 +10,7 @@ import { formatResult } from './figures.ts';
 import { FORECAST_PARTS, runForecastBench } from './forecast/forecast-bench.ts';
 import { formatForecastBench } from './forecast/forecast-figures.ts';
 import { formatHistoryBench, HISTORY_PARTS, runHistoryBench } from './history/history-bench.ts';
+import { measureOverview } from './overview-bench.ts';
 import { PAUSE_PARTS, runPauseBench } from './pause/pause-bench.ts';
 import { formatPauseBench } from './pause/pause-figures.ts';
 import { PROOF_PARTS, runProofBench } from './proof/proof-bench.ts';
@@ -96,6 +97,14 @@ const BENCHES = {
         note,
         keep: (result) => keep({ result, table: formatEstateBench(result) }),
       }),
+  },
+  overview: {
+    parts: ['page'],
+    run: async ({ keep }: Asked): Promise<void> => {
+      const result = await measureOverview();
+      const table = `the page with 200 runs ÷ list: ${result.pageRatio.toFixed(2)}, at most 2`;
+      keep({ result: { ...result, ok: result.pageRatio <= 2 }, table });
+    },
   },
   storages: {
     parts: STORAGE_PARTS,

@@ -4,6 +4,7 @@ import { listFacts } from './backup-status.ts';
 import { type CalendarDay, describeDay, type DaySign, MARKS } from './backup-calendar.ts';
 import { escapeHtml, renderFigures, renderPage, renderTable } from '../html.ts';
 import { formatBytes, toIso } from '../../../workflows/contract/quantities.ts';
+import { renderRestorableBar } from './restorable-bar.ts';
 
 export interface BackupPage {
   /** ISO. */
@@ -91,9 +92,11 @@ function renderIntervals({ archive }: SetStatus): string[] {
     intervals.map(({ fromMs, toMs, endsBy }) => [table, toIso(fromMs), toIso(toMs), endsBy]),
   );
   if (rows.length === 0) return [];
+  const untilMs = Math.max(...(archive?.tables ?? []).flatMap(({ intervals }) => intervals.map(({ toMs }) => toMs)));
   const more = rows.length > MOST_ROWS ? [`<p>and ${rows.length - MOST_ROWS} more</p>`] : [];
   return [
     '<h3>Restorable to the second</h3>',
+    renderRestorableBar({ archive, backupsMs: [], untilMs }),
     renderTable(['table', 'from', 'to', 'why it ends'], rows.slice(-MOST_ROWS)),
     ...more,
   ];

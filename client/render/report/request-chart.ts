@@ -17,8 +17,15 @@ interface Scale {
   toY: (perSecond: number) => number;
 }
 
-/** One chart of the writes and one of the reads, with a band for each write pause of these attempts that the curve meets. */
-export function renderRequestCurve(curve: RequestCurve, attempts: CutoverAttempt[]): string {
+/**
+ * One chart of the writes and one of the reads, with a band for each write pause of these attempts that the curve meets. With the
+ * same `firstSource`, a cluster has the same colour in the curves of both directions.
+ */
+export function renderRequestCurve(
+  curve: RequestCurve,
+  attempts: CutoverAttempt[],
+  firstSource = curve.clusters[0]?.cluster,
+): string {
   const spans = curve.clusters.flatMap((line) => line.spans);
   if (spans.length === 0) return '';
   const lengthMs = Math.max(...spans.map(([, untilMs]) => untilMs));
@@ -31,7 +38,9 @@ export function renderRequestCurve(curve: RequestCurve, attempts: CutoverAttempt
     const parts = [
       ...listPauses(curve, attempts, lengthMs).map((pause) => renderPause(pause, scale)),
       renderAxes({ kind, most, lengthMs }),
-      ...curve.clusters.map((line, index) => renderLine({ ...line, kind, index }, scale)),
+      ...curve.clusters.map((line) =>
+        renderLine({ ...line, kind, index: line.cluster === firstSource ? 0 : 1 }, scale),
+      ),
     ];
     return `<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${kind} per second">${parts.join('')}</svg>`;
   });

@@ -9,6 +9,7 @@ import type {
 } from '../../../workflows/contract/migration/status.ts';
 import type { OperationStatus } from '../../../workflows/contract/operation-status.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
+import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 
 /** A titled table of a report, for a page and for a terminal. */
 export interface ReportSection {
@@ -25,7 +26,10 @@ export function describeRun(status: RunStatus): string {
     'operation' in status
       ? `${status.operation} of ${status.cluster}${status.target === undefined ? '' : ` to ${status.target}`}`
       : `${status.source} → ${status.target}`;
-  return `${what}, ${status.phase} since ${status.since}`;
+  const head = `${status.phase} since ${status.since}`;
+  // While a way back is open, source and target are those of a move that has not happened.
+  if (status.phase === 'way-back') return `the clients use ${status.source}, ${head}: ${describeWayBack(status)}`;
+  return `${what}, ${head}`;
 }
 
 /** The earlier moves of a workflow, and then the present one. */
@@ -42,6 +46,8 @@ export function toSections(status: RunStatus): ReportSection[] {
     { title: 'Failure', head: [], rows: failure ? [[failure.code, failure.message]] : [] },
     { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
     { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
+    toVersionsSection(status),
+    toWarningsSection(status),
     toTablesSection(status),
     toUnmovedSection(status),
     toChangesSection(status),
@@ -55,6 +61,21 @@ export function toSections(status: RunStatus): ReportSection[] {
     { title: 'Notices', head: [], rows: notices.map(({ at, message }) => [at, message]) },
   ];
   return sections.filter(({ rows }) => rows.length > 0);
+}
+
+function toVersionsSection(status: RunStatus): ReportSection {
+  const versions = 'hbaseVersions' in status ? (status.hbaseVersions ?? {}) : {};
+  return {
+    title: 'Clusters',
+    head: [],
+    rows: Object.entries(versions).map(([name, version]) => [name, `HBase ${version}`]),
+  };
+}
+
+/** A run starts only if each of its warnings was accepted. */
+function toWarningsSection(status: RunStatus): ReportSection {
+  const warnings = 'findings' in status ? status.findings.filter(({ level }) => level === 'warn') : [];
+  return { title: 'Accepted warnings', head: [], rows: warnings.map(({ code, message }) => [code, message]) };
 }
 
 function toBackupsSection(status: RunStatus): ReportSection {
@@ -93,17 +114,25 @@ function toChangesSection(status: RunStatus): ReportSection {
   return { title: 'Changed settings', head: [], rows: [...rows] };
 }
 
-function toMoveSections({ source, target, cutovers, failover }: FinishedMove): ReportSection[] {
+function toMoveSections(
+  { source, target, cutovers, failover }: FinishedMove,
+  at: number,
+  moves: FinishedMove[],
+): ReportSection[] {
+  // Cutovers and rollbacks take turns, and a failback is the first cutover after a failover.
+  const firstAt = moves.slice(0, at).findLastIndex((move) => move.failover?.confirmed !== undefined) + 1;
+  const isRollback = (at - firstAt) % 2 === 1;
+  const name = isRollback ? 'Rollback' : 'Cutover';
   const direction = `${source} → ${target}`;
-  const attempts = cutovers.map((attempt) => toAttemptSection(direction, attempt));
+  const attempts = cutovers.map((attempt) => toAttemptSection(`${name} ${attempt.epoch}, ${direction}`, attempt));
   return failover?.confirmed === undefined ? attempts : [...attempts, toFailoverSection(direction, failover)];
 }
 
-function toAttemptSection(direction: string, attempt: CutoverAttempt): ReportSection {
-  const { epoch, approvedBy, writePauseMs, steps, outcome = 'running' } = attempt;
+function toAttemptSection(name: string, attempt: CutoverAttempt): ReportSection {
+  const { approvedBy, writePauseMs, steps, outcome = 'running' } = attempt;
   const pause = writePauseMs === undefined ? '' : `, writes paused for at most ${formatDuration(writePauseMs)}`;
   return {
-    title: `Cutover ${epoch}, ${direction}: ${outcome}, approved by ${approvedBy}${pause}`,
+    title: `${name}: ${outcome}, approved by ${approvedBy}${pause}`,
     head: ['step', 'began', 'took', 'outcome'],
     rows: steps.map(({ name, startedAt, durationMs, outcome: ended = '', detail }) => [
       name,

@@ -49,7 +49,7 @@ test('Web UI: a wave under a live writer is started, approved and seen complete 
     await ui.openWorkflow(workflowId);
     const details = await ui.readCurrentDetails();
     expect(details).toContain('awaiting approval');
-    expect(details).toContain(`{"by": "your name", "digest": "${evidenceDigest}"}`);
+    expect(details).toContain(`{"by": "", "digest": "${evidenceDigest}"}`);
     expect(details).toContain(`${namespace}:orders verified`);
 
     await ui.sendSignal('approveCutover', JSON.stringify({ by: 'a browser', digest: evidenceDigest }));

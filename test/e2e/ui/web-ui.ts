@@ -28,11 +28,13 @@ export class WebUi implements AsyncDisposable {
   readonly #browser: Browser;
   readonly #page: Page;
   readonly #url: string;
+  readonly #requests: string[] = [];
 
   private constructor(parts: { browser: Browser; page: Page; url: string }) {
     this.#browser = parts.browser;
     this.#page = parts.page;
     this.#url = parts.url;
+    parts.page.on('request', (request) => this.#requests.push(request.url()));
   }
 
   static async open(url: string): Promise<WebUi> {
@@ -42,9 +44,16 @@ export class WebUi implements AsyncDisposable {
     return new WebUi({ browser, page, url: `${url}/namespaces/default` });
   }
 
+  startWorkflow({ input, ...prefilled }: StartForm): Promise<void> {
+    return this.startByLink(
+      `${this.#url}/workflows/start-workflow?${new URLSearchParams(prefilled).toString()}`,
+      input,
+    );
+  }
+
   /** Opens the start link and presses Start. */
-  async startWorkflow({ input, ...prefilled }: StartForm): Promise<void> {
-    await this.#page.goto(`${this.#url}/workflows/start-workflow?${new URLSearchParams(prefilled).toString()}`);
+  async startByLink(link: string, input: string | undefined): Promise<void> {
+    await this.#page.goto(link);
     const start = this.#page.getByTestId('start-workflow-button');
     await start.waitFor();
     if (input !== undefined) await this.#typeJson(this.#page, input);
@@ -54,8 +63,17 @@ export class WebUi implements AsyncDisposable {
   }
 
   /** Opens the latest run of a workflow. */
-  async openWorkflow(workflowId: string): Promise<void> {
-    await this.#page.goto(`${this.#url}/workflows/${encodeURIComponent(workflowId)}`);
+  openWorkflow(workflowId: string): Promise<void> {
+    return this.openLink(`${this.#url}/workflows/${encodeURIComponent(workflowId)}`);
+  }
+
+  /** What the pages have asked of other hosts. */
+  listForeignRequests(): string[] {
+    return this.#requests.filter((url) => url.startsWith('http') && new URL(url).hostname !== '127.0.0.1');
+  }
+
+  async openLink(link: string): Promise<void> {
+    await this.#page.goto(link);
     await this.#page.getByTestId('workflow-id-heading').waitFor();
   }
 
@@ -120,6 +138,11 @@ export class WebUi implements AsyncDisposable {
   /** The current details as they were when the run was opened: rendered in a frame that nothing refreshes. */
   async readCurrentDetails(): Promise<string> {
     await this.#visible(this.#page.getByTestId('user-metadata-tab')).click();
+    return this.readShownDetails();
+  }
+
+  /** The same, if their tab is open. */
+  async readShownDetails(): Promise<string> {
     const rendered = this.#page.frameLocator('iframe[title="output"]').last().locator('main');
     await rendered.getByText(/\S/).first().waitFor();
     return (await rendered.innerText()).trim();

@@ -74,6 +74,7 @@ export function connectFake({
     options: { loadedDataConverter: defaultDataConverter },
     connection: {
       workflowService: {
+        describeNamespace: async () => ({ config: { workflowExecutionRetentionTtl: msToTs('90 days') } }),
         describeTaskQueue: async ({ taskQueue }: { taskQueue: { name: string } }) => {
           const at = polledAt[taskQueue.name];
           const lastAccessTime = msToTs(at === undefined ? Date.now() : Date.parse(at));

@@ -56,3 +56,25 @@ test('renderHtmlReport: the bars of the timeline follow each other and stay insi
   expect(x).toBeCloseTo(firstX + firstWidth, 0);
   expect(x + width).toBeLessThan(900);
 });
+
+test('renderHtmlReport: after a rollback it says where the clients are, names each move, and keeps the colours', () => {
+  const cutovers = [{ epoch: 1, approvedBy: 'ann', steps: [{ name: 'fence', startedAt: 'then' }] }];
+  const toCurve = (...names: string[]) => ({
+    startedAt: 'then',
+    clusters: names.map((cluster) => ({ cluster, spans: [[0, 1_000, 1, 1]] })),
+  });
+  const run = {
+    ...status({
+      phase: 'way-back',
+      wayBack: { to: 'new', until: 'Monday', isRolledBack: true },
+      moves: [
+        { source: 'old', target: 'new', cutovers, tables: [] },
+        { source: 'new', target: 'old', cutovers, tables: [] },
+      ],
+    }),
+    requestCurves: [toCurve('old', 'new'), toCurve('new', 'old')],
+  } as ReportedRun;
+  const page = renderHtmlReport({ title: '', figures: [], reports: [run] });
+  expect(page).toMatch(/the clients use old.*rolled back.*Cutover 1, old → new.*Rollback 1, new → old/s);
+  expect(new Set(page.match(/stroke="#\w+"[^<]*<text[^>]*>old</g)).size).toBe(1);
+});

@@ -1,0 +1,111 @@
+/** What needs a person, and the state of each run. The worst state wins, and what is not known is never well. */
+import { type Blocker, needsPerson } from '../../workflows/contract/findings.ts';
+import { describeSwitch } from '../../workflows/contract/migration/describe-switch.ts';
+import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import { formatPause } from '../render/migration/pause-forecast.ts';
+import { toCommands } from '../render/migration/to-commands.ts';
+import { formatTrying, isTryingAgain } from '../render/pending.ts';
+import { isMove, type OpenRun } from './overview.ts';
+
+/** From the worst to the best. */
+const STATES = ['error', 'waiting', 'warn', 'unknown', 'ok'] as const;
+export type State = (typeof STATES)[number];
+
+/** One thing that a person has to do. */
+export interface Task extends Pick<Blocker, 'message' | 'table'> {
+  state: State;
+  since?: string;
+  /** What the person must know before following the advice. */
+  warnings?: string[];
+  /** It has commands as they are written, without the connection. */
+  advice: string;
+}
+
+export interface JudgedRun extends OpenRun {
+  state: State;
+  tasks: Task[];
+  /** What is wrong, and may pass by itself. */
+  troubles: string[];
+}
+
+/** With these blockers a run is as it should be, and only asks for a decision. */
+const DECISIONS: ReadonlySet<string> = new Set(['approval', 'paused', 'rejected']);
+/** The alert `disk-forecast` has the same limit. */
+const DISK_FULL_SOON_MS = 86_400_000;
+
+export function worstState(states: readonly State[]): State {
+  return STATES.find((state) => states.includes(state)) ?? 'ok';
+}
+
+export function byState(a: { state: State }, b: { state: State }): number {
+  return STATES.indexOf(a.state) - STATES.indexOf(b.state);
+}
+
+export function judgeRun(run: OpenRun, nowMs: number): JudgedRun {
+  const { answer, noWorker } = run;
+  const tasks = listBlockers(run)
+    .filter(({ code }) => needsPerson(code))
+    .map((blocker) => toTask(blocker, run));
+  if (answer?.of === 'no-one') tasks.push({ state: 'error', message: answer.why, advice: toShowCommand(run) });
+  const troubles = listTroubles(run, nowMs);
+  const own: State = troubles.length > 0 ? 'warn' : answer === undefined ? 'unknown' : 'ok';
+  return { ...run, tasks, troubles, state: worstState([noWorker ? 'error' : own, ...tasks.map(({ state }) => state)]) };
+}
+
+function listBlockers({ answer, lastKnown }: OpenRun): Blocker[] {
+  if (answer?.of === 'migration') return answer.view.status.blockers;
+  return answer?.of === 'operation' ? answer.blockers : (lastKnown?.waitsFor ?? []);
+}
+
+function toShowCommand(run: OpenRun): string {
+  return isMove(run) ? `temporal-hbase status ${toShellWord(run.workflowId)}` : '';
+}
+
+function toTask({ code, since, message, table, fix }: Blocker, run: OpenRun): Task {
+  const { workflowId, answer } = run;
+  const id = toShellWord(workflowId);
+  const task = { since, message, table, state: DECISIONS.has(code) ? 'waiting' : 'error' } as const;
+  const status = answer?.of === 'migration' ? answer.view.status : undefined;
+  if (code === 'approval' && status?.canCutOver === true)
+    return {
+      ...task,
+      warnings: warnApprover(status),
+      advice: `temporal-hbase approve ${id} --digest ${status.evidenceDigest}`,
+    };
+  if (fix === undefined) return { ...task, advice: toShowCommand(run) };
+  const hurry = code === 'held' && !isMove(run) ? `; to try again at once: temporal-hbase resume ${id}` : '';
+  return { ...task, advice: toCommands(fix, { workflowId, table }) + hurry };
+}
+
+/** A command with a digest asks nothing, so the page shows the warnings of `approve`. */
+function warnApprover(status: MigrationStatus): string[] {
+  const outage = describeSwitch(status);
+  return [
+    ...(outage === undefined ? [] : [toCommands(outage, status)]),
+    ...(status.pauseForecast?.fits === false ? formatPause(status) : []),
+  ];
+}
+
+function listTroubles({ answer, noWorker }: OpenRun, nowMs: number): string[] {
+  if (noWorker === true || answer?.of === 'no-one')
+    return ['no worker answers for it, so this is its last known state'];
+  if (answer === undefined) return [];
+  const { pending } = answer.of === 'migration' ? answer.view : answer;
+  const retries = pending.filter(isTryingAgain).map((step) => formatTrying(step, nowMs));
+  return answer.of === 'migration' ? [...retries, ...listRisks(answer.view.status, nowMs)] : retries;
+}
+
+function listRisks({ phase, blockers, heldWals, source, target }: MigrationStatus, nowMs: number): string[] {
+  // After a copy every target is behind.
+  const lag = blockers.filter(({ code }) => code === 'lag' && phase !== 'catching-up').map(({ message }) => message);
+  const disks = [
+    [source, heldWals?.diskFullAt],
+    [target, heldWals?.target?.diskFullAt],
+  ].flatMap(([cluster, at]) =>
+    at !== undefined && Date.parse(at) - nowMs < DISK_FULL_SOON_MS
+      ? `the disk of ${cluster} is full at ${at} at this rate`
+      : [],
+  );
+  return [...lag, ...disks];
+}

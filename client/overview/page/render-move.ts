@@ -1,0 +1,158 @@
+/** The card of one open migration or replication. */
+import { needsPerson } from '../../../workflows/contract/findings.ts';
+import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
+import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
+import type { MigrationPhase, MigrationStatus, TableStatus } from '../../../workflows/contract/migration/status.ts';
+import type { HeldWals } from '../../../workflows/contract/progress.ts';
+import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import { escapeHtml } from '../../render/html.ts';
+import { forecastCopy, sumBytes } from '../../render/migration/forecast-copy.ts';
+import { formatStatus, type StatusView } from '../../render/migration/migration-status.ts';
+import { formatPause } from '../../render/migration/pause-forecast.ts';
+import { toCommands } from '../../render/migration/to-commands.ts';
+import { describePhase } from '../../render/progress.ts';
+import { formatShortTime } from '../../render/short-time.ts';
+import type { JudgedRun } from '../judge-runs.ts';
+import { renderLagCurve } from './lag-curve.ts';
+import { count, renderBadge, renderFacts, renderLink, renderTrouble, toId, type ToTyped } from './parts.ts';
+
+type Recipe = readonly (readonly [name: string, ...phases: MigrationPhase[]])[];
+
+const COPY: Recipe = [
+  ['check', 'planning', 'claiming'],
+  ['add peer', 'preparing'],
+  ['copy', 'copying'],
+  ['catch up', 'catching-up'],
+  ['compare', 'verifying'],
+];
+const MIGRATION: Recipe = [
+  ...COPY,
+  ['approval', 'awaiting-approval'],
+  ['cutover', 'cutting-over'],
+  ['clean up', 'completing', 'done'],
+];
+/** The first one that has the phase is shown. An undo is in none. */
+const RECIPES: Record<'migration' | 'replication', readonly Recipe[]> = {
+  migration: [MIGRATION, [...MIGRATION, ['way back', 'way-back']]],
+  replication: [
+    [...COPY, ['replicate', 'replicating']],
+    [...COPY, ['replicate'], ['failover', 'failing-over', 'failed-over']],
+    [...MIGRATION, ['way back', 'way-back']],
+  ],
+};
+
+const SHIPPING: ReadonlySet<MigrationPhase> = new Set(['catching-up', 'verifying', 'awaiting-approval', 'replicating']);
+const MOST_TROUBLES = 5;
+
+export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; toTyped: ToTyped }): string {
+  const view = run.answer?.of === 'migration' ? run.answer.view : undefined;
+  const known = view?.status ?? run.lastKnown;
+  const about = known === undefined ? 'starting' : `${known.source} → ${known.target} · ${describePhase(known, nowMs)}`;
+  const troubles = [...(view === undefined ? [] : listTableTroubles(view.status)), ...run.troubles];
+  const more = troubles.length > MOST_TROUBLES ? [`and ${troubles.length - MOST_TROUBLES} more`] : [];
+  const lines = view && formatStatus(view).map((line) => escapeHtml(toTyped(line)));
+  return [
+    `<article id="${toId('run', run.workflowId)}" class="card ${run.state}">`,
+    `<h3>${renderBadge(run.state)} ${renderLink(run.detailsLink, run.workflowId)} <small>${escapeHtml(about)}</small></h3>`,
+    known === undefined
+      ? ''
+      : renderRecipe(run.kind === 'replication' ? RECIPES.replication : RECIPES.migration, known.phase),
+    ...[...troubles.slice(0, MOST_TROUBLES), ...more].map((text) => renderTrouble(toTyped(text))),
+    view === undefined ? renderLastKnown(run) : renderFigures(view, { run, toTyped }),
+    lines === undefined ? '' : `<details><summary>All of its status</summary><pre>${lines.join('\n')}</pre></details>`,
+    '</article>',
+  ].join('');
+}
+
+function renderRecipe(recipes: readonly Recipe[], phase: MigrationPhase): string {
+  const findStep = (recipe: Recipe): number => recipe.findIndex(([, ...phases]) => phases.includes(phase));
+  const recipe = recipes.find((one) => findStep(one) >= 0);
+  if (recipe === undefined) return '';
+  const now = findStep(recipe);
+  const steps = recipe.map(
+    ([name], at) => `<li${at === now ? ' aria-current="step"' : at < now ? ' class="past"' : ''}>${name}</li>`,
+  );
+  return `<ol class="recipe">${steps.join('')}</ol>`;
+}
+
+function isTroubled({ phase, leftOutBy }: TableStatus): boolean {
+  return leftOutBy === undefined && (phase === 'mismatch' || phase === 'quarantined');
+}
+
+/** A table's own blocker has its remedy. */
+function listTableTroubles({ tables, blockers, workflowId }: MigrationStatus): string[] {
+  return tables.filter(isTroubled).map(({ table, phase, failure }) => {
+    const { message = failure?.message ?? '', fix } = blockers.find((blocker) => blocker.table === table) ?? {};
+    return `${table}, ${phase}: ${message}${fix === undefined ? '' : ` → ${toCommands(fix, { workflowId, table })}`}`;
+  });
+}
+
+function renderLastKnown({ lastKnown, lags }: JudgedRun): string {
+  if (lastKnown === undefined) return '';
+  const { tables, asOf } = lastKnown;
+  const copied = `${tables.done} of ${count(tables.total, 'table')} copied<small>as of ${formatShortTime(Date.parse(asOf))}</small>`;
+  return renderFacts([
+    ['Progress', copied],
+    ['Lag', `not known${renderLagCurve(lags)}`],
+  ]);
+}
+
+function renderFigures(view: StatusView, { run, toTyped }: { run: JudgedRun; toTyped: ToTyped }): string {
+  const { status, nowMs } = view;
+  const { heldWals, pauseForecast, phase, blockers, canCutOver } = status;
+  // At the gate, this advice is beside the command of the approval.
+  const advice = pauseForecast?.fits === false && !canCutOver ? formatPause(status) : [];
+  const passing = blockers.filter(({ code }) => !needsPerson(code) && code !== 'lag').map(({ message }) => message);
+  const hasLag = SHIPPING.has(phase) || run.lags.length > 0;
+  return [
+    ...advice.map((text) => renderTrouble(toTyped(text))),
+    ...[describeWayBack(status) ?? [], passing].flat().map((text) => `<p>${escapeHtml(text)}</p>`),
+    renderFacts([
+      ['Progress', renderProgress(view)],
+      ['Lag', hasLag ? renderLag(status, nowMs) + renderLagCurve(run.lags) : undefined],
+      ['Predicted write pause', pauseForecast && renderPause(pauseForecast)],
+      ['Held WALs', heldWals === undefined ? 'not known' : renderHeldWals(heldWals)],
+      ['A failover keeps all writes before', phase === 'replicating' ? renderSafeTime(status, nowMs) : undefined],
+    ]),
+  ].join('');
+}
+
+function renderLag({ backlog }: MigrationStatus, nowMs: number): string {
+  if (backlog?.probeLagMs === undefined) return 'not known';
+  return `${formatDuration(backlog.probeLagMs)} <small class="beside">${formatSince(backlog.asOf, nowMs)} ago</small>`;
+}
+
+function renderPause({ predictedPauseMs, fits, maxWritePauseMs }: PauseForecast): string {
+  const verdict = `${fits ? 'fits' : 'does NOT fit'} the bound of ${formatDuration(maxWritePauseMs)}`;
+  return `${formatDuration(predictedPauseMs)}<small>${verdict}</small>`;
+}
+
+function renderSafeTime({ arrivedUntil }: MigrationStatus, nowMs: number): string {
+  if (arrivedUntil === undefined) return 'not known';
+  return `${formatShortTime(Date.parse(arrivedUntil))}<small>${formatSince(arrivedUntil, nowMs)} ago</small>`;
+}
+
+function renderProgress({ status, progress }: StatusView): string {
+  const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
+  const equal = wave.filter(({ phase }) => phase === 'verified' || phase === 'cut-over').length;
+  if (status.phase !== 'copying') return `${equal} of ${count(wave.length, 'table')} equal${toBar(equal, wave.length)}`;
+  const bytes = sumBytes(wave);
+  if (bytes === undefined) return `copying ${count(wave.length, 'table')}`;
+  const copy = forecastCopy(status, progress);
+  const left =
+    copy === undefined
+      ? 'time left not known yet'
+      : `about ${formatDuration(copy.leftMs)} left, ${formatBytes(copy.bytesPerSecond)}/s`;
+  return `${formatBytes(bytes.copiedBytes)} of ${formatBytes(bytes.sizeBytes)}${toBar(bytes.copiedBytes, bytes.sizeBytes)}<small>${left}</small>`;
+}
+
+function toBar(done: number, total: number): string {
+  return `<progress value="${done}" max="${Math.max(1, total)}"></progress>`;
+}
+
+function renderHeldWals({ bytes, freeBytes, diskFullAt }: HeldWals): string {
+  const free = freeBytes === null ? '' : `<small>${formatBytes(freeBytes)} free</small>`;
+  const full =
+    diskFullAt === undefined ? '' : `<small>full at ${formatShortTime(Date.parse(diskFullAt))} at this rate</small>`;
+  return `${formatBytes(bytes)}${free}${full}`;
+}

@@ -1,0 +1,104 @@
+/** The times to which a set can be restored, as one bar. */
+import type { ArchiveStatus } from '../../../workflows/contract/backup/set-status.ts';
+import { formatShortTime } from '../short-time.ts';
+
+/** `older` is before the first restorable time, and `newer` is not archived yet. Neither is a gap. */
+type Cover = 'older' | 'all' | 'some' | 'gap' | 'newer';
+
+interface Stretch {
+  fromMs: number;
+  toMs: number;
+  cover: Cover;
+}
+
+const COVERS: Record<Cover, { words: string; shape: string }> = {
+  older: { words: 'expired, or before the first backup', shape: 'y="17" height="4" fill="#8886"' },
+  all: { words: 'every second, all tables', shape: 'y="12" height="14" fill="#2a8"' },
+  some: { words: 'every second, some tables', shape: 'y="19" height="7" fill="#c90"' },
+  gap: { words: 'gap', shape: 'y="12" height="14" fill="#c333" stroke="#c33" stroke-dasharray="3 2"' },
+  newer: { words: 'not archived yet', shape: 'y="17" height="4" fill="#8886"' },
+};
+const LEGEND: Partial<Record<Cover, string>> = {
+  all: 'full bar: restorable to the second',
+  some: 'half bar: some tables',
+  gap: 'dashed: gap',
+};
+const WIDTH = 900;
+const MOST_NAMED_GAPS = 3;
+
+export function listStretches(
+  { tables }: Pick<ArchiveStatus, 'tables'>,
+  window: { fromMs: number; toMs: number },
+): Stretch[] {
+  const intervals = tables.flatMap((table) => table.intervals);
+  const inside = intervals
+    .flatMap(({ fromMs, toMs }) => [fromMs, toMs])
+    .filter((ms) => ms > window.fromMs && ms < window.toMs);
+  const edges = [...new Set([window.fromMs, ...inside, window.toMs])].toSorted((a, b) => a - b);
+  const stretches: Stretch[] = [];
+  for (const [at, toMs] of edges.slice(1).entries()) {
+    const fromMs = edges[at] ?? toMs;
+    const covered = tables.filter((table) =>
+      table.intervals.some((one) => one.fromMs <= fromMs && one.toMs >= toMs),
+    ).length;
+    const empty: Cover = intervals.every((one) => one.fromMs >= toMs)
+      ? 'older'
+      : intervals.every((one) => one.toMs <= fromMs)
+        ? 'newer'
+        : 'gap';
+    const cover = covered === 0 ? empty : covered === tables.length ? 'all' : 'some';
+    const last = stretches.at(-1);
+    if (last?.cover === cover) last.toMs = toMs;
+    else stretches.push({ fromMs, toMs, cover });
+  }
+  return stretches;
+}
+
+/** Each complete backup is a mark above the bar, which begins with the oldest time that can be restored. */
+export function renderRestorableBar({
+  archive,
+  backupsMs,
+  untilMs,
+}: {
+  archive: ArchiveStatus | undefined;
+  backupsMs: readonly number[];
+  untilMs: number;
+}): string {
+  const starts = [
+    ...backupsMs,
+    ...(archive?.tables.flatMap(({ intervals }) => intervals.map(({ fromMs }) => fromMs)) ?? []),
+  ];
+  if (starts.length === 0) return '';
+  // Backups of a year would leave no room for the gaps of a week.
+  const fromMs = Math.min(
+    untilMs - 1_000,
+    Math.max(Math.min(...starts), archive === undefined ? 0 : untilMs - 2 * archive.windowMs),
+  );
+  const toX = (ms: number): number =>
+    Math.round((10 * (WIDTH - 10) * (Math.min(ms, untilMs) - fromMs)) / (untilMs - fromMs)) / 10 + 5;
+  const stretches = archive === undefined ? [] : listStretches(archive, { fromMs, toMs: untilMs });
+  // A gap of a second must not vanish, so gaps are drawn last and have a least width.
+  const shapes = stretches
+    .toSorted((a, b) => Number(a.cover === 'gap') - Number(b.cover === 'gap'))
+    .map(
+      (one) =>
+        `<rect class="${one.cover}" x="${toX(one.fromMs)}" width="${Math.max(2, toX(one.toMs) - toX(one.fromMs)).toFixed(1)}" ${COVERS[one.cover].shape}><title>${COVERS[one.cover].words}: ${describe(one)}</title></rect>`,
+    );
+  const marks = backupsMs.filter((ms) => ms >= fromMs).map((ms) => `M${toX(ms)} 10l-4 -8h8z`);
+  const gaps = stretches.filter(({ cover }) => cover === 'gap');
+  const legend = [
+    ...(marks.length > 0 ? ['▼ backup'] : []),
+    ...new Set(stretches.flatMap(({ cover }) => LEGEND[cover] ?? [])),
+  ].join(' · ');
+  return [
+    `<svg class="restorable" viewBox="0 0 ${WIDTH} 44" role="img" aria-label="Times that can be restored">`,
+    `<path d="M5 19H${WIDTH - 5}" stroke="#8886"/>${shapes.join('')}<path d="${marks.join('')}" fill="#38b"/>`,
+    `<text x="5" y="41">${formatShortTime(fromMs)}</text><text x="${WIDTH / 2}" y="41" text-anchor="middle">${legend}</text>`,
+    `<text x="${WIDTH - 5}" y="41" text-anchor="end">${formatShortTime(untilMs)}</text></svg>`,
+    ...gaps.slice(-MOST_NAMED_GAPS).map((gap) => `<p>No restore from ${describe(gap)}.</p>`),
+  ].join('');
+}
+
+function describe({ fromMs, toMs }: Stretch): string {
+  return `${formatShortTime(fromMs)} to ${formatShortTime(toMs)}`;
+}

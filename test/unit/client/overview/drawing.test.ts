@@ -1,0 +1,125 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { judgeRun } from '../../../../client/overview/judge-runs.ts';
+import { LagSeries } from '../../../../client/overview/lag-series.ts';
+import { renderLagCurve } from '../../../../client/overview/page/lag-curve.ts';
+import { listStretches } from '../../../../client/render/backup/restorable-bar.ts';
+import { renderOverview } from '../../../../client/overview/page/render-overview.ts';
+import { status } from '../../workflows/flow/status-fixture.ts';
+
+const toTables = (tables: number[][][]) => ({
+  tables: tables.map((intervals, at) => ({
+    table: `t${at}`,
+    intervals: intervals.map(([fromMs, toMs]) => ({ fromMs, toMs, endsBy: '' })),
+  })),
+});
+
+test('the bar tells expired times, gaps and times of only some tables apart', () => {
+  const stretches = listStretches(
+    toTables([
+      [
+        [10, 40],
+        [50, 90],
+      ],
+      [
+        [20, 40],
+        [50, 90],
+      ],
+    ]),
+    { fromMs: 0, toMs: 100 },
+  );
+  expect(stretches.map(({ toMs, cover }) => `${cover} ${toMs}`)).toEqual([
+    'older 10',
+    'some 20',
+    'all 40',
+    'gap 50',
+    'all 90',
+    'newer 100',
+  ]);
+});
+
+test('the bar is full exactly where every table can be restored', () => {
+  const interval = fc.tuple(fc.nat(30), fc.nat(30)).map((ends) => ends.toSorted((a, b) => a - b));
+  fc.assert(
+    fc.property(
+      fc.array(fc.array(interval, { maxLength: 3 }), { minLength: 1, maxLength: 3 }),
+      fc.nat(19),
+      (tables, whole) => {
+        const ms = whole + 5.5;
+        const { cover } = listStretches(toTables(tables), { fromMs: 5, toMs: 25 }).find(({ toMs }) => toMs > ms);
+        expect(cover === 'all').toBe(
+          tables.every((intervals) => intervals.some(([fromMs, toMs]) => fromMs < ms && ms < toMs)),
+        );
+      },
+    ),
+  );
+});
+
+test('the curve has each sample once, keeps six hours, and breaks where nothing was measured', () => {
+  const series = new LagSeries();
+  const add = (minute: number, probeLagMs?: number) =>
+    series.add('run', { wals: 0, bytes: 0, oldestMs: 0, probeLagMs, asOf: new Date(minute * 60_000).toISOString() });
+  for (const [minute, lagMs] of [[1, 9_000], [400, 100], [400, 100], [401, 200], [405], [410, 300]]) add(minute, lagMs);
+  const curve = renderLagCurve(series.get('run'));
+  expect([/ d="(.*?)"/.exec(curve)[1].replace(/[^ML]/g, ''), curve]).toEqual([
+    'MLM',
+    expect.stringContaining('at most 300 ms since 06:40 UTC'),
+  ]);
+});
+
+test.each([
+  ['not asked yet', {}, 'unknown'],
+  ['without a worker', { noWorker: true }, 'error'],
+  ['without an answer', { answer: { of: 'no-one', why: 'stuck' } }, 'error'],
+  ['at the gate, by its memo', { lastKnown: { waitsFor: [{ code: 'approval' }] } }, 'waiting'],
+  [
+    'at the gate with a table that differs',
+    { lastKnown: { waitsFor: [{ code: 'approval' }, { code: 'verification' }] } },
+    'error',
+  ],
+  [
+    'with a copy that is tried again',
+    { answer: { of: 'operation', blockers: [], pending: [{ step: 'exportSnapshot', attempt: 3 }] } },
+    'warn',
+  ],
+  ['catching up', { answer: { of: 'operation', blockers: [{ code: 'lag' }], pending: [] } }, 'ok'],
+])('a run %s', (_, more, state) => {
+  expect(judgeRun({ workflowId: 'run', kind: 'migration', ...more } as never, 0).state).toBe(state);
+});
+
+const toMigration = (more: object) => ({
+  workflowId: 'run',
+  kind: 'migration',
+  answer: { of: 'migration', view: { status: status(more), pending: [] } },
+});
+
+test.each([
+  ['a replication that is behind', { phase: 'replicating', blockers: [{ code: 'lag', message: 'behind' }] }, 'warn'],
+  ['a migration that catches up', { phase: 'catching-up', blockers: [{ code: 'lag', message: 'behind' }] }, 'ok'],
+  [
+    "a run that fills the target's disk",
+    { heldWals: { target: { diskFullAt: new Date(3_600_000).toISOString() } } },
+    'warn',
+  ],
+])('%s', (_, more, state) => {
+  expect(judgeRun(toMigration(more) as never, 0).state).toBe(state);
+});
+
+test('the command of an approval comes with the warning that no command switches the clients', () => {
+  const atGate = { canCutOver: true, evidenceDigest: 'e1', switchClients: null, blockers: [{ code: 'approval' }] };
+  expect(judgeRun(toMigration(atGate) as never, 0).tasks).toMatchObject([
+    { advice: 'temporal-hbase approve run --digest e1', warnings: [expect.stringContaining('writes will fail')] },
+  ]);
+});
+
+test.each([
+  ['cancelled', 'Nothing needs a person'],
+  ['failed', 'run needs a person'],
+])('a run that has ended as %s: %s', (phase, headline) => {
+  const ended = [
+    { workflowId: 'run', status: 'FAILED', phase, startTime: new Date(0), closeTime: new Date(1), detailsLink: '' },
+  ];
+  const runs = { readAtMs: 2, open: [], ended, silent: new Map() };
+  const overview = { target: { uiUrl: '' }, nowMs: 2, runs, backups: { readAtMs: 2, sets: [], unread: [] } };
+  expect(renderOverview(overview as never, String)).toContain(`<title>${headline} `);
+});
