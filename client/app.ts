@@ -37,10 +37,16 @@ import type { AppContext } from './terminal/context.ts';
 import { describeUnknownCommand, describeUsageError } from './terminal/usage-errors.ts';
 import { rootRoutes } from './commands/root-copy/root.ts';
 import { toPlainLine } from '../workflows/contract/plain-text.ts';
+import { initCommand } from './commands/init.ts';
+import { serveCommand } from './commands/serve.ts';
+import { uiCommand } from './commands/ui.ts';
 
 const routes = buildRouteMap<string, AppContext>({
   routes: {
+    init: initCommand,
     check: checkCommand,
+    serve: serveCommand,
+    ui: uiCommand,
     advise: adviseCommand,
     plan: planCommand,
     migrate: migrateCommand,
@@ -81,7 +87,7 @@ const routes = buildRouteMap<string, AppContext>({
     brief: 'Online migration and backup of HBase tables as durable Temporal workflows',
     fullDescription:
       'Moves HBase tables to another cluster while clients keep writing. No acknowledged write is lost, and there is no ' +
-      'cutover on unproven data.\n\nStart with: temporal-hbase demo. Then: check, plan, migrate, status --watch, approve.',
+      'cutover on unproven data.\n\nStart with: temporal-hbase demo. Then: init, check, serve, plan, migrate, status --watch, approve.',
   },
 });
 

@@ -13,5 +13,9 @@ if (major < 22 || (major === 22 && minor < 18)) {
 module.enableCompileCache();
 // The package has all that these commands do not need in one file more, which loads in two thirds of the time.
 const bundle = new URL('bundle.js', import.meta.url);
-const isBundled = !['worker', 'sandbox', 'demo'].includes(process.argv[2] ?? '') && existsSync(bundle);
+const [command = '', ...options] = process.argv.slice(2);
+const reachesClusters =
+  ['worker', 'serve', 'init', 'sandbox', 'demo'].includes(command) ||
+  options.some((option) => option.startsWith('--clusters'));
+const isBundled = !reachesClusters && existsSync(bundle);
 await (isBundled ? import(bundle.href) : import('./main.ts'));

@@ -15,4 +15,4 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 await runApp(process.argv.slice(2), createAppContext(process));
 // A worker that has failed can leave threads of the SDK behind, and a supervisor would take the process for a healthy one.
-if (process.argv[2] === 'worker') setTimeout(() => process.exit(), FLUSH_MS).unref();
+if (['worker', 'serve'].includes(process.argv[2] ?? '')) setTimeout(() => process.exit(), FLUSH_MS).unref();

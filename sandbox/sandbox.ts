@@ -273,6 +273,8 @@ async function startClusters(
   return { old, new: fresh };
 }
 
+const SSHD_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
 /** All gateways take one key and share one known_hosts file, as an operator's machine would have it. */
 async function startGateways(
   options: SandboxOptions & { stateDir: string },
@@ -281,10 +283,16 @@ async function startGateways(
   const { stateDir } = options;
   const count = options.gateways ?? 1;
   const keyFile = path.join(stateDir, 'client_key');
-  const environment = { [SESSION_VARIABLE]: stateDir, ...(realm === undefined ? {} : toKerberosClient(realm)) };
+  const ofBoth: Record<string, string> = {
+    [SESSION_VARIABLE]: stateDir,
+    ...(realm === undefined ? {} : toKerberosClient(realm)),
+  };
   const all: StartedSshServer[] = [];
   for (const cluster of ['old', 'new'] as const) {
     const place = findPlace(stateDir, `${cluster}-gateway`);
+    // As on a real gateway, the programs of its cluster are on the PATH.
+    const folders = [path.join(stateDir, 'hbase', cluster, 'bin'), ofBoth['PATH'] ?? SSHD_PATH];
+    const environment = { ...ofBoth, PATH: folders.join(path.delimiter) };
     for (let index = 0; index < count; index += 1) {
       const name = `ssh-${cluster}-${index}`;
       all.push(await startSshServer({ stateDir, name, keyFile, environment, place, ...toProgress(options) }));

@@ -24,11 +24,11 @@ chmodSync(new URL('dist/client/bin.js', root), 0o755);
 await bundleClient();
 
 /**
- * `client/bin.ts` runs this for all commands but `worker`, `sandbox` and `demo`. Those find files beside their sources, and
+ * `client/bin.ts` runs this for all commands that do not reach clusters themselves. Those find files beside their sources, and
  * share Temporal's packages with what the user's worker loads, so they stay as they are.
  */
 async function bundleClient() {
-  const unbundled = /\/dist\/(worker|sandbox|client\/demo)\//;
+  const unbundled = /\/dist\/(worker|sandbox|client\/(?:demo|serve|init))\//;
   const bundle = await rolldown({
     input: { bundle: fileURLToPath(new URL('dist/client/main.js', root)) },
     platform: 'node',

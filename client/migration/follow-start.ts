@@ -1,6 +1,6 @@
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
-import { type ConnectedClient, toUiLink } from '../temporal/connect.ts';
+import { type ConnectedClient, toDetailsLink, toUiLink } from '../temporal/connect.ts';
 import type { StartedMigration } from './migration-client.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 
@@ -19,7 +19,7 @@ export async function followStart(
   const uiLink = toUiLink(connected.target, workflowId);
   output.note(`started ${workflowId}`);
   output.note(`  follow:  temporal-hbase status ${toShellWord(workflowId)} --watch`);
-  output.note(`  web:     ${uiLink}`);
+  output.note(`  web:     ${toDetailsLink(connected.target, { workflowId, runId })}`);
   const { tellPickup } = await import('../runs/tell-pickup.ts');
   await tellPickup({ connected, workflowId, output });
   const { awaitChecks, watchMigration } = await import('./watch-migration.ts');

@@ -28,6 +28,8 @@ export { isAttended };
 
 type MigrationFollowing = Following<AttendedMigration, UnattendedMigration>;
 
+type AskedRun = Pick<WatchedRun, 'connected' | 'workflowId'> & { context: Pick<WatchedRun['context'], 'nowMs'> };
+
 interface FollowOptions extends Pick<MigrationFollowing, 'isQuiet' | 'comeBack'> {
   /** Sees every status, and ends the following before the run's own end. It may throw. */
   until?: ((status: MigrationStatus, view: AttendedMigration) => boolean | Promise<boolean>) | undefined;
@@ -70,7 +72,7 @@ function toFollowing(watch: WatchedRun): MigrationFollowing {
 }
 
 /** The status, or what is known of it when no worker answers. */
-export async function readAnyView(watch: Omit<WatchedRun, 'output'>): Promise<MigrationView> {
+export async function readAnyView(watch: AskedRun): Promise<MigrationView> {
   const { connected, workflowId, context } = watch;
   try {
     return await readView(watch);
@@ -80,7 +82,7 @@ export async function readAnyView(watch: Omit<WatchedRun, 'output'>): Promise<Mi
   }
 }
 
-async function readView({ connected, workflowId, context }: Omit<WatchedRun, 'output'>): Promise<AttendedMigration> {
+async function readView({ connected, workflowId, context }: AskedRun): Promise<AttendedMigration> {
   const { client } = connected;
   const ask = () => new MigrationClient({ client }).readStatus(workflowId);
   const { status, pending, workflow } = await readStatus(client, { workflowId, ask });

@@ -39,3 +39,17 @@ export function toScheduleLink({ uiUrl, namespace }: TemporalTarget, scheduleId:
 export function toUiLink({ uiUrl, namespace }: TemporalTarget, workflowId: string): string {
   return `${uiUrl}/namespaces/${encodeURIComponent(namespace)}/workflows/${encodeURIComponent(workflowId)}`;
 }
+
+/** The tab _User Metadata_, which has the state of a run. A tab belongs to one run, so `runId` must be of now. */
+export function toDetailsLink(
+  target: TemporalTarget,
+  { workflowId, runId }: { workflowId: string; runId: string },
+): string {
+  return `${toUiLink(target, workflowId)}/${encodeURIComponent(runId)}/user-metadata`;
+}
+
+/** The form takes no input from its link. It copies that of an earlier run with the same ID, so the ID must be a new one. */
+export function toStartLink(target: TemporalTarget, start: { workflowId: string; workflowType: string }): string {
+  const query = new URLSearchParams({ ...start, taskQueue: target.taskQueue });
+  return `${toUiLink(target, 'start-workflow')}?${query.toString()}`;
+}

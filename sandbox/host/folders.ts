@@ -13,6 +13,11 @@ export function defaultStateDir(): string {
   return path.join(baseFolder('XDG_STATE_HOME', path.join('.local', 'state')), 'temporal-hbase', 'sandbox');
 }
 
+/** Folder of `serve`: `${XDG_STATE_HOME:-~/.local/state}/temporal-hbase/serve`. */
+export function defaultServeDir(): string {
+  return path.join(path.dirname(defaultStateDir()), 'serve');
+}
+
 /** Holds the folders of sandboxes that live as long as the process that started them. */
 export function temporarySandboxesDir(): string {
   return path.join(tmpdir(), `temporal-hbase-sandboxes-${userInfo().uid}`);

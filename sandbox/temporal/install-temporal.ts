@@ -83,7 +83,7 @@ async function buildWithGo(go: string, target: string, { onProgress }: InstallOp
   return target;
 }
 
-async function readServerVersion(file: string): Promise<string> {
+export async function readServerVersion(file: string): Promise<string> {
   const { exitCode, stdout, stderr } = await runProgram([file, '--version'], { timeoutMs: 30_000 });
   const version = /Server (\d+\.\d+\.\d+)/.exec(stdout)?.[1];
   if (version !== undefined) return version;

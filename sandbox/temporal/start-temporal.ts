@@ -16,6 +16,12 @@ const STOP_GRACE_MS = 30_000;
 /** Without this setting a server sends its version and its ID to Temporal's makers, at its start and then daily. */
 export const NO_VERSION_CHECK = 'frontend.enableServerVersionCheck=false';
 
+/** As fast as memory. A power loss can drop the last commits, which a sandbox can afford. */
+const FAST_COMMITS = ['--sqlite-pragma', 'synchronous=1'];
+
+/** Off by default before server 1.32. */
+const WITH_PAUSES = ['--dynamic-config-value', 'frontend.WorkflowPauseEnabled=true'];
+
 export interface TemporalOptions extends InstallOptions {
   stateDir: string;
   /** Keeps workflows over a restart. @default `temporal-<server version>.db` in the state folder */
@@ -46,7 +52,15 @@ export async function startTemporal(options: TemporalOptions): Promise<StartedTe
   const dbFile = options.dbFile ?? path.join(options.stateDir, `temporal-${installed.serverVersion}.db`);
   const address = `127.0.0.1:${port}`;
   const uiUrl = `http://127.0.0.1:${uiPort}`;
-  const launch = () => launchServer({ program: installed.path, stateDir: options.stateDir, dbFile, port, uiPort });
+  const launch = () =>
+    launchServer({
+      program: installed.path,
+      stateDir: options.stateDir,
+      dbFile,
+      port,
+      uiPort,
+      options: [...FAST_COMMITS, ...WITH_PAUSES],
+    });
   let server = await launch();
   const stop = () => stopServer(options.stateDir, server);
   return {
@@ -70,7 +84,7 @@ export async function startTemporal(options: TemporalOptions): Promise<StartedTe
   };
 }
 
-async function stopServer(stateDir: string, server: ProcessRecord): Promise<void> {
+export async function stopServer(stateDir: string, server: ProcessRecord): Promise<void> {
   await stopProcess(server, STOP_GRACE_MS);
   await removeRecord(stateDir, server);
 }
@@ -81,9 +95,11 @@ interface Launch {
   dbFile: string;
   port: number;
   uiPort: number;
+  /** More options of `server start-dev`. */
+  options: readonly string[];
 }
 
-async function launchServer(launch: Launch): Promise<ProcessRecord> {
+export async function launchServer(launch: Launch): Promise<ProcessRecord> {
   const server = startRecorded(launch.stateDir, {
     what: 'temporal',
     command: launch.program,
@@ -101,7 +117,7 @@ async function launchServer(launch: Launch): Promise<ProcessRecord> {
   }
 }
 
-function toServerArguments({ dbFile, port, uiPort }: Launch): string[] {
+function toServerArguments({ dbFile, port, uiPort, options }: Launch): string[] {
   const flags = [
     ['--ip', '127.0.0.1'],
     ['--port', String(port)],
@@ -110,14 +126,11 @@ function toServerArguments({ dbFile, port, uiPort }: Launch): string[] {
     ['--log-level', 'warn'],
     // By default tasks load 20 times a second per shard: each activity costs 100 ms. With this, 10 to 17 ms.
     ['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
-    // Off by default before server 1.32.
-    ['--dynamic-config-value', 'frontend.WorkflowPauseEnabled=true'],
     ['--dynamic-config-value', NO_VERSION_CHECK],
-    // A database file with default settings takes 20 workflows a second; with these it is as fast as memory.
+    // With the default journal, a database file takes 20 workflows a second.
     ['--sqlite-pragma', 'journal_mode=wal'],
-    ['--sqlite-pragma', 'synchronous=1'],
   ];
-  return ['server', 'start-dev', ...flags.flat()];
+  return ['server', 'start-dev', ...flags.flat(), ...options];
 }
 
 /** The user's own settings would change address, namespace or TLS of this server. */

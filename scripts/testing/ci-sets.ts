@@ -110,7 +110,12 @@ export const CI_SETS: readonly CiSet[] = [
     first: ['faults/reset-past-mark'],
     more: ['faults/dead-storage'],
   },
-  { name: 'worker', sources: ['worker/', 'package-lock.json'], first: ['package/foreign-worker'], more: [] },
+  {
+    name: 'worker',
+    sources: ['worker/', 'package-lock.json'],
+    first: ['package/foreign-worker'],
+    more: ['service/two-workers'],
+  },
   {
     name: 'Kerberos',
     sources: ['activities/hbase/agent/login.rb', 'activities/ssh/kerberos-login.ts', 'sandbox/kerberos/'],
@@ -135,6 +140,13 @@ export const CI_SETS: readonly CiSet[] = [
     first: ['root-copy/copy-root'],
     more: [],
   },
+  {
+    name: 'first steps',
+    sources: below('client', ['init/', 'serve/']),
+    first: ['package/first-ten-minutes'],
+    more: ['service/serve'],
+  },
+  { name: 'overview page', sources: ['client/overview/'], first: ['ui/overview-page'], more: [] },
   { name: 'two data centres', sources: ['sandbox/network/'], first: ['profiles/hosts'], more: [] },
   {
     name: 'needs no cluster file',

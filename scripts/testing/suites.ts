@@ -61,8 +61,12 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),
-  installs: e2e('package/{demo-*,pages}'),
-  sandbox: e2e('sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}', 'ui/{backup-page,find-runs}'),
+  installs: e2e('package/{demo-*,first-ten-minutes,pages}'),
+  service: e2e('service/*'),
+  sandbox: e2e(
+    'sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}',
+    'ui/{backup-page,find-runs,overview-page}',
+  ),
 };
 
 const SHARED_PAIR: Record<string, string[]> = {

@@ -32,6 +32,9 @@ export interface Place extends AsyncDisposable {
 export interface StartedProgram extends AsyncDisposable {
   /** Both streams, so far. */
   output(): string;
+  readonly pid: number;
+  /** The exit code, or null after a signal. */
+  readonly ended: Promise<number | null>;
 }
 
 export interface Install {
@@ -131,7 +134,7 @@ async function startProgram(
   { cwd, env, ready }: { cwd: string; env: NodeJS.ProcessEnv; ready: RegExp },
 ): Promise<StartedProgram> {
   const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
-  const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
+  const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text) => (output += text));
   tell(() => output.slice(-4000));
@@ -153,5 +156,5 @@ async function startProgram(
     await stop();
     throw error;
   }
-  return { output: () => output, [Symbol.asyncDispose]: stop };
+  return { output: () => output, pid: child.pid, ended, [Symbol.asyncDispose]: stop };
 }

@@ -6,6 +6,10 @@ import { requireWorker } from '../../temporal/require-worker.ts';
 import { findUnaccepted, formatPlan } from '../../render/migration/plan.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { REQUEST_FLAGS, readMigration, type RequestFlags } from './request-flags.ts';
+import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import { toJsonText } from '../../../workflows/contract/plain-text.ts';
+import { type TemporalTarget, toStartLink } from '../../temporal/connect.ts';
+import { newId } from '../../temporal/new-id.ts';
 
 export const planCommand = defineCommand<RequestFlags>({
   brief: 'Show the ordered steps of a migration with their remote commands; writes nothing',
@@ -26,9 +30,20 @@ export const planCommand = defineCommand<RequestFlags>({
     const report = await client.planMigration(request);
     const exitCode = showPlan(report, output);
     if (lacksWayBack(report.plan)) output.line(NO_WAY_BACK);
+    if (exitCode === 0) showStartForm(request, { target: connected.target, output });
     return exitCode;
   },
 });
+
+function showStartForm(
+  request: MigrateTablesInput,
+  { target, output }: { target: TemporalTarget; output: Output },
+): void {
+  const workflowId = `migrate-${request.name ?? `${request.source}-${request.target}`}-${newId()}`;
+  output.line(`to start it in the Web UI, open ${toStartLink(target, { workflowId, workflowType: 'migrateTables' })}`);
+  output.line('and paste this as its input:');
+  output.verbatim(toJsonText(request));
+}
 
 const NO_WAY_BACK =
   'recommended: --rollback-window 48h. Without it, writes after the cutover cannot be brought back to the source';

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import path from 'node:path';
+import { describeFileError } from '../../activities/inventory/file-error.ts';
+import { tryFileLock } from '../../sandbox/host/file-lock.ts';
+import { stopRecordedProcesses } from '../../sandbox/host/processes.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { confirm, isAsked } from '../terminal/confirm.ts';
+import type { CommandCall } from '../terminal/define-command.ts';
+
+export interface ServeFolder extends AsyncDisposable {
+  path: string;
+}
+
+const TRUSTED = 'local-users-are-trusted';
+const NO_LOGIN =
+  'serve has no login. Everyone who can open a port of 127.0.0.1 on this host can migrate, restore and expire with the rights of HBase, ' +
+  'and so can a hostile page in a browser here. Use a host of your own.';
+
+/** Takes the folder for this process alone, and ends the server that a killed `serve` has left. */
+export async function openServeFolder(
+  folder: string,
+  call: CommandCall<{ trustLocalUsers?: boolean }>,
+): Promise<ServeFolder> {
+  // A folder that was copied to another host has other users.
+  const trusted = path.join(folder, `${TRUSTED}-on-${hostname()}`);
+  if (!existsSync(trusted)) {
+    await requireTrust(call);
+    await createFolder(folder);
+    await writeFile(trusted, `${new Date().toISOString()}\n`);
+  }
+  await chmod(folder, 0o700);
+  const lock = await tryFileLock(path.join(folder, 'lock'));
+  if (lock === undefined) throw new Failure('serve.failed', `Another serve is running on ${folder}. Stop it first.`);
+  await stopRecordedProcesses(folder);
+  return { path: folder, [Symbol.asyncDispose]: () => lock.release() };
+}
+
+async function requireTrust({ flags, context, output }: CommandCall<{ trustLocalUsers?: boolean }>): Promise<void> {
+  if (flags.trustLocalUsers === true) return;
+  if (!isAsked(context, { isAgreed: false }))
+    throw new Failure(
+      'request.invalid',
+      `${NO_LOGIN} If all its users are trusted, say so once with --trust-local-users.`,
+    );
+  output.note(NO_LOGIN);
+  if (await confirm(context, { question: 'Are all users of this host trusted?', isAgreed: false })) return;
+  throw new Failure('request.invalid', 'serve was not started. docs/production.md shows a set-up with a login.');
+}
+
+/** A folder with other files is refused, since its mode would be changed. */
+async function createFolder(folder: string): Promise<void> {
+  const names = await mkdir(folder, { recursive: true, mode: 0o700 })
+    .then(() => readdir(folder))
+    .catch((cause: unknown) => {
+      throw new Failure(
+        'request.invalid',
+        `--state-dir ${folder} cannot be used: ${describeFileError(cause)}`,
+        {},
+        { cause },
+      );
+    });
+  if (names.some((name) => name !== 'lost+found') && !names.some((name) => name.startsWith(TRUSTED)))
+    throw new Failure('request.invalid', `--state-dir ${folder} has other files; name an empty or a new folder`);
+}
