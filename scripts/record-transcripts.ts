@@ -39,9 +39,9 @@ async function recordScenes(scenes: typeof SCENES, { cwd, env }: TerminalPlace):
       client: connected.client,
       folder: cwd,
       run: async (args) => void (await type(args, place)),
-      async show(blocks, args, expectedExit) {
+      async show(block, args, expectedExit) {
         const lines = (await type(args, place, expectedExit)).map(toShown);
-        for (const block of [blocks].flat()) (recorded[block] ??= []).push(...lines);
+        (recorded[block] ??= []).push(...lines);
       },
     };
     try {

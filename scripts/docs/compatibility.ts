@@ -52,6 +52,7 @@ These should work, but no test shows it. Begin with one small table.
 - **On HBase 1.x:** restores, drills, exports, imports, CopyTable, snapshots as rollback points and standing replications.
 - **Rollback, failover and failback:** on HBase 1.x, with Kerberos, in a bucket, with Phoenix or MOB. The curves of \`report\` on HBase 1.x.
 - **Phoenix:** drills, and backups restored to a cluster that has tables.
+- **Temporal:** PostgreSQL and Temporal Cloud; a power loss under \`serve\`.
 - **Others:** alerts to real services; runs of more than 210 tables, a number that is only tested on a model of HBase.
 
 The random tables of \`npm run lives\` never have: coprocessors, encryption or codecs other than GZ; cells that expire during a run; writes without WAL; more than one

@@ -13,8 +13,8 @@ export interface Stage {
   client: Client;
   /** The folder in which the commands run. */
   folder: string;
-  /** Types `temporal-hbase` with these arguments, and adds the command and its output to the blocks of these names. */
-  show(blocks: string | string[], args: string, expectedExit?: number): Promise<void>;
+  /** Types `temporal-hbase` with these arguments, and adds the command and its output to the block of this name. */
+  show(block: string, args: string, expectedExit?: number): Promise<void>;
   /** Types a command that no page shows. */
   run(args: string): Promise<void>;
 }
@@ -108,8 +108,8 @@ async function migrate({ show, client }: Stage): Promise<void> {
   await show('first migration', `${start} ${ACCEPT}`);
   const { evidenceDigest } = await waitForStatus(client, id, ({ canCutOver }) => canCutOver);
   await show('first migration', `status ${id}`);
-  await show(['first migration', 'cutover'], `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
-  await show(['first migration', 'cutover'], `switched ${id} --by ops`);
+  await show('first migration', `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
+  await show('first migration', `switched ${id} --by ops`);
   await show('cutover', `status ${id} --watch`);
 }
 
@@ -137,14 +137,18 @@ async function failOverAndBack({ show, run, client }: Stage): Promise<void> {
 }
 
 /** The first example of a page is the file that its commands apply. */
-async function writeBackupsFile({ folder }: Stage, page: string): Promise<void> {
+export async function writeBackupsFile({ folder }: Pick<Stage, 'folder'>, page: string): Promise<void> {
   const yaml = /```yaml\n(.*?)```/s.exec(await readFile(new URL(`../../docs/${page}`, import.meta.url), 'utf8'))?.[1];
   if (yaml === undefined) throw new Error(`docs/${page} has no backups file.`);
   await writeFile(path.join(folder, 'backups.yaml'), yaml);
 }
 
 /** Temporal skips a run while the previous one is running, so this waits before and after it. */
-async function runSchedule({ client, show, run }: Stage, part: 'archive' | 'backup', block?: string): Promise<void> {
+export async function runSchedule(
+  { client, show, run }: Stage,
+  part: 'archive' | 'backup',
+  block?: string,
+): Promise<void> {
   const handle = client.schedule.getHandle(`hbase-${part}/shop`);
   const waitForRuns = (least: number): Promise<number> => {
     const readRuns = async () => {
@@ -159,7 +163,7 @@ async function runSchedule({ client, show, run }: Stage, part: 'archive' | 'back
   await waitForRuns(runs + 1);
 }
 
-function waitForStatus(client: Client, id: string, isWanted: (status: MigrationStatus) => boolean) {
+export function waitForStatus(client: Client, id: string, isWanted: (status: MigrationStatus) => boolean) {
   const read = async () => [await new MigrationClient({ client }).readStatus(id)].find(isWanted);
   return waitUntil(read, { ...WAIT, what: `the next phase of ${id}` });
 }

@@ -33,7 +33,7 @@ cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit dis
 disk.over-limit
 disk.staging-full disk.target-full disk.target-tight disk.wal-growth export.new-base export.unknown
 family.keep-deleted-cells family.left-out family.new-version-behavior family.unknown gate.expired gate.rejected
-gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.small-heap
+gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.small-heap gateway.sudo
 gateway.work-folder group.carried hbase.failed
 hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client import.has-data internal inventory.invalid
 inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left-out message.refused
@@ -48,7 +48,7 @@ root-copy.failed root.busy root.full root.inside-hbase root.lease-lost
 root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different
 rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record rootdir.other-files rootdir.protected
 rootdir.too-old rootdir.wals rootdir.wals-apart run.active run.claimed run.ended run.leaks run.unknown sandbox.failed
-sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms
+sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms serve.failed
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
 table.moved table.quarantined table.region-replicas
@@ -62,7 +62,7 @@ workflow.stuck writes.unlogged
   .split(/\s+/);
 
 test('advice that changes a table or a cluster: is carried out by a test, or says that it is not', () => {
-  const open = ADVICE.filter(({ code, text }) => !TRIED_CODES.has(code) && !text.includes('This was not tried'));
+  const open = ADVICE.filter(({ code, text }) => !TRIED_CODES.has(code) && !text.includes('This is untested'));
   expect([...new Set(open.map(({ code }) => code))].toSorted()).toEqual(CHANGE_NOTHING);
 });
 
