@@ -19,9 +19,8 @@ interface HtmlPage {
  */
 export function renderPage({ title, style = '', script, body }: HtmlPage): string {
   const css = `${STYLE}${style}`;
-  const toSource = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
-  const ofScript = script === undefined ? '' : `; script-src ${toSource(script)}; connect-src 'self'`;
-  const policy = `default-src 'none'; style-src ${toSource(css)}; base-uri 'none'; form-action 'none'${ofScript}`;
+  const ofScript = script === undefined ? '' : `; script-src ${toPolicySource(script)}; connect-src 'self'`;
+  const policy = `default-src 'none'; style-src ${toPolicySource(css)}; base-uri 'none'; form-action 'none'${ofScript}`;
   return [
     '<!doctype html>',
     '<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
@@ -75,4 +74,8 @@ function renderRow(cells: readonly string[], tag: 'td' | 'th'): string {
 
 export function escapeHtml(text: string): string {
   return toPlainLine(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+}
+
+function toPolicySource(text: string): string {
+  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }

@@ -1,4 +1,4 @@
-import { formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import { escapeHtml, renderPage } from '../../render/html.ts';
 import { formatShortTime } from '../../render/short-time.ts';
 import type { ListedRun } from '../../runs/list-runs.ts';

@@ -29,7 +29,7 @@ test('while a file arrives each second, listings of 20 s take a tenth of the tim
     const { proveArrived } = await openExportProof(input as never, world);
     while (clock.nowMs() - startedMs < 3_600_000) await proveArrived().then(() => clock.sleep(1_000));
   };
-  await fixture.call({ name: 'exportToRoot', run: pollForAnHour } as never, input as never);
+  await fixture.call({ name: 'exportToRoot', run: pollForAnHour } as never, input);
   expect(listings).toBeLessThanOrEqual(18);
   expect(proven.size).toBeGreaterThan(3_300);
 });
