@@ -1,7 +1,11 @@
-import { expect, test } from 'vitest';
+import { hash, randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { verifyWals } from '../../../activities/backup/wals/verify-wals.ts';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { openPlanned } from '../../../activities/backup/wals/open-archive.ts';
-import type { StepWorld } from '../../../activities/step/define-step.ts';
+import { openSide, type StepWorld } from '../../../activities/step/define-step.ts';
 import { archiveHeldWals } from '../../../activities/steps/backup/archive/archive-held-wals.ts';
 import { openHolders } from '../../../activities/steps/backup/archive/open-holders.ts';
 import { planArchive } from '../../../activities/steps/backup/archive/plan-archive.ts';
@@ -21,6 +25,19 @@ import { listArchived } from '../../support/list-archived.ts';
 const TABLE = 'ticks:t';
 const ROWS = 30;
 const REQUEST = { cluster: 'old', tables: ['ticks:*'], root: 'backups', set: 'ticks' };
+
+let sandbox: Awaited<ReturnType<typeof startSandbox>>;
+let deps: ReturnType<typeof createDeps>;
+
+beforeAll(async () => {
+  sandbox = await startSandbox({ yarn: true, pinnedTemporal: true });
+  deps = createDeps(loadInventory(sandbox.clustersFile));
+});
+
+afterAll(async () => {
+  await deps?.close();
+  await sandbox?.[Symbol.asyncDispose]();
+});
 
 /** As the workflow does it; even the smallest tick goes by a job here. */
 async function tick(world: StepWorld, name: string) {
@@ -42,8 +59,6 @@ async function tick(world: StepWorld, name: string) {
 }
 
 test('a tick on YARN: a job copies the WALs, and tells of each what an agent finds in the copy', async () => {
-  await using sandbox = await startSandbox({ yarn: true, pinnedTemporal: true });
-  const deps = createDeps(loadInventory(sandbox.clustersFile));
   const cluster = await deps.cluster('old');
   const lines: string[] = [];
   tell(() => lines.join('\n'));
@@ -76,5 +91,44 @@ test('a tick on YARN: a job copies the WALs, and tells of each what an agent fin
   expect(mine.reduce((sum, { edits }) => sum + edits, 0)).toBe(ROWS);
   expect(mine.reduce((sum, { bulkLoadFiles }) => sum + bulkLoadFiles, 0)).toBe(1);
   expect(await cluster.files.list(archive.paths.drafts)).toEqual([]);
-  await deps.close();
+});
+
+test('before a replay on YARN, mappers verify and stage more than 1 GB of WALs, and name a damaged one', async () => {
+  const folder = sandbox.description.stateDir;
+  const toDigest = (content: Buffer) => ({ bytes: content.length, sha256: hash('sha256', content) });
+  const [large, small] = [Buffer.alloc(64 * 2 ** 20, 'wal'), randomBytes(100_000)];
+  const packed = gzipSync(small);
+  const store = async (name: string, stored: Buffer, plain = stored) => {
+    await writeFile(`${folder}/${name}`, stored);
+    const uri = `file://${folder}/${name}`;
+    return { server: 'rs', name, uri, playedUri: uri, ...toDigest(plain) };
+  };
+  // One file stands for sixteen, which fill the first mapper.
+  const plain = await store('plain', large);
+  const wals = [
+    ...Array.from({ length: 16 }, () => plain),
+    { ...(await store('renamed', small)), playedUri: `file://${folder}/staged/wal-1` },
+    {
+      ...(await store('packed.gz', packed, small)),
+      gzip: toDigest(packed),
+      playedUri: `file://${folder}/staged/wal-2`,
+    },
+  ];
+  const verify = async (runId: string) => {
+    const run = { runId, workflowId: '', source: 'old', target: 'old', inventoryDigest: '' };
+    const world = { ctx: createPlainContext(), deps };
+    await verifyWals({ ...(await openSide(run, world)), run, world }, wals as never);
+  };
+
+  const runId = deps.mintId();
+  await verify(runId);
+  expect(await (await deps.jobs('old')).list(runId)).toEqual([expect.stringContaining('/replayWals/verified-wals-')]);
+  for (const name of ['wal-1', 'wal-2'])
+    expect(toDigest(await readFile(`${folder}/staged/${name}`))).toEqual(toDigest(small));
+
+  await writeFile(`${folder}/packed.gz`, packed.with(500, packed[500] ^ 1));
+  await expect(verify(deps.mintId())).rejects.toMatchObject({
+    code: 'backup.damaged',
+    message: 'The archived WAL packed.gz of rs does not match its index; nothing was replayed.',
+  });
 });
