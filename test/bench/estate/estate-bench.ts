@@ -20,6 +20,8 @@ type EstatePart = (typeof ESTATE_PARTS)[number];
 
 const ROOTS = { hdfs: 'backups', s3: 'backups-on-s3' };
 const PAIR = '2.6.1:2.6.1';
+/** A server keeps a socket for each file of a clone. A restore has two clones of 25,000 files, and a process may have only 20,000 open. */
+const SERVERS_FOR_FILES = 4;
 
 /** Each part has new clusters and a new worker. `percent` shrinks the estate, for a quick look. */
 export async function runEstateBench(
@@ -42,7 +44,7 @@ async function measureOnClusters(
 ): Promise<void> {
   const [storage, kind] = part.split('-');
   const sandbox = { note, pair: PAIR, isLarge: true, storage: ['s3'], pinnedTemporal: true } as const;
-  await withBackupBench(sandbox, async (bench) => {
+  await withBackupBench({ ...sandbox, regionServers: kind === 'files' ? SERVERS_FOR_FILES : 1 }, async (bench) => {
     if (part === 'instant') figures.instantRatio = await measureInstant(bench, share);
     else if (part === 'backup') figures.backupRatio = await measureBackupRatios(bench, share);
     else {
@@ -50,7 +52,8 @@ async function measureOnClusters(
         (kind === 'files' ? measureFiles : measureArchive)({ ...bench, root: ROOTS[storage] }, { name, share: size });
       // A worker that has run for weeks has warm JVMs, so the first round does not count.
       await measure('warm', share / 100);
-      figures.growth[part] = { small: await measure('small', share / 10), large: await measure('large', share) };
+      // They still get faster for a long time, which would hide growth if the large round came last.
+      figures.growth[part] = { large: await measure('large', share), small: await measure('small', share / 10) };
     }
     figures.memory[part] = {
       workerMb: await readPeakMb(bench.workerPid),
