@@ -91,9 +91,11 @@ const STATES: readonly PendingStep['state'][] = [
 
 function toLastFailure({ lastFailure, lastAttemptCompleteTime }: Raw): PendingStep['lastFailure'] {
   if (lastFailure == null) return undefined;
-  const isTimeout = lastFailure.timeoutFailureInfo != null;
-  const code = lastFailure.applicationFailureInfo?.type ?? (isTimeout ? 'timeout' : 'failed');
-  return { code, message: lastFailure.message ?? '', at: toIsoTime(lastAttemptCompleteTime) };
+  // Temporal keeps 4 kB of a pending step's failure. It shortens a larger one, and wraps it in "Failure exceeds size limit."
+  const failure = lastFailure.serverFailureInfo == null ? lastFailure : (lastFailure.cause ?? lastFailure);
+  const isTimeout = failure.timeoutFailureInfo != null;
+  const code = failure.applicationFailureInfo?.type ?? (isTimeout ? 'timeout' : 'failed');
+  return { code, message: failure.message ?? '', at: toIsoTime(lastAttemptCompleteTime) };
 }
 
 /** One that cannot be decoded, e.g. for want of the codec that the worker has, tells nothing. */

@@ -39,6 +39,24 @@ test("pending: a step of a table's child that fails again and again is shown wit
   });
 });
 
+test('pending: a failure that Temporal has shortened keeps its code and its beginning', async () => {
+  const message = `new: RetriesExhaustedException: ${'Connection refused. '.repeat(250)}`;
+  const restoreTable = async (): Promise<unknown> => {
+    throw failForNow('hbase.failed', message);
+  };
+  await env.withMigration(createStubSteps(['shop:a'], { restoreTable }), async (handle) => {
+    const readFailure = async () =>
+      (await describeRun(env.temporal.client, handle.workflowId)).pending.find(({ step }) => step === 'restoreTable')
+        ?.lastFailure;
+    await waitUntil('the restore has failed', async () => (await readFailure()) !== undefined);
+    expect(await readFailure()).toMatchObject({
+      code: 'hbase.failed',
+      message: expect.stringContaining(message.slice(0, 300)),
+    });
+    await handle.terminate();
+  });
+});
+
 test('a worker that is replaced: its steps are taken over, and nobody is told of a failure', async () => {
   const taskQueue = randomUUID();
   const connection = env.temporal.nativeConnection;
