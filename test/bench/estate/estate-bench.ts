@@ -3,7 +3,7 @@ import type { PartsOptions } from '../figures.ts';
 import { readAgentPeakMb, readPeakMb } from '../scale/read-memory.ts';
 import { type EstateFigures, type EstateResult, type Times, toEstateResult } from './estate-figures.ts';
 import { measureArchive } from './measure-archive.ts';
-import { measureFiles } from './measure-files.ts';
+import { measureFiles, measureLargestRestore, requirePortsForLargest } from './measure-files.ts';
 import { measureInstant } from './measure-instant.ts';
 import { measureOnModel } from './on-model.ts';
 
@@ -13,6 +13,7 @@ export const ESTATE_PARTS = [
   's3-archive',
   'hdfs-files',
   's3-files',
+  'restore',
   'backup',
   'instant',
 ] as const;
@@ -20,16 +21,24 @@ type EstatePart = (typeof ESTATE_PARTS)[number];
 
 const ROOTS = { hdfs: 'backups', s3: 'backups-on-s3' };
 const PAIR = '2.6.1:2.6.1';
-/** A server keeps a socket for each file of a clone. A restore has two clones of 25,000 files, and a process may have only 20,000 open. */
-const SERVERS_FOR_FILES = 4;
+/** A process may have only 20,000 files and sockets open, and the two clones of the largest table need 50,000. */
+const SERVERS_FOR_RESTORE = 5;
 
 /** Each part has new clusters and a new worker. `percent` shrinks the estate, for a quick look. */
 export async function runEstateBench(
   options: PartsOptions<EstatePart, EstateResult> & { percent: number },
 ): Promise<void> {
   const { parts, percent, note, keep } = options;
-  const figures: EstateFigures = { percent, growth: {}, memory: {}, backupRatio: {}, instantRatio: null };
+  const figures: EstateFigures = {
+    percent,
+    growth: {},
+    memory: {},
+    backupRatio: {},
+    instantRatio: null,
+    largestRestore: null,
+  };
   const share = percent / 100;
+  if (parts.includes('restore')) requirePortsForLargest(share);
   for (const part of parts) {
     if (part === 'model')
       figures.growth[part] = { small: await measureOnModel(share), large: await measureOnModel(10 * share) };
@@ -44,8 +53,9 @@ async function measureOnClusters(
 ): Promise<void> {
   const [storage, kind] = part.split('-');
   const sandbox = { note, pair: PAIR, isLarge: true, storage: ['s3'], pinnedTemporal: true } as const;
-  await withBackupBench({ ...sandbox, regionServers: kind === 'files' ? SERVERS_FOR_FILES : 1 }, async (bench) => {
+  await withBackupBench({ ...sandbox, regionServers: part === 'restore' ? SERVERS_FOR_RESTORE : 1 }, async (bench) => {
     if (part === 'instant') figures.instantRatio = await measureInstant(bench, share);
+    else if (part === 'restore') figures.largestRestore = await measureLargestRestore(bench, share);
     else if (part === 'backup') figures.backupRatio = await measureBackupRatios(bench, share);
     else {
       const measure = (name: string, size: number): Promise<Times> =>

@@ -4,6 +4,12 @@ import { describeMachine, formatRows, isMet, type Machine, type Row } from '../f
 /** Milliseconds, by what was timed. */
 export type Times = Record<string, number>;
 
+/** Of the largest table. A plain client has found all of its cells again. */
+export interface LargestRestore {
+  files: number;
+  ms: number;
+}
+
 export interface EstateFigures {
   /** Of the ordinary estate. */
   percent: number;
@@ -15,6 +21,7 @@ export interface EstateFigures {
   backupRatio: Record<string, number>;
   /** Time of ExportSnapshot, `clone_snapshot` and WALPlayer by hand ÷ time of our restore to an instant. */
   instantRatio: number | null;
+  largestRestore: LargestRestore | null;
 }
 
 /** What `bench -- estate --json` prints. The growths are those on real clusters; null if they were not measured. */
@@ -52,7 +59,7 @@ function listGrowths({ growth }: EstateFigures) {
 
 /** The model has no fixed costs, so there a tick grows with its listing. */
 function toRows(figures: EstateFigures): Row[] {
-  const { memory, backupRatio, instantRatio } = figures;
+  const { memory, backupRatio, instantRatio, largestRestore } = figures;
   const ratio = { unit: '', atLeast: true } as const;
   return [
     ...listGrowths(figures).map(({ part, what, ms, growth }): Row => {
@@ -72,5 +79,8 @@ function toRows(figures: EstateFigures): Row[] {
     ...(instantRatio === null
       ? []
       : [{ figure: 'by hand ÷ our restore to an instant', value: instantRatio, target: 1, ...ratio }]),
+    ...(largestRestore === null
+      ? []
+      : [{ figure: `restore of ${largestRestore.files} files`, value: largestRestore.ms / 1_000, unit: ' s' }]),
   ];
 }

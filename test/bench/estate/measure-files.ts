@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { findUnexplainedRegions, toProvenRegions } from '../../../activities/migration/compare/judge-store-files.ts';
@@ -5,11 +6,13 @@ import { createDeps } from '../../../worker/deps.ts';
 import { openPlainClient } from '../../e2e/plain-client.ts';
 import type { BackupBench } from '../backup/backup-bench.ts';
 import { hbase, timed } from '../backup/by-hand.ts';
-import type { Times } from './estate-figures.ts';
+import type { LargestRestore, Times } from './estate-figures.ts';
 
 const SPREAD = fileURLToPath(new URL('./spread-files.rb', import.meta.url));
 const CLUSTER = 'new';
 const ESTATE = { files: 60_000, ofLargest: 25_000, tables: 80 };
+const PORT_RANGE = '/proc/sys/net/ipv4/ip_local_port_range';
+const SPARE_PORTS = 5_000;
 
 /** The tables are disabled for the backups, since one region server cannot open all of these files. */
 export async function measureFiles(
@@ -17,34 +20,66 @@ export async function measureFiles(
   { name, share }: { name: string; share: number },
 ): Promise<Times> {
   const { sandbox, note, execute, root } = bench;
-  const cluster = sandbox.clusters[CLUSTER];
   const others = Math.max(1, Math.round(ESTATE.tables * share) - 1);
+  const ofLargest = Math.ceil(ESTATE.ofLargest * share);
   const ofOthers = Math.ceil(((ESTATE.files - ESTATE.ofLargest) * share) / others);
-  const counts = [Math.ceil(ESTATE.ofLargest * share), ...Array.from({ length: others }, () => ofOthers)];
-  note(`${name}: writing ${counts[0]} files, and ${ofOthers} for each of ${others} more tables`);
-  await hbase(cluster, ['org.jruby.Main', SPREAD, name, ...counts.map(String)], { timeoutMs: 3 * 3_600_000 });
+  note(`${name}: writing ${ofLargest} files, and ${ofOthers} for each of ${others} more tables`);
+  await spreadFiles(bench, name, [ofLargest, ...Array.from({ length: others }, () => ofOthers)]);
   const set = { cluster: CLUSTER, root, set: name };
   const backUp = () => execute('backUpTables', { ...set, tables: [`${name}:*`] });
   const times: Times = { backup: await timed(backUp), secondBackup: await timed(backUp) };
   times['expiry'] = await timed(() => execute('expireBackups', { ...set, keep: { last: 1 }, grace: '0s' }));
+  note(`${name}: ${JSON.stringify(times)}`);
 
-  const [table, restored] = [`${name}:t0`, `${name}back:t0`];
-  await using shell = openPlainClient(cluster);
+  const largest = `${name}:t0`;
+  await using shell = openPlainClient(sandbox.clusters[CLUSTER]);
+  await shell.run(`enable '${largest}'`);
+  times['storeFileCheck'] = await timeStoreFileCheck(bench, { table: largest, count: ofLargest });
+  await shell.run(`disable '${largest}'`);
+  times['restoreOfOne'] = await timeJudgedRestore(bench, { name, qualifier: `t${others}`, files: ofOthers });
+  note(`${name}: ${JSON.stringify(times)}`);
+  return times;
+}
+
+/** Backs up the largest table alone, and restores it. */
+export async function measureLargestRestore(bench: BackupBench, share: number): Promise<LargestRestore> {
+  const [name, files] = ['largest', Math.ceil(ESTATE.ofLargest * share)];
+  await spreadFiles(bench, name, [files]);
+  await bench.execute('backUpTables', { cluster: CLUSTER, root: bench.root, set: name, tables: [`${name}:*`] });
+  return { files, ms: await timeJudgedRestore(bench, { name, qualifier: 't0', files }) };
+}
+
+/** A server keeps a socket for each file of a clone, a restore has two clones, and here all servers share one address. */
+export function requirePortsForLargest(share: number): void {
+  const [first, last] = readFileSync(PORT_RANGE, 'utf8').trim().split(/\s+/).map(Number);
+  const needed = Math.ceil(2 * ESTATE.ofLargest * share) + SPARE_PORTS;
+  if (last - first < needed)
+    throw new Error(
+      `The part "restore" needs ${needed} local ports, and ${PORT_RANGE} allows ${last - first}. Widen that range, or lower --percent.`,
+    );
+}
+
+function spreadFiles({ sandbox }: BackupBench, namespace: string, counts: number[]) {
+  const command = ['org.jruby.Main', SPREAD, namespace, ...counts.map(String)];
+  return hbase(sandbox.clusters[CLUSTER], command, { timeoutMs: 3 * 3_600_000 });
+}
+
+/** The table is dropped first, so that the restore has only the files of the root. */
+async function timeJudgedRestore({ sandbox, execute, root }: BackupBench, { name, qualifier, files }): Promise<number> {
+  const [table, restored] = [`${name}:${qualifier}`, `${name}back:${qualifier}`];
+  await using shell = openPlainClient(sandbox.clusters[CLUSTER]);
   const cells = await shell.run(`enable '${table}'`, `digest_cells '${table}'`);
-  times['storeFileCheck'] = await timeStoreFileCheck(bench, { table, count: counts[0] });
   await shell.run(`disable '${table}'; drop '${table}'`, 'plain_admin.runCleanerChore');
-  times['restore'] = await timed(() =>
-    execute('restoreTables', { ...set, tables: [table], as: { namespace: `${name}back` } }),
-  );
+  const request = { cluster: CLUSTER, root, set: name, tables: [table], as: { namespace: `${name}back` } };
+  const ms = await timed(() => execute('restoreTables', request));
   const back = await shell.run(
     `enable '${restored}' unless plain_admin.isTableEnabled(table_name('${restored}'))`,
     `digest_cells '${restored}'`,
   );
-  if (back !== cells || !cells.startsWith(`${counts[0]} `))
+  if (back !== cells || !cells.startsWith(`${files} `))
     throw new Error(`${restored} has ${back}, and ${table} had ${cells}.`);
   await shell.run(`disable '${restored}'`);
-  note(`${name}: ${JSON.stringify(times)}`);
-  return times;
+  return ms;
 }
 
 /** What each renewal of a migration's proof does for a table: list, keep the listing, read it, and judge. */
