@@ -10,7 +10,7 @@ import { formatUnattendedMigration, formatUnattendedMigrationLine } from './form
 import { formatEnd } from '../render/unattended.ts';
 import { toStuckFailure } from '../temporal/read-unattended.ts';
 import { toReportedFailure } from '../temporal/reported-failure.ts';
-import { ENDED, isCutOff, isOpen } from '../temporal/workflow-states.ts';
+import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
 import { type Following, followRun, isAttended, type WatchedRun } from '../runs/follow-run.ts';
 import { forecastCopy } from '../render/migration/forecast-copy.ts';
 import { formatPause } from '../render/migration/pause-forecast.ts';
@@ -23,6 +23,7 @@ import {
   readUnattendedMigration,
   type UnattendedMigration,
 } from './read-unattended.ts';
+import { ENDED } from '../../workflows/contract/run.ts';
 
 export { isAttended };
 

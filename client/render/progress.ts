@@ -1,7 +1,7 @@
 import type { Blocker } from '../../workflows/contract/findings.ts';
 import type { StepProgress } from '../../workflows/contract/progress.ts';
 import { formatSince } from '../../workflows/contract/quantities.ts';
-import { ENDED } from '../temporal/workflow-states.ts';
+import { ENDED } from '../../workflows/contract/run.ts';
 
 type Work = Pick<StepProgress, 'step' | 'table' | 'phase'>;
 

@@ -4,9 +4,10 @@ import type { Picture } from '../render/picture.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { requireReplayable, type UnattendedRun } from '../temporal/read-unattended.ts';
 import { toReportedFailure } from '../temporal/reported-failure.ts';
-import { ENDED, isOpen } from '../temporal/workflow-states.ts';
+import { isOpen } from '../temporal/workflow-states.ts';
 import type { AppContext } from '../terminal/context.ts';
 import type { Output } from '../terminal/output.ts';
+import { ENDED } from '../../workflows/contract/run.ts';
 
 const POLL_MS = 1_000;
 const MAX_MISSES = 12;

@@ -1,7 +1,8 @@
 import type { Client } from '@temporalio/client';
 import { describeRun, type PendingStep } from './read-pending.ts';
 import { askBriefly } from './read-workflow.ts';
-import { ENDED, isCutOff, isOpen } from './workflow-states.ts';
+import { isCutOff, isOpen } from './workflow-states.ts';
+import { ENDED } from '../../workflows/contract/run.ts';
 
 /** What a run says of itself when it is asked, which of its steps run now, and Temporal's own word for its state. */
 export async function readStatus<Status extends { phase: string } | undefined>(

@@ -1,6 +1,3 @@
-/** Last phases of every run, whatever it does. */
-export const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
-
 /** Takes Temporal's own word for the state of a workflow, e.g. `RUNNING`. */
 export function isOpen(workflow: string): boolean {
   return workflow === 'RUNNING' || workflow === 'PAUSED';

@@ -2,11 +2,10 @@ import { patched, sleep, workflowInfo } from '@temporalio/workflow';
 import type { ExpiryPlan } from '../contract/backup/plans.ts';
 import type { EmptiedTrash, ExpiryCounts, ExpiryInput, ExpiryReport } from '../contract/backup/expiry.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
-import { formatBytes, formatDuration, toIso } from '../contract/quantities.ts';
+import { formatBytes, formatDuration, plural, toIso } from '../contract/quantities.ts';
 import { isDryRun, noteWait } from '../flow/dry-run.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, toEndOfWorkflow } from '../flow/workflow-failure.ts';
-import { plural } from '../flow/details.ts';
 
 /**
  * Removes backups that no rule of a retention keeps, and the files that no backup needs any more. It is alone in the root

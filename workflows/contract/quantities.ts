@@ -32,3 +32,14 @@ export function toIso(ms: number): string {
 export function formatSince(isoTime: string, nowMs: number): string {
   return formatDuration(Math.max(0, nowMs - Date.parse(isoTime)));
 }
+
+/** `2026-05-02 08:00:15 UTC`, of milliseconds or an ISO time in UTC. It is never later than the time itself. */
+export function formatShortTime(time: number | string): string {
+  const iso = typeof time === 'number' ? toIso(time) : time;
+  return `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;
+}
+
+/** `1 table`, `2 tables`. */
+export function plural(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

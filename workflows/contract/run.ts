@@ -33,3 +33,6 @@ export interface RunRef {
 
 /** An agent refuses a change that it has not begun within this time (H27). */
 export const REQUEST_VALIDITY_MS = 30_000;
+
+/** The last phases of every run, whatever it does. */
+export const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);

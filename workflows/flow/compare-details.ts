@@ -1,6 +1,6 @@
-import { formatBytes } from '../contract/quantities.ts';
+import { formatBytes, formatShortTime, plural } from '../contract/quantities.ts';
 import type { CompareStatus, ComparingTable } from '../contract/comparing/compare-tables.ts';
-import { andMore, lastNotice, plural, shortTime, toDetails } from './details.ts';
+import { andMore, lastNotice, toDetails } from './details.ts';
 import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 const MOST_TABLES = 15;
@@ -9,11 +9,11 @@ const MOST_TABLES = 15;
 export function toCompareDetails(status: CompareStatus): string {
   const { phase, since, source, target, failure, blockers, unread } = status;
   return toDetails([
-    `**${phase}** since ${shortTime(since)}\n\ncompare of ${toMarkdownText(source)} with ${toMarkdownText(target)}`,
+    `**${phase}** since ${formatShortTime(since)}\n\ncompare of ${toMarkdownText(source)} with ${toMarkdownText(target)}`,
     failure === undefined ? '' : `**Failed** \`${failure.code}\`: ${toMarkdownText(failure.message, 400)}`,
     ...blockers
       .slice(0, 3)
-      .map(({ message, since: at }) => `**Waits** since ${shortTime(at)}: ${toMarkdownText(message, 300)}`),
+      .map(({ message, since: at }) => `**Waits** since ${formatShortTime(at)}: ${toMarkdownText(message, 300)}`),
     formatTables(status),
     unread.length === 0 ? '' : `**Not compared**: ${toMarkdownText(unread.map(({ why }) => why).join('; '), 400)}`,
     lastNotice(status),

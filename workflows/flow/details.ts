@@ -1,4 +1,5 @@
 import { toMarkdownText } from '../contract/markdown.ts';
+import { formatShortTime } from '../contract/quantities.ts';
 
 /** The details travel in the address of the page that renders them, so they stay short. */
 const MOST_BYTES = 2_000;
@@ -42,13 +43,13 @@ export function refusedSignal(status: Noticed): string {
   const refusal = findRefusal(status);
   return refusal === undefined
     ? ''
-    : `**Signal refused** at ${shortTime(refusal.at)}: ${toMarkdownText(refusal.message, 300)}`;
+    : `**Signal refused** at ${formatShortTime(refusal.at)}: ${toMarkdownText(refusal.message, 300)}`;
 }
 
 export function lastNotice(status: Noticed): string {
   const last = status.notices.at(-1);
   if (last === undefined || last === findRefusal(status)) return '';
-  return `Last notice, ${shortTime(last.at)}: ${toMarkdownText(last.message, 200)}`;
+  return `Last notice, ${formatShortTime(last.at)}: ${toMarkdownText(last.message, 200)}`;
 }
 
 function findRefusal({ since, notices }: Noticed): Noticed['notices'][number] | undefined {
@@ -75,14 +76,6 @@ export function failure({ failure: cause }: { failure?: { code: string; message:
 
 export function andMore(count: number): string[] {
   return count > 0 ? [`- and ${count} more`] : [];
-}
-
-export function plural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
-}
-
-export function shortTime(iso: string): string {
-  return `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;
 }
 
 export function seconds(ms: number): string {

@@ -1,6 +1,6 @@
-import { formatBytes } from '../contract/quantities.ts';
+import { formatBytes, formatShortTime, plural } from '../contract/quantities.ts';
 import type { OperationStatus, OperationTable } from '../contract/operation-status.ts';
-import { andMore, failure, lastNotice, plural, refusedSignal, shortTime, toDetails } from './details.ts';
+import { andMore, failure, lastNotice, refusedSignal, toDetails } from './details.ts';
 import { toMarkdownCode, toMarkdownText } from '../contract/markdown.ts';
 
 const MOST_TABLES = 15;
@@ -17,7 +17,7 @@ function headline({ operation, phase, since, cluster, target, root, set, backupI
   ];
   const more = about.filter((part) => part !== '').map((part) => ` · ${part}`);
   const place = `${toMarkdownText(cluster)}${target === undefined ? '' : ` to ${toMarkdownText(target)}`}${root === undefined ? '' : `, root ${toMarkdownText(root)}`}`;
-  return `**${phase.replaceAll('-', ' ')}** since ${shortTime(since)}\n\n${operation} of ${place}${more.join('')}`;
+  return `**${phase.replaceAll('-', ' ')}** since ${formatShortTime(since)}\n\n${operation} of ${place}${more.join('')}`;
 }
 
 function blockers({ blockers: all = [] }: OperationStatus): string {
@@ -25,7 +25,7 @@ function blockers({ blockers: all = [] }: OperationStatus): string {
     .slice(0, 3)
     .map(
       ({ message, since, fix }) =>
-        `**Waits** since ${shortTime(since)}: ${toMarkdownText(message, 300)}${fix ? ` → ${toMarkdownText(fix)}` : ''}`,
+        `**Waits** since ${formatShortTime(since)}: ${toMarkdownText(message, 300)}${fix ? ` → ${toMarkdownText(fix)}` : ''}`,
     )
     .join('\n\n');
 }

@@ -4,7 +4,8 @@
  */
 import { CancellationScope, patched, sleep, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
 import { type Blocker, needsPerson } from '../contract/findings.ts';
-import { WAIT_ATTRIBUTE, type WaitAttributeFact } from '../contract/run-labels.ts';
+import { ENDED } from '../contract/run.ts';
+import { type WaitAttributeFact, WAIT_ATTRIBUTE } from '../contract/run-labels.ts';
 import { isDryRun } from './dry-run.ts';
 import { waitForOtherCommands } from './other-commands.ts';
 import { ignoreCancellation } from './workflow-failure.ts';
@@ -14,7 +15,6 @@ const SUMMARY = 'waits for a person: see the tab User Metadata';
 const TIMER_MS = 365 * 86_400_000;
 /** More than any other code waits for other commands within one workflow task. */
 const TURNS_OF_OTHERS = 10;
-const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
 
 let timer: CancellationScope | undefined;
 

@@ -5,8 +5,9 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { nameEntry } from '../catalogue/wal-archive-paths.ts';
-import { type DamagedFile, toStored, type WalArchive } from '../catalogue/wal-archive.ts';
+import { toStored, type WalArchive } from '../catalogue/wal-archive.ts';
 import { summariseArchive } from '../wals/summarise-archive.ts';
+import { requireNoDamage } from '../wals/read-chain.ts';
 
 const AT_ONCE = 4;
 
@@ -33,7 +34,7 @@ export async function mirrorArchive(mirrored: MirroredArchive): Promise<{ wals: 
     throw new Failure('root.other-cluster', message);
   }
   const original = await summariseArchive(from);
-  requireUndamaged(original);
+  requireNoDamage(original);
   await into.ensureArchive(about);
   const there = await listEntries(into);
   const copied = await copyWals(mirrored, there);
@@ -41,10 +42,6 @@ export async function mirrorArchive(mirrored: MirroredArchive): Promise<{ wals: 
   const ticks = original.ticks.filter(({ name }) => name > newest);
   for (const outline of ticks) await copyTick(mirrored, { outline, there });
   return copied;
-}
-
-function requireUndamaged({ damaged: [first] }: { damaged: DamagedFile[] }): void {
-  if (first !== undefined) throw new Failure('backup.damaged', `${first.path} is damaged: ${first.why}.`);
 }
 
 /** The names of the files of the index. */
@@ -62,7 +59,7 @@ async function copyWals({ from, into, cluster, world }: MirroredArchive, there: 
   for await (const page of from.listIndex()) {
     for (const { files = [] } of page) {
       const read = await from.readWals(files.filter(({ name }) => !there.has(name)));
-      requireUndamaged(read);
+      requireNoDamage(read);
       // What has expired there does not come again.
       const missing = read.wals.filter((wal) => (wal.lastMs ?? wal.startedMs) >= horizonMs);
       await inParallel({ items: missing, limit: AT_ONCE }, async (wal) => {
@@ -108,7 +105,7 @@ async function copyTick(
   { outline, there }: { outline: TickOutline; there: ReadonlySet<string> },
 ): Promise<void> {
   const read = await from.readTicks([outline]);
-  requireUndamaged(read);
+  requireNoDamage(read);
   for (const { name, tick } of read.ticks) {
     // The horizon rises only over what is missing for ever: a base there may be older than all that the original has.
     const missing = tick.archived.filter((wal) => !there.has(nameEntry(wal)));

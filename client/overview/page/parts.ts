@@ -44,7 +44,3 @@ export function renderFacts(facts: readonly (readonly [name: string, html: strin
 export function renderTrouble(text: string, state: State = 'warn'): string {
   return `<p class="trouble ${state}">${escapeHtml(text)}</p>`;
 }
-
-export function count(amount: number, noun: string): string {
-  return `${amount} ${noun}${amount === 1 ? '' : 's'}`;
-}

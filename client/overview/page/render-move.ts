@@ -4,17 +4,22 @@ import { describeWayBack } from '../../../workflows/contract/migration/describe-
 import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { MigrationPhase, MigrationStatus, TableStatus } from '../../../workflows/contract/migration/status.ts';
 import type { HeldWals } from '../../../workflows/contract/progress.ts';
-import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import {
+  formatBytes,
+  formatDuration,
+  formatShortTime,
+  formatSince,
+  plural,
+} from '../../../workflows/contract/quantities.ts';
 import { escapeHtml } from '../../render/html.ts';
 import { forecastCopy, sumBytes } from '../../render/migration/forecast-copy.ts';
 import { formatStatus, type StatusView } from '../../render/migration/migration-status.ts';
 import { formatPause } from '../../render/migration/pause-forecast.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
 import { describePhase } from '../../render/progress.ts';
-import { formatShortTime } from '../../render/short-time.ts';
 import type { JudgedRun } from '../judge-runs.ts';
 import { renderLagCurve } from './lag-curve.ts';
-import { count, renderBadge, renderFacts, renderLink, renderTrouble, toId, type ToTyped } from './parts.ts';
+import { renderBadge, renderFacts, renderLink, renderTrouble, toId, type ToTyped } from './parts.ts';
 
 type Recipe = readonly (readonly [name: string, ...phases: MigrationPhase[]])[];
 
@@ -90,7 +95,7 @@ function listTableTroubles({ tables, blockers, workflowId }: MigrationStatus): s
 function renderLastKnown({ lastKnown, lags }: JudgedRun): string {
   if (lastKnown === undefined) return '';
   const { tables, asOf } = lastKnown;
-  const copied = `${tables.done} of ${count(tables.total, 'table')} copied<small>as of ${formatShortTime(Date.parse(asOf))}</small>`;
+  const copied = `${tables.done} of ${plural(tables.total, 'table')} copied<small>as of ${formatShortTime(asOf)}</small>`;
   return renderFacts([
     ['Progress', copied],
     ['Lag', `not known${renderLagCurve(lags)}`],
@@ -129,15 +134,16 @@ function renderPause({ predictedPauseMs, fits, maxWritePauseMs }: PauseForecast)
 
 function renderSafeTime({ arrivedUntil }: MigrationStatus, nowMs: number): string {
   if (arrivedUntil === undefined) return 'not known';
-  return `${formatShortTime(Date.parse(arrivedUntil))}<small>${formatSince(arrivedUntil, nowMs)} ago</small>`;
+  return `${formatShortTime(arrivedUntil)}<small>${formatSince(arrivedUntil, nowMs)} ago</small>`;
 }
 
 function renderProgress({ status, progress }: StatusView): string {
   const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
   const equal = wave.filter(({ phase }) => phase === 'verified' || phase === 'cut-over').length;
-  if (status.phase !== 'copying') return `${equal} of ${count(wave.length, 'table')} equal${toBar(equal, wave.length)}`;
+  if (status.phase !== 'copying')
+    return `${equal} of ${plural(wave.length, 'table')} equal${toBar(equal, wave.length)}`;
   const bytes = sumBytes(wave);
-  if (bytes === undefined) return `copying ${count(wave.length, 'table')}`;
+  if (bytes === undefined) return `copying ${plural(wave.length, 'table')}`;
   const copy = forecastCopy(status, progress);
   const left =
     copy === undefined
@@ -152,7 +158,6 @@ function toBar(done: number, total: number): string {
 
 function renderHeldWals({ bytes, freeBytes, diskFullAt }: HeldWals): string {
   const free = freeBytes === null ? '' : `<small>${formatBytes(freeBytes)} free</small>`;
-  const full =
-    diskFullAt === undefined ? '' : `<small>full at ${formatShortTime(Date.parse(diskFullAt))} at this rate</small>`;
+  const full = diskFullAt === undefined ? '' : `<small>full at ${formatShortTime(diskFullAt)} at this rate</small>`;
   return `${formatBytes(bytes)}${free}${full}`;
 }

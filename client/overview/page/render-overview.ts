@@ -1,12 +1,11 @@
-import { formatDuration } from '../../../workflows/contract/quantities.ts';
+import { formatDuration, formatShortTime, plural } from '../../../workflows/contract/quantities.ts';
 import { escapeHtml, renderPage } from '../../render/html.ts';
-import { formatShortTime } from '../../render/short-time.ts';
 import type { ListedRun } from '../../runs/list-runs.ts';
 import { describeSilence, toWorkerCommand } from '../../temporal/silence.ts';
 import { isCutOff } from '../../temporal/workflow-states.ts';
 import { byState, type JudgedRun, judgeRun, type State, worstState } from '../judge-runs.ts';
 import { isMove, type Overview, type RunsReading } from '../overview.ts';
-import { count, renderBadge, renderLink, renderSection, renderTrouble, type ToTyped } from './parts.ts';
+import { renderBadge, renderLink, renderSection, renderTrouble, type ToTyped } from './parts.ts';
 import { SCRIPT } from './refresh-script.ts';
 import { renderMove } from './render-move.ts';
 import { judgeSets, renderSets } from './render-sets.ts';
@@ -131,7 +130,7 @@ function renderEnded({ ended, readAtMs }: RunsReading): string {
       `${formatDuration(Math.max(0, readAtMs - toEndMs(run)))} ago`,
     ]);
   const shown = ended.length > MOST_ENDED ? `the last ${MOST_ENDED} of ` : '';
-  return renderSection({ id: 'ended', title: 'Ended', about: shown + count(ended.length, 'run') }, renderRows(rows));
+  return renderSection({ id: 'ended', title: 'Ended', about: shown + plural(ended.length, 'run') }, renderRows(rows));
 }
 
 function renderRows(rows: readonly (readonly string[])[]): string {

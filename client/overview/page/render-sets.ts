@@ -1,24 +1,20 @@
 import type { BackupSummary } from '../../../workflows/contract/backup/record.ts';
 import { toScheduleId } from '../../../workflows/contract/backup/schedule-parts.ts';
-import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import {
+  formatBytes,
+  formatDuration,
+  formatShortTime,
+  formatSince,
+  plural,
+} from '../../../workflows/contract/quantities.ts';
 import type { FoundSet } from '../../backup/read-set-statuses.ts';
 import { listFacts } from '../../render/backup/backup-status.ts';
 import { renderRestorableBar } from '../../render/backup/restorable-bar.ts';
 import { escapeHtml, renderTable } from '../../render/html.ts';
-import { formatShortTime } from '../../render/short-time.ts';
 import { toScheduleLink } from '../../temporal/connect.ts';
 import { byState, type State, worstState } from '../judge-runs.ts';
 import type { Overview } from '../overview.ts';
-import {
-  count,
-  renderBadge,
-  renderFacts,
-  renderLink,
-  renderSection,
-  renderTrouble,
-  toId,
-  type ToTyped,
-} from './parts.ts';
+import { renderBadge, renderFacts, renderLink, renderSection, renderTrouble, toId, type ToTyped } from './parts.ts';
 
 interface JudgedSet {
   name: string;
@@ -77,7 +73,7 @@ export function renderSets(overview: Overview, toTyped: ToTyped): string {
     return `<article id="${anchor}" class="card ${state}"><h3>${renderBadge(state)} ${content}</article>`;
   });
   return toSection(
-    `${count(sets.length, 'set')}, read ${formatDuration(Math.max(0, nowMs - backups.readAtMs))} ago`,
+    `${plural(sets.length, 'set')}, read ${formatDuration(Math.max(0, nowMs - backups.readAtMs))} ago`,
     cards.join('\n') || none,
   );
 }
@@ -111,7 +107,7 @@ function renderSet(
           : `${formatSince(lastComplete.finishedAt, nowMs)} ago<small>${formatBytes(lastComplete.bytes)}</small>`,
       ],
       ['Last drill', describeDrill(own, nowMs)],
-      ['Next run', nextRunAt === undefined ? 'no schedule is active' : formatShortTime(Date.parse(nextRunAt))],
+      ['Next run', nextRunAt === undefined ? 'no schedule is active' : formatShortTime(nextRunAt)],
     ]),
     renderRestorableBar({
       archive,

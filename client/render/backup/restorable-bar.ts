@@ -1,6 +1,6 @@
 /** The times to which a set can be restored, as one bar. */
 import type { ArchiveStatus } from '../../../workflows/contract/backup/set-status.ts';
-import { formatShortTime } from '../short-time.ts';
+import { formatShortTime } from '../../../workflows/contract/quantities.ts';
 
 /** `older` is before the first restorable time, and `newer` is not archived yet. Neither is a gap. */
 type Cover = 'older' | 'all' | 'some' | 'gap' | 'newer';

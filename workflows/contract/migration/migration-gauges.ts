@@ -1,5 +1,6 @@
 import { type LabelsOf, METRICS, type MetricSpec } from '../metrics.ts';
 import type { CutoverAttempt, MigrationStatus, TableStatus } from './status.ts';
+import { ENDED } from '../run.ts';
 
 type RecordMetric = <M extends MetricSpec>(metric: M, value: number, labels: LabelsOf<M>) => void;
 
@@ -8,7 +9,6 @@ interface Series {
   recordMetric: RecordMetric;
 }
 
-const ENDED: ReadonlySet<string> = new Set(['done', 'cancelled', 'failed']);
 /** The documented rules alert on these blockers, so a worker overwrites them even if it has not seen them begin. */
 const ALERTED_KINDS = ['approval', 'clients', 'watch-blind', 'held', 'disk'];
 const OUTCOMES = ['cut-over', 'unfenced', 'under-way'] as const;

@@ -10,8 +10,8 @@ import {
 import { describeWayBack } from '../../../contract/migration/describe-way-back.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
-import { andMore, failure, lastNotice, plural, refusedSignal, seconds, shortTime, toDetails } from '../../details.ts';
-import { formatBytes, toIso } from '../../../contract/quantities.ts';
+import { andMore, failure, lastNotice, refusedSignal, seconds, toDetails } from '../../details.ts';
+import { formatBytes, formatShortTime, plural, toIso } from '../../../contract/quantities.ts';
 import { toMarkdownCode, toMarkdownText } from '../../../contract/markdown.ts';
 
 const MOST_TABLES = 12;
@@ -44,8 +44,8 @@ function headline({ phase, since, asOf, source, target, runId, paused, tables }:
   const words = phase.replaceAll('-', ' ');
   const run = runId === undefined ? '' : ` · run \`${runId}\``;
   const counts = tables.length === 0 ? '' : ` · ${countTables(tables)}`;
-  const state = `**${words}**${paused ? ' (paused)' : ''} since ${shortTime(since)}`;
-  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${counts}${run} · as of ${shortTime(asOf)}`;
+  const state = `**${words}**${paused ? ' (paused)' : ''} since ${formatShortTime(since)}`;
+  return `${state}\n\n${toMarkdownText(source)} → ${toMarkdownText(target)}${counts}${run} · as of ${formatShortTime(asOf)}`;
 }
 
 /** A signal gets no answer, so this is where its sender reads whether the clients may be switched. */
@@ -84,7 +84,7 @@ function blockers({ blockers: all }: MigrationStatus): string {
 function blockerLine({ code, table, message, since, fix }: Blocker): string {
   const about = table === undefined ? '' : ` of ${toMarkdownCode(table)}`;
   const cure = fix === undefined ? '' : ` → ${toMarkdownText(fix, 120)}`;
-  return `- **${code}**${about} since ${shortTime(since)}: ${toMarkdownText(message, 160)}${cure}`;
+  return `- **${code}**${about} since ${formatShortTime(since)}: ${toMarkdownText(message, 160)}${cure}`;
 }
 
 /**
@@ -93,7 +93,7 @@ function blockerLine({ code, table, message, since, fix }: Blocker): string {
  */
 function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationStatus): string {
   if (!canCutOver || evidenceDigest === undefined) return '';
-  const until = approvalExpiresAt === undefined ? '' : ` (until ${shortTime(approvalExpiresAt)})`;
+  const until = approvalExpiresAt === undefined ? '' : ` (until ${formatShortTime(approvalExpiresAt)})`;
   const body = `{"by": "", "digest": ${JSON.stringify(evidenceDigest)}}`;
   return `**To approve**${until}, send the update or signal \`approveCutover\` with your name in \`by\`:\n\n\`${body}\``;
 }
@@ -152,7 +152,7 @@ function tableLine({ table, phase, sizeBytes, verification, failure: cause, left
   const proof =
     verification === undefined
       ? ''
-      : `, ${verification.cells} cells ${verification.result} for writes up to ${shortTime(toIso(verification.provenUntilMs))}`;
+      : `, ${verification.cells} cells ${verification.result} for writes up to ${formatShortTime(toIso(verification.provenUntilMs))}`;
   const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
   const left = leftOutBy === undefined ? '' : `, left out by ${toMarkdownText(leftOutBy)}`;
   return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${proof}${why}${left}`;
