@@ -119,11 +119,11 @@ export const SET_UPS: Record<string, SetUp[]> = {
     },
     { title: 'A region server dies in a backup', files: own('faults/dead-server-in-backup') },
     {
-      title: 'Between two data centres, each of five links is cut, and half open: during the copy and the catch-up',
-      files: own('profiles/hosts-copy-cut', 'profiles/hosts-copy-half-open'),
+      title:
+        'Between two data centres, each of five links is cut once and half open once, during the copy and the catch-up',
+      files: own('profiles/hosts-copy'),
     },
-    { title: 'The same during the fence', files: own('profiles/hosts-fence-cut', 'profiles/hosts-fence-half-open') },
-    { title: 'The same during the drain', files: own('profiles/hosts-drain-cut', 'profiles/hosts-drain-half-open') },
+    { title: 'The same during the fence and the drain', files: own('profiles/hosts-fence', 'profiles/hosts-drain') },
     {
       title: 'In two data centres, masters and region servers are killed, and the balancer moves regions',
       files: own('profiles/hosts-lost-servers'),

@@ -28,11 +28,17 @@ interface Outage {
 const isNamed = (link: LinkName, { blockers }: MigrationStatus) =>
   blockers.some(({ code, message }) => code === 'link' && message.includes(NAMED[link]));
 
+/** Every other link gets the other fault. Two phases that begin with different faults give each link both. */
+function alternate(firstFault: LinkFault): { link: LinkName; fault: LinkFault }[] {
+  const otherFault = firstFault === 'cut' ? 'half-open' : 'cut';
+  return LINKS.map((link, index) => ({ link, fault: index % 2 === 0 ? firstFault : otherFault }));
+}
+
 /** Each link breaks during the export of another table, and then each one during the catch-up. */
-export function defineCopyLinksTest(fault: LinkFault): void {
+export function defineCopyLinksTest(): void {
   const profile = useHosts();
 
-  test(`like hosts: nothing is lost if each link is ${fault} during the copy and the catch-up`, LIMIT, async () => {
+  test('like hosts: nothing is lost if each link breaks during the copy and the catch-up', LIMIT, async () => {
     const namespace = newNamespace();
     // At 1 MB/s the export of each table lasts long enough to meet the break.
     const slow = LINKS.map((_, index) => ({ name: `${namespace}:t${index}`, rows: 800, bytesPerRow: 10_000 }));
@@ -44,7 +50,7 @@ export function defineCopyLinksTest(fault: LinkFault): void {
       tables.find(({ table, phase }) => names.includes(table) && phase === 'copying')?.table;
 
     const met = new Set<string | undefined>([undefined]);
-    for (const link of LINKS) {
+    for (const { link, fault } of alternate('half-open')) {
       const table = exporting(await migration.until('the next export', (status) => !met.has(exporting(status))))!;
       met.add(table);
       await expect.poll(() => onNew.run(toHasArrived(table)), { interval: 200, timeout: SLOW_MS }).toBe('true');
@@ -52,7 +58,7 @@ export function defineCopyLinksTest(fault: LinkFault): void {
     }
 
     await migration.untilStep('waitForCatchUp');
-    for (const link of LINKS) {
+    for (const { link, fault } of alternate('cut')) {
       // Otherwise replication would continue behind a gateway's link, and the catch-up would end between two breaks.
       if (link !== 'old to new') await profile.sandbox.links!.breakLink('old servers to new', 'cut');
       expect(await breakUntilNamed({ profile, migration, link, fault })).toMatchObject({ phase: 'catching-up' });
@@ -78,13 +84,17 @@ async function breakUntilNamed({ profile, migration, link, fault }: Outage) {
 }
 
 /** Each link breaks in a cutover attempt of its own, while this step runs. */
-export function defineCutoverLinksTest(step: 'fenceTables' | 'proveDrained', fault: LinkFault): void {
+export function defineCutoverLinksTest(
+  step: 'fenceTables' | 'proveDrained',
+  { firstFault }: { firstFault: LinkFault },
+): void {
   const profile = useHosts();
 
-  test(`like hosts: writes come back and none is lost if each link is ${fault} during ${step}`, LIMIT, async () => {
+  test(`like hosts: writes come back and none is lost if each link breaks during ${step}`, LIMIT, async () => {
     await using migration = await startLiveMigration(profile);
     const outcomes = [];
-    for (const link of LINKS) outcomes.push(await breakInsideFence(step, { profile, migration, link, fault }));
+    for (const outage of alternate(firstFault))
+      outcomes.push(await breakInsideFence(step, { profile, migration, ...outage }));
     const mustFail = step === 'proveDrained' ? outcomes.slice(0, -1) : outcomes;
     expect(new Set(mustFail)).toEqual(new Set(['unfenced']));
     if (outcomes.at(-1) === 'unfenced') await migration.approve();

@@ -1,3 +1,3 @@
 import { defineCopyLinksTest } from './broken-links.ts';
 
-defineCopyLinksTest('cut');
+defineCopyLinksTest();

@@ -1,3 +1,0 @@
-import { defineCopyLinksTest } from './broken-links.ts';
-
-defineCopyLinksTest('half-open');

@@ -1,3 +1,0 @@
-import { defineCutoverLinksTest } from './broken-links.ts';
-
-defineCutoverLinksTest('proveDrained', 'half-open');

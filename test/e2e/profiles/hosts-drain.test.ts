@@ -1,0 +1,3 @@
+import { defineCutoverLinksTest } from './broken-links.ts';
+
+defineCutoverLinksTest('proveDrained', { firstFault: 'half-open' });
