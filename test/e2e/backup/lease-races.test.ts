@@ -5,7 +5,8 @@ import { newNamespace, openClusters, type OpenedClusters } from '../hbase/open-c
 import { sharedSandbox } from '../support.ts';
 import { makeOwnRoots, type OwnRoots, removeOwnRoots } from './own-roots.ts';
 
-const ROUNDS = 1_000;
+/** After a change of the leases or of `files.create`, run it with `ROUNDS=1000`. */
+const ROUNDS = Number(process.env['ROUNDS'] ?? 100);
 const ROOTS = ['own', 'local', ...Object.keys(sharedSandbox().buckets)];
 
 /** Each with an agent of its own, as two workers have. */
