@@ -22,7 +22,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: '1.7.1 to 2.6.1, also with a gateway on JDK 8', files: own('migrate/from-1.7', 'hbase/line-1.7') },
     { title: '2.4.17 to 2.6.1', files: shared('core/migrate-by-staging', 'hbase/pair') },
     { title: '2.5.13 to 2.6.4', files: own('migrate/from-2.5') },
-    { title: '2.6.1 to 2.6.1', files: own('migrate/from-2.6') },
+    {
+      title: '2.6.1 to 2.6.1',
+      files: [...own('migrate/unusual-contents-2.6', 'migrate/two-realms'), ...azure('migrate/by-bucket')],
+    },
   ],
   'Kinds of installation: a migration under a writer, a backup and a restore to an instant': [
     { title: 'Like CDH 5 and HDP 2: 1.2.6 on JRuby 1.6 and JDK 8, to 2.6.1', files: own('profiles/cdh5') },
@@ -77,7 +80,7 @@ export const SET_UPS: Record<string, SetUp[]> = {
   'The way back, under a writer': [
     {
       title: 'A cutover, a rollback and a second cutover',
-      files: [...shared('way-back/rollback'), ...own('package/demo-rollback')],
+      files: [...shared('way-back/rollback'), ...own('package/demo')],
     },
     { title: 'A killed source, a failover, its return and a failback', files: own('way-back/failover') },
     {

@@ -61,7 +61,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),
-  installs: e2e('package/{demo-*,first-ten-minutes,pages}'),
+  installs: e2e('package/{demo,first-ten-minutes,pages}'),
   service: e2e('service/*'),
   sandbox: e2e(
     'sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}',
