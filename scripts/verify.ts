@@ -11,7 +11,14 @@ import { findCommit, readCheckout, readCommitted } from './testing/git.ts';
 import { importLog } from './testing/import-log.ts';
 import { parseResults, readResults, RECORD, recordOutcome, updateRecord } from './testing/results.ts';
 import { afterSeconds, exitOnSignals, runVitest } from './testing/run-vitest.ts';
-import { estimateSeconds, planShards, sortByUrgency, takeNextShard, type Shard } from './testing/shards.ts';
+import {
+  estimateSeconds,
+  hasVirtualClock,
+  planShards,
+  sortByUrgency,
+  takeNextShards,
+  type Shard,
+} from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
 import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
 import { formatSeconds, Tally } from './testing/tally.ts';
@@ -25,8 +32,8 @@ npm run verify -- --ci               only the cluster files that CI chooses by t
 npm run verify -- --status           runs nothing; lists the shards, and the verdict of each file; also with --ci
 npm run verify -- --import ci.log    runs nothing; records the results in a log of .ci/run, failures too`;
 
-/** This only ends a shard that hangs. It leaves room for the downloads of a first run. */
-const SHARD_LIMIT_SECONDS = 60 * 60;
+/** A shard that takes so much longer than its estimate hangs. This leaves room for the downloads of a first run. */
+const SPARE_SECONDS = 60 * 60;
 
 const { values: options, positionals: pathParts } = parseCommandLine(USAGE, {
   allowPositionals: true,
@@ -80,24 +87,35 @@ async function verify(): Promise<void> {
   const tally = new Tally();
   for (;;) {
     const seconds = budgetSeconds - process.uptime();
-    const shard = takeNextShard(waiting, { shards, results, seconds });
-    if (shard === undefined) break;
-    console.log(
-      `\n=== ${shard.name}: ${shard.files.length} files, about ${formatSeconds(estimateSeconds(shard.files, results))}`,
-    );
-    const run = await runVitest(shard.files, {
-      signal: afterSeconds(Math.min(seconds, SHARD_LIMIT_SECONDS)),
-      onFile: record,
-    });
-    if (seconds > SHARD_LIMIT_SECONDS) tally.addWholeRun(shard.name, run);
-    else tally.addRun(shard.name, run);
-    if (run.isCutOff)
-      console.log(`\nThe time ran out. These have no new result: ${run.unfinished.map(toKey).join(', ')}`);
-    waiting = waiting.filter((file) => !shard.files.includes(file));
+    const next = takeNextShards(waiting, { shards, results, seconds });
+    if (next.length === 0) break;
+    await Promise.all(next.map((shard) => runShard(shard, { tally, seconds, hasNeighbour: next.length > 1 })));
+    waiting = waiting.filter((file) => !next.some((shard) => shard.files.includes(file)));
   }
   tally.printSlowest();
   console.log(`\n${formatCounts(files, { results: readResults(), checkout })}`);
   tally.finish();
+}
+
+async function runShard(
+  { name, files: ofShard }: Shard,
+  { tally, seconds, hasNeighbour }: { tally: Tally; seconds: number; hasNeighbour: boolean },
+): Promise<void> {
+  const estimatedSeconds = estimateSeconds(ofShard, readResults());
+  const limitSeconds = estimatedSeconds + SPARE_SECONDS;
+  const givesWay = hasNeighbour && ofShard.every(hasVirtualClock);
+  console.log(`\n=== ${name}: ${ofShard.length} files, about ${formatSeconds(estimatedSeconds)}`);
+  const run = await runVitest(ofShard, {
+    signal: afterSeconds(Math.min(seconds, limitSeconds)),
+    onFile: record,
+    hasLowPriority: givesWay,
+    holdsOutput: givesWay,
+  });
+  if (givesWay) console.log(`\n=== ${name}, from the second lane\n${run.output}`);
+  if (seconds > limitSeconds) tally.addWholeRun(name, run);
+  else tally.addRun(name, run);
+  if (run.isCutOff)
+    console.log(`\nThe time ran out. These have no new result: ${run.unfinished.map(toKey).join(', ')}`);
 }
 
 function record(outcome: FileOutcome): void {

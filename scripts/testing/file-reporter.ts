@@ -4,10 +4,13 @@ import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { SerializedError } from 'vitest';
 import type { Reporter, TestModule } from 'vitest/node';
+import { CpuMeter } from './cpu-meter.ts';
 import type { Project, TestFile } from './suites.ts';
 
 /** The file descriptor on which `runVitest` reads one outcome per line. */
 export const OUTCOMES_FD = 3;
+
+const CPU_READING_MS = 500;
 
 export interface FileOutcome extends TestFile {
   passed: number;
@@ -15,20 +18,34 @@ export interface FileOutcome extends TestFile {
   /** One line for each failed test, failed hook or unhandled error. */
   failures: string[];
   seconds: number;
+  /** Of the test and its servers, on Linux. Files that run at once in one project share their time equally. */
+  cpuSeconds?: number;
 }
 
 // oxlint-disable-next-line import/no-default-export -- Vitest loads a reporter by its default export.
 export default class FileReporter implements Reporter {
   readonly #queuedAtMs = new Map<string, number>();
   readonly #outcomes = new Map<string, FileOutcome>();
+  readonly #meter = process.platform === 'linux' ? new CpuMeter(process.pid) : undefined;
+  /** Of the files that are running. */
+  readonly #cpuSeconds = new Map<string, number>();
+
+  onInit(): void {
+    setInterval(() => this.#shareCpu(), CPU_READING_MS).unref();
+  }
 
   onTestModuleQueued(module: TestModule): void {
+    this.#shareCpu();
+    this.#cpuSeconds.set(module.id, 0);
     this.#queuedAtMs.set(module.id, performance.now());
   }
 
   onTestModuleEnd(module: TestModule): void {
     const count = (state: 'passed' | 'skipped' | 'pending'): number => [...module.children.allTests(state)].length;
     const elapsedMs = performance.now() - (this.#queuedAtMs.get(module.id) ?? performance.now());
+    this.#shareCpu();
+    const cpuSeconds = Math.round((this.#cpuSeconds.get(module.id) ?? 0) * 10) / 10;
+    this.#cpuSeconds.delete(module.id);
     this.#send(module.moduleId, {
       project: module.project.name as Project,
       path: relative(module.project.config.root, module.moduleId),
@@ -36,6 +53,7 @@ export default class FileReporter implements Reporter {
       skipped: count('skipped') + count('pending'),
       failures: listFailures(module),
       seconds: Math.round(elapsedMs / 100) / 10,
+      ...(this.#meter && { cpuSeconds }),
     });
   }
 
@@ -47,6 +65,12 @@ export default class FileReporter implements Reporter {
       if (outcome === undefined) continue;
       this.#send(moduleId, { ...outcome, failures: [...outcome.failures, toLine('unhandled error', error)] });
     }
+  }
+
+  #shareCpu(): void {
+    const usedSeconds = this.#meter?.takeSeconds() ?? 0;
+    for (const [id, seconds] of this.#cpuSeconds)
+      this.#cpuSeconds.set(id, seconds + usedSeconds / this.#cpuSeconds.size);
   }
 
   #send(moduleId: string, outcome: FileOutcome): void {

@@ -20,6 +20,7 @@ const RESULT: z.ZodType<Result> = z.object({
   at: z.iso.datetime(),
   tests: z.int().nonnegative(),
   seconds: z.number().nonnegative(),
+  cpuSeconds: z.number().nonnegative().optional(),
 });
 
 /** Writes nothing if there is a problem. A file keeps its recorded result unless the log has a newer one. */

@@ -18,6 +18,7 @@ export interface Result extends TestFile, Digests {
   at: string;
   tests: number;
   seconds: number;
+  cpuSeconds?: number;
   /** Of a failed file: the commit on which it last passed. */
   lastPassedOn?: string;
 }
@@ -79,7 +80,7 @@ export function recordOutcome(outcome: FileOutcome, atStart: Checkout | undefine
   if (digests === undefined) return false;
   const now = readCheckout(root);
   if (now === undefined || !isSameDigests(digests, getDigests(outcome, now))) return false;
-  const { project, path, passed, skipped, failures, seconds } = outcome;
+  const { project, path, passed, skipped, failures, seconds, cpuSeconds } = outcome;
   const result: Result = {
     project,
     path,
@@ -89,6 +90,7 @@ export function recordOutcome(outcome: FileOutcome, atStart: Checkout | undefine
     at: new Date().toISOString(),
     tests: passed + skipped + failures.length,
     seconds,
+    cpuSeconds,
   };
   appendToJournal([result], root);
   return true;

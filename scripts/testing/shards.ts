@@ -1,6 +1,6 @@
 /** Divides the test files into shards, and chooses what fits into a given time. */
 import type { Results } from './results.ts';
-import { toKey, type Project, type SuiteFile, type TestFile } from './suites.ts';
+import { sharesPair, toKey, WAITING_SUITES, type Project, type SuiteFile, type TestFile } from './suites.ts';
 
 /** A shard takes at most 15 minutes. Packing it for 12 leaves room for a slow day. */
 const PACKED_SECONDS = 12 * 60;
@@ -57,19 +57,26 @@ export function sortByUrgency<File extends TestFile>(files: readonly File[], res
   return ranked.toSorted((a, b) => a.rank - b.rank || a.at.localeCompare(b.at)).map(({ file }) => file);
 }
 
+interface Plan {
+  shards: readonly Shard[];
+  results: Results;
+  /** The time that is left. */
+  seconds: number;
+}
+
 /**
  * Goes through the files from the most urgent one, takes each that still fits into the time, and returns those of them
- * that share a shard with the first. The caller runs them and asks again with the time that is really left.
+ * that share a shard or a pair of clusters with the first. The caller runs them and asks again with the time that is really left.
  */
 export function takeNextShard(
   urgentFirst: readonly SuiteFile[],
-  { shards, results, seconds }: { shards: readonly Shard[]; results: Results; seconds: number },
+  { shards, results, seconds }: Plan,
 ): Shard | undefined {
   const names = new Map(shards.flatMap(({ name, files }) => files.map((file) => [toKey(file), name] as const)));
   const taken = new Map<string, SuiteFile[]>();
   let leftSeconds = seconds;
   for (const file of urgentFirst) {
-    const name = names.get(toKey(file)) ?? file.suite.name;
+    const name = sharesPair(file.project) ? file.project : (names.get(toKey(file)) ?? file.suite.name);
     const others = taken.get(name) ?? [];
     const addedSeconds = estimateSeconds([...others, file], results) - estimateSeconds(others, results);
     if (addedSeconds > leftSeconds) continue;
@@ -78,3 +85,17 @@ export function takeNextShard(
   }
   return [...taken].map(([name, files]) => ({ name, files }))[0];
 }
+
+/** The next shard, and one for the second lane: files that wait and files on a virtual clock run beside each other. */
+export function takeNextShards(urgentFirst: readonly SuiteFile[], plan: Plan): Shard[] {
+  const next = takeNextShard(urgentFirst, plan);
+  if (next === undefined) return [];
+  const isPartner = next.files.every(isWaiting) ? hasVirtualClock : next.files.every(hasVirtualClock) && isWaiting;
+  const beside = isPartner && takeNextShard(urgentFirst.filter(isPartner), plan);
+  return beside ? [next, beside] : [next];
+}
+
+/** Such a test gives the same result however little processor time it gets. */
+export const hasVirtualClock = ({ project }: TestFile): boolean => project === 'schedules';
+
+const isWaiting = ({ suite }: SuiteFile): boolean => WAITING_SUITES.has(suite.name);

@@ -28,8 +28,9 @@ function formatFile(file: SuiteFile, standing: Standing): string {
   const verdict = judgeFile(file, standing);
   const shown = (verdict === 'failed' ? 'FAILED' : verdict).padEnd(VERDICT_WIDTH);
   const result = standing.results.get(toKey(file));
-  if (result === undefined) return `${shown}${' '.repeat(34)}${file.path}`;
-  const { commit, at, seconds, lastPassedOn } = result;
+  if (result === undefined) return `${shown}${' '.repeat(46)}${file.path}`;
+  const { commit, at, seconds, cpuSeconds, lastPassedOn } = result;
+  const cpu = (cpuSeconds === undefined ? '' : `${formatSeconds(cpuSeconds)} CPU`).padStart(10);
   const lastPass = lastPassedOn === undefined ? [] : [`(last passed on ${lastPassedOn})`];
-  return [shown, commit, at.slice(0, 10), formatSeconds(seconds).padStart(6), file.path, ...lastPass].join('  ');
+  return [shown, commit, at.slice(0, 10), formatSeconds(seconds).padStart(6), cpu, file.path, ...lastPass].join('  ');
 }

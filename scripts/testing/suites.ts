@@ -58,7 +58,8 @@ const OWN_SANDBOX: Record<string, string[]> = {
   permissions: e2e('migrate/with-permissions', 'rights/*'),
   phoenix: e2e('migrate/phoenix'),
   'lost-servers': e2e('faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway}'),
-  'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups,replicated-bulk-load}'),
+  'other-settings': e2e('migrate/{beside-other-peers,one-nameservice,region-server-groups}'),
+  'bulk-load': e2e('migrate/replicated-bulk-load'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),
   installs: e2e('package/{demo,first-ten-minutes,pages}'),
@@ -68,6 +69,9 @@ const OWN_SANDBOX: Record<string, string[]> = {
     'ui/{backup-page,find-runs,overview-page}',
   ),
 };
+
+/** These suites spend much of their time in real time-outs, so `verify` gives the idle processor to the project `schedules`. */
+export const WAITING_SUITES: ReadonlySet<string> = new Set(['hosts', 'kerberos', 'bulk-load']);
 
 const SHARED_PAIR: Record<string, string[]> = {
   core: e2e('core/*'),
@@ -164,6 +168,8 @@ export function selectFiles(selection: Partial<Record<Project, string[]>>): Suit
 }
 
 export const toKey = ({ project, path }: TestFile): string => `${project} ${path}`;
+
+export const sharesPair = (project: Project): boolean => needsClusters(project) && project !== 'e2e-own';
 
 export const needsClusters = (project: Project): boolean => project.startsWith('e2e');
 

@@ -37,6 +37,22 @@ test('runVitest reports every way in which a file can fail', { timeout }, async 
   expect(run).toMatchObject({ unfinished: [], isCutOff: false });
 });
 
+test('the processor time of a file has that of its detached jobs, and nothing of its waits', { timeout }, async () => {
+  const work = `while (process.cpuUsage().user < 3e6); require('fs').writeFileSync('done', ''); setTimeout(() => {}, 1000)`;
+  using project = createProject({
+    'waits.test.js': `test('a', () => new Promise((resolve) => setTimeout(resolve, 3000)));`,
+    'works.test.js': `import { execSync } from 'node:child_process';
+      test('a', () => {
+        const env = { ...process.env, TEMPORAL_HBASE_SANDBOX: process.cwd(), WORK: ${JSON.stringify(work)} };
+        execSync('sleep 2; (node -e "$WORK" &); until [ -e done ]; do sleep 1; done', { env });
+      });`,
+  });
+  const { outcomes } = await runVitest(project.files, project.options);
+  const cpuSeconds = Object.fromEntries(outcomes.map((outcome) => [outcome.path, outcome.cpuSeconds]));
+  expect(cpuSeconds['works.test.js']).toBeGreaterThan(2.9);
+  expect(cpuSeconds['waits.test.js']).toBeLessThan(2);
+});
+
 test('runVitest gives no file a result if the set-up fails', { timeout }, async () => {
   using project = createProject({ 'good.test.js': `test('a', () => {});` }, { globalSetup: 'set-up.js' });
   project.write('set-up.js', `export function setup() { throw new Error('no cluster'); }`);

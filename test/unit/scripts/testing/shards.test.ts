@@ -1,7 +1,13 @@
 import { globSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { estimateSeconds, planShards, sortByUrgency, takeNextShard } from '../../../../scripts/testing/shards.ts';
+import {
+  estimateSeconds,
+  planShards,
+  sortByUrgency,
+  takeNextShard,
+  takeNextShards,
+} from '../../../../scripts/testing/shards.ts';
 import * as suites from '../../../../scripts/testing/suites.ts';
 import { toResults } from './fixtures.ts';
 
@@ -69,7 +75,25 @@ describe('shards', () => {
     expect(take(260)).toEqual([first]);
     expect(take(120)).toEqual([second]);
     expect(take(100)).toBeUndefined();
-    expect(take(Infinity)).toEqual([long, first]);
+    expect(take(Infinity)).toEqual([long, first, last]);
+  });
+
+  test('the files of one shared pair run together, so that it starts once', () => {
+    const results = withDurations([600]);
+    const shared = ALL.filter(({ project }) => project === 'e2e');
+    const plan = { shards: planShards(ALL, results), results, seconds: Infinity };
+    expect(takeNextShards([...shared, ...ofSuite('s3')], plan)).toEqual([{ name: 'e2e', files: shared }]);
+  });
+
+  test('only a file that waits and one on a virtual clock run at once', () => {
+    const [[waits], [alsoWaits], [seeds], [busy]] = ['hosts', 'kerberos', 'schedules', 'busy'].map(ofSuite);
+    const results = toResults();
+    const take = (...order) =>
+      takeNextShards(order, { shards: planShards(order, results), results, seconds: Infinity }).map((one) => one.files);
+    expect(take(waits, busy, alsoWaits, seeds)).toEqual([[waits], [seeds]]);
+    expect(take(seeds, busy, waits)).toEqual([[seeds], [waits]]);
+    expect(take(waits, alsoWaits, busy)).toEqual([[waits]]);
+    expect(take(busy, waits, seeds)).toEqual([[busy]]);
   });
 });
 
