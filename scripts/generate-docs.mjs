@@ -5,6 +5,7 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { fillBlocks, readTranscripts } from './docs/blocks.ts';
 import { formatCompatibility, formatEvidence } from './docs/compatibility.ts';
+import { formatHeadlines } from './docs/headlines.ts';
 import { formatNames } from './docs/names.mjs';
 import { formatSvg } from './docs/picture.mjs';
 import {
@@ -30,6 +31,7 @@ const blocks = {
   'copy findings': formatCopyFindings(),
   'root findings': formatRootFindings(),
   'watched events': formatWatchedEvents(),
+  measured: formatHeadlines(read('docs/sizing.md')),
   proven: formatEvidence(results),
 };
 const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root });
