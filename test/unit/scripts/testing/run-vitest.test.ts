@@ -1,6 +1,7 @@
+import { spawn } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { readStartTime } from '../../../../sandbox/host/processes.ts';
 import { runVitest } from '../../../../scripts/testing/run-vitest.ts';
 import { ROOT } from '../../../../scripts/testing/suites.ts';
@@ -37,20 +38,20 @@ test('runVitest reports every way in which a file can fail', { timeout }, async 
   expect(run).toMatchObject({ unfinished: [], isCutOff: false });
 });
 
-test('the processor time of a file has that of its detached jobs, and nothing of its waits', { timeout }, async () => {
-  const work = `while (process.cpuUsage().user < 3e6); require('fs').writeFileSync('done', ''); setTimeout(() => {}, 1000)`;
+test('the processor time of a file has that of its detached jobs, and of no stranger', { timeout }, async () => {
+  const work = `while (process.cpuUsage().user < 3e6); require('fs').writeFileSync('done', '');`;
   using project = createProject({
-    'waits.test.js': `test('a', () => new Promise((resolve) => setTimeout(resolve, 3000)));`,
     'works.test.js': `import { execSync } from 'node:child_process';
       test('a', () => {
         const env = { ...process.env, TEMPORAL_HBASE_SANDBOX: process.cwd(), WORK: ${JSON.stringify(work)} };
         execSync('sleep 2; (node -e "$WORK" &); until [ -e done ]; do sleep 1; done', { env });
       });`,
   });
+  const stranger = spawn(process.execPath, ['-e', 'for (;;);'], { timeout });
+  onTestFinished(() => void stranger.kill());
   const { outcomes } = await runVitest(project.files, project.options);
-  const cpuSeconds = Object.fromEntries(outcomes.map((outcome) => [outcome.path, outcome.cpuSeconds]));
-  expect(cpuSeconds['works.test.js']).toBeGreaterThan(2.9);
-  expect(cpuSeconds['waits.test.js']).toBeLessThan(2);
+  // The job's last half second may come after the last reading.
+  expect(outcomes[0]!.cpuSeconds).toSatisfy((seconds: number) => seconds > 2.4 && seconds < 5.4);
 });
 
 test('runVitest gives no file a result if the set-up fails', { timeout }, async () => {
