@@ -1,3 +1,3 @@
 import { defineCutoverLinksTest } from './broken-links.ts';
 
-defineCutoverLinksTest('proveDrained', { firstFault: 'half-open' });
+defineCutoverLinksTest('proveDrained', { firstFault: 'cut' });

@@ -1,3 +1,3 @@
 import { defineCutoverLinksTest } from './broken-links.ts';
 
-defineCutoverLinksTest('fenceTables', { firstFault: 'cut' });
+defineCutoverLinksTest('fenceTables', { firstFault: 'half-open' });
