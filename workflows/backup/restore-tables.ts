@@ -52,15 +52,20 @@ async function planFresh(input: PlanOperationInput): Promise<RestorePlan> {
   return plan;
 }
 
-/** These findings stop nothing, but the table shows other cells than a person may expect. */
-const ABOUT_CELLS: ReadonlySet<string> = new Set(['restore.ttl', 'restore.schema-merged', 'restore.moved']);
+/** These findings stop nothing, but the table is not as a person may expect it. */
+const SURPRISES: ReadonlySet<string> = new Set([
+  'restore.ttl',
+  'restore.schema-merged',
+  'restore.moved',
+  'restore.writable',
+]);
 
 async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport> {
   const { plan, ref, live } = operation;
   const { backupId, backedUp, root, request } = plan;
   const startedMs = Date.now();
   await openImport(operation, `restore of ${backupId}`);
-  for (const { code, message, fix } of plan.findings) if (ABOUT_CELLS.has(code)) live.notice(`${message} ${fix ?? ''}`);
+  for (const { code, message, fix } of plan.findings) if (SURPRISES.has(code)) live.notice(`${message} ${fix ?? ''}`);
   const all = toTaskOptions(plan);
   // Nothing is published before every table is imported, and compared unless the request says otherwise.
   const restored = await forEachTable(operation, IMPORT_TABLE, all);

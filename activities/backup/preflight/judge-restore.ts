@@ -13,6 +13,7 @@ import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../../restoring/judge-return.ts';
 import type { NamedTable } from '../../restoring/name-restored.ts';
+import { comesByScratch } from '../../restoring/restored-scopes.ts';
 import { judgeLostLimits } from '../../restoring/table-limits.ts';
 import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
@@ -76,6 +77,7 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
       ...judgeTtl(table, known),
       ...judgeSchemaDoubt(table, known),
       ...judgeWriteOrder(table, known),
+      ...judgeWritable(table, known),
     ]),
     ...judgeExpansion(known),
     ...judgePhoenixLine(known),
@@ -132,6 +134,19 @@ function judgeSchemaDoubt(
       }),
     ),
   ];
+}
+
+/** A scratch table takes a replay and a snapshot, and can do neither while it is READONLY (HB37). */
+function judgeWritable({ as, backedUp, found }: RestoreFacts['tables'][number], known: RestoreFacts): BackupFinding[] {
+  const isByScratch =
+    known.request.toMs !== undefined || comesByScratch({ as, families: backedUp.families, found }, known.facts.peers);
+  return findingIf(isByScratch && backedUp.attributes['READONLY']?.toLowerCase() === 'true', () =>
+    backupFinding('restore.writable', {
+      cluster: known.cluster,
+      table: as,
+      message: `${backedUp.table} was READONLY at its backup, but ${as} will take writes.`,
+    }),
+  );
 }
 
 /** WALs are replayed side by side, and partly over a backup that has their edits already (HB151). */

@@ -150,6 +150,11 @@ export const BACKUP_CODES = {
     'The backup is older than half of the TTL of a family, so the restored table hides many of its cells, or all',
     'To see them, restore with "withoutTtl": true (--without-ttl)',
   ),
+  'restore.writable': untriedRow(
+    'info',
+    'The table was READONLY at its backup. A restore to a point in time, or with other replication scopes, makes it writable',
+    'If clients must not write to it, set READONLY again after the restore',
+  ),
   'restore.schema-merged': row(
     'info',
     'The table was altered between the two archive runs around the point in time, so it gets the larger TTL and VERSIONS',

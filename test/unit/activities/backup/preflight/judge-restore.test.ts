@@ -122,6 +122,11 @@ describe('judgeRestore', () => {
       'warn restore.settings-lost',
     ],
     ['a backup that is older than half of a TTL', { ageMs: 500 }, 'info restore.ttl'],
+    [
+      'a READONLY table at a point in time',
+      { table: { attributes: { READONLY: 'true' } }, request: { toMs: Number.MAX_SAFE_INTEGER } },
+      'info restore.writable',
+    ],
     ['an alter between the ticks around the instant', { schemaDoubt: 'merged' }, 'info restore.schema-merged'],
     ['an alter that no tick describes', { schemaDoubt: 'unknown' }, 'warn restore.schema-unknown'],
     ['a backup of a newer line', { version: '3.0.0' }, 'warn restore.older-line'],
