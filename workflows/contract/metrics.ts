@@ -92,7 +92,7 @@ export const METRICS = {
   runs: spec(
     ['temporal_hbase_backup_runs_total', 'counter', 'count'],
     ['operation', 'set', 'outcome'],
-    'Ended runs: of `backup`, `restore`, `drill`, `expiry`, `archive`, `export`, `import`, `snapshot`, `snapshot-restore` and `copy`; `completed`, `partial`, `failed`, `cancelled`',
+    'Ended runs: of `backup`, `restore`, `drill`, `expiry`, `archive`, `export`, `import`, `snapshot`, `snapshot-restore`, `copy` (of CopyTable), `backup-copy`, `root-copy` and `root-opening`; `completed`, `partial`, `failed`, `cancelled`',
   ),
   unlikeRows: spec(
     ['temporal_hbase_compare_different_rows', 'gauge', 'count'],

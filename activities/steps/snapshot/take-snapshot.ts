@@ -102,7 +102,10 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
       await cluster.deleteSnapshot(snapshot);
       // The other tables of a backup, and the runs that need its root, do not wait for this one.
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
-        throw new Failure('backup.failed', `Its snapshot ${flaw}, again and again: run major_compact '${table}'.`);
+        throw new Failure(
+          'backup.failed',
+          `Its snapshot ${flaw}, again and again. Check the files of ${table} with HBase's own tools.`,
+        );
     } else if (refusal && look === TRIES) throw refusal;
     if (look < TRIES) return { missing: `snapshot ${flaw}, trying again`, table };
     throw new Failure('step.not-converged', `The snapshot of ${table} ${flaw}.`, { cluster: cluster.name, table });
