@@ -126,9 +126,9 @@ function tellTick(
 
 /** A chain that has ended needs a new base at once (H41); it goes on by itself. */
 async function startBase({ plan, live }: Operation<ArchivePlan>): Promise<void> {
-  const { cluster, tables, root, set } = plan.request;
+  const { cluster, tables, root, set, base } = plan.request;
   const workflowId = `hbase-base/${set}/${plan.runId}`;
-  const request = { cluster, tables, root, set, cause: 'schedule', tags: BASE_TAGS };
+  const request = { cluster, tables, root, set, ...base, cause: 'schedule', tags: BASE_TAGS };
   await startChild(WORKFLOW_TYPES.backUpTables, {
     workflowId,
     args: [request],

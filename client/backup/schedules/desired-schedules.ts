@@ -132,7 +132,9 @@ function toParts(set: BackupSet): Part[] {
     parts.push({ part: 'drill', timing: drill.timing, input, summary });
   }
   if (archive !== undefined) {
-    const input = { cluster, tables, ...common, window: toDurationText(archive.windowMs) };
+    const isPlain = [owner, copy, allowOtherCluster].every((value) => value === undefined) && !digests;
+    const base = isPlain ? undefined : { owner, copy, digests, allowOtherCluster };
+    const input = { cluster, tables, ...common, window: toDurationText(archive.windowMs), base };
     parts.push({ part: 'archive', timing: archive.timing, input, summary: `set ${name}: archive WALs of ${what}` });
   }
   if (set.watch !== undefined) {

@@ -1,3 +1,4 @@
+import { defaultPayloadConverter } from '@temporalio/common';
 import { afterAll, beforeAll, describe, expect, test as inOrder } from 'vitest';
 import type { JobSpec } from '../../../activities/jobs/jobs.ts';
 import type { ArchiveReport, StopArchiveReport } from '../../../workflows/contract/backup/archive.ts';
@@ -161,6 +162,20 @@ describe('archiveWals', () => {
       const needed = [];
       for (let ticks = 0; ticks < 3; ticks += 1) needed.push((await tick(site)).needsBase);
       expect(needed).toEqual([true, false, false]);
+    });
+  });
+
+  inOrder('a new base keeps to the limits of its set, and has its digests and its owner', async () => {
+    await env.withWorld(async (site) => {
+      await begin(site);
+      await site.addTables(['shop:c']);
+      const base = { owner: 'ann', digests: true, copy: { mappers: 2, bandwidthMb: 5, parallelTables: 1 } };
+      const { notices } = await site.run<ArchiveReport>('archiveWals', { ...ARCHIVE, base });
+      const child = env.temporal.client.workflow.getHandle(/^hbase-base\/\S+/m.exec(notices.join('\n'))![0]);
+      const [started] = (await child.fetchHistory()).events!;
+      const [input] = started!.workflowExecutionStartedEventAttributes!.input!.payloads!;
+      expect(defaultPayloadConverter.fromPayload(input!)).toMatchObject(base);
+      expect(await child.result()).toMatchObject({ failed: [] });
     });
   });
 

@@ -4,6 +4,7 @@ import { cluster, findTableContradictions, flag, someBackupTables } from '../../
 import { toCanonicalName } from '../../names.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
 import { widenings } from '../../requests/widening-nulls.ts';
+import { baseSchema } from './back-up-tables.ts';
 import { root, setName } from './fields.ts';
 
 const requestSchema = z.strictObject({
@@ -16,6 +17,7 @@ const requestSchema = z.strictObject({
   window: durationSchema({ least: '1h', most: '366d' })
     .default(604_800_000)
     .describe('How far back tables can be restored, e.g. "7d".'),
+  base: baseSchema.optional().describe('Settings of the backup that is started after a gap or a break.'),
 });
 
 const stopSchema = z.strictObject({

@@ -35,6 +35,9 @@ const requestSchema = z.strictObject({
   by,
 });
 
+/** What a backup that another run starts takes over from its set. */
+export const baseSchema = requestSchema.pick({ owner: true, copy: true, digests: true, allowOtherCluster: true });
+
 /** What `backUpTables` is started with. */
 export type BackUpTablesInput = z.input<typeof requestSchema>;
 

@@ -91,7 +91,13 @@ test('desired: one schedule for each part, with one JSON input that holds durati
       copy: { mappers: 8, bandwidthMb: 0, parallelTables: 4 },
     },
     { cluster: 'new', ...common },
-    { cluster: 'old', tables, ...common, window: '7d' },
+    {
+      cluster: 'old',
+      tables,
+      ...common,
+      window: '7d',
+      base: { owner: 'web team', digests: true, copy: { mappers: 8, bandwidthMb: 0, parallelTables: 4 } },
+    },
     {
       sets: [
         {
@@ -190,6 +196,7 @@ test('difference: names each changed field with both values, and keeps its hands
       'update',
       [
         'input.tables: orders, shop:* → orders',
+        'input.base.owner: web team → none',
         'summary: set nightly: archive WALs of old orders, shop:* → set nightly: archive WALs of old orders',
       ],
     ],
