@@ -5,7 +5,7 @@ module TemporalHBase
   # host's JVM can change it.
   module Json
     # A pattern that matches a whole text, or a string for each character, takes hundreds of MB for a file of a few.
-    ESCAPED = /[^ !#-\[\]-~]+/
+    ESCAPED = /[^ -~]+/
 
     # What is JSON already, in ASCII.
     Written = Struct.new(:text)
@@ -34,8 +34,10 @@ module TemporalHBase
       Parser.new(text).document
     end
 
+    # Our own files are full of quotes, and a block for each of them takes three times as long as a plain replacement.
     def self.string(text)
-      '"' + text.gsub(ESCAPED) { |run| run.unpack('U*').map { |code| escape(code) }.join } + '"'
+      quoted = text.gsub('\\') { '\\\\' }.gsub('"', '\\\\"')
+      '"' + quoted.gsub(ESCAPED) { |run| run.unpack('U*').map { |code| escape(code) }.join } + '"'
     rescue ArgumentError
       '"' + text.unpack('C*').map { |byte| escape(byte) }.join + '"'
     end
