@@ -1,5 +1,5 @@
 import { BASE_TAGS } from '../../../workflows/contract/backup/archive.ts';
-import type { BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import type { Retention, RetentionDecision } from '../../../workflows/contract/backup/requests.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { createCalendar, type Periods } from './calendar.ts';
@@ -32,7 +32,7 @@ export interface RetentionOptions {
  *
  * @throws Failure `request.invalid` for a policy that keeps nothing, or whose time zone nobody knows.
  */
-export function decideRetention(states: readonly BackupState[], options: RetentionOptions): RetentionDecision[] {
+export function decideRetention(states: readonly BackupOutline[], options: RetentionOptions): RetentionDecision[] {
   const periodsOf = loadCalendar(options.policy);
   const keptBy = new Map<BackupId, string[]>();
   const sets = Map.groupBy(states, ({ record }) => `${record.cluster.clusterId}\n${record.set}`);
@@ -46,17 +46,17 @@ export function decideRetention(states: readonly BackupState[], options: Retenti
 }
 
 /** What is doubtful, or is going, takes no place in any rule. */
-function isCandidate(state: BackupState): boolean {
+function isCandidate(state: BackupOutline): boolean {
   return state.expiringSince === undefined && toDoubt(state) === undefined;
 }
 
-function toDoubt({ damaged, lastDrill }: BackupState): string | undefined {
+function toDoubt({ damaged, lastDrill }: BackupOutline): string | undefined {
   if (damaged.length > 0) return `damaged (${damaged.length} found by verify): a person decides`;
   return lastDrill?.result === 'different' ? 'its last drill found differences: a person decides' : undefined;
 }
 
 function decide(
-  state: BackupState,
+  state: BackupOutline,
   { rules, options }: { rules: string[]; options: RetentionOptions },
 ): RetentionDecision {
   const { record, keptFor, partial, expiringSince } = state;
@@ -86,11 +86,11 @@ function decideBegun(begun: { id: BackupId; keptFor: string | undefined; expirin
 interface KeptByRule {
   /** Text for a person, e.g. `weekly 8`. */
   rule: string;
-  kept: BackupState[];
+  kept: BackupOutline[];
 }
 
 function findKept(
-  newestFirst: BackupState[],
+  newestFirst: BackupOutline[],
   { policy, nowMs, periodsOf }: RetentionOptions & { periodsOf: (ms: number) => Periods },
 ): KeptByRule[] {
   const counted = newestFirst.filter(({ record }) => record.tags['base'] !== BASE_TAGS.base);
@@ -125,11 +125,11 @@ function findKept(
  * backup out, and does not fill the root either.
  */
 function keepPeriods(
-  newestFirst: BackupState[],
-  { count, keyOf }: { count: number; keyOf: (state: BackupState) => string },
-): BackupState[] {
+  newestFirst: BackupOutline[],
+  { count, keyOf }: { count: number; keyOf: (state: BackupOutline) => string },
+): BackupOutline[] {
   if (count === 0) return [];
-  const newestOf = (backups: BackupState[]) =>
+  const newestOf = (backups: BackupOutline[]) =>
     [...Map.groupBy(backups, keyOf)].slice(0, count).flatMap(([key, [newest]]) => (newest ? [{ key, newest }] : []));
   const complete = newestFirst.filter(isComplete);
   const periodsWithComplete = new Set(complete.map(keyOf));
@@ -137,7 +137,7 @@ function keepPeriods(
   return [...newestOf(complete), ...others].map(({ newest }) => newest);
 }
 
-function isComplete({ partial }: BackupState): boolean {
+function isComplete({ partial }: BackupOutline): boolean {
   return !partial;
 }
 

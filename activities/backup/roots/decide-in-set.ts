@@ -1,4 +1,4 @@
-import type { BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import type { ExpiryRequest, RetentionDecision } from '../../../workflows/contract/backup/requests.ts';
 import { readNeededBases } from '../wals/read-chain.ts';
 import type { StepWorld } from '../../step/define-step.ts';
@@ -21,7 +21,7 @@ export async function decideInSet(
     backups,
     request: { set, keep, copiesOf },
     nowMs,
-  }: { backups: readonly BackupState[]; request: ExpiryRequest; nowMs: number },
+  }: { backups: readonly BackupOutline[]; request: ExpiryRequest; nowMs: number },
 ): Promise<RetentionDecision[]> {
   // Other clusters may copy into the same root, from one of the same name.
   const from = copiesOf === undefined ? undefined : deps.inventory.storageRoots.get(copiesOf)?.uri;

@@ -1,4 +1,4 @@
-import type { BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import type { FileStore } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepDeps } from '../../step/deps.ts';
@@ -23,7 +23,7 @@ export function getLockedAfterMs(deps: Deps, rootUri: string): number {
  * the record of an adopted or a copied backup are older.
  */
 export async function readLocks(
-  { files, rootUri, backups }: { files: FileStore; rootUri: string; backups: readonly BackupState[] },
+  { files, rootUri, backups }: { files: FileStore; rootUri: string; backups: readonly BackupOutline[] },
   deps: Deps,
 ): Promise<Map<BackupId, string>> {
   const lockMs = getLockMs(deps, rootUri);

@@ -18,7 +18,7 @@ export const decideExpiry = defineActivity({
 });
 
 async function decide(input: DecideExpiryInput, held: LeasedRoot): Promise<{ decisions: RetentionDecision[] }> {
-  const { backups, damaged } = await held.catalogue.readAll();
+  const { backups, damaged } = await held.catalogue.readOutlines('all');
   const nowMs = held.world.deps.nowMs();
   const decisions = await decideInSet(held, { backups, request: input.request, nowMs });
   const begun = new Set(

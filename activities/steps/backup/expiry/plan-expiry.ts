@@ -20,7 +20,8 @@ async function plan(
 ): Promise<OwnPlan<ExpiryPlan>> {
   requireOutside(root, place);
   const catalogue = await openUsableRoot({ cluster, root, deps });
-  const { backups } = await catalogue.readAll();
+  // The plan only informs: `decideExpiry` reads every record again.
+  const { backups } = await catalogue.readOutlines();
   return {
     tables: [],
     decisions: await decideInSet(
