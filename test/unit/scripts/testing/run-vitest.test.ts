@@ -39,7 +39,7 @@ test('runVitest reports every way in which a file can fail', { timeout }, async 
 });
 
 test('the processor time of a file has that of its detached jobs, and of no stranger', { timeout }, async () => {
-  const work = `while (process.cpuUsage().user < 3e6); require('fs').writeFileSync('done', '');`;
+  const work = `for (let used = 0; used < 3e6; used = process.cpuUsage().user + process.cpuUsage().system); require('fs').writeFileSync('done', '');`;
   using project = createProject({
     'works.test.js': `import { execSync } from 'node:child_process';
       test('a', () => {
