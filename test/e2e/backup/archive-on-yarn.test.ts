@@ -31,7 +31,8 @@ let deps: ReturnType<typeof createDeps>;
 
 beforeAll(async () => {
   sandbox = await startSandbox({ yarn: true, pinnedTemporal: true });
-  deps = createDeps(loadInventory(sandbox.clustersFile));
+  // The steps run without Temporal here.
+  deps = { ...createDeps(loadInventory(sandbox.clustersFile)), readWaitAttribute: undefined };
 });
 
 afterAll(async () => {
