@@ -32,7 +32,7 @@ npm run verify -- --ci               only the cluster files that CI chooses by t
 npm run verify -- --status           runs nothing; lists the shards, and the verdict of each file; also with --ci
 npm run verify -- --import ci.log    runs nothing; records the results in a log of .ci/run, failures too`;
 
-/** A shard that takes so much longer than its estimate hangs. This leaves room for the downloads of a first run. */
+/** A shard counts as hung when it exceeds its estimate by this time. That leaves room for the downloads of a first run. */
 const SPARE_SECONDS = 60 * 60;
 
 const { values: options, positionals: pathParts } = parseCommandLine(USAGE, {

@@ -90,8 +90,9 @@ export function takeNextShard(
 export function takeNextShards(urgentFirst: readonly SuiteFile[], plan: Plan): Shard[] {
   const next = takeNextShard(urgentFirst, plan);
   if (next === undefined) return [];
-  const isPartner = next.files.every(isWaiting) ? hasVirtualClock : next.files.every(hasVirtualClock) && isWaiting;
-  const beside = isPartner && takeNextShard(urgentFirst.filter(isPartner), plan);
+  const isPartner = (file: SuiteFile): boolean =>
+    (isWaiting(file) && next.files.every(hasVirtualClock)) || (hasVirtualClock(file) && next.files.every(isWaiting));
+  const beside = takeNextShard(urgentFirst.filter(isPartner), plan);
   return beside ? [next, beside] : [next];
 }
 

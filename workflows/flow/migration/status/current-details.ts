@@ -11,7 +11,7 @@ import { describeWayBack } from '../../../contract/migration/describe-way-back.t
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
 import { andMore, failure, lastNotice, refusedSignal, seconds, toDetails } from '../../details.ts';
-import { formatBytes, formatShortTime, plural, toIso } from '../../../contract/quantities.ts';
+import { formatBytes, formatShortTime, plural } from '../../../contract/quantities.ts';
 import { toMarkdownCode, toMarkdownText } from '../../../contract/markdown.ts';
 
 const MOST_TABLES = 12;
@@ -152,7 +152,7 @@ function tableLine({ table, phase, sizeBytes, verification, failure: cause, left
   const proof =
     verification === undefined
       ? ''
-      : `, ${verification.cells} cells ${verification.result} for writes up to ${formatShortTime(toIso(verification.provenUntilMs))}`;
+      : `, ${verification.cells} cells ${verification.result} for writes up to ${formatShortTime(verification.provenUntilMs)}`;
   const why = cause === undefined ? '' : `, ${cause.code}: ${toMarkdownText(cause.message, 80)}`;
   const left = leftOutBy === undefined ? '' : `, left out by ${toMarkdownText(leftOutBy)}`;
   return `- ${toMarkdownCode(table)} ${phase}, ${formatBytes(sizeBytes)}${proof}${why}${left}`;
