@@ -1,9 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { readStat } from './proc-files.ts';
 
 /**
  * Every process the sandbox starts is written down in `<stateDir>/processes/<pid>.json`, so that `sandbox down`, run
@@ -168,14 +169,8 @@ export function readStartTime(pid: number): string | undefined {
 }
 
 function readLinuxStartTime(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the program's name in brackets and may hold anything, so fields count from its last bracket.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
+  const stat = readStat(pid);
+  return stat === undefined || stat.hasEnded ? undefined : String(stat.startTicks);
 }
 
 function readPsStartTime(pid: number): string | undefined {

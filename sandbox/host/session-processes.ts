@@ -1,5 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
-
+import { listPids, readEnvironment } from './proc-files.ts';
 import { readStartTime, stopProcess } from './processes.ts';
 
 /** Set by the sandbox's sshd in every session, to the sandbox's state folder. */
@@ -10,23 +9,13 @@ export const SESSION_VARIABLE = 'TEMPORAL_HBASE_SANDBOX';
  * inherited the variable. Linux only; elsewhere such a process ends with its job.
  */
 export async function stopSessionProcesses(stateDir: string): Promise<void> {
-  const pids = process.platform === 'linux' ? await listSessionProcesses(stateDir) : [];
+  const pids = process.platform === 'linux' ? listSessionProcesses(stateDir) : [];
   await Promise.all(pids.map(stopSessionProcess));
 }
 
-async function listSessionProcesses(stateDir: string): Promise<number[]> {
-  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number);
+function listSessionProcesses(stateDir: string): number[] {
   const wanted = `${SESSION_VARIABLE}=${stateDir}`;
-  const matches = await Promise.all(pids.map(async (pid) => (await readEnvironment(pid)).includes(wanted)));
-  return pids.filter((pid, index) => matches[index] && pid !== process.pid);
-}
-
-/** Empty for processes of other users and for those that ended meanwhile. */
-async function readEnvironment(pid: number): Promise<string[]> {
-  return readFile(`/proc/${pid}/environ`, 'utf8').then(
-    (text) => text.split('\0'),
-    () => [],
-  );
+  return listPids().filter((pid) => pid !== process.pid && readEnvironment(pid).includes(wanted));
 }
 
 async function stopSessionProcess(pid: number): Promise<void> {

@@ -1,5 +1,5 @@
 /** The processor time of a process with all that it has started, clusters and their detached jobs included. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { listPids, readEnvironment, readStat } from '../../sandbox/host/proc-files.ts';
 import { SESSION_VARIABLE } from '../../sandbox/host/session-processes.ts';
 
 /** The unit of the times in /proc, on every architecture that Node supports. */
@@ -42,9 +42,7 @@ export class CpuMeter {
     const known = this.#isOurs.get(found.id);
     if (known !== undefined) return known;
     const isDescendant = pid === this.#rootPid || this.#belongs(found.parentPid, processes);
-    const sandbox = readProcFile(pid, 'environ')
-      .split('\0')
-      .find((entry) => entry.startsWith(`${SESSION_VARIABLE}=`));
+    const sandbox = readEnvironment(pid).find((entry) => entry.startsWith(`${SESSION_VARIABLE}=`));
     if (isDescendant && sandbox !== undefined) this.#sandboxes.add(sandbox);
     const isOurs = isDescendant || (sandbox !== undefined && this.#sandboxes.has(sandbox));
     this.#isOurs.set(found.id, isOurs);
@@ -54,23 +52,9 @@ export class CpuMeter {
 
 function listProcesses(): Map<number, ProcessTime> {
   const processes = new Map<number, ProcessTime>();
-  for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
-    const stat = readProcFile(pid, 'stat');
-    if (stat === '') continue;
-    // The name of the program, in parentheses, may have spaces. The numbers of the fields are those of proc(5).
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    const field = (number: number): number => Number(fields[number - 3]);
-    processes.set(pid, { id: `${pid}@${field(22)}`, parentPid: field(4), ticks: field(14) + field(15) });
+  for (const pid of listPids()) {
+    const stat = readStat(pid);
+    if (stat) processes.set(pid, { id: `${pid}@${stat.startTicks}`, parentPid: stat.parentPid, ticks: stat.cpuTicks });
   }
   return processes;
-}
-
-/** Empty for a process that has ended or belongs to another user. */
-function readProcFile(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
-  } catch (error) {
-    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
-    throw error;
-  }
 }

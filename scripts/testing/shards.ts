@@ -68,10 +68,7 @@ interface Plan {
  * Goes through the files from the most urgent one, takes each that still fits into the time, and returns those of them
  * that share a shard or a pair of clusters with the first. The caller runs them and asks again with the time that is really left.
  */
-export function takeNextShard(
-  urgentFirst: readonly SuiteFile[],
-  { shards, results, seconds }: Plan,
-): Shard | undefined {
+function takeNextShard(urgentFirst: readonly SuiteFile[], { shards, results, seconds }: Plan): Shard | undefined {
   const names = new Map(shards.flatMap(({ name, files }) => files.map((file) => [toKey(file), name] as const)));
   const taken = new Map<string, SuiteFile[]>();
   let leftSeconds = seconds;

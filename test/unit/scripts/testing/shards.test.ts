@@ -1,13 +1,7 @@
 import { globSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  estimateSeconds,
-  planShards,
-  sortByUrgency,
-  takeNextShard,
-  takeNextShards,
-} from '../../../../scripts/testing/shards.ts';
+import { estimateSeconds, planShards, sortByUrgency, takeNextShards } from '../../../../scripts/testing/shards.ts';
 import * as suites from '../../../../scripts/testing/suites.ts';
 import { toResults } from './fixtures.ts';
 
@@ -71,7 +65,7 @@ describe('shards', () => {
       ...order.map(({ project, path }) => ({ project, path, seconds: path === long!.path ? 500 : 100 })),
     );
     const shards = planShards(order, results);
-    const take = (seconds: number) => takeNextShard(order, { shards, results, seconds })?.files;
+    const take = (seconds: number) => takeNextShards(order, { shards, results, seconds })[0]?.files;
     expect(take(260)).toEqual([first]);
     expect(take(120)).toEqual([second]);
     expect(take(100)).toBeUndefined();
