@@ -104,7 +104,7 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
         throw new Failure(
           'backup.failed',
-          `Its snapshot ${flaw}, again and again. Check the files of ${table} with HBase's own tools.`,
+          `Its snapshot ${flaw}, each time that it is taken. Find out whether store files of ${table} are lost.`,
         );
     } else if (refusal && look === TRIES) throw refusal;
     if (look < TRIES) return { missing: `snapshot ${flaw}, trying again`, table };
