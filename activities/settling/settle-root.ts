@@ -48,7 +48,7 @@ export const lookAtRootExport: Look<NoteValues['root-export']> = async ({ value 
 
 /** A record of any run counts: a person may have adopted what this one has left. */
 async function isNamedBy(catalogue: RootCatalogue, snapshot: string): Promise<boolean> {
-  const { backups } = await catalogue.readAll();
+  const { backups } = await catalogue.readOutlines();
   return backups.some(({ record }) => record.tables.some((table) => table.snapshot === snapshot));
 }
 

@@ -125,7 +125,7 @@ describe('an expiry beside others', () => {
       type: 'backup.unknown',
       message: expect.stringContaining('expiring since'),
     });
-    const { backups: all } = await story.settle(story.catalogue.readAll());
+    const { backups: all } = await story.settle(story.catalogue.readOutlines('all'));
     expect(all.flatMap(({ damaged }) => damaged)).toEqual([]);
     await story.settle(expiry.result());
     await expectSound(story);

@@ -38,7 +38,7 @@ describe('an expiry in an object store', () => {
     const expiry = await startUntilGrace(story);
     await story.run('keepBackup', { ...PLACE, backup: backups[0], by: 'ann', reason: 'audit' });
     const { nodes } = story.old.state.fileSystem;
-    const { backups: states } = await story.settle(story.catalogue.readAll());
+    const { backups: states } = await story.settle(story.catalogue.readOutlines('all'));
     const snapshot = states[0]!.record.tables[0]!.snapshot;
     nodes.set(`${ROOT}/.hbase-snapshot/${snapshot}/.snapshotinfo`, { content: '', bytes: 1, modifiedMs: 0 });
     expect(await story.settle(expiry.result())).toMatchObject({ expired: [backups[1]], stops: [] });

@@ -44,7 +44,7 @@ async function backUp({ story, random, count }: Teller): Promise<void> {
 }
 
 async function mark({ story, random, count }: Teller): Promise<void> {
-  const { backups } = await story.settle(story.catalogue.readAll());
+  const { backups } = await story.settle(story.catalogue.readOutlines('all'));
   if (backups.length === 0) return;
   const reason = random.chance(0.5) ? { reason: 'audit' } : {};
   await story.run('keepBackup', { ...PLACE, backup: random.pick(backups).record.id, by: 'ann', ...reason });

@@ -2,7 +2,7 @@ import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import type { BackedUpTable, BackupAudit, BackupRecord } from '../../../workflows/contract/backup/record.ts';
+import type { TableOutline, BackupAudit, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import { describeChanged, findChanged } from '../compare/file-digests.ts';
 import type { OpenedRoot } from '../roots/with-root.ts';
 
@@ -11,7 +11,7 @@ export interface AuditedBackup {
   isRead?: boolean;
   /** The run whose jobs read the files. */
   run?: RunRef | undefined;
-  record: BackupRecord;
+  record: RecordOutline;
   root: OpenedRoot;
   cluster: HBaseCluster;
 }
@@ -32,7 +32,7 @@ export async function auditBackup(audited: AuditedBackup, world: StepWorld): Pro
 
 async function auditTable(
   { record, root, cluster, run, isRead = false }: AuditedBackup,
-  { table, world }: { table: BackedUpTable; world: StepWorld },
+  { table, world }: { table: TableOutline; world: StepWorld },
 ): Promise<Omit<BackupAudit, 'id'>> {
   const none = { files: 0, bytes: 0 };
   try {

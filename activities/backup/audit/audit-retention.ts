@@ -7,7 +7,7 @@ type Deps = Pick<StepDeps, 'inventory' | 'nowMs'>;
 
 /** What the audit of a root holds. What is outdated is left out already: an expiry may be deleting its events now. */
 export async function readKeptHistory({ rootUri, catalogue }: OpenedRoot, deps: Deps): Promise<BackupHistory[]> {
-  const history = await catalogue.readHistory();
+  const history = await catalogue.readHistory('all');
   const outdated = new Set(findOutdated(history, getAuditFromMs(deps, rootUri)));
   return history.filter((backup) => !outdated.has(backup));
 }
@@ -15,7 +15,7 @@ export async function readKeptHistory({ rootUri, catalogue }: OpenedRoot, deps: 
 /** Expired backups whose events have been kept for as long as `auditFor` of the root says. */
 export async function listOutdated({ rootUri, catalogue }: OpenedRoot, deps: Deps): Promise<BackupHistory[]> {
   const fromMs = getAuditFromMs(deps, rootUri);
-  return fromMs === -Infinity ? [] : findOutdated(await catalogue.readHistory(), fromMs);
+  return fromMs === -Infinity ? [] : findOutdated(await catalogue.readHistory('all'), fromMs);
 }
 
 /** If one root has two names, the longer time counts. */

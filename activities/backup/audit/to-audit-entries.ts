@@ -1,5 +1,5 @@
 import type { AuditEntry } from '../../../workflows/contract/backup/audit.ts';
-import type { BackupEvent, BackupRecord } from '../../../workflows/contract/backup/record.ts';
+import type { BackupEvent, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { BackupHistory } from '../catalogue/read-catalogue.ts';
 
@@ -15,7 +15,7 @@ export function toAuditEntries({ id, record, events }: BackupHistory, root: stri
 
 type EntryDetail = Omit<AuditEntry, 'root' | 'backup' | 'set'>;
 
-function fromRecord(record: BackupRecord): EntryDetail {
+function fromRecord(record: RecordOutline): EntryDetail {
   const { finishedAt, startedAt, workflowId, by, owner, tables, failed, bytes, cause, cluster } = record;
   const lacks = failed.length === 0 ? '' : `; lacks ${failed.map(({ table }) => table).join(', ')}`;
   const whose = owner === undefined ? '' : `, owner ${owner}`;

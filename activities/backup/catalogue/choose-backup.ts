@@ -1,5 +1,5 @@
 import { type ClusterName, isExclusion, matchesTable, type TableName } from '../../../workflows/contract/names.ts';
-import type { BackupId, BackupState, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline, Catalogue } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { compareNames } from './seal.ts';
 
@@ -29,7 +29,7 @@ export interface BackupChoice {
   unfit?: string;
 }
 
-export type ChosenBackup = { chosen: BackupState } | { why: string; choices: BackupChoice[] };
+export type ChosenBackup = { chosen: BackupOutline } | { why: string; choices: BackupChoice[] };
 
 /** So many choices are named in a failure. */
 const NAMED_CHOICES = 10;
@@ -54,7 +54,7 @@ export function chooseBackup({ backups, damaged }: Catalogue, asked: BackupWish)
  * ID of the cluster whose backups are meant: those of another one hold other data under the same names. If the cluster has
  * none itself, and several others have some, a person has to name one.
  */
-export function chooseSource(backups: readonly BackupState[], wish: BackupWish): string | undefined {
+export function chooseSource(backups: readonly BackupOutline[], wish: BackupWish): string | undefined {
   const { clusterId, ...anywhere } = wish;
   const fitting = backups.filter((state) => findOther(state, anywhere) === undefined);
   const sources = new Set(fitting.map(({ record }) => record.cluster.clusterId));
@@ -62,7 +62,7 @@ export function chooseSource(backups: readonly BackupState[], wish: BackupWish):
 }
 
 /** @throws Failure `backup.unknown`, or `backup.damaged` for one that was named, with the choices as problems. */
-export function requireBackup(catalogue: Catalogue, wish: BackupWish): BackupState {
+export function requireBackup(catalogue: Catalogue, wish: BackupWish): BackupOutline {
   const answer = chooseBackup(catalogue, wish);
   if ('chosen' in answer) return answer.chosen;
   const isDamaged = isNamedDamaged(catalogue, wish);
@@ -73,7 +73,7 @@ export function requireBackup(catalogue: Catalogue, wish: BackupWish): BackupSta
   throw new Failure(isDamaged ? 'backup.damaged' : 'backup.unknown', offer(answer), {}, { problems });
 }
 
-function compareEnds({ record: a }: BackupState, { record: b }: BackupState): number {
+function compareEnds({ record: a }: BackupOutline, { record: b }: BackupOutline): number {
   return a.endMs - b.endMs || compareNames(a.finishedAt, b.finishedAt) || compareNames(a.id, b.id);
 }
 
@@ -82,13 +82,13 @@ function withoutId({ backup: _backup, ...rest }: BackupWish): BackupWish {
 }
 
 /** Why a backup does not fit; undefined when it does. */
-function findObstacle(state: BackupState, wish: BackupWish): string | undefined {
+function findObstacle(state: BackupOutline, wish: BackupWish): string | undefined {
   const { record } = state;
   if (wish.backup !== undefined && record.id !== wish.backup) return 'not the backup that was named';
   return findUnsound(state, wish) ?? findOther(state, wish) ?? findTooNew(state, wish);
 }
 
-function findUnsound(state: BackupState, wish: BackupWish): string | undefined {
+function findUnsound(state: BackupOutline, wish: BackupWish): string | undefined {
   const { expiringSince, damaged, partial, lastDrill, record } = state;
   if (expiringSince !== undefined) return `expiring since ${expiringSince}`;
   if (damaged.length > 0 && wish.evenDamaged !== true) {
@@ -108,7 +108,7 @@ function isAsked(table: TableName, { tables = [] }: BackupWish): boolean {
 }
 
 function findOther(
-  { record }: BackupState,
+  { record }: BackupOutline,
   { backup, clusterId, set, tags = {}, tables = [] }: BackupWish,
 ): string | undefined {
   if (backup === undefined && clusterId !== undefined && record.cluster.clusterId !== clusterId)
@@ -122,13 +122,13 @@ function findOther(
   return pattern === undefined ? undefined : `without a table ${pattern}`;
 }
 
-function findTooNew({ record }: BackupState, { toMs }: BackupWish): string | undefined {
+function findTooNew({ record }: BackupOutline, { toMs }: BackupWish): string | undefined {
   const endsMs = record.endMs + record.skewMs;
   if (toMs === undefined || endsMs <= toMs) return undefined;
   return `too new: it may hold edits up to ${new Date(endsMs).toISOString()}`;
 }
 
-function explain(backups: BackupState[], wish: BackupWish, damaged: Catalogue['damaged']): string {
+function explain(backups: BackupOutline[], wish: BackupWish, damaged: Catalogue['damaged']): string {
   if (wish.backup === undefined) {
     const instant = wish.toMs === undefined ? '' : ` with an end at or before ${new Date(wish.toMs).toISOString()}`;
     return `There is no complete, undamaged backup${describe(wish)}${instant}`;
@@ -148,7 +148,7 @@ function describe({ set, tags = {}, tables = [] }: BackupWish): string {
   return parts.length === 0 ? '' : ` ${parts.join(', ')}`;
 }
 
-function toChoice(state: BackupState, wish: BackupWish): BackupChoice {
+function toChoice(state: BackupOutline, wish: BackupWish): BackupChoice {
   const { id, set, cluster, finishedAt } = state.record;
   return { id, set, cluster: cluster.name, finishedAt, unfit: findObstacle(state, wish) };
 }
@@ -158,7 +158,7 @@ function isNamedDamaged({ backups, damaged }: Catalogue, { backup }: BackupWish)
   return state ? state.damaged.length > 0 : damaged.some(({ id }) => id === backup);
 }
 
-function offer({ why, choices }: Exclude<ChosenBackup, { chosen: BackupState }>): string {
+function offer({ why, choices }: Exclude<ChosenBackup, { chosen: BackupOutline }>): string {
   const newest = choices.find(({ unfit }) => unfit === undefined);
   if (newest) return `${why}. The newest undamaged backup is ${newest.id} (set ${newest.set}).`;
   return choices.length === 0 ? `${why}: the root has none.` : `${why}.`;

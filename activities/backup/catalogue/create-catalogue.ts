@@ -1,14 +1,14 @@
 import {
   BACKUP_ID,
   type BackedUpFile,
-  type BackedUpTable,
   type BackupEvent,
   type BackupFiles,
   type BackupId,
-  type BackupOutline,
   type BackupRecord,
   type BackupState,
   type Catalogue,
+  type RecordOutline,
+  type TableOutline,
 } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
@@ -20,8 +20,8 @@ import { boundReads, type CatalogueStore, listNames } from './catalogue-store.ts
 import { appendEvent, type EventsOfBackup, readEvents, removeEvents } from './events.ts';
 import { addDigests, type DigestedTable, readDigests, readFileList, writeFiles } from './file-lists.ts';
 import { createLeases, type Leases } from './leases.ts';
-import { type BackupHistory, listExpired, readAll, readHistory, readOne, readRecord } from './read-catalogue.ts';
-import { getRemembered, readOutlines } from './read-outlines.ts';
+import { type BackupHistory, listExpired, readOne, readRecord, toCatalogue, toHistory } from './read-catalogue.ts';
+import { type CurrentBackups, getRemembered, readOutlines } from './read-outlines.ts';
 import { writeRecord } from './write-record.ts';
 
 export interface CatalogueOptions {
@@ -44,23 +44,21 @@ export interface RootCatalogue {
   writeFiles(list: BackupFiles): Promise<string>;
   /** COMMIT POINT of a backup. Refuses a record whose file lists are not all there. */
   writeRecord(record: BackupRecord): Promise<void>;
-  /** Backups that are not expired, oldest first, and everything that cannot be read. Empty for an empty root. */
-  readAll(): Promise<Catalogue>;
   /**
-   * The same in outline, mostly from the worker's memory: a record that was lost or damaged may show only some calls later.
-   * `current` names the backups that must be read now.
+   * Backups that are not expired, oldest first, and everything that cannot be read. Empty for an empty root. They come mostly from
+   * the worker's memory, so a record that was lost or damaged may show only some calls later, unless it is among `current`.
    */
-  readOutlines(current?: readonly BackupId[] | 'all'): Promise<Catalogue<BackupOutline>>;
+  readOutlines(current?: CurrentBackups): Promise<Catalogue>;
   /** undefined if the backup has no record. */
   readRecord(id: BackupId): Promise<ParsedFile<BackupRecord> | undefined>;
   /** When its record was written, by the clock of the storage. */
   readSealedMs(id: BackupId): Promise<number | undefined>;
   /** Every backup that there is or was, with all of its events. */
-  readHistory(): Promise<BackupHistory[]>;
+  readHistory(current?: CurrentBackups): Promise<BackupHistory[]>;
   /** @throws Failure `backup.unknown`, or `backup.damaged` when the record cannot be read. */
   readOne(id: BackupId): Promise<BackupState>;
   /** The files of one table of a record that was read; checks the digest. */
-  readFiles(record: BackupRecord, table: BackedUpTable): Promise<BackupFiles>;
+  readFiles(record: RecordOutline, table: TableOutline): Promise<BackupFiles>;
   /** The same by names. @throws Failure also `backup.unknown` */
   readTableFiles(id: BackupId, table: TableName): Promise<BackupFiles>;
   /** Keeps digests of files for a backup that is being made, until its file lists have them. */
@@ -87,17 +85,17 @@ export interface RootCatalogue {
 export function createCatalogue({ files, rootUri, nowMs }: CatalogueOptions): RootCatalogue {
   const paths = createCataloguePaths(rootUri);
   const store: CatalogueStore = { files: boundReads(files), paths, nowIso: () => new Date(nowMs()).toISOString() };
+  const remembered = getRemembered(files, rootUri);
   return {
     ensureRoot: (claim) => ensureRoot(store, claim),
     readRoot: () => readRoot(store),
     writeFiles: (list) => writeFiles(store, list),
     writeRecord: (record) => writeRecord(store, record),
-    readAll: () => readAll(store),
-    readOutlines: (current = []) => readOutlines(store, getRemembered(files, rootUri), current),
+    readOutlines: async (current = []) => toCatalogue(store, await readOutlines(store, remembered, current)),
     readRecord: (id) => readRecord(store, id),
     readSealedMs: async (id) =>
       (await files.list(paths.backup(id))).find(({ name }) => paths.record(id).endsWith(`/${name}`))?.modifiedMs,
-    readHistory: () => readHistory(store),
+    readHistory: async (current = []) => toHistory(store, await readOutlines(store, remembered, current)),
     readOne: (id) => readOne(store, id),
     readFiles: ({ id }, table) => readFileList(store, { ...table, id }),
     readTableFiles: async (id, table) => {

@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type {
   BackupId,
-  BackupOutline,
   BackupRecord,
   BackupState,
   Catalogue,
   DamagedBackup,
+  RecordOutline,
 } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { inParallel } from '../../in-parallel.ts';
-import { type CatalogueStore, listNames, READERS } from './catalogue-store.ts';
+import { type CatalogueStore, listNames } from './catalogue-store.ts';
 import { type EventsOfBackup, readEvents } from './events.ts';
 import { foldState, type NamedEvent, type StateOf } from './fold-state.ts';
 import type { ParsedFile } from '../../parse-file.ts';
@@ -19,7 +18,7 @@ import { compareNames } from './seal.ts';
 /** Everything that is known of one backup, also of one whose record has gone. */
 export interface BackupHistory {
   id: BackupId;
-  record?: BackupRecord;
+  record?: RecordOutline;
   events: NamedEvent[];
   damaged: DamagedBackup[];
 }
@@ -31,20 +30,11 @@ export interface BackupFiles<Kept = BackupRecord> {
   events: EventsOfBackup;
 }
 
-export type RecordOutline = BackupOutline['record'];
-
 /**
- * The whole catalogue, a few requests at a time. Not among the backups: those without a record, which never were one,
- * and those that are expired. A sound record with a damaged event is in both lists.
+ * Not among the backups: those without a record, which never were one, and those that are expired. A sound record with a damaged
+ * event is in both lists.
  */
-export async function readAll(store: CatalogueStore): Promise<Catalogue> {
-  return toCatalogue(store, await findAll(store));
-}
-
-export function toCatalogue<Kept extends RecordOutline>(
-  store: CatalogueStore,
-  found: readonly BackupFiles<Kept>[],
-): Catalogue<StateOf<Kept>> {
+export function toCatalogue(store: CatalogueStore, found: readonly BackupFiles<RecordOutline>[]): Catalogue {
   const copyRoots = listCopyRoots(found);
   return {
     backups: found.flatMap(toState).filter(({ expiredAt }) => expiredAt === undefined),
@@ -59,42 +49,13 @@ function listCopyRoots(found: readonly BackupFiles<unknown>[]): string[] {
 }
 
 /** What has happened to every backup that there is or was, oldest first. */
-export async function readHistory(store: CatalogueStore): Promise<BackupHistory[]> {
-  const found = await findAll(store);
+export function toHistory(store: CatalogueStore, found: readonly BackupFiles<RecordOutline>[]): BackupHistory[] {
   return found.map((entry) => ({
     id: entry.id,
     ...(entry.record !== undefined && 'value' in entry.record ? { record: entry.record.value } : {}),
     events: entry.events.events,
     damaged: [...toDamage(store, entry), ...entry.events.damaged],
   }));
-}
-
-async function findAll(store: CatalogueStore): Promise<BackupFiles[]> {
-  const [begun, withEvents] = await Promise.all([
-    listNames(store, store.paths.backups),
-    listNames(store, store.paths.events),
-  ]);
-  const eventful = new Set(withEvents);
-  const ids = [...new Set([...begun, ...withEvents])].toSorted(compareNames);
-  const share = createSharing();
-  return inParallel({ items: ids, limit: READERS }, async (id) => {
-    const found = await readFound(store, id, eventful.has(id));
-    for (const table of found.record && 'value' in found.record ? found.record.value.tables : []) {
-      table.regions = table.regions.map(share);
-      table.families = share(table.families);
-    }
-    return found;
-  });
-}
-
-/** Answers one object for all that are equal. A thousand backups of 3,000 regions would take 600 MB otherwise. */
-export function createSharing(): <T>(value: T) => T {
-  const known = new Map<string, unknown>();
-  return <T>(value: T): T => {
-    const key = JSON.stringify(value);
-    if (!known.has(key)) known.set(key, value);
-    return known.get(key) as T;
-  };
 }
 
 /** An expiry that has crashed in between leaves these: nobody can restore them, and their files may have gone. */

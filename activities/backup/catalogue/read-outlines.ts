@@ -4,11 +4,11 @@
  * damaged does not, so each call also reads those again that were read longest ago.
  */
 
-import type { BackupId, BackupOutline, BackupRecord, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupRecord, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import type { FileStore } from '../../hbase/file-store.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { type CatalogueStore, listNames, READERS } from './catalogue-store.ts';
-import { type BackupFiles, createSharing, readFound, type RecordOutline, toCatalogue } from './read-catalogue.ts';
+import { type BackupFiles, readFound } from './read-catalogue.ts';
 import { compareNames } from './seal.ts';
 
 /** A root with no more backups than this is read whole each time. */
@@ -19,6 +19,9 @@ interface Remembered {
   listed: string;
   found: BackupFiles<RecordOutline>;
 }
+
+/** The backups that must be read now, whatever is remembered of them. */
+export type CurrentBackups = readonly BackupId[] | 'all';
 
 /** By ID, in the order in which they were read. */
 export type RememberedBackups = Map<BackupId, Remembered>;
@@ -33,19 +36,19 @@ export function getRemembered(files: FileStore, rootUri: string): RememberedBack
   return remembered;
 }
 
-/** @param current - These are read again in any case. */
+/** Oldest first. */
 export async function readOutlines(
   store: CatalogueStore,
   remembered: RememberedBackups,
-  current: readonly BackupId[] | 'all',
-): Promise<Catalogue<BackupOutline>> {
+  current: CurrentBackups,
+): Promise<BackupFiles<RecordOutline>[]> {
   const listings = await listBackups(store);
   for (const id of remembered.keys()) if (!listings.has(id)) remembered.delete(id);
   const due = new Set(
     current === 'all' ? listings.keys() : [...current, ...[...remembered.keys()].slice(0, READ_AGAIN)],
   );
   const share = createSharing();
-  const found = await inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
+  return inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
     const known = remembered.get(id);
     if (known?.listed === listed && !due.has(id)) return known.found;
     const { record, events } = await readFound(store, id, hasEvents);
@@ -58,7 +61,6 @@ export async function readOutlines(
     if (isSettled(outline)) remembered.set(id, { listed, found: outline });
     return outline;
   });
-  return toCatalogue(store, found);
 }
 
 /** In the order of the IDs. */
@@ -79,7 +81,25 @@ async function listBackups(store: CatalogueStore): Promise<Map<BackupId, { liste
 function toOutline({ tables, ...rest }: BackupRecord, share: <T>(value: T) => T): RecordOutline {
   return {
     ...rest,
-    tables: tables.map(({ table, attributes, read }) => ({ table, attributes: share(attributes), read })),
+    tables: tables.map(({ table, snapshot, attributes, bytes, files, filesDigest, read }) => ({
+      table: share(table),
+      snapshot,
+      attributes: share(attributes),
+      bytes,
+      files,
+      filesDigest,
+      read,
+    })),
+  };
+}
+
+/** Answers one value for all that are equal: most backups repeat the names and attributes of the one before. */
+function createSharing(): <T>(value: T) => T {
+  const known = new Map<string, unknown>();
+  return <T>(value: T): T => {
+    const key = JSON.stringify(value);
+    if (!known.has(key)) known.set(key, value);
+    return known.get(key) as T;
   };
 }
 

@@ -1,4 +1,4 @@
-import type { BackedUpFile, BackupEvent, BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackedUpFile, BackupEvent, BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { RootRef } from '../../../workflows/contract/operation.ts';
@@ -14,7 +14,7 @@ type Audit = Extract<BackupEvent, { kind: 'audit' }>;
 export async function recordDamage(catalogue: RootCatalogue, backupId: BackupId, found: Audit): Promise<void> {
   await catalogue.appendEvent(backupId, found);
   if (found.damaged.length === 0) return;
-  for (const state of (await catalogue.readAll()).backups) {
+  for (const state of (await catalogue.readOutlines()).backups) {
     const shared = state.record.id === backupId ? [] : await findShared(catalogue, state, found.damaged);
     if (shared.length === 0) continue;
     // Of looks at names and lengths the newest counts, and nobody has looked at the rest of this one.
@@ -26,7 +26,7 @@ export async function recordDamage(catalogue: RootCatalogue, backupId: BackupId,
 
 async function findShared(
   catalogue: RootCatalogue,
-  { record }: BackupState,
+  { record }: BackupOutline,
   damaged: readonly string[],
 ): Promise<string[]> {
   const byFile = new Map(damaged.map((what) => [what.split(' ', 2).join(' '), what]));
@@ -70,7 +70,7 @@ async function offerSound(
   catalogue: RootCatalogue,
   { backupId, tables }: Pick<FoundDamage, 'backupId' | 'tables'>,
 ): Promise<string> {
-  const { backups, damaged } = await catalogue.readAll();
+  const { backups, damaged } = await catalogue.readOutlines();
   const { set, cluster } = backups.find(({ record }) => record.id === backupId)?.record ?? {};
   const others = backups.filter(
     ({ record }) => record.id !== backupId && record.cluster.clusterId === cluster?.clusterId,

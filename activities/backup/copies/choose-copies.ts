@@ -1,5 +1,5 @@
 import type { ChosenCopies, ChosenCopy, PlannedCopies } from '../../../workflows/contract/backup/copies.ts';
-import type { BackupId, BackupState } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import type { CopyBackupsRequest, CopyRules } from '../../../workflows/contract/backup/requests/copy-backups.ts';
 import type { RootRef } from '../../../workflows/contract/operation.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -7,6 +7,7 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { requireBackup } from '../catalogue/choose-backup.ts';
 import { createCatalogue, type RootCatalogue } from '../catalogue/create-catalogue.ts';
 import { foldState } from '../catalogue/fold-state.ts';
+import type { CurrentBackups } from '../catalogue/read-outlines.ts';
 import { listArchives } from '../catalogue/wal-archive.ts';
 import { decideRetention } from '../retention/retention.ts';
 import { toSetName } from '../wals/name-archive.ts';
@@ -27,18 +28,18 @@ export interface CopyQuestion {
 /** What the other root has of the backups of the first one, or once had. */
 export interface CopiesThere {
   /** By ID, also those that have expired. */
-  known: ReadonlyMap<BackupId, BackupState | undefined>;
-  standing: BackupState[];
+  known: ReadonlyMap<BackupId, BackupOutline | undefined>;
+  standing: BackupOutline[];
 }
 
-export async function readCopiesThere(copy: RootCatalogue): Promise<CopiesThere> {
+export async function readCopiesThere(copy: RootCatalogue, current?: CurrentBackups): Promise<CopiesThere> {
   // A run that was killed leaves a folder without a record: that is no copy yet.
-  const there = (await copy.readHistory()).filter(
+  const there = (await copy.readHistory(current)).filter(
     ({ record, events, damaged }) => record !== undefined || events.length + damaged.length > 0,
   );
   const known = new Map(there.map(({ id, record, events }) => [id, record && foldState(record, events)] as const));
   const standing = [...known.values()].filter((state) => state !== undefined && state.expiredAt === undefined);
-  return { known, standing: standing as BackupState[] };
+  return { known, standing: standing as BackupOutline[] };
 }
 
 /**
@@ -50,7 +51,7 @@ export async function readCopiesThere(copy: RootCatalogue): Promise<CopiesThere>
 export async function chooseMissing(asked: CopyQuestion): Promise<ChosenCopies> {
   const { cluster, from, into, request, nowMs } = asked;
   const open = ({ uri }: RootRef) => createCatalogue({ files: cluster.files, rootUri: uri, nowMs: () => nowMs });
-  const [catalogue, there] = await Promise.all([open(from).readAll(), readCopiesThere(open(into))]);
+  const [catalogue, there] = await Promise.all([open(from).readOutlines(), readCopiesThere(open(into))]);
   const { backups } = catalogue;
   const neededBases = await readNeededBases({ files: cluster.files, rootUri: from.uri, backups, nowMs });
   const wanted =
@@ -70,11 +71,11 @@ export async function chooseMissing(asked: CopyQuestion): Promise<ChosenCopies> 
   };
 }
 
-function needsRepair(copy: BackupState | undefined): boolean {
+function needsRepair(copy: BackupOutline | undefined): boolean {
   return copy !== undefined && copy.expiringSince === undefined && copy.damaged.length > 0;
 }
 
-function requireNamed(state: BackupState, { into, there }: { into: RootRef; there: CopiesThere }): BackupState {
+function requireNamed(state: BackupOutline, { into, there }: { into: RootRef; there: CopiesThere }): BackupOutline {
   const { id } = state.record;
   if (there.known.get(id)?.expiringSince === undefined) return state;
   throw new Failure('backup.unknown', `The copy of ${id} in ${into.name} has expired: it does not come there again.`);
@@ -88,9 +89,9 @@ export function rulesOf({ request, into }: Pick<CopyQuestion, 'request' | 'into'
 }
 
 function listWanted(
-  backups: readonly BackupState[],
+  backups: readonly BackupOutline[],
   { asked, neededBases, there }: { asked: CopyQuestion; neededBases: ReadonlySet<BackupId>; there: CopiesThere },
-): BackupState[] {
+): BackupOutline[] {
   const { request, nowMs } = asked;
   const rules = rulesOf(asked);
   const whole = backups.filter((state) => isWhole(state) && (request.set ?? state.record.set) === state.record.set);
@@ -104,7 +105,7 @@ function listWanted(
 
 /** Which of these backups the rules of the other root keep there, beside what it has. */
 export function findKept(
-  backups: readonly BackupState[],
+  backups: readonly BackupOutline[],
   {
     rules: { keep },
     there,
@@ -120,11 +121,11 @@ export function findKept(
 }
 
 /** What is doubtful is no copy that anybody should rely on. */
-export function isWhole({ expiringSince, damaged, lastDrill }: Omit<BackupState, 'record'>): boolean {
+export function isWhole({ expiringSince, damaged, lastDrill }: Omit<BackupOutline, 'record'>): boolean {
   return expiringSince === undefined && damaged.length === 0 && lastDrill?.result !== 'different';
 }
 
-function newestFirst({ record: a }: BackupState, { record: b }: BackupState): number {
+function newestFirst({ record: a }: BackupOutline, { record: b }: BackupOutline): number {
   return b.endMs - a.endMs || (a.id < b.id ? 1 : -1);
 }
 
@@ -137,7 +138,7 @@ function takeFirst(backups: readonly ChosenCopy[], most: number): ChosenCopy[] {
   });
 }
 
-function toChosen({ record }: BackupState, { known, standing }: CopiesThere): ChosenCopy {
+function toChosen({ record }: BackupOutline, { known, standing }: CopiesThere): ChosenCopy {
   const { id: backupId, cluster } = record;
   // Whatever is known of its files was known before some were lost.
   const isRepair = known.has(backupId);

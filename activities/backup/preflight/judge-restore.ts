@@ -13,7 +13,6 @@ import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, sayTooLong } from '../../names/clone-limits.ts';
 import { judgeCatalogue, judgeNamespaces, judgeProtected, judgeReturn } from '../../restoring/judge-return.ts';
 import type { NamedTable } from '../../restoring/name-restored.ts';
-import { comesByScratch } from '../../restoring/restored-scopes.ts';
 import { judgeLostLimits } from '../../restoring/table-limits.ts';
 import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import type { SchemaChange } from '../../../workflows/contract/operation.ts';
@@ -53,6 +52,8 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & {
     found: TableDescription | undefined;
+    /** It is built in a scratch table, and published from a snapshot of that. */
+    byScratch: boolean;
     /** In what `backedUp` differs from the record of the backup. */
     schemaChange?: SchemaChange | undefined;
     schemaDoubt?: SchemaAtInstant['doubt'];
@@ -137,10 +138,11 @@ function judgeSchemaDoubt(
 }
 
 /** A scratch table takes a replay and a snapshot, and can do neither while it is READONLY (HB37). */
-function judgeWritable({ as, backedUp, found }: RestoreFacts['tables'][number], known: RestoreFacts): BackupFinding[] {
-  const isByScratch =
-    known.request.toMs !== undefined || comesByScratch({ as, families: backedUp.families, found }, known.facts.peers);
-  return findingIf(isByScratch && backedUp.attributes['READONLY']?.toLowerCase() === 'true', () =>
+function judgeWritable(
+  { as, backedUp, byScratch }: RestoreFacts['tables'][number],
+  known: RestoreFacts,
+): BackupFinding[] {
+  return findingIf(byScratch && backedUp.attributes['READONLY']?.toLowerCase() === 'true', () =>
     backupFinding('restore.writable', {
       cluster: known.cluster,
       table: as,

@@ -28,7 +28,7 @@ export async function readNeeds(
 ): Promise<ReadNeeds> {
   const { cluster, rootUri, world } = root;
   const listing = await cluster.listRoot(rootUri);
-  const catalogue = await root.catalogue.readAll();
+  const catalogue = await root.catalogue.readOutlines('all');
   const needs = createRootNeeds({ listing, catalogue, expiring: await decide(catalogue) });
   const { sources } = needs;
   for (let done = 0; done < sources.length; done += GROUP) {

@@ -1,8 +1,8 @@
 import type {
-  BackedUpTable,
+  TableOutline,
   BackupId,
-  BackupRecord,
-  BackupState,
+  RecordOutline,
+  BackupOutline,
   Catalogue,
 } from '../../../workflows/contract/backup/record.ts';
 import type { SnapshotName } from '../../../workflows/contract/names.ts';
@@ -17,7 +17,7 @@ export interface ListedRoot {
 }
 
 /** Something that names files which must stay: the file list of one table of a backup, or a manifest. */
-export type NeedSource = { record: BackupRecord; table: BackedUpTable } | { manifest: RootManifest };
+export type NeedSource = { record: RecordOutline; table: TableOutline } | { manifest: RootManifest };
 
 /**
  * What stays in a root when the backups go whose expiry has been decided: every file of every other backup's list, and of every
@@ -54,7 +54,7 @@ export function isExportedFile(path: string): boolean {
 }
 
 export function createRootNeeds({ listing, catalogue, expiring = new Set() }: ListedRoot): RootNeeds {
-  const isGoing = (state: BackupState): boolean =>
+  const isGoing = (state: BackupOutline): boolean =>
     state.keptFor === undefined && (state.expiringSince !== undefined || expiring.has(state.record.id));
   const kept = catalogue.backups.filter((state) => !isGoing(state)).map(({ record }) => record);
   const ours = new Set(listSnapshots(kept));
@@ -108,7 +108,7 @@ export function listFinal({ manifests }: RootListing, { complete = false } = {})
   return manifests.filter((one) => !one.temporary && (one.complete || !complete)).map(({ name }) => name);
 }
 
-function listSnapshots(records: BackupRecord[]): SnapshotName[] {
+function listSnapshots(records: RecordOutline[]): SnapshotName[] {
   return records.flatMap(({ tables }) => tables.map(({ snapshot }) => snapshot));
 }
 
@@ -129,7 +129,7 @@ function toForeignManifest({ name }: RootManifest): string {
 }
 
 /** A kept backup without its manifest: what was listed may not be the whole root. */
-function findLostManifests(kept: BackupRecord[], standing: ReadonlySet<SnapshotName>): string[] {
+function findLostManifests(kept: RecordOutline[], standing: ReadonlySet<SnapshotName>): string[] {
   return kept.flatMap(({ id, tables }) =>
     tables
       .filter(({ snapshot }) => !standing.has(snapshot))
@@ -142,7 +142,7 @@ function findLostManifests(kept: BackupRecord[], standing: ReadonlySet<SnapshotN
  * have gone from the root. One that was kept while the others moved, and let go since, still stands whole: its manifest
  * would belong to nobody, so the next expiry takes it. Pure.
  */
-export function findGone({ backups }: Catalogue, listing: RootListing): BackupState[] {
+export function findGone({ backups }: Catalogue, listing: RootListing): BackupOutline[] {
   const standing = new Set(listFinal(listing));
   return backups.filter(
     ({ record, expiringSince, keptFor }) =>

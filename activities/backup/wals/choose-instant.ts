@@ -1,6 +1,12 @@
 import type { RestorableInterval } from '../../../workflows/contract/backup/archive.ts';
 import type { PlannedInstant } from '../../../workflows/contract/backup/plans.ts';
-import type { BackupId, BackupRecord, BackupState, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type {
+  BackupId,
+  BackupOutline,
+  BackupRecord,
+  Catalogue,
+  RecordOutline,
+} from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { Problem } from '../../../workflows/contract/failures.ts';
@@ -27,10 +33,10 @@ export interface InstantWish {
 }
 
 export interface ChosenInstant {
-  record: BackupRecord;
+  record: RecordOutline;
   instant: Omit<PlannedInstant, 'namespace'>;
-  /** By the name of a table in the backup. */
-  schemas: Map<TableName, SchemaAtInstant>;
+  /** Takes the whole record of the chosen backup, and answers by the name of a table in it. */
+  readSchemas(this: void, record: BackupRecord): Promise<Map<TableName, SchemaAtInstant>>;
 }
 
 /** So many intervals are named in a failure. */
@@ -55,7 +61,7 @@ export async function chooseInstant(wish: InstantWish): Promise<ChosenInstant> {
     if (fromMs === undefined) continue;
     return {
       record,
-      schemas: await readSchemasAt(archive, { ticks: chain.ticks, record, toMs }),
+      readSchemas: (whole) => readSchemasAt(archive, { ticks: chain.ticks, record: whole, toMs }),
       instant: { set, toMs, fromMs, ...(await measureWals(archive, chain, { fromMs, toMs })) },
     };
   }
@@ -125,7 +131,7 @@ async function readArchiveOf({ request, clusterId, files, rootUri, catalogue, no
   return { set: about.set, archive, others, chain: await readChain(archive, { clusterId: about.clusterId, backups }) };
 }
 
-function isWanted({ record }: BackupState, { backup, set, tags }: RestoreRequest): boolean {
+function isWanted({ record }: BackupOutline, { backup, set, tags }: RestoreRequest): boolean {
   return (
     (backup === undefined || record.id === backup) &&
     (set === undefined || record.set === set) &&
@@ -135,7 +141,7 @@ function isWanted({ record }: BackupState, { backup, set, tags }: RestoreRequest
 
 function refuse(
   { request }: InstantWish,
-  { chain, newest }: { chain: ReadChain; newest: BackupState | undefined },
+  { chain, newest }: { chain: ReadChain; newest: BackupOutline | undefined },
 ): Failure {
   const last = chain.ticks.at(-1)?.tick;
   const tables = newest

@@ -353,6 +353,7 @@ export const TRIED_ELSEWHERE: Record<string, string> = {
   'family.mob-splits': 'migrate/mob-tables',
   'hbase.denied': 'rights/least-rights',
   'restore.needs-snapshot': 'advice/follow-fixes',
+  'restore.writable': 'backup/restore-over-changes',
   'root.unprotected': 'backup/protected-root',
   'rootdir.in-use': 'root-copy/copy-root',
   'verify.file-missing': 'migrate/changed-files',

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
+import { readFindings } from '../advice/follow-fixes.ts';
 import { runCli } from '../cli/run-cli.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
@@ -45,6 +46,39 @@ test('a restore in place on 2.4: gives the backup, whatever was merged, split or
   );
   expect(await shell.run(`borders '${merged}'`)).toBe(BORDERS);
   expect(await bench.findNewLeaks()).toEqual([]);
+});
+
+test('a READONLY table that needs other scopes and has other regions now comes back writable, as its plan says', async () => {
+  await using bench = await openSharedBench();
+  const { old, new: other } = bench.sandbox.clusters;
+  await using shell = openPlainClient(old);
+  const set = newNamespace();
+  const table = `${set}:t`;
+  const isReadOnly = () => shell.run(`plain_admin.getDescriptor(table_name('${table}')).isReadOnly`);
+  await shell.run(
+    `create_namespace '${set}'`,
+    `create '${table}', { NAME => 'd', REPLICATION_SCOPE => 1 }, ${SPLITS}; fill '${table}', 'd', 1..90`,
+    `alter '${table}', READONLY => 'true'`,
+  );
+  const before = await shell.readCells(table);
+  const place = { cluster: 'old', root: 'backups', set };
+  await runWorkflow(bench, 'backUpTables', { ...place, tables: [table] });
+  await shell.run(
+    `alter '${table}', { NAME => 'd', REPLICATION_SCOPE => 0 }; alter '${table}', READONLY => 'false'`,
+    `merge_first_regions '${table}'`,
+    `add_peer '${set}', CLUSTER_KEY => '${other.clusterKey}', STATE => 'DISABLED', TABLE_CFS => { '${table}' => [] }`,
+  );
+  try {
+    const request = { ...place, overwrite: true };
+    const codes = (await readFindings(bench, 'restoreTables', request)).map(({ code }) => code);
+    expect(codes).toContain('restore.writable');
+    await runWorkflow(bench, 'restoreTables', request);
+  } finally {
+    await shell.run(`remove_peer '${set}'`);
+  }
+  expect(await isReadOnly()).toBe('false');
+  await shell.run(`alter '${table}', READONLY => 'true'`);
+  expect([await isReadOnly(), await shell.readCells(table)]).toEqual(['true', before]);
 });
 
 test.each([

@@ -95,7 +95,7 @@ async function listFiles(id: string): Promise<string[]> {
 /** Every file and manifest of the root is of one of these backups, and all of theirs are there. */
 async function expectNothingElse(ids: string[]): Promise<void> {
   const catalogue = openRoot();
-  const { backups, damaged } = await catalogue.readAll();
+  const { backups, damaged } = await catalogue.readOutlines('all');
   expect([backups.map(({ record }) => record.id), damaged]).toEqual([ids, []]);
   const { manifests, files } = await opened.cluster('new').listRoot(roots.uris.own);
   const snapshots = backups.flatMap(({ record }) => record.tables.map((table) => table.snapshot));

@@ -110,7 +110,7 @@ async function backUp(
 
 /** What is wrong with the root now; empty is good. True at every moment, whatever has crashed. */
 export async function findBroken(story: BackupStory): Promise<string[]> {
-  const { backups, damaged } = await story.settle(story.catalogue.readAll());
+  const { backups, damaged } = await story.settle(story.catalogue.readOutlines('all'));
   const wrong = [...story.workers.broken, ...damaged.map(({ path, why }) => `${path}: ${why}`)];
   for (const state of backups) if (!isGoing(state)) wrong.push(...(await findMissing(story, state)));
   return wrong;
@@ -119,7 +119,7 @@ export async function findBroken(story: BackupStory): Promise<string[]> {
 /** Also after an expiry has ended: nothing is left of what has gone. */
 export async function findLeft(story: BackupStory): Promise<string[]> {
   const { old, catalogue, settle } = story;
-  const { backups } = await settle(catalogue.readAll());
+  const { backups } = await settle(catalogue.readOutlines('all'));
   const lists = await settle(
     Promise.all(backups.flatMap(({ record }) => record.tables.map((t) => catalogue.readFiles(record, t)))),
   );

@@ -11,7 +11,7 @@ export async function threeBackups(seed = 1): Promise<{ story: BackupStory; back
 }
 
 export async function listIds({ settle, catalogue }: BackupStory): Promise<string[]> {
-  return (await settle(catalogue.readAll())).backups.map(({ record }) => record.id);
+  return (await settle(catalogue.readOutlines('all'))).backups.map(({ record }) => record.id);
 }
 
 export async function expectSound(story: BackupStory): Promise<void> {

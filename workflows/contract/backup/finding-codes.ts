@@ -150,7 +150,7 @@ export const BACKUP_CODES = {
     'The backup is older than half of the TTL of a family, so the restored table hides many of its cells, or all',
     'To see them, restore with "withoutTtl": true (--without-ttl)',
   ),
-  'restore.writable': untriedRow(
+  'restore.writable': row(
     'info',
     'The table was READONLY at its backup. A restore to a point in time, or with other replication scopes, makes it writable',
     'If clients must not write to it, set READONLY again after the restore',

@@ -40,9 +40,16 @@ export interface BackupState {
   partial: boolean;
 }
 
-/** A backup without the regions and families of its tables, which are nearly all of a record. */
+export type TableOutline = Pick<
+  BackedUpTable,
+  'table' | 'snapshot' | 'attributes' | 'bytes' | 'files' | 'filesDigest' | 'read'
+>;
+
+/** A record without the regions and families of its tables, which are nearly all of it. */
+export type RecordOutline = Omit<BackupRecord, 'tables'> & { tables: TableOutline[] };
+
 export interface BackupOutline extends Omit<BackupState, 'record'> {
-  record: Omit<BackupRecord, 'tables'> & { tables: Pick<BackedUpTable, 'table' | 'attributes' | 'read'>[] };
+  record: RecordOutline;
 }
 
 /** An entry of the catalogue that cannot be read: reported, never skipped, and nothing of its root expires. */
@@ -98,9 +105,9 @@ export interface BackupAudit {
   tampered?: string[];
 }
 
-export interface Catalogue<Backup extends BackupOutline = BackupState> {
+export interface Catalogue {
   /** Oldest first. */
-  backups: Backup[];
+  backups: BackupOutline[];
   damaged: DamagedBackup[];
   /** Roots that backups were copied to, also those that have expired here since. */
   copyRoots?: string[];

@@ -1,5 +1,5 @@
 import type { AdoptionPlan } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackupState } from '../../../../workflows/contract/backup/record.ts';
+import type { BackupOutline } from '../../../../workflows/contract/backup/record.ts';
 import { ADOPTION } from '../../../../workflows/contract/backup/requests/adopt-snapshots.ts';
 import type { AdoptionRequest } from '../../../../workflows/contract/backup/requests.ts';
 import type { Problem } from '../../../../workflows/contract/failures.ts';
@@ -30,7 +30,7 @@ async function plan(asked: AskedOperation<AdoptionRequest>, { deps }: StepWorld)
     cluster: place.name,
     acceptWarnings: [],
   });
-  const { backups } = await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readAll();
+  const { backups } = await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readOutlines();
   const found = await inParallel({ items: request.snapshots, limit: 4 }, (name) => readExport(asked, name));
   const problems = findProblems(asked, { found, backups });
   if (problems.length > 0) throw toRequestFailure(problems);
@@ -62,7 +62,7 @@ async function readExport(
 
 function findProblems(
   { request: { snapshots }, root }: AskedOperation<AdoptionRequest>,
-  { found, backups }: { found: readonly (FoundExport | undefined)[]; backups: readonly BackupState[] },
+  { found, backups }: { found: readonly (FoundExport | undefined)[]; backups: readonly BackupOutline[] },
 ): Problem[] {
   const tables = found.map((one) => one?.table);
   return snapshots.flatMap((name, index) => {

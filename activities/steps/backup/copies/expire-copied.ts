@@ -1,5 +1,5 @@
 import type { CopyPlace } from '../../../../workflows/contract/backup/copies.ts';
-import type { BackupId, BackupState } from '../../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline } from '../../../../workflows/contract/backup/record.ts';
 import { auditBackup } from '../../../backup/audit/audit-backup.ts';
 import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.ts';
 import { findKept, isWhole, readCopiesThere, rulesOf } from '../../../backup/copies/choose-copies.ts';
@@ -26,7 +26,7 @@ export const expireCopied = defineActivity({
 
 interface Moving {
   place: CopyPlace;
-  backups: BackupState[];
+  backups: BackupOutline[];
   neededBases: ReadonlySet<BackupId>;
   nowMs: number;
   /** Until when the first root locks each original. */
@@ -42,7 +42,7 @@ async function expire(place: CopyPlace, world: StepWorld): Promise<{ moved: Back
   const [cluster, original, copy] = await Promise.all([deps.cluster(run.source), open(plan.root), open(root)]);
   await original.leases.requireHeld(run.runId, 'export');
   const nowMs = deps.nowMs();
-  const { backups, damaged } = await original.readAll();
+  const { backups, damaged } = await original.readOutlines('all');
   // A damaged event may be one that keeps its backup.
   if (damaged.length > 0) return { moved: [] };
   const neededBases = await readNeededBases({ files: cluster.files, rootUri: plan.root.uri, backups, nowMs });
@@ -61,7 +61,7 @@ async function expire(place: CopyPlace, world: StepWorld): Promise<{ moved: Back
   return { moved };
 }
 
-function isSafe(copy: BackupState): boolean {
+function isSafe(copy: BackupOutline): boolean {
   return isWhole(copy) && copy.record.copyOf !== undefined;
 }
 
@@ -69,16 +69,16 @@ function isSafe(copy: BackupState): boolean {
  * Copies whose originals may go: no rule of the first root needs them, the other root keeps them whatever comes next, and no third
  * root still waits for them.
  */
-async function findMovable({ place, backups, neededBases, nowMs, locks, open }: Moving): Promise<BackupState[]> {
+async function findMovable({ place, backups, neededBases, nowMs, locks, open }: Moving): Promise<BackupOutline[]> {
   const { plan, root } = place;
   const { request, intoRoots } = plan;
   const decisions = decideRetention(backups, { policy: NEWEST, nowMs, neededBases, locks });
   const unneeded = new Set(decisions.flatMap(({ id, action }) => (action === 'expire' ? [id] : [])));
   const originals = new Map(backups.map((state) => [state.record.id, state]));
   const waited = new Set<BackupId>();
-  let copies: BackupState[] = [];
+  let copies: BackupOutline[] = [];
   for (const into of intoRoots) {
-    const there = await readCopiesThere(await open(into));
+    const there = await readCopiesThere(await open(into), 'all');
     const rules = rulesOf({ request, into });
     const kept = findKept(backups.filter(isWhole), { rules, there, neededBases, nowMs });
     if (into.name === root.name) {

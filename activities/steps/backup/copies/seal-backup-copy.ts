@@ -1,6 +1,12 @@
 import type { SealedBackup } from '../../../../workflows/contract/backup/back-up.ts';
 import type { SealCopyInput } from '../../../../workflows/contract/backup/copies.ts';
-import type { BackedUpTable, BackupRecord, BackupState } from '../../../../workflows/contract/backup/record.ts';
+import type {
+  BackedUpTable,
+  BackupOutline,
+  BackupRecord,
+  BackupState,
+  RecordOutline,
+} from '../../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.ts';
 import { digestFileList, sealRecord, toFollowed } from '../../../backup/catalogue/seal.ts';
@@ -41,7 +47,7 @@ async function seal(input: SealCopyInput, world: StepWorld): Promise<SealedBacku
   await copy.copyLeases.requireHeld(run.runId, 'exclusive');
   const state = await original.readOne(backupId);
   const at = { input, world, cluster, original, copy };
-  const { backups } = await copy.readAll();
+  const { backups } = await copy.readOutlines([backupId]);
   const standing = backups.find((one) => one.record.id === backupId)?.record;
   const record = standing ?? (await writeCopy(at, { state, backups }));
   if (standing && input.isRepair) await tellRepair(at);
@@ -52,8 +58,8 @@ async function seal(input: SealCopyInput, world: StepWorld): Promise<SealedBacku
 
 async function writeCopy(
   at: CopyWorld,
-  { state: { record }, backups }: { state: BackupState; backups: BackupState[] },
-): Promise<BackupRecord> {
+  { state: { record }, backups }: { state: BackupState; backups: BackupOutline[] },
+): Promise<RecordOutline> {
   const { input, copy, world } = at;
   const { run, plan, root } = input;
   await copy.ensureRoot({ clusterId: record.cluster.clusterId, allowOther: true });
@@ -89,12 +95,12 @@ async function tellRepair({ copy, world, input: { backupId, run } }: CopyWorld):
 }
 
 /** A record of an earlier attempt that came late says the same, but for what was there before it. */
-async function writeOrFind(copy: RootCatalogue, sealed: BackupRecord): Promise<BackupRecord> {
+async function writeOrFind(copy: RootCatalogue, sealed: BackupRecord): Promise<RecordOutline> {
   try {
     await copy.writeRecord(sealed);
     return sealed;
   } catch (error) {
-    const { backups } = await copy.readAll();
+    const { backups } = await copy.readOutlines([sealed.id]);
     const standing = backups.find(({ record }) => record.id === sealed.id)?.record;
     if (standing?.copyOf?.workflowId === sealed.copyOf?.workflowId && standing !== undefined) return standing;
     throw error;

@@ -1,8 +1,9 @@
 import type { DrillPlan, PlannedDrillTable } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackedUpTable, BackupState, Catalogue } from '../../../../workflows/contract/backup/record.ts';
+import type { BackedUpTable, BackupOutline, Catalogue } from '../../../../workflows/contract/backup/record.ts';
 import type { DrillRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { DRILL } from '../../../../workflows/contract/backup/requests/test-restore.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
@@ -26,7 +27,7 @@ async function plan(
 ): Promise<OwnPlan<DrillPlan>> {
   const catalogue = await openUsableRoot({ cluster, root, deps });
   await findScratchPlace(cluster, root);
-  const { record } = choose(await catalogue.readAll(), request);
+  const { record } = await readChosen(catalogue, (outlines) => choose(outlines, request));
   const clusters = [...deps.inventory.clusters.values()];
   const findings = judgeBringIn({
     cluster: request.cluster,
@@ -53,7 +54,7 @@ async function plan(
   };
 }
 
-function choose(catalogue: Catalogue, { backup, set }: DrillRequest): BackupState {
+function choose(catalogue: Catalogue, { backup, set }: DrillRequest): BackupOutline {
   const chosen = backup === undefined ? chooseForDrill(catalogue.backups, { set }) : undefined;
   if (chosen) return chosen;
   // None was found, or one was named: says why, with the choices.
@@ -98,16 +99,16 @@ function findShare(sizes: readonly number[]): number {
  * backup does not keep all others from being proven. Pure.
  */
 export function chooseForDrill(
-  backups: readonly BackupState[],
+  backups: readonly BackupOutline[],
   { set }: { set?: string | undefined },
-): BackupState | undefined {
+): BackupOutline | undefined {
   return backups
     .filter(({ record }) => set === undefined || record.set === set)
     .filter(({ partial, damaged, expiringSince }) => !partial && damaged.length === 0 && expiringSince === undefined)
     .toSorted((a, b) => lookedAtMs(a) - lookedAtMs(b) || compareAge(a, b))[0];
 }
 
-function lookedAtMs({ record, provenAt, lastDrill }: BackupState): number {
+function lookedAtMs({ record, provenAt, lastDrill }: BackupOutline): number {
   const looks = [lastDrill?.finishedAt, provenAt].filter((at) => at !== undefined).map((at) => Date.parse(at));
   return looks.length === 0 ? Date.parse(record.finishedAt) : Math.max(...looks);
 }

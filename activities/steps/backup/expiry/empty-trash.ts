@@ -1,4 +1,4 @@
-import type { BackupState } from '../../../../workflows/contract/backup/record.ts';
+import type { BackupOutline } from '../../../../workflows/contract/backup/record.ts';
 import type { EmptiedTrash, EmptyTrashInput } from '../../../../workflows/contract/backup/expiry.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { listOutdated } from '../../../backup/audit/audit-retention.ts';
@@ -35,7 +35,7 @@ async function empty(held: LeasedRoot, input: EmptyTrashInput): Promise<EmptiedT
     if (countAll(look) > 0) continue;
     if (stops.length > 0) return { stops, putBack, freed: countTrash(NO_TRASH, deleted), expired: [] };
     const { old, young } = splitTrash(look.trash, input.trash);
-    const isOld = ({ record }: BackupState) => !record.tables.some(({ snapshot }) => young.manifests.has(snapshot));
+    const isOld = ({ record }: BackupOutline) => !record.tables.some(({ snapshot }) => young.manifests.has(snapshot));
     if (!(await markExpired(held, findGone(look.catalogue, look.needs.listing).filter(isOld)))) continue;
     const known = new Set(look.catalogue.backups.map(({ record }) => record.id));
     const unneeded = listUnneeded(look.needs, old.named);
@@ -53,7 +53,7 @@ async function empty(held: LeasedRoot, input: EmptyTrashInput): Promise<EmptiedT
 const NO_TRASH: FoundTrash = { folders: [], manifests: new Map(), files: new Map(), named: new Map() };
 
 /** False when somebody keeps one of them since: its files are needed then. */
-async function markExpired(held: LeasedRoot, gone: BackupState[]): Promise<boolean> {
+async function markExpired(held: LeasedRoot, gone: BackupOutline[]): Promise<boolean> {
   const { catalogue, input, world } = held;
   let isSame = true;
   await changeEach(held, { items: gone, phase: 'marking backups as expired' }, async ({ record: { id } }) => {

@@ -37,7 +37,8 @@ async function check(
   }
   const state = await catalogue.readOne(backupId);
   // Decided while this run waited: what is in the trash of an expiry is not damaged.
-  if (state.expiringSince !== undefined) requireBackup(await catalogue.readAll(), { backup: backupId, tables });
+  if (state.expiringSince !== undefined)
+    requireBackup(await catalogue.readOutlines([backupId]), { backup: backupId, tables });
   const record = { ...state.record, tables: state.record.tables.filter(({ table }) => tables.includes(table)) };
   const audit = await auditBackup({ record, root: { rootUri: root.uri, catalogue }, cluster }, world);
   if (audit.damaged.length === 0) return audit;

@@ -1,9 +1,11 @@
 import type { PlannedRestore, PlannedTrial, RestorePlan } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackedUpTable, BackupState, Catalogue } from '../../../../workflows/contract/backup/record.ts';
+import type { BackedUpTable, BackupOutline, Catalogue } from '../../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-tables.ts';
+import type { RootRef } from '../../../../workflows/contract/operation.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
@@ -29,7 +31,7 @@ import { judgeReadOnly, openReadableRoot } from '../../../backup/roots/usable-ro
 import { planMobRewrite } from '../../../restoring/mob-files.ts';
 import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
 
-type WantedTable = Omit<RestoreFacts['tables'][number], 'found'>;
+type WantedTable = Omit<RestoreFacts['tables'][number], 'found' | 'byScratch'>;
 
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planRestore = defineActivity({
@@ -42,11 +44,10 @@ async function plan(
   { deps }: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
   const { catalogue, root } = await openReadableRoot({ cluster, root: asked, deps });
-  const { chosen, instant, schemas } = await choose(
-    { request, root, cluster, clusterId: own.clusterId, catalogue: await catalogue.readAll() },
-    deps,
+  const { record, lastDrill, instant, readSchemas } = await readChosen(catalogue, (outlines) =>
+    choose({ request, root, cluster, clusterId: own.clusterId, catalogue: outlines }, deps),
   );
-  const { record, lastDrill } = chosen;
+  const schemas = await readSchemas?.(record);
   const { tables: named, problems } = nameRestored(record, request);
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const facts = await addPeers(cluster, own);
@@ -54,7 +55,7 @@ async function plan(
   const tables = named.map((table) =>
     withSchema(table, { request, facts, isOwnBackup, atInstant: schemas?.get(table.backedUp.table) }),
   );
-  const known = await readKnown({ request, record, lastDrill, facts, tables, cluster }, deps);
+  const known = await readKnown({ request, root, record, lastDrill, facts, tables, cluster }, deps);
   const stagedBytes = takesOnePath(facts.version) ? instant?.bytes : instant?.expandedBytes;
   const expansion = root.isReadOnly ? undefined : await readExpansion({ root, cluster }, stagedBytes);
   const findings = [
@@ -66,9 +67,7 @@ async function plan(
     root,
     backupId: record.id,
     backedUp: record.cluster.name,
-    tables: await inParallel({ items: known.tables, limit: 8 }, (table) =>
-      toPlanned({ request, root, cluster, runId, facts, isOwnBackup }, table),
-    ),
+    tables: known.tables.map((table) => toPlanned({ request, runId, facts, isOwnBackup }, table)),
     claims: known.tables.map(({ as }) => as),
     instant: instant && { ...instant, namespace: scratchNamespace(runId) },
     findings,
@@ -93,13 +92,12 @@ async function choose(
     catalogue,
   }: ResolvedRequest<RestoreRequest> & { cluster: HBaseCluster; clusterId: string; catalogue: Catalogue },
   deps: StepWorld['deps'],
-): Promise<{ chosen: Pick<BackupState, 'record' | 'lastDrill'> } & Partial<Omit<ChosenInstant, 'record'>>> {
+): Promise<Pick<BackupOutline, 'record' | 'lastDrill'> & Partial<ChosenInstant>> {
   const { toMs } = request;
-  if (toMs === undefined) return { chosen: requireBackup(catalogue, { ...request, clusterId }) };
+  if (toMs === undefined) return requireBackup(catalogue, { ...request, clusterId });
   const { files } = cluster;
   const known = { request: { ...request, toMs }, clusterId, files, rootUri: root.uri, catalogue, nowMs: deps.nowMs() };
-  const { record, ...replay } = await chooseInstant(known);
-  return { chosen: { record }, ...replay };
+  return chooseInstant(known);
 }
 
 /** From here on `backedUp` has the schema that the table gets, so that every check judges that one. */
@@ -138,10 +136,12 @@ function withSchema(
 async function readKnown(
   {
     cluster,
+    root,
     tables,
     ...known
   }: Pick<RestoreFacts, 'request' | 'record' | 'lastDrill' | 'facts'> & {
     cluster: HBaseCluster;
+    root: RootRef;
     tables: WantedTable[];
   },
   { inventory }: StepWorld['deps'],
@@ -165,35 +165,38 @@ async function readKnown(
         : await cluster.readSurroundings(names),
     protectedClusters: clusters.filter((one) => one.protected).map(({ name }) => name),
     otherClusters: clusters.map(({ name }) => name).filter((name) => name !== known.request.cluster),
-    tables: await inParallel({ items: tables, limit: 8 }, async (table) => ({
-      ...table,
-      found: existing.includes(table.as) ? await cluster.readTable(table.as) : undefined,
-    })),
+    tables: await inParallel({ items: tables, limit: 8 }, async (table) => {
+      const found = existing.includes(table.as) ? await cluster.readTable(table.as) : undefined;
+      const byScratch =
+        known.request.toMs !== undefined ||
+        (await needsScratchForScopes({ ...table, found }, { cluster, root, peers: known.facts.peers }));
+      return { ...table, found, byScratch };
+    }),
   };
 }
 
-async function toPlanned(
+/** A clone is open at once, with the scopes of its snapshot; a table that is restored in place is changed while it is disabled. */
+async function needsScratchForScopes(
+  { as, backedUp, found }: Omit<RestoreFacts['tables'][number], 'byScratch'>,
+  { cluster, root, peers }: { cluster: HBaseCluster; root: RootRef; peers: PeeredFacts['peers'] },
+): Promise<boolean> {
+  if (Object.keys(chooseScopes({ as, families: backedUp.families, found }, peers)).length === 0) return false;
+  const snapshot = { name: backedUp.snapshot, rootUri: root.uri };
+  return !(found && (await canRestoreInPlace(cluster, { table: as, snapshot })));
+}
+
+function toPlanned(
   {
     request,
-    root,
-    cluster,
     runId,
     facts: { peers, version },
     isOwnBackup,
-  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'root' | 'cluster' | 'runId'> & {
-    facts: PeeredFacts;
-    isOwnBackup: boolean;
-  },
-  { as, backedUp, found, schemaChange }: RestoreFacts['tables'][number],
-): Promise<PlannedRestore> {
+  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'runId'> & { facts: PeeredFacts; isOwnBackup: boolean },
+  { as, backedUp, found, byScratch, schemaChange }: RestoreFacts['tables'][number],
+): PlannedRestore {
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;
   const scopes = chooseScopes({ as, families: backedUp.families, found }, peers);
   const isScoped = Object.keys(scopes).length > 0;
-  // A clone is open at once, with the scopes of its snapshot; one in place is changed while it is disabled.
-  const exported = { name: backedUp.snapshot, rootUri: root.uri };
-  const byScratch =
-    request.toMs !== undefined ||
-    (isScoped && !(found && (await canRestoreInPlace(cluster, { table: as, snapshot: exported }))));
   const trial = request.compare === 'before' ? planTrial(runId, { as, backedUp }) : undefined;
   const wasDisabled = backedUp.disabled === true || found?.enabled === false;
   return {

@@ -57,7 +57,7 @@ async function tell(seed: number, { from, to }: Builds, upgradedType: RunType): 
     }
     await run('expireBackups', { ...PLACE, keep: { last: KEPT } });
     const kept = [...rowsOfBackup].slice(-KEPT);
-    const { backups } = await story.settle(story.catalogue.readAll());
+    const { backups } = await story.settle(story.catalogue.readOutlines('all'));
     const [has, wanted] = [backups.map(({ record }) => record.id), kept.map(([id]) => id)];
     if (has.toSorted().join() !== wanted.join()) broken.add(`the root has ${has.join()}, not ${wanted.join()}`);
     for (const [at, [backup, rows]] of kept.entries()) {

@@ -14,7 +14,7 @@ const EXPIRED_AT = '2026-12-02T10:00:00.000Z';
 async function createRoot(firstCopiedTo?: string) {
   const { catalogue, files } = createTestCatalogue();
   for (const id of [1, 2, 3].map(toId)) {
-    const follows = toFollowed((await catalogue.readAll()).backups);
+    const follows = toFollowed((await catalogue.readOutlines('all')).backups);
     await catalogue.writeFiles(filesOf(id));
     await catalogue.writeRecord(sealRecord({ ...recordOf(id), follows }));
   }
@@ -77,7 +77,7 @@ test.each([0, 1, 2])('a crash after %i removed events: is no damage, and the nex
     remove: (...args) => (left-- > 0 ? root.files.remove(...args) : Promise.reject(new Error('killed'))),
   });
   await expect(crashing.removeEvents((await listOutdated(root, deps))[0]!)).rejects.toThrow('killed');
-  expect((await root.catalogue.readAll()).damaged).toEqual([]);
+  expect((await root.catalogue.readOutlines('all')).damaged).toEqual([]);
   expect(findTampering(await readKeptHistory(root, deps))).toEqual([]);
 
   await root.catalogue.removeEvents((await listOutdated(root, deps))[0]!);
@@ -94,5 +94,5 @@ test('events that go between a listing and their reading: are no damage', async 
     if (folder.endsWith(toId(1))) await root.catalogue.removeEvents(outdated!);
     return listed;
   };
-  expect((await root.openBy({ list }).readAll()).damaged).toEqual([]);
+  expect((await root.openBy({ list }).readOutlines('all')).damaged).toEqual([]);
 });

@@ -44,12 +44,13 @@ describe('writing a backup', () => {
     expect(written).toHaveLength(14);
     for (let count = 0; count < written.length; count += 1) {
       const { catalogue } = createTestCatalogue(new Map(written.slice(0, count)));
-      expect(await catalogue.readAll()).toEqual({ backups: [], damaged: [] });
+      expect(await catalogue.readOutlines('all')).toEqual({ backups: [], damaged: [] });
       expect(await catalogue.hasFolder(ID)).toBe(count > 0);
       await expect(catalogue.readOne(ID)).rejects.toMatchObject({ code: 'backup.unknown' });
     }
-    const { backups } = await whole.catalogue.readAll();
-    expect(backups).toEqual([{ record, damaged: [], partial: false }]);
+    const { backups } = await whole.catalogue.readOutlines('all');
+    expect(backups.map((outline) => outline.record.id)).toEqual([record.id]);
+    expect(await whole.catalogue.readOne(record.id)).toEqual({ record, damaged: [], partial: false });
     expect((await whole.catalogue.readFiles(record, record.tables[0]!)).files).toHaveLength(60_000);
   });
 
@@ -117,7 +118,7 @@ describe('damage', () => {
     const { catalogue, files } = createTestCatalogue();
     await writeBackup(catalogue, toId(3));
     files.contents.set(path, text);
-    const { backups, damaged } = await catalogue.readAll();
+    const { backups, damaged } = await catalogue.readOutlines('all');
     expect(backups.map(({ record }) => record.id)).toEqual([toId(3)]);
     expect(damaged).toEqual([{ id: ID, path, why: expect.stringContaining(why) }]);
     await expect(catalogue.readOne(ID)).rejects.toMatchObject({ code: 'backup.damaged' });
@@ -128,11 +129,11 @@ describe('damage', () => {
     await writeBackup(catalogue, ID);
     await catalogue.appendEvent(ID, { at: AT, by: 'me', kind: 'keep', reason: 'audit' });
     files.contents.delete(path);
-    expect((await catalogue.readAll()).damaged).toEqual([
+    expect((await catalogue.readOutlines('all')).damaged).toEqual([
       { id: ID, path, why: expect.stringContaining('it does not exist') },
     ]);
     await catalogue.appendEvent(ID, { at: AT, by: 'me', kind: 'expired' });
-    expect((await catalogue.readAll()).damaged).toEqual([]);
+    expect((await catalogue.readOutlines('all')).damaged).toEqual([]);
   });
 
   test('a damaged event: is named, and the backup stays restorable', async () => {
@@ -144,7 +145,7 @@ describe('damage', () => {
     const text = files.contents.get(event) ?? '';
     for (const bad of ['{', text.replace('audit', 'lawsuit'), text.replace('"keep"', '"hold"')]) {
       files.contents.set(event, bad);
-      const { backups, damaged } = await catalogue.readAll();
+      const { backups, damaged } = await catalogue.readOutlines('all');
       expect(backups).toHaveLength(1);
       expect(damaged).toEqual([{ id: ID, path: event, why: expect.any(String) }]);
       expect(await catalogue.readOne(ID)).toMatchObject({ record: { id: ID } });
@@ -168,9 +169,9 @@ describe('damage', () => {
     const { catalogue, files } = createTestCatalogue();
     const newer = sealRecord({ ...recordOf(ID), namespaceQuota: { limit: 7 } } as never);
     files.contents.set(path, JSON.stringify(newer));
-    expect((await catalogue.readAll()).backups[0]?.record).toMatchObject({ namespaceQuota: { limit: 7 } });
+    expect((await catalogue.readOutlines('all')).backups[0]?.record).toMatchObject({ namespaceQuota: { limit: 7 } });
     files.contents.set(path, JSON.stringify(newer).replace('"limit":7', '"limit":8'));
-    expect((await catalogue.readAll()).damaged).toHaveLength(1);
+    expect((await catalogue.readOutlines('all')).damaged).toHaveLength(1);
   });
 });
 
@@ -212,9 +213,9 @@ describe('expiry', () => {
     await writeBackup(catalogue, ID);
     await expect(catalogue.removeExpired(ID)).rejects.toMatchObject({ code: 'internal' });
     await catalogue.appendEvent(ID, { at: AT, by: 'me', kind: 'expire', reason: 'no rule keeps it' });
-    expect((await catalogue.readAll()).backups[0]?.expiringSince).toBe(AT);
+    expect((await catalogue.readOutlines('all')).backups[0]?.expiringSince).toBe(AT);
     await catalogue.appendEvent(ID, { at: AT, by: 'me', kind: 'expired' });
-    expect((await catalogue.readAll()).backups).toEqual([]);
+    expect((await catalogue.readOutlines('all')).backups).toEqual([]);
     const removed: string[] = [];
     const watched = createTestCatalogue(files.contents, ({ remove }) => ({
       remove: (path, options) => {
@@ -225,7 +226,7 @@ describe('expiry', () => {
     await watched.catalogue.removeExpired(ID);
     expect(removed[0]).toBe(`${OWN}/backups/${ID}/record.json`);
     expect([...files.contents.keys()].every((path) => path.startsWith(`${OWN}/events/${ID}/`))).toBe(true);
-    expect(await catalogue.readAll()).toEqual({ backups: [], damaged: [] });
+    expect(await catalogue.readOutlines('all')).toEqual({ backups: [], damaged: [] });
   });
 });
 
@@ -245,7 +246,7 @@ test('1,000 backups: are read in order, a few requests at a time', async () => {
       return read(path);
     },
   }));
-  const { backups, damaged } = await watched.catalogue.readAll();
+  const { backups, damaged } = await watched.catalogue.readOutlines('all');
   expect(damaged).toEqual([]);
   expect(backups.map(({ record }) => record.id)).toEqual(Array.from({ length: 1_000 }, (_, index) => toId(index + 1)));
   expect(backups.filter(({ keptFor }) => keptFor === 'r')).toHaveLength(333);

@@ -7,7 +7,7 @@ import { createTestCatalogue, filesOf, OWN, recordOf, toId } from './catalogue-f
 async function createChain() {
   const { catalogue, files } = createTestCatalogue();
   for (const id of [1, 2, 3].map(toId)) {
-    const follows = toFollowed((await catalogue.readAll()).backups);
+    const follows = toFollowed((await catalogue.readOutlines('all')).backups);
     await catalogue.writeFiles(filesOf(id));
     await catalogue.writeRecord(sealRecord({ ...recordOf(id), follows }));
   }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { createCatalogue } from '../../../../../activities/backup/catalogue/create-catalogue.ts';
+import { requireBackup } from '../../../../../activities/backup/catalogue/choose-backup.ts';
+import { readChosen } from '../../../../../activities/backup/catalogue/read-chosen.ts';
 import { createMemoryFiles } from '../../../../support/memory-files.ts';
 import { toId, writeBackup } from './catalogue-fixture.ts';
 
@@ -44,4 +46,15 @@ test('a damaged record shows at once if it is asked for, otherwise within one ro
   expect(await listDamaged()).toEqual([toId(98), toId(99)]);
   contents.set(toRecordPath(99), undamaged);
   expect(await listDamaged()).toEqual([toId(98)]);
+});
+
+test('a restore reads one whole record of many, and passes over one that was damaged since the worker has read it', async () => {
+  const { catalogue, reads, contents } = await open(200);
+  const choose = async (wish = {}) => (await readChosen(catalogue(), (all) => requireBackup(all, wish))).record;
+  expect(await choose()).toEqual(JSON.parse(contents.get(toRecordPath(200))));
+  expect(reads).toHaveLength(33);
+  contents.set(toRecordPath(200), '{');
+  expect((await choose()).id).toBe(toId(199));
+  contents.set(toRecordPath(198), '{');
+  await expect(choose({ backup: toId(198) })).rejects.toMatchObject({ code: 'backup.damaged' });
 });

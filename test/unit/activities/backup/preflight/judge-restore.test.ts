@@ -35,6 +35,7 @@ interface Given {
   /** What the gateway's user may not read. */
   unread?: string;
   ageMs?: number;
+  byScratch?: boolean;
   schemaDoubt?: 'merged' | 'unknown';
   isProtected?: boolean;
   version?: string;
@@ -68,7 +69,15 @@ function judge({ request = {}, facts = {}, table = {}, as = 'shop:a', exists = f
     forgotten: more.forgotten ?? [],
     doubts: { missingClasses: [], refusedSchemas: [], ...more.doubts },
     record,
-    tables: [{ backedUp, as, found: exists ? tableDescription(as) : undefined, schemaDoubt: more.schemaDoubt }],
+    tables: [
+      {
+        backedUp,
+        as,
+        found: exists ? tableDescription(as) : undefined,
+        schemaDoubt: more.schemaDoubt,
+        byScratch: more.byScratch,
+      },
+    ],
   } as unknown as RestoreFacts;
   return judgeRestore(known).map(({ level, code }) => `${level} ${code}`);
 }
@@ -123,8 +132,8 @@ describe('judgeRestore', () => {
     ],
     ['a backup that is older than half of a TTL', { ageMs: 500 }, 'info restore.ttl'],
     [
-      'a READONLY table at a point in time',
-      { table: { attributes: { READONLY: 'true' } }, request: { toMs: Number.MAX_SAFE_INTEGER } },
+      'a READONLY table that comes by a scratch table',
+      { table: { attributes: { READONLY: 'true' } }, byScratch: true },
       'info restore.writable',
     ],
     ['an alter between the ticks around the instant', { schemaDoubt: 'merged' }, 'info restore.schema-merged'],

@@ -120,7 +120,7 @@ describe('readNeededBases', () => {
     await archive.ensureArchive({ formatVersion: 1, set: SET, clusterId: 'c-1', at: '2026-11-21T07:15:00.000Z', plan });
     await writeBackup(catalogue(), ID);
     const { files } = fixture.old.cluster;
-    const { backups } = await catalogue().readAll();
+    const { backups } = await catalogue().readOutlines('all');
     const read = (nowMs: number) => readNeededBases({ files, rootUri: ROOT.uri, backups, nowMs });
     expect([...(await read(10_000))]).toEqual([ID]);
     // An archive that stands still keeps its WALs, which need their base.

@@ -71,7 +71,7 @@ test('audit: says of each backup who made it, and who did what to it, in order',
 test('audit: a backup whose record has gone keeps its set and its events', async () => {
   const { catalogue, id } = await historyOf(EVENTS);
   await catalogue.removeExpired(id);
-  expect(await catalogue.readAll()).toEqual({ backups: [], damaged: [] });
+  expect(await catalogue.readOutlines('all')).toEqual({ backups: [], damaged: [] });
   const [history] = await catalogue.readHistory();
   const entries = toAuditEntries(history!, 'backups');
   expect(entries).toHaveLength(EVENTS.length);

@@ -1,0 +1,18 @@
+import type { BackupOutline, BackupRecord, Catalogue } from '../../../workflows/contract/backup/record.ts';
+import type { RootCatalogue } from './create-catalogue.ts';
+
+/**
+ * Chooses a backup by outlines, and reads its whole record. The worker may remember a record that has since been lost or damaged;
+ * then `choose` is asked again, and sees the damage.
+ */
+export async function readChosen<Choice extends Pick<BackupOutline, 'record'>>(
+  catalogue: RootCatalogue,
+  choose: (outlines: Catalogue) => Choice | Promise<Choice>,
+): Promise<Omit<Choice, 'record'> & { record: BackupRecord }> {
+  for (let outlines = await catalogue.readOutlines(); ;) {
+    const chosen = await choose(outlines);
+    const found = await catalogue.readRecord(chosen.record.id);
+    if (found !== undefined && 'value' in found) return { ...chosen, record: found.value };
+    outlines = await catalogue.readOutlines([chosen.record.id]);
+  }
+}
