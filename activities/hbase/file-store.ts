@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { count, text, texts } from './reply.ts';
+import { count, text } from './reply.ts';
 
 /** Small files on the cluster's HDFS. Paths are absolute, on the default file system, or full URIs. */
 export interface FileStore {
@@ -13,7 +13,7 @@ export interface FileStore {
   read(path: string): Promise<string | undefined>;
   /** Names and kinds below a folder; empty when the folder is absent. */
   list(path: string): Promise<FileEntry[]>;
-  /** The names in each subfolder that has any, sorted. */
+  /** Each subfolder, with a stamp that changes when a name is added to it or removed. An empty one may be left out. */
   listSubfolders(path: string): Promise<z.output<typeof subfolder>[]>;
   /** One page of a folder of very many files, in the order of their names. Hidden ones are left out. */
   listGroups(path: string, page: GroupsPage): Promise<z.output<typeof fileGroups>>;
@@ -59,7 +59,7 @@ export interface HdfsVerbs {
 export const fileEntry = z.object({ name: text, directory: z.boolean(), bytes: count, modifiedMs: count });
 export type FileEntry = z.output<typeof fileEntry>;
 
-export const subfolder = z.object({ name: text, files: texts });
+export const subfolder = z.object({ name: text, stamp: text });
 
 /** The digest is of the names, lengths and times of the files. */
 const fileGroup = z.object({ prefix: text, digest: text, files: z.array(fileEntry).optional() });

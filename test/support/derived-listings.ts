@@ -10,9 +10,10 @@ export function deriveListings(list: (path: string) => FileEntry[]): Pick<FileSt
         .filter(({ directory }) => directory)
         .map(({ name }) => ({
           name,
-          files: list(`${path}/${name}`)
+          stamp: list(`${path}/${name}`)
             .map((file) => file.name)
-            .toSorted(),
+            .toSorted()
+            .join(' '),
         })),
   };
 }

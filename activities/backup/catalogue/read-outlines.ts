@@ -71,10 +71,10 @@ async function listBackups(store: CatalogueStore): Promise<Map<BackupId, { liste
   ]);
   const begun = new Set(folders);
   const events = new Map(
-    subfolders.filter(({ name }) => !name.startsWith('.')).map(({ name, files }) => [name, files]),
+    subfolders.filter(({ name }) => !name.startsWith('.')).map(({ name, stamp }) => [name, stamp]),
   );
   const ids = [...new Set([...begun, ...events.keys()])].toSorted(compareNames);
-  const toListed = (id: BackupId): string => [begun.has(id), ...(events.get(id) ?? [])].join(' ');
+  const toListed = (id: BackupId): string => [begun.has(id), events.get(id)].join(' ');
   return new Map(ids.map((id) => [id, { listed: toListed(id), hasEvents: events.has(id) }]));
 }
 

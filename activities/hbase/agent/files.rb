@@ -31,11 +31,13 @@ module TemporalHBase
         'modifiedMs' => status.getModificationTime }
     end
 
-    # The names in each subfolder, by the name of that folder. A bucket lists them all together.
+    # Each subfolder with a stamp that changes with the names in it. On HDFS that is its time (HB167), which saves a request for
+    # each of them. A bucket lists all names together.
     def list_subfolders(request)
       path, files = resolve(request.fetch('path'))
+      return list_folder_times(files, path) if files.getUri.getScheme == 'hdfs'
       found = Storages.appears_whole?(files) ? list_below(files, path) : list_each(files, path)
-      found.group_by(&:first).map { |folder, pairs| { 'name' => folder, 'files' => pairs.map(&:last).sort } }
+      found.group_by(&:first).map { |folder, pairs| { 'name' => folder, 'stamp' => pairs.map(&:last).sort.join(' ') } }
     end
 
     def measure_files(request)
@@ -172,6 +174,11 @@ module TemporalHBase
     def exists?(name)
       path, files = resolve(name)
       Storages.exists?(files, path)
+    end
+
+    def list_folder_times(files, path)
+      folders = Storages.children(files, path).select { |status| status.isDirectory }
+      folders.map { |status| { 'name' => status.getPath.getName, 'stamp' => status.getModificationTime.to_s } }
     end
 
     def list_below(files, path)

@@ -275,6 +275,13 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     expect(await files.list(`${folder}/none`)).toEqual([]);
     expect(await files.measure(folder)).toMatchObject({ files: 1 });
     expect(await files.measure(`${folder}/none`)).toMatchObject({ files: 0, bytes: 0 });
+    const readStamp = async () => (await files.listSubfolders(folder)).find(({ name }) => name === 'claims').stamp;
+    const stamps = [await readStamp(), await readStamp()];
+    await files.create(`${folder}/claims/b.json`, '{}');
+    stamps.push(await readStamp());
+    await files.remove(path);
+    stamps.push(await readStamp());
+    expect(stamps.map((stamp) => stamps.indexOf(stamp))).toEqual([0, 0, 2, 3]);
     await files.probeWrite(`${folder}/not/there/yet`);
     await expect(files.remove(folder)).rejects.toMatchObject({ code: 'hdfs.failed' });
     expect(await files.remove(folder, { recursive: true })).toBe(true);

@@ -75,7 +75,7 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
       ['b', 1],
       ['c', 1],
     ]);
-    expect(await site.files.listSubfolders(folder)).toEqual([{ name: 'x', files: ['1', '2'] }]);
+    expect(await site.files.listSubfolders(folder)).toEqual([{ name: 'x', stamp: '1 2' }]);
   });
 });
 
