@@ -1,3 +1,4 @@
+import { createCataloguePaths } from '../../../activities/backup/catalogue/catalogue-paths.ts';
 import { createCatalogue } from '../../../activities/backup/catalogue/create-catalogue.ts';
 import { createWalArchive } from '../../../activities/backup/catalogue/wal-archive.ts';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
@@ -12,7 +13,7 @@ const CLUSTER = 'new';
 const REPLAYED_MS = 20 * 3_600_000;
 const ROUNDS = 3;
 
-/** A real archive of one small table, with a week of earlier ticks and their backups. It leaves the root without backups of before. */
+/** A real archive of one small table, with a week of earlier ticks and their backups. Only its one real backup stays in the root. */
 export async function measureArchive(
   bench: BackupBench,
   { name, share }: { name: string; share: number },
@@ -57,6 +58,10 @@ export async function measureArchive(
       throw new Error(`${expired.length} of ${records.length} backups have expired.`);
   });
   note(`${name}: ${JSON.stringify(times)}`);
+  // The events of the expired backups would be most of what the next round reads.
+  await withRootFiles(bench, (files, rootUri) =>
+    files.remove(createCataloguePaths(rootUri).events, { recursive: true }),
+  );
   return times;
 }
 
@@ -66,18 +71,22 @@ async function timeOften(work: () => Promise<unknown>): Promise<number> {
   return median(times);
 }
 
-/** Through an agent of its own, so that the worker's memory has nothing of it. */
-async function writePast({ sandbox, root }: BackupBench, { set, backupId, share }) {
-  const inventory = loadInventory(sandbox.clustersFile);
-  const rootUri = inventory.storageRoots.get(root).uri;
-  const deps = createDeps(inventory);
-  try {
-    const { files } = await deps.cluster(CLUSTER);
+function writePast(bench: BackupBench, { set, backupId, share }) {
+  return withRootFiles(bench, async (files, rootUri) => {
     const place = { files, rootUri, nowMs: Date.now };
     const { tick } = await createWalArchive({ ...place, set }).readLastTick();
     const { record: newest } = await createCatalogue(place).readOne(backupId);
     const wals = await writeHistory(files, { rootUri, tick, share });
     return { wals, records: await writeRecords(files, { rootUri, newest, share }) };
+  });
+}
+
+/** Through an agent of its own, so that the worker's memory has nothing of it. */
+async function withRootFiles({ sandbox, root }: BackupBench, work) {
+  const inventory = loadInventory(sandbox.clustersFile);
+  const deps = createDeps(inventory);
+  try {
+    return await work((await deps.cluster(CLUSTER)).files, inventory.storageRoots.get(root).uri);
   } finally {
     await deps.close();
   }
