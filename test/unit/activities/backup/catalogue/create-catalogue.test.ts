@@ -49,7 +49,15 @@ describe('writing a backup', () => {
       await expect(catalogue.readOne(ID)).rejects.toMatchObject({ code: 'backup.unknown' });
     }
     const { backups } = await whole.catalogue.readOutlines('all');
-    expect(backups.map((outline) => outline.record.id)).toEqual([record.id]);
+    const tables = record.tables.map(({ table, snapshot, attributes, bytes, files, filesDigest }) => ({
+      table,
+      snapshot,
+      attributes,
+      bytes,
+      files,
+      filesDigest,
+    }));
+    expect(backups).toEqual([{ record: { ...record, tables }, damaged: [], partial: false }]);
     expect(await whole.catalogue.readOne(record.id)).toEqual({ record, damaged: [], partial: false });
     expect((await whole.catalogue.readFiles(record, record.tables[0]!)).files).toHaveLength(60_000);
   });
