@@ -13,7 +13,7 @@ export interface FileStore {
   read(path: string): Promise<string | undefined>;
   /** Names and kinds below a folder; empty when the folder is absent. */
   list(path: string): Promise<FileEntry[]>;
-  /** Each subfolder, with a stamp that changes when a name is added to it or removed. An empty one may be left out. */
+  /** The stamp of a subfolder changes when a file is added or removed there. An empty subfolder may be left out. */
   listSubfolders(path: string): Promise<z.output<typeof subfolder>[]>;
   /** One page of a folder of very many files, in the order of their names. Hidden ones are left out. */
   listGroups(path: string, page: GroupsPage): Promise<z.output<typeof fileGroups>>;

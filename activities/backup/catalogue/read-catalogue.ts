@@ -31,8 +31,8 @@ export interface BackupFiles<Kept = BackupRecord> {
 }
 
 /**
- * Not among the backups: those without a record, which never were one, and those that are expired. A sound record with a damaged
- * event is in both lists.
+ * `backups` leaves out IDs without a record, and expired backups. A backup with an undamaged record and a damaged event is in both
+ * `backups` and `damaged`.
  */
 export function toCatalogue(store: CatalogueStore, found: readonly BackupFiles<RecordOutline>[]): Catalogue {
   const copyRoots = listCopyRoots(found);

@@ -52,7 +52,7 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & {
     found: TableDescription | undefined;
-    /** It is built in a scratch table, and published from a snapshot of that. */
+    /** The restore builds a scratch table first, and publishes a snapshot of it. */
     byScratch: boolean;
     /** In what `backedUp` differs from the record of the backup. */
     schemaChange?: SchemaChange | undefined;
