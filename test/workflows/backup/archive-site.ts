@@ -36,9 +36,10 @@ async function takeBase(site: Site, archivedFromMs: number): Promise<string> {
   return startMs - skewMs > archivedFromMs ? base : takeBase(site, archivedFromMs);
 }
 
-/** A base, a write, the instant, and a mistake after it; archived. */
-export async function live(site: Site): Promise<{ instantMs: number; base: string }> {
+/** A base, a write, the instant, and a mistake after it; archived. No one writes to `shop:b`, which may get `attributes`. */
+export async function live(site: Site, attributes?: object): Promise<{ instantMs: number; base: string }> {
   await site.addTables(['shop:a', 'shop:b']);
+  if (attributes) await site.source.cluster.alterTable('shop:b', { attributes });
   const { coveredToMs } = await tick(site);
   const base = await takeBase(site, coveredToMs);
   write(site.source, 'shop:a', ['30', 'aa']);

@@ -82,6 +82,17 @@ describe.concurrent('restoreTables to an instant', () => {
     });
   });
 
+  test('a table that was READONLY at its backup: comes back writable, and the plan says so', async () => {
+    await env.withWorld(async (site) => {
+      const { instantMs } = await live(site, { READONLY: 'true' });
+      const request = toRequest(instantMs);
+      const { plan } = await site.run('planOperation', { type: 'restoreTables', request });
+      expect(plan.findings.filter(({ code }) => code === 'restore.writable')).toMatchObject([{ table: 'shop:b_then' }]);
+      await site.run('restoreTables', request);
+      expect((await site.source.cluster.readTable('shop:b_then')).readOnly).toBe(false);
+    });
+  });
+
   test('an instant that no chain leads to is refused with the intervals', async () => {
     await env.withWorld(async (site) => {
       const { instantMs } = await live(site);
