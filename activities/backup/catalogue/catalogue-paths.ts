@@ -31,6 +31,7 @@ export function createCataloguePaths(rootUri: string) {
     eventsOf: (id: BackupId) => `${own}/events/${id}`,
     leases: `${own}/leases`,
     copyLeases: `${own}/copies/leases`,
+    needs: `${own}/needs`,
     trash: `${own}/trash`,
   };
 }

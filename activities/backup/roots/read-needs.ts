@@ -1,7 +1,8 @@
 import type { BackupId, Catalogue } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { inParallel } from '../../in-parallel.ts';
-import type { RootView } from './leased-root.ts';
+import type { LeasedRoot, RootView } from './leased-root.ts';
+import { readSummary, removeOtherSummaries, type Series, storeSummary, toSeries } from './need-summaries.ts';
 import { createRootNeeds, type NeedSource, type RootNeeds } from './root-needs.ts';
 
 export interface ReadNeeds {
@@ -17,27 +18,80 @@ const GROUP = 64;
 
 /**
  * Reads what of a root must stay, as it is now: the listing first, then the catalogue, then every list of files and
- * every manifest (H39). What cannot be read counts as unknown, which stops deletion; what does not answer is
- * asked again by the next attempt.
- *
- * @param decide - Backups that would go, of a dry run.
+ * every manifest, or their summary (H39). What cannot be read counts as unknown, which stops deletion; what does not
+ * answer is asked again by the next attempt, which finds the summaries of this one.
  */
-export async function readNeeds(
+export async function readNeeds(held: LeasedRoot): Promise<ReadNeeds> {
+  const listing = await held.cluster.listRoot(held.rootUri);
+  const catalogue = await held.catalogue.readOutlines('all');
+  const needs = createRootNeeds({ listing, catalogue });
+  const summarised = await addAll(held, needs, (series, paths) => storeSummary(held, series, paths));
+  await removeOtherSummaries(held, summarised);
+  return { needs, catalogue };
+}
+
+/**
+ * The same for a dry run, which writes nothing.
+ *
+ * @param decide - Backups that would go.
+ */
+export async function previewNeeds(
   root: RootView,
-  decide: (catalogue: Catalogue) => Promise<ReadonlySet<BackupId>> = () => Promise.resolve(new Set()),
+  decide: (catalogue: Catalogue) => Promise<ReadonlySet<BackupId>>,
 ): Promise<ReadNeeds> {
-  const { cluster, rootUri, world } = root;
-  const listing = await cluster.listRoot(rootUri);
+  const listing = await root.cluster.listRoot(root.rootUri);
   const catalogue = await root.catalogue.readOutlines('all');
   const needs = createRootNeeds({ listing, catalogue, expiring: await decide(catalogue) });
-  const { sources } = needs;
-  for (let done = 0; done < sources.length; done += GROUP) {
-    world.ctx.signal.throwIfAborted();
-    const group = sources.slice(done, done + GROUP);
-    await inParallel({ items: group, limit: AT_ONCE }, async (source) => needs.add(source, await read(root, source)));
-    world.ctx.progress({ phase: `read ${done + group.length} of ${sources.length} lists of files` });
-  }
+  await addAll(root, needs, () => Promise.resolve(false));
   return { needs, catalogue };
+}
+
+/** @returns the series that have a summary now. */
+async function addAll(
+  root: RootView,
+  needs: RootNeeds,
+  store: (series: Series, paths: string[]) => Promise<boolean>,
+): Promise<Series[]> {
+  const { series, rest } = toSeries(needs.sources);
+  const summarised: Series[] = [];
+  await readEach(root, { items: series, what: 'series of older backups' }, async (one) => {
+    const known = await readSummary(root, one);
+    if (known === undefined) {
+      const found = await addSeries(root, needs, one);
+      if (found === undefined || !(await store(one, found))) return;
+    } else needs.addKnown(one.sources, known);
+    summarised.push(one);
+  });
+  await readEach(root, { items: rest, what: 'lists of files' }, async (source) =>
+    needs.add(source, await read(root, source)),
+  );
+  return summarised;
+}
+
+/** @returns all files that the series needs, or undefined if that is in doubt. */
+async function addSeries(root: RootView, needs: RootNeeds, { sources }: Series): Promise<string[] | undefined> {
+  const paths = new Set<string>();
+  let isWhole = true;
+  for (const source of sources) {
+    root.world.ctx.signal.throwIfAborted();
+    const found = await read(root, source);
+    if (!needs.add(source, found)) isWhole = false;
+    if ('paths' in found) for (const path of found.paths) paths.add(path);
+  }
+  return isWhole ? [...paths] : undefined;
+}
+
+async function readEach<T>(
+  { world: { ctx } }: RootView,
+  { items, what }: { items: readonly T[]; what: string },
+  readOne: (item: T) => Promise<unknown>,
+): Promise<void> {
+  for (let done = 0; done < items.length; done += GROUP) {
+    ctx.signal.throwIfAborted();
+    const group = items.slice(done, done + GROUP);
+    await inParallel({ items: group, limit: AT_ONCE }, readOne);
+    ctx.progress({ phase: `read ${done + group.length} of ${items.length} ${what}` });
+  }
 }
 
 async function read(root: RootView, source: NeedSource): Promise<{ paths: string[] } | { unknown: string }> {

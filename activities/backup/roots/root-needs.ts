@@ -16,8 +16,14 @@ export interface ListedRoot {
   expiring?: ReadonlySet<BackupId>;
 }
 
-/** Something that names files which must stay: the file list of one table of a backup, or a manifest. */
-export type NeedSource = { record: RecordOutline; table: TableOutline } | { manifest: RootManifest };
+/** The file list of one table of a backup. */
+export interface ListSource {
+  record: RecordOutline;
+  table: TableOutline;
+}
+
+/** Something that names files which must stay. */
+export type NeedSource = ListSource | { manifest: RootManifest };
 
 /**
  * What stays in a root when the backups go whose expiry has been decided: every file of every other backup's list, and of every
@@ -26,9 +32,16 @@ export type NeedSource = { record: RecordOutline; table: TableOutline } | { mani
  */
 export interface RootNeeds {
   readonly listing: RootListing;
+  /** The file lists are in the order of the catalogue, oldest first. */
   readonly sources: NeedSource[];
-  /** Paths relative to the root, as HBase's own code or a file list tells them; or why they are not known. */
-  add(source: NeedSource, found: { paths: readonly string[] } | { unknown: string }): void;
+  /**
+   * Paths relative to the root, as HBase's own code or a file list tells them; or why they are not known.
+   *
+   * @returns false if the source may need other files too.
+   */
+  add(source: NeedSource, found: { paths: readonly string[] } | { unknown: string }): boolean;
+  /** All that these sources need together, as an earlier look has found it. */
+  addKnown(sources: readonly NeedSource[], paths: readonly string[]): void;
   isNeeded(path: string): boolean;
   /** Final manifests that must stay. */
   readonly manifests: ReadonlySet<SnapshotName>;
@@ -87,6 +100,11 @@ export function createRootNeeds({ listing, catalogue, expiring = new Set() }: Li
       if ('paths' in found) found.paths.forEach(addPath);
       const doubt = toDoubt(source, found);
       if (doubt !== undefined) unclear.push(`${describe(source)} ${doubt}`);
+      return doubt === undefined;
+    },
+    addKnown(known, found) {
+      for (const source of known) pending.delete(source);
+      found.forEach(addPath);
     },
     findStops: (inTrash = []) => [
       ...unclear,

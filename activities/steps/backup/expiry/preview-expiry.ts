@@ -10,7 +10,7 @@ import type { RootView } from '../../../backup/roots/leased-root.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { requireOutside } from '../../../backup/roots/usable-root.ts';
 import { proveOperationCluster } from '../../../facts/plan-operation.ts';
-import { readNeeds } from '../../../backup/roots/read-needs.ts';
+import { previewNeeds } from '../../../backup/roots/read-needs.ts';
 import { getLockedAfterMs } from '../../../backup/roots/root-lock.ts';
 import { countTrash, readTrash } from '../../../backup/roots/root-trash.ts';
 
@@ -33,7 +33,7 @@ async function preview({ request, root }: ResolvedRequest<ExpiryRequest>, world:
   const catalogue = await openCatalogue(deps, { cluster: request.cluster, rootUri: root.uri });
   const seen: RootView = { rootUri: root.uri, cluster, catalogue, world };
   let decisions: RetentionDecision[] = [];
-  const read = await readNeeds(seen, async ({ backups }) => {
+  const read = await previewNeeds(seen, async ({ backups }) => {
     decisions = await decideInSet(seen, { backups, request, nowMs: startedMs });
     return new Set(decisions.filter(({ action }) => action === 'expire').map(({ id }) => id));
   });

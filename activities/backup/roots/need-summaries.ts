@@ -1,0 +1,88 @@
+/**
+ * The file lists and manifests of 1,000 backups name nearly the same 60,000 files 2,000 times, and take hours to read. Neither ever
+ * changes (H47), so an expiry stores which files a series of older backups of a table needs, under the digest of that series (H49).
+ */
+
+import { z } from 'zod';
+import { digestOf, numberOf } from '../../digest.ts';
+import { createCataloguePaths } from '../catalogue/catalogue-paths.ts';
+import { parseSummary, toSummaryText } from '../catalogue/summary-text.ts';
+import { changeEach, type LeasedRoot, type RootView } from './leased-root.ts';
+import { getLockedAfterMs } from './root-lock.ts';
+import type { ListSource, NeedSource } from './root-needs.ts';
+
+/** So many of a table's backups are in no series. Older ones go because these stay, so each look must find damage in them. */
+const NEWEST_READ = 16;
+const USUAL_SERIES = 16;
+const LONGEST_SERIES = 32;
+/** Only backups that share few files have a larger summary, and reading it would save little. */
+const LARGEST_SUMMARY_BYTES = 4 * 1024 * 1024;
+
+const needSummary = z.object({ digest: z.string(), paths: z.array(z.string()) });
+
+/** The file lists and manifests of consecutive backups of one table. */
+export interface Series {
+  digest: string;
+  sources: NeedSource[];
+}
+
+/** Divides the sources into series, and the rest that each look reads. Pure. */
+export function toSeries(sources: readonly NeedSource[]): { series: Series[]; rest: NeedSource[] } {
+  const lists = sources.filter((source) => 'table' in source);
+  const finished = sources
+    .filter((source) => 'manifest' in source)
+    .filter(({ manifest }) => manifest.complete && !manifest.temporary);
+  const manifests = new Map(finished.map((source) => [source.manifest.name, source]));
+  const byTable = Map.groupBy(lists, ({ record, table }) => JSON.stringify([record.set, table.table]));
+  const series = [...byTable.values()]
+    .flatMap((ofTable) => divide(ofTable.slice(0, -NEWEST_READ)))
+    .map((members): Series => {
+      const own = members.flatMap(({ table }) => manifests.get(table.snapshot) ?? []);
+      const names = [...members.map(({ table }) => table.filesDigest), ...own.map(({ manifest }) => manifest.name)];
+      return { digest: digestOf(names), sources: [...members, ...own] };
+    });
+  const inSeries = new Set(series.flatMap((one) => one.sources));
+  return { series, rest: sources.filter((source) => !inSeries.has(source)) };
+}
+
+/** The ID of a backup decides whether a series ends with it, so a backup that comes or goes leaves the other series as they are. */
+function divide(lists: readonly ListSource[]): ListSource[][] {
+  const ended: ListSource[][] = [];
+  let open: ListSource[] = [];
+  for (const list of lists) {
+    open.push(list);
+    if (open.length < LONGEST_SERIES && numberOf(list.record.id) % USUAL_SERIES !== 0) continue;
+    ended.push(open);
+    open = [];
+  }
+  return ended;
+}
+
+/** The files that the series needs; undefined if it has no summary that can be read. */
+export async function readSummary(root: RootView, { digest }: Series): Promise<string[] | undefined> {
+  const summary = parseSummary(await root.cluster.files.read(toPath(root, digest)), needSummary);
+  return summary?.digest === digest ? summary.paths : undefined;
+}
+
+/** False if nothing was stored, as when a damaged summary has the name. */
+export async function storeSummary(root: RootView, { digest }: Series, paths: string[]): Promise<boolean> {
+  const text = toSummaryText({ digest, paths: paths.toSorted() });
+  return text.length <= LARGEST_SUMMARY_BYTES && root.cluster.files.create(toPath(root, digest), text);
+}
+
+/** Those that the storage still locks are left to a later expiry. */
+export async function removeOtherSummaries(held: LeasedRoot, inUse: readonly Series[]): Promise<void> {
+  const { files } = held.cluster;
+  const folder = createCataloguePaths(held.rootUri).needs;
+  const staying = new Set(inUse.map(({ digest }) => toPath(held, digest)));
+  const lockedAfterMs = getLockedAfterMs(held.world.deps, held.rootUri);
+  const items = (await files.list(folder))
+    .filter(({ modifiedMs }) => modifiedMs <= lockedAfterMs)
+    .map(({ name }) => `${folder}/${name}`)
+    .filter((path) => !staying.has(path));
+  await changeEach(held, { items, phase: 'removing old summaries' }, (path) => files.remove(path));
+}
+
+function toPath({ rootUri }: RootView, digest: string): string {
+  return `${createCataloguePaths(rootUri).needs}/${digest}.json`;
+}
