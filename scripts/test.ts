@@ -6,7 +6,6 @@ import { afterSeconds, exitOnSignals, runVitest, type VitestOptions } from './te
 import {
   CODE_SELECTION,
   listTestFiles,
-  PACKAGE_SELECTION,
   PAIR_SELECTION,
   SEED_SELECTION,
   selectFiles,
@@ -51,10 +50,8 @@ async function run(title: string, files: readonly TestFile[], options: Partial<V
 if (named.length === 0) {
   await Promise.all([
     run('servers', selectFiles(SERVER_SELECTION), { holdsOutput: true }),
-    run('package', selectFiles(PACKAGE_SELECTION), { holdsOutput: true }),
-    tally.runChecks(),
+    tally.runChecks().then(() => run('code', selectFiles(CODE_SELECTION))),
   ]);
-  await run('code', selectFiles(CODE_SELECTION));
   await Promise.all([
     run('real clusters', selectFiles(PAIR_SELECTION)),
     // The clusters leave part of the machine idle. Seeds run on a virtual clock, so it does no harm if they wait.

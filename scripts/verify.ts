@@ -28,7 +28,7 @@ const USAGE = `npm run verify                       every test file that has not
 npm run verify -- --for 20m          as many of them as fit into this time: failed ones first, then the oldest
 npm run verify -- --shard kerberos   only this shard, or all shards of this suite; may be repeated
 npm run verify -- phoenix            only the files whose path contains this text
-npm run verify -- --ci               only the cluster files that CI chooses by the changed folders
+npm run verify -- --ci               only the files that CI chooses by the changed folders
 npm run verify -- --status           runs nothing; lists the shards, and the verdict of each file; also with --ci
 npm run verify -- --import ci.log    runs nothing; records the results in a log of .ci/run, failures too`;
 

@@ -1,4 +1,4 @@
-/** Chooses the files on real clusters that CI runs, and says why. */
+/** Chooses the files that CI runs after `npm test`, and says why. */
 import { isInSource, toTestPath, type CiSet } from './ci-sets.ts';
 import { listChanges, listChangesBetween, listCommitsAfter } from './git.ts';
 import type { Results } from './results.ts';
@@ -114,7 +114,7 @@ function estimateTotalSeconds(candidates: readonly Candidate[], record: Results)
 export function formatChoice({ base, isBaseRelease, changedSets, chosen, left }: CiChoice, record: Results): string {
   const why = isBaseRelease ? 'the last release' : "the last commit for which the record has passed CI's choice";
   const since = `since ${base.slice(0, 10)}, ${why}`;
-  if (changedSets.length === 0) return `No set of cluster files is concerned by the changes ${since}.`;
+  if (changedSets.length === 0) return `No set of test files is concerned by the changes ${since}.`;
   const formatCandidate = ({ file, setName }: Candidate): string => {
     const seconds = record.get(toKey(file))?.seconds ?? file.suite.guessSeconds;
     return `${formatSeconds(seconds).padStart(7)}  ${file.path} (${setName})`;

@@ -1,10 +1,11 @@
-/** Which files on real clusters CI runs for a change of which sources. `npm test` and the demo run for every change. */
+/** Which further test files CI runs for a change of which sources. `npm test` and the demo run for every change. */
+import { CODE_SELECTION, selectFiles } from './suites.ts';
 
 export interface CiSet {
   name: string;
   /** `a/` is a folder with all below it, `a/*` the files directly in it, and anything else one file. */
   sources: string[];
-  /** Names below test/e2e. The `first` files of all changed sets are chosen before the `more` files of any. */
+  /** Names below test/e2e, or whole paths. The `first` files of all changed sets are chosen before the `more` files of any. */
   first: string[];
   more: string[];
 }
@@ -13,6 +14,12 @@ const below = (folder: string, names: string[]): string[] => names.map((name) =>
 
 const ofProduct = (product: string): string[] =>
   ['activities', 'activities/steps', 'workflows', 'workflows/contract'].map((layer) => `${layer}/${product}/`);
+
+const SEEDS = 'test/schedules/properties-more.test.ts';
+const TARBALL = 'test/package/tarball.test.ts';
+const AGENT_FILES = selectFiles({ agent: ['test/**'] })
+  .map(({ path }) => path)
+  .filter((path) => !CODE_SELECTION.agent?.includes(path));
 
 /** The most important come first: what stops or loses writes, then what loses backups. A source may be in several sets. */
 export const CI_SETS: readonly CiSet[] = [
@@ -28,7 +35,7 @@ export const CI_SETS: readonly CiSet[] = [
       'workflows/flow/urgent-queue.ts',
       'worker/urgent-workers.ts',
     ],
-    first: ['faults/dead-orchestrator', 'way-back/rollback'],
+    first: ['faults/dead-orchestrator', 'way-back/rollback', SEEDS, 'test/workflows/migration/gate.test.ts'],
     more: [
       'way-back/failback-failsafes',
       'migrate/application-fence',
@@ -46,7 +53,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('workflows/flow/migration', ['*', 'copy/', 'prepare/', 'requests/', 'status/']),
       ...below('workflows', ['contract/migration/', 'migration/*']),
     ],
-    first: ['migrate/by-bucket'],
+    first: [SEEDS, 'migrate/by-bucket'],
     more: ['migrate/changing-tables'],
   },
   {
@@ -57,14 +64,14 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('client', ['backup/', 'commands/backup/']),
       'workflows/flow/backup/',
     ],
-    first: ['backup/in-bucket'],
+    first: ['backup/in-bucket', 'lives/fixed-seeds'],
     more: ['backup/export-import', 'backup/restore-over-changes'],
   },
   {
     name: 'agent',
     sources: below('activities', ['hbase/', 'jobs/', 'ssh/']),
-    first: ['jobs/shared-runner'],
-    more: ['hbase/pair', 'profiles/cdh5'],
+    first: [...AGENT_FILES, 'jobs/shared-runner'],
+    more: [TARBALL, 'hbase/pair', 'profiles/cdh5'],
   },
   {
     name: 'command line',
@@ -73,7 +80,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('client', ['*', 'commands/*', 'commands/migration/', 'migration/', 'runs/', 'temporal/']),
       'workflows/contract/requests/',
     ],
-    first: ['cli/look'],
+    first: ['cli/look', TARBALL],
     more: ['cli/bad-input'],
   },
   {
@@ -89,7 +96,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities/steps', ['compare/', 'migration/compare/']),
       ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
     ],
-    first: ['migrate/touched-rows'],
+    first: [SEEDS, 'migrate/touched-rows'],
     more: ['busy/summed-table', 'busy/beyond-one-gateway', 'migrate/changed-files'],
   },
   {
@@ -98,7 +105,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities', ['migration/run-watch/', 'replication/', 'steps/migration/replication/']),
       ...below('workflows/flow/migration', ['monitor/', 'peers/', 'standing/']),
     ],
-    first: ['migrate/standing-replication'],
+    first: [SEEDS, 'migrate/standing-replication'],
     more: [],
   },
   {
@@ -107,13 +114,13 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities', ['*', 'names/', 'run-record/', 'settling/', 'step/', 'steps/run/']),
       ...below('workflows', ['*', 'contract/*', 'contract/both/', 'flow/*', 'flow/steps/']),
     ],
-    first: ['faults/reset-past-mark'],
+    first: [SEEDS, 'faults/reset-past-mark'],
     more: ['faults/dead-storage'],
   },
   {
     name: 'worker',
-    sources: ['worker/', 'package-lock.json'],
-    first: ['package/foreign-worker'],
+    sources: ['worker/', 'package.json', 'package-lock.json'],
+    first: [TARBALL, 'package/foreign-worker'],
     more: ['service/two-workers'],
   },
   {
@@ -125,7 +132,7 @@ export const CI_SETS: readonly CiSet[] = [
   {
     name: 'snapshots',
     sources: [...ofProduct('local-snapshots'), ...below('client', ['commands/local-snapshots/', 'local-snapshots/'])],
-    first: ['local-snapshots/rollback'],
+    first: ['local-snapshots/rollback', 'lives/fixed-seeds'],
     more: [],
   },
   {
@@ -163,7 +170,7 @@ export const CI_SETS: readonly CiSet[] = [
   },
 ];
 
-export const toTestPath = (name: string): string => `test/e2e/${name}.test.ts`;
+export const toTestPath = (name: string): string => (name.startsWith('test/') ? name : `test/e2e/${name}.test.ts`);
 
 export function isInSource(path: string, source: string): boolean {
   if (source.endsWith('/')) return path.startsWith(source);

@@ -111,28 +111,25 @@ export const SUITES: readonly Suite[] = [
   ),
 ];
 
-/** What `npm test` runs first, beside the static checks: these tests spend much of their time waiting for a server. */
+/** What `npm test` runs beside the static checks and the code: these tests spend much of their time waiting for a server. */
 export const SERVER_SELECTION: Partial<Record<Project, string[]>> = {
   ssh: ['test/**'],
-  workflows: ['test/workflows/migration/gate.test.ts', 'test/workflows/{bundle,small-workflows}.test.ts'],
+  workflows: ['test/workflows/{bundle,small-workflows}.test.ts'],
 };
 
-/** What `npm test` runs beside them. It needs a run of its own, since vitest runs nothing beside this project. */
-export const PACKAGE_SELECTION: Partial<Record<Project, string[]>> = { package: ['test/package/tarball.test.ts'] };
-
-/** What `npm test` runs next, alone: these tests keep both cores busy. */
+/** What `npm test` runs after the static checks: these tests keep both cores busy. */
 export const CODE_SELECTION: Partial<Record<Project, string[]>> = {
   unit: ['test/**'],
   replay: ['test/**'],
-  agent: ['test/**'],
+  agent: ['test/agent/mappers-jar.test.ts'],
 };
 
 /** What `npm test` runs on one real pair of clusters. */
-export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('core/*', 'lives/fixed-seeds') };
+export const PAIR_SELECTION: Partial<Record<Project, string[]>> = { e2e: e2e('core/*') };
 
 /** What `npm test` runs beside the real clusters, with the processor time that they leave. */
 export const SEED_SELECTION: Partial<Record<Project, string[]>> = {
-  schedules: ['test/schedules/{properties-few,properties-more,upgrade-quick}.test.ts'],
+  schedules: ['test/schedules/{properties-few,upgrade-quick}.test.ts'],
 };
 
 export interface SuiteFile extends TestFile {

@@ -1,4 +1,4 @@
 import { describeSeeds } from './harness/describe-seeds.ts';
 
-/** With `properties-few`, these are the 100 seeds of `npm test`. */
+/** CI runs these after a change of a migration, beside those of `properties-few`. */
 describeSeeds({ from: 621, to: 701 });

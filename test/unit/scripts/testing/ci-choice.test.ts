@@ -4,14 +4,23 @@ import { SOURCE_FOLDERS } from '../../../../scripts/checks/files.mjs';
 import { BUDGET_SECONDS, chooseForCi, formatChoice, selectForChanges } from '../../../../scripts/testing/ci-choice.ts';
 import { CI_SETS, isInSource, toTestPath } from '../../../../scripts/testing/ci-sets.ts';
 import type { Result } from '../../../../scripts/testing/results.ts';
-import { listTestFiles, PAIR_SELECTION, ROOT, selectFiles, toKey } from '../../../../scripts/testing/suites.ts';
+import {
+  CODE_SELECTION,
+  listTestFiles,
+  PAIR_SELECTION,
+  ROOT,
+  SEED_SELECTION,
+  selectFiles,
+  SERVER_SELECTION,
+  toKey,
+} from '../../../../scripts/testing/suites.ts';
 import { runProgramOrFail } from '../../../../sandbox/host/run-program.ts';
 import { createClone, toResults } from './fixtures.ts';
 
 const files = listTestFiles();
 const named = (name: string) => files.find(({ path }) => path === toTestPath(name))!;
 const toNames = (candidates: { file: { path: string } }[]) =>
-  candidates.map(({ file }) => file.path.slice('test/e2e/'.length, -'.test.ts'.length));
+  candidates.map(({ file }) => file.path.replace(/^test\/e2e\/(.*)\.test\.ts$/, '$1'));
 
 const listed = await runProgramOrFail(['git', 'ls-files', '--cached', '--others', '--exclude-standard'], {
   cwd: ROOT,
@@ -47,7 +56,9 @@ describe('the table of scripts/testing/ci-sets.ts', () => {
   });
 
   test('has no file of npm test, which would get a second attempt', () => {
-    const ofNpmTest = selectFiles(PAIR_SELECTION).map(({ path }) => path);
+    const ofNpmTest = [SERVER_SELECTION, CODE_SELECTION, PAIR_SELECTION, SEED_SELECTION]
+      .flatMap(selectFiles)
+      .map(({ path }) => path);
     expect(NAMES.filter((name) => ofNpmTest.includes(toTestPath(name)))).toEqual([]);
   });
 });
@@ -67,6 +78,12 @@ describe('the choice for a change', () => {
     );
   });
 
+  test('a change of the agent chooses each of its tests that npm test leaves out', () => {
+    const chosen = select(['activities/hbase/agent/json.rb'], () => 30).chosen.map(({ file }) => file);
+    const run = [...chosen, ...selectFiles(CODE_SELECTION)].map(toKey);
+    expect(run).toEqual(expect.arrayContaining(selectFiles({ agent: ['test/**'] }).map(toKey)));
+  });
+
   test('does not fill the time', () => {
     const choose = (...changed: string[]) => toNames(select(changed, () => 1).chosen);
     expect(choose('docs/sizing.md', 'client/render/a.ts', 'test/unit/a.test.ts')).toEqual([]);
@@ -75,8 +92,8 @@ describe('the choice for a change', () => {
   });
 
   test('gives each changed set its first files before any set gets more', () => {
-    const { chosen } = select(['activities/fences/a.ts', 'activities/table-copy/a.ts'], () => 300);
-    expect(toNames(chosen)).toEqual(['faults/dead-orchestrator', 'way-back/rollback', 'table-copy/copy-tables']);
+    const { chosen } = select(['activities/fences/a.ts', 'activities/table-copy/a.ts'], () => 170);
+    expect(toNames(chosen)).toEqual([...CI_SETS[0].first, 'table-copy/copy-tables']);
   });
 
   test('stays within the budget if everything has changed, and names each file once, as chosen or as left', () => {
@@ -169,7 +186,7 @@ describe('what has changed, in a clone that is told no base', () => {
 
   test('the listing says what was chosen, why, and what is left', () => {
     using project = createProject();
-    expect(project.choose().text).toContain('No set of cluster files is concerned');
+    expect(project.choose().text).toContain('No set of test files is concerned');
     project.commit('a/1.ts', 'a/2.ts', 'b/1.ts', 'c/1.ts');
     expect(project.choose().text.split('\n')).toEqual([
       `Changed since ${project.firstCommit}, the last release:`,

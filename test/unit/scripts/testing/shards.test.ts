@@ -16,8 +16,8 @@ describe('the suites', () => {
   });
 
   test('have no pattern that matches nothing, and neither has a selection of npm test', () => {
-    const { CODE_SELECTION, PACKAGE_SELECTION, PAIR_SELECTION, SEED_SELECTION, SERVER_SELECTION, SUITES } = suites;
-    const ofNpmTest = [SERVER_SELECTION, PACKAGE_SELECTION, CODE_SELECTION, PAIR_SELECTION, SEED_SELECTION];
+    const { CODE_SELECTION, PAIR_SELECTION, SEED_SELECTION, SERVER_SELECTION, SUITES } = suites;
+    const ofNpmTest = [SERVER_SELECTION, CODE_SELECTION, PAIR_SELECTION, SEED_SELECTION];
     const ofSuites = SUITES.map(({ project, patterns }) => ({ [project]: patterns }));
     for (const selection of [...ofNpmTest, ...ofSuites]) {
       expect(selectFiles(selection)).not.toEqual([]);
