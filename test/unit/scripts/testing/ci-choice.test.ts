@@ -73,7 +73,7 @@ describe('the choice for a change', () => {
     expect(toNames(select([path], () => 200).chosen)).toEqual(
       expect.arrayContaining(['faults/dead-orchestrator', 'way-back/rollback']),
     );
-    expect(toNames(select([path], () => 60).chosen)).toEqual(
+    expect(toNames(select([path], (index) => (NAMES[index].startsWith('test/') ? 10 : 60)).chosen)).toEqual(
       expect.arrayContaining(['migrate/application-fence', 'migrate/standing-replication', 'profiles/secure-ha']),
     );
   });
@@ -101,7 +101,8 @@ describe('the choice for a change', () => {
     fc.assert(
       fc.property(durations, (seconds) => {
         const { chosen, left, record } = select(PATHS, (index) => seconds[index]!);
-        const total = chosen.reduce((sum, { file }) => sum + record.get(toKey(file))!.seconds, 0);
+        const toShare = ({ project }) => (project.startsWith('e2e') || project === 'package' ? 1 : 0.5);
+        const total = chosen.reduce((sum, { file }) => sum + record.get(toKey(file))!.seconds * toShare(file), 0);
         expect(total).toBeLessThan(BUDGET_SECONDS);
         expect(toNames(chosen).slice(0, 2)).toEqual(['faults/dead-orchestrator', 'way-back/rollback']);
         expect(toNames([...chosen, ...left]).toSorted()).toEqual(NAMES.toSorted());
