@@ -7,6 +7,7 @@ import type { BackupBench } from '../backup/backup-bench.ts';
 import { fillTable, timed } from '../backup/by-hand.ts';
 import { median } from '../figures.ts';
 import type { Times } from './estate-figures.ts';
+import { openBucket, readCoreSite } from './put-objects.ts';
 import { writeHistory, writeRecords } from './synthetic-archive.ts';
 
 const CLUSTER = 'new';
@@ -76,7 +77,9 @@ function writePast(bench: BackupBench, { set, backupId, share }) {
     const place = { files, rootUri, nowMs: Date.now };
     const { tick } = await createWalArchive({ ...place, set }).readLastTick();
     const { record: newest } = await createCatalogue(place).readOne(backupId);
-    const wals = await writeHistory(files, { rootUri, tick, share });
+    const isBucket = rootUri.startsWith('s3a:');
+    const writer = isBucket ? openBucket(await readCoreSite(bench.sandbox.clusters[CLUSTER])) : files;
+    const wals = await writeHistory(writer, { rootUri, tick, share });
     return { wals, records: await writeRecords(files, { rootUri, newest, share }) };
   });
 }
