@@ -34,6 +34,7 @@ set -u
 umask 077
 boot_file=${TEMPORAL_HBASE_BOOT_ID_FILE:-/proc/sys/kernel/random/boot_id}
 chunk_limit=65536
+scan_limit=2097152
 term_tries=${TEMPORAL_HBASE_TERM_TRIES:-100}
 # Tickets are for hours.
 login_every=${TEMPORAL_HBASE_LOGIN_SECONDS:-600}
@@ -148,9 +149,19 @@ phase_now() {
   fi
 }
 
+# The log $1 of $2 bytes, without its middle if it is long: an export writes two lines for each file.
+print_ends() {
+  if [ "$2" -le $((2 * scan_limit)) ]; then
+    cat "$1"
+  else
+    head -c "$scan_limit" "$1" && printf '\n<middle>\n' && tail -c "$scan_limit" "$1"
+  fi
+}
+
 # Ids of the applications that the log says it submitted (a job's is printed just before), and the progress.
 scan_log() {
-  { head -c 2097152 "$1" && tail -c "$chunk_limit" "$1"; } | LC_ALL=C awk '
+  print_ends "$1" "$2" | LC_ALL=C awk '
+    $0 == "<middle>" { percent = "" }
     /Submitt|Running job|track the job/ && match($0, /(application|job)_[0-9]+_[0-9]+/) {
       id = substr($0, RSTART, RLENGTH)
       sub(/^job_/, "application_", id)
@@ -191,7 +202,7 @@ print_state() {
   read_process "$folder/process" && printf 'pid=%s\npidStart=%s\nstartedAt=%s\n' "$pid" "$pid_start" "$started_at"
   [ -e "$folder/exit" ] && read -r code at <"$folder/exit" && printf 'exitCode=%s\nfinishedAt=%s\n' "$code" "$at"
   [ -e "$folder/counters" ] && printf 'counters=%s\n' "$(cat "$folder/counters")"
-  [ "$size" -gt 0 ] && scan_log "$folder/log"
+  [ "$size" -gt 0 ] && scan_log "$folder/log" "$size"
   [ "$phase" = lost ] && print_runners_end
   echo
   [ "$chunk" -gt 0 ] && tail -c "+$((from + 1))" "$folder/log" | head -c "$chunk"

@@ -62,3 +62,19 @@ INFO done
     },
   });
 });
+
+test.each([
+  ['is the last one, also far before the end', 3_000_000, 200_000, 69],
+  ['is unknown, and not an early one, if the end has none', 3_000_000, 3_000_000, undefined],
+  ['is the last one in a log of middling length', 100_000, 3_000_000, 69],
+])('poll: the progress in a long log %s', async (_, bytesBefore, bytesAfter, percent) => {
+  const world = await startJobWorld();
+  const jobs = world.newJobs();
+  const log = join(world.sshd.folder, 'hadoop.log');
+  const copies = (bytes) => 'INFO snapshot.ExportSnapshot: copy completed\n'.repeat(bytes / 45);
+  const progress = (done) => `INFO mapreduce.Job:  map ${done}% reduce 0%\n`;
+  writeFileSync(log, progress(16) + copies(bytesBefore) + progress(69) + copies(bytesAfter));
+  const job = shellJob(`cat ${log}`);
+  await jobs.ensure(job);
+  expect((await waitForPhase(jobs, job, 'exited')).percent).toBe(percent);
+});
