@@ -11,7 +11,7 @@ import { changeEach, type LeasedRoot, type RootView } from './leased-root.ts';
 import { getLockedAfterMs } from './root-lock.ts';
 import type { ListSource, NeedSource } from './root-needs.ts';
 
-/** So many of a table's backups are in no series. Older ones go because these stay, so each look must find damage in them. */
+/** The newest backups of a table are in no series. They replace the backups that expire, so each look must find damage in them. */
 const NEWEST_READ = 16;
 const USUAL_SERIES = 16;
 const LONGEST_SERIES = 32;
@@ -64,13 +64,13 @@ export async function readSummary(root: RootView, { digest }: Series): Promise<s
   return summary?.digest === digest ? summary.paths : undefined;
 }
 
-/** False if nothing was stored, as when a damaged summary has the name. */
+/** Answers false if the summary is too large, or if a damaged summary has its name. */
 export async function storeSummary(root: RootView, { digest }: Series, paths: string[]): Promise<boolean> {
   const text = toSummaryText({ digest, paths: paths.toSorted() });
   return text.length <= LARGEST_SUMMARY_BYTES && root.cluster.files.create(toPath(root, digest), text);
 }
 
-/** Those that the storage still locks are left to a later expiry. */
+/** Summaries that the storage still locks are left to a later expiry. */
 export async function removeOtherSummaries(held: LeasedRoot, inUse: readonly Series[]): Promise<void> {
   const { files } = held.cluster;
   const folder = createCataloguePaths(held.rootUri).needs;

@@ -16,56 +16,49 @@ const AT_ONCE = 8;
 /** An error ends the reading within so many lists. */
 const GROUP = 64;
 
-/**
- * Reads what of a root must stay, as it is now: the listing first, then the catalogue, then every list of files and
- * every manifest, or their summary (H39). What cannot be read counts as unknown, which stops deletion; what does not
- * answer is asked again by the next attempt, which finds the summaries of this one.
- */
+interface LookOptions {
+  /** Answers the backups that would go, in a dry run. */
+  decide?: (catalogue: Catalogue) => Promise<ReadonlySet<BackupId>>;
+  /** Answers whether it has stored the summary of a series. A dry run has none. */
+  store?: (series: Series, paths: string[]) => Promise<boolean>;
+}
+
+/** Reads which files of a root must stay, and brings the summaries up to date. The next attempt continues from them. */
 export async function readNeeds(held: LeasedRoot): Promise<ReadNeeds> {
-  const listing = await held.cluster.listRoot(held.rootUri);
-  const catalogue = await held.catalogue.readOutlines('all');
-  const needs = createRootNeeds({ listing, catalogue });
-  const summarised = await addAll(held, needs, (series, paths) => storeSummary(held, series, paths));
+  const { summarised, ...found } = await look(held, { store: (series, paths) => storeSummary(held, series, paths) });
   await removeOtherSummaries(held, summarised);
-  return { needs, catalogue };
+  return found;
+}
+
+/** Reads which files would have to stay after the decisions of a dry run. It writes nothing. */
+export function previewNeeds(root: RootView, decide: Required<LookOptions>['decide']): Promise<ReadNeeds> {
+  return look(root, { decide });
 }
 
 /**
- * The same for a dry run, which writes nothing.
- *
- * @param decide - Backups that would go.
+ * Reads the listing first, then the catalogue, then every list of files and every manifest, or their summary (H39). A file that
+ * cannot be read counts as unknown, which stops deletion. A file that does not answer is read again by the next attempt.
  */
-export async function previewNeeds(
-  root: RootView,
-  decide: (catalogue: Catalogue) => Promise<ReadonlySet<BackupId>>,
-): Promise<ReadNeeds> {
+async function look(root: RootView, { decide, store }: LookOptions): Promise<ReadNeeds & { summarised: Series[] }> {
   const listing = await root.cluster.listRoot(root.rootUri);
   const catalogue = await root.catalogue.readOutlines('all');
-  const needs = createRootNeeds({ listing, catalogue, expiring: await decide(catalogue) });
-  await addAll(root, needs, () => Promise.resolve(false));
-  return { needs, catalogue };
-}
-
-/** @returns the series that have a summary now. */
-async function addAll(
-  root: RootView,
-  needs: RootNeeds,
-  store: (series: Series, paths: string[]) => Promise<boolean>,
-): Promise<Series[]> {
+  const needs = createRootNeeds({ listing, catalogue, expiring: (await decide?.(catalogue)) ?? new Set() });
   const { series, rest } = toSeries(needs.sources);
   const summarised: Series[] = [];
   await readEach(root, { items: series, what: 'series of older backups' }, async (one) => {
     const known = await readSummary(root, one);
-    if (known === undefined) {
-      const found = await addSeries(root, needs, one);
-      if (found === undefined || !(await store(one, found))) return;
-    } else needs.addKnown(one.sources, known);
-    summarised.push(one);
+    if (known !== undefined) {
+      needs.addKnown(one.sources, known);
+      summarised.push(one);
+      return;
+    }
+    const found = await addSeries(root, needs, one);
+    if (found !== undefined && (await store?.(one, found))) summarised.push(one);
   });
   await readEach(root, { items: rest, what: 'lists of files' }, async (source) =>
     needs.add(source, await read(root, source)),
   );
-  return summarised;
+  return { needs, catalogue, summarised };
 }
 
 /** @returns all files that the series needs, or undefined if that is in doubt. */

@@ -149,7 +149,7 @@ phase_now() {
   fi
 }
 
-# The log $1 of $2 bytes, without its middle if it is long: an export writes two lines for each file.
+# Prints the log $1 of $2 bytes. The middle of a long log is left out, since an export writes two lines for each file.
 print_ends() {
   if [ "$2" -le $((2 * scan_limit)) ]; then
     cat "$1"
