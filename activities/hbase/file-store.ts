@@ -11,6 +11,8 @@ export interface FileStore {
   create(path: string, content: string, options?: { within?: string; isPrivate?: true }): Promise<boolean>;
   /** undefined only when the file is provably absent. */
   read(path: string): Promise<string | undefined>;
+  /** SHA-256, in hex, of a file that `read` can read. Its content stays on the gateway. */
+  hash(path: string): Promise<string | undefined>;
   /** Names and kinds below a folder; empty when the folder is absent. */
   list(path: string): Promise<FileEntry[]>;
   /** The stamp of a subfolder changes when a file is added or removed there. An empty subfolder may be left out. */

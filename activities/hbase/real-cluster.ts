@@ -248,6 +248,7 @@ export function createFileStore(call: Call): FileStore {
   return {
     create: (path, content, options) => call('createFile', { path, content, ...options }),
     read: (path) => call('readFile', { path }),
+    hash: (path) => call('hashFile', { path }),
     list: (path) => call('listFiles', { path }),
     listSubfolders: (path) => call('listSubfolders', { path }),
     listGroups: (path, page) => call('listFileGroups', { path, ...page }),

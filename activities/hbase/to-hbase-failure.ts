@@ -41,6 +41,7 @@ const REFUSALS: Record<string, FailureCode> = {
 const FILE_VERBS = new Set([
   'createFile',
   'readFile',
+  'hashFile',
   'listFiles',
   'listSubfolders',
   'listFileGroups',

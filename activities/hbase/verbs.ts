@@ -146,6 +146,7 @@ export const VERBS = {
 
   createFile: write(flag),
   readFile: read(text.optional()),
+  hashFile: read(text.optional()),
   listFiles: read(z.array(fileEntry)),
   listSubfolders: read(z.array(subfolder)),
   listFileGroups: bulk(fileGroups),

@@ -1,7 +1,7 @@
 import { digestOf } from '../../activities/digest.ts';
 import type { FileEntry, FileStore } from '../../activities/hbase/cluster.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { deriveListings } from '../support/derived-listings.ts';
+import { deriveListings, hashContent } from '../support/derived-listings.ts';
 import type { ModelClock } from './clock.ts';
 
 export interface FileNode {
@@ -101,6 +101,7 @@ export function createModelFiles({ fileSystems, homeUri, clock, onCreated }: Mod
       if (!node && nodesBelow(place).length > 0) throw new Failure('internal', `${path} is a folder`);
       return node?.content;
     },
+    hash: async (path) => hashContent(at(path).fileSystem.nodes.get(at(path).path)?.content),
     list: async (path) => listFolder(at(path)),
     ...deriveListings((path) => listFolder(at(path))),
     measure: async (path) => measureTree(at(path)),

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { digestOf } from '../../activities/digest.ts';
 import type { FileEntry, FileGroup, FileStore, GroupsPage } from '../../activities/hbase/file-store.ts';
 
@@ -17,6 +18,9 @@ export function deriveListings(list: (path: string) => FileEntry[]): Pick<FileSt
         })),
   };
 }
+
+export const hashContent = (content: string | undefined) =>
+  content === undefined ? undefined : hash('sha256', content);
 
 function toGroups(entries: FileEntry[], { prefixLength, known, limit, after = '' }: GroupsPage) {
   const shown = entries.filter(({ name }) => !name.startsWith('.') && name.slice(0, prefixLength) > after);

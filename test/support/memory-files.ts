@@ -1,6 +1,6 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { FileEntry, FileStore } from '../../activities/hbase/cluster.ts';
-import { deriveListings } from './derived-listings.ts';
+import { deriveListings, hashContent } from './derived-listings.ts';
 
 /** The file store's contract over a map: folders exist while something is below them. */
 export function createMemoryFiles(contents = new Map<string, string>()): FileStore & { contents: Map<string, string> } {
@@ -18,6 +18,7 @@ export function createMemoryFiles(contents = new Map<string, string>()): FileSto
       return true;
     },
     read: (path) => Promise.resolve(contents.get(path)),
+    hash: async (path) => hashContent(contents.get(path)),
     list: (path) => Promise.resolve(list(path)),
     ...deriveListings(list),
     measure: (path) => Promise.resolve({ bytes: 0, files: below(path).length }),

@@ -24,7 +24,7 @@ export interface BackupHistory {
 }
 
 /** What stands under one id: a record only, events only, both, or neither after a crash. */
-export interface BackupFiles<Kept = BackupRecord> {
+export interface BackupFiles<Kept> {
   id: BackupId;
   record: ParsedFile<Kept> | undefined;
   events: EventsOfBackup;
@@ -67,7 +67,7 @@ export async function listExpired(store: CatalogueStore): Promise<BackupId[]> {
 
 /** @throws Failure `backup.unknown`, or `backup.damaged` when the record cannot be read. */
 export async function readOne(store: CatalogueStore, id: BackupId): Promise<BackupState> {
-  const found = await readFound(store, id, true);
+  const found = await readFound(store, { id, hasEvents: true }, readRecord(store, id));
   const [damage] = toDamage(store, found);
   if (damage) throw new Failure('backup.damaged', `${damage.path} is damaged: ${damage.why}.`);
   const [state] = toState(found);
@@ -81,9 +81,14 @@ export async function readRecord(store: CatalogueStore, id: BackupId): Promise<P
   return text === undefined ? undefined : parseRecordOf(id, text);
 }
 
-export async function readFound(store: CatalogueStore, id: BackupId, hasEvents: boolean): Promise<BackupFiles> {
+/** Reads the events of a backup while its record is being read. */
+export async function readFound<Read>(
+  store: CatalogueStore,
+  { id, hasEvents }: { id: BackupId; hasEvents: boolean },
+  reading: Promise<Read | undefined>,
+): Promise<{ id: BackupId; record: Read | undefined; events: EventsOfBackup }> {
   const [record, events] = await Promise.all([
-    readRecord(store, id),
+    reading,
     hasEvents ? readEvents(store, id) : { events: [], damaged: [] },
   ]);
   if (record !== undefined) return { id, record, events };
@@ -97,7 +102,7 @@ async function readUntilSteady(store: CatalogueStore, id: BackupId, before: Even
   return isDeepStrictEqual(now.damaged, before.damaged) ? now : readUntilSteady(store, id, now);
 }
 
-function parseRecordOf(id: BackupId, text: string): ParsedFile<BackupRecord> {
+export function parseRecordOf(id: BackupId, text: string): ParsedFile<BackupRecord> {
   const parsed = parseRecord(text);
   if ('damage' in parsed || parsed.value.id === id) return parsed;
   return { damage: `it is the record of ${parsed.value.id}` };

@@ -1,23 +1,30 @@
 /**
  * Ticks and health checks come every few minutes, and the records of 1,000 backups of 3,000 regions are 250 MB. A record never
  * changes (H47), so a worker remembers its outline. New backups and new events show in two listings. A record that was lost or
- * damaged does not, so each call also reads those again that were read longest ago.
+ * damaged does not, so each call also lets the gateway hash those that were checked longest ago.
  */
 
+import { hash } from 'node:crypto';
 import type { BackupId, BackupRecord, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import type { FileStore } from '../../hbase/file-store.ts';
 import { inParallel } from '../../in-parallel.ts';
+import type { ParsedFile } from '../../parse-file.ts';
 import { type CatalogueStore, listNames, READERS } from './catalogue-store.ts';
-import { type BackupFiles, readFound } from './read-catalogue.ts';
+import { type BackupFiles, parseRecordOf, readFound } from './read-catalogue.ts';
 import { compareNames } from './seal.ts';
 
-/** A root with no more backups than this is read whole each time. */
+/** A root with no more backups than this is checked whole each time. */
 const READ_AGAIN = 32;
+
+/** The hash is that of the whole file. */
+type HashedOutline = ParsedFile<RecordOutline> & { sha256: string };
+
+type Share = <T>(value: T) => T;
 
 interface Remembered {
   /** What the listings said of the backup before it was read. */
   listed: string;
-  found: BackupFiles<RecordOutline>;
+  found: BackupFiles<RecordOutline> & { record: HashedOutline | undefined };
 }
 
 /** The backups that must be read now, whatever is remembered of them. */
@@ -51,16 +58,24 @@ export async function readOutlines(
   return inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
     const known = remembered.get(id);
     if (known?.listed === listed && !due.has(id)) return known.found;
-    const { record, events } = await readFound(store, id, hasEvents);
-    const outline = {
-      id,
-      events,
-      record: record && 'value' in record ? { value: toOutline(record.value, share) } : record,
-    };
+    const reading = readOutline(store, id, { known: known?.found.record, share });
+    const found = await readFound(store, { id, hasEvents }, reading);
     remembered.delete(id);
-    if (isSettled(outline)) remembered.set(id, { listed, found: outline });
-    return outline;
+    if (isSettled(found)) remembered.set(id, { listed, found });
+    return found;
   });
+}
+
+async function readOutline(
+  { files, paths }: CatalogueStore,
+  id: BackupId,
+  { known, share }: { known: HashedOutline | undefined; share: Share },
+): Promise<HashedOutline | undefined> {
+  if (known && (await files.hash(paths.record(id))) === known.sha256) return known;
+  const text = await files.read(paths.record(id));
+  if (text === undefined) return undefined;
+  const parsed = parseRecordOf(id, text);
+  return { ...('value' in parsed ? { value: toOutline(parsed.value, share) } : parsed), sha256: hash('sha256', text) };
 }
 
 /** In the order of the IDs. */
@@ -78,7 +93,7 @@ async function listBackups(store: CatalogueStore): Promise<Map<BackupId, { liste
   return new Map(ids.map((id) => [id, { listed: toListed(id), hasEvents: events.has(id) }]));
 }
 
-function toOutline({ tables, ...rest }: BackupRecord, share: <T>(value: T) => T): RecordOutline {
+function toOutline({ tables, ...rest }: BackupRecord, share: Share): RecordOutline {
   return {
     ...rest,
     tables: tables.map(({ table, snapshot, attributes, bytes, files, filesDigest, read }) => ({
@@ -94,7 +109,7 @@ function toOutline({ tables, ...rest }: BackupRecord, share: <T>(value: T) => T)
 }
 
 /** Answers one value for all that are equal: most backups repeat the names and attributes of the one before. */
-function createSharing(): <T>(value: T) => T {
+function createSharing(): Share {
   const known = new Map<string, unknown>();
   return <T>(value: T): T => {
     const key = JSON.stringify(value);

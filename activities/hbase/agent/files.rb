@@ -21,6 +21,11 @@ module TemporalHBase
       read(request.fetch('path'))
     end
 
+    def hash_file(request)
+      buffer = read_into_buffer(request.fetch('path'))
+      buffer && Hex.encode(java.security.MessageDigest.getInstance('SHA-256').digest(buffer.toByteArray))
+    end
+
     def list_files(request)
       path, files = resolve(request.fetch('path'))
       Storages.children(files, path).map { |status| Files.entry(status) }
@@ -123,18 +128,8 @@ module TemporalHBase
 
     # nil only when the file is provably absent.
     def read(name)
-      path, files = resolve(name)
-      status = files.getFileStatus(path)
-      raise Refusal.new('bad-request', "#{path} is a folder") if status.isDirectory
-      raise Refusal.new('bad-request', "#{path} is larger than #{READ_LIMIT} bytes") if status.getLen > READ_LIMIT
-      content(files, path)
-    rescue Java::JavaIo::FileNotFoundException => e
-      Storages.require_absent(files, path, e)
-      nil
-    rescue Java::JavaIo::IOException
-      # Azure says of a file that is deleted meanwhile that a condition is not met.
-      raise if files.nil? || !Storages.seen_empty?(files) || Storages.exists?(files, path)
-      nil
+      buffer = read_into_buffer(name)
+      buffer && buffer.toString('UTF-8')
     end
 
     # A place that is not HBase's own.
@@ -307,12 +302,27 @@ module TemporalHBase
       stream.close if stream
     end
 
+    def read_into_buffer(name)
+      path, files = resolve(name)
+      status = files.getFileStatus(path)
+      raise Refusal.new('bad-request', "#{path} is a folder") if status.isDirectory
+      raise Refusal.new('bad-request', "#{path} is larger than #{READ_LIMIT} bytes") if status.getLen > READ_LIMIT
+      content(files, path)
+    rescue Java::JavaIo::FileNotFoundException => e
+      Storages.require_absent(files, path, e)
+      nil
+    rescue Java::JavaIo::IOException
+      # Azure says of a file that is deleted meanwhile that a condition is not met.
+      raise if files.nil? || !Storages.seen_empty?(files) || Storages.exists?(files, path)
+      nil
+    end
+
     def content(files, path)
       stream = files.open(path)
       buffer = java.io.ByteArrayOutputStream.new
       # Not with the size of a buffer: JRuby takes a number there for the count of bytes to copy.
       Java::OrgApacheHadoopIo::IOUtils.copyBytes(stream, buffer, @cluster.conf, false)
-      buffer.toString('UTF-8')
+      buffer
     ensure
       stream.close if stream
     end

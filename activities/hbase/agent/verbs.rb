@@ -97,6 +97,7 @@ module TemporalHBase
 
     'createFile' => [:files, :create_file, :change],
     'readFile' => [:files, :read_file, :read],
+    'hashFile' => [:files, :hash_file, :read],
     'listFiles' => [:files, :list_files, :read],
     'listSubfolders' => [:files, :list_subfolders, :read],
     'listFileGroups' => [:file_groups, :list_file_groups, :bulk],

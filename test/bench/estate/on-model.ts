@@ -5,7 +5,7 @@ import { createWalArchive } from '../../../activities/backup/catalogue/wal-archi
 import { readChain, readIndexed } from '../../../activities/backup/wals/read-chain.ts';
 import { readOverview } from '../../../activities/backup/wals/read-overview.ts';
 import { hasWrites } from '../../../activities/backup/wals/wal-chain.ts';
-import { deriveListings } from '../../support/derived-listings.ts';
+import { deriveListings, hashContent } from '../../support/derived-listings.ts';
 import { tickOf } from '../../unit/activities/backup/catalogue/archive-fixture.ts';
 import { filesOf, recordOf, tableOf, toId } from '../../unit/activities/backup/catalogue/catalogue-fixture.ts';
 import { timed } from '../backup/by-hand.ts';
@@ -43,6 +43,7 @@ export async function measureOnModel(share: number): Promise<Times> {
       });
       if (overview.wals !== wals) throw new Error(`The archive has ${overview.wals} of ${wals} WALs.`);
     }),
+    hash: async (path) => hashContent(await read(path)),
     list: await timed(() => readBackups('all')),
     planOfInstant: await timed(async () => {
       let found = 0;

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { HBaseCluster } from '../../../activities/hbase/cluster.ts';
 import { WHOLE_FAMILY } from '../../../activities/hbase/row-verbs.ts';
@@ -270,6 +271,8 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     expect(wins.filter(Boolean)).toHaveLength(1);
     expect(await files.read(path)).toBe(`{"ü":"${wins.indexOf(true)}\n😀"}`);
     expect(await files.read(`${folder}/none`)).toBeUndefined();
+    expect(await files.hash(path)).toBe(hash('sha256', await files.read(path)));
+    expect(await files.hash(`${folder}/none`)).toBeUndefined();
     await expect(files.read(`${folder}/claims`)).rejects.toMatchObject({ code: 'internal' });
     expect(await files.list(`${folder}/claims`)).toMatchObject([{ name: 'a.json', directory: false }]);
     expect(await files.list(`${folder}/none`)).toEqual([]);

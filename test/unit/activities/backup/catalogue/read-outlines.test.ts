@@ -10,20 +10,26 @@ const toRecordPath = (number) => `${ROOT}/.temporal-hbase/backups/${toId(number)
 
 async function open(count) {
   const plain = createMemoryFiles();
-  const reads = [];
-  const files = { ...plain, read: (path) => (reads.push(path), plain.read(path)) };
+  const [reads, hashes] = [[], []];
+  const files = {
+    ...plain,
+    read: (path) => (reads.push(path), plain.read(path)),
+    hash: (path) => (hashes.push(path), plain.hash(path)),
+  };
   // Each step opens the catalogue again.
   const catalogue = () => createCatalogue({ files, rootUri: ROOT, nowMs: () => 0 });
   for (let number = 1; number <= count; number += 1) await writeBackup(catalogue(), toId(number));
   await catalogue().readOutlines();
   reads.length = 0;
-  return { catalogue, reads, contents: plain.contents };
+  return { catalogue, reads, hashes, contents: plain.contents };
 }
 
-test('a worker reads as many records of 200 backups as of 50', async () => {
+test('a worker checks as many records of 200 backups as of 50, and fetches none of them again', async () => {
   for (const count of [50, 200]) {
-    const { catalogue, reads } = await open(count);
-    expect([(await catalogue().readOutlines()).backups.length, reads.length]).toEqual([count, 32]);
+    const { catalogue, reads, hashes } = await open(count);
+    expect([(await catalogue().readOutlines()).backups.length, hashes.length]).toEqual([count, 32]);
+    await catalogue().readOutlines('all');
+    expect([hashes.length, reads]).toEqual([32 + count, []]);
   }
 });
 
@@ -48,11 +54,19 @@ test('a damaged record shows at once if it is asked for, otherwise within one ro
   expect(await listDamaged()).toEqual([toId(98)]);
 });
 
+test('a remembered record that has one other character, or was deleted, does not count any more', async () => {
+  const { catalogue, contents } = await open(3);
+  contents.set(toRecordPath(1), contents.get(toRecordPath(1)).replace(/"set":"./, '"set":"_'));
+  contents.delete(toRecordPath(2));
+  const { backups, damaged } = await catalogue().readOutlines();
+  expect([backups.map(({ record }) => record.id), damaged.map(({ id }) => id)]).toEqual([[toId(3)], [toId(1)]]);
+});
+
 test('a restore reads one whole record of many, and passes over one that was damaged since the worker has read it', async () => {
   const { catalogue, reads, contents } = await open(200);
   const choose = async (wish = {}) => (await readChosen(catalogue(), (all) => requireBackup(all, wish))).record;
   expect(await choose()).toEqual(JSON.parse(contents.get(toRecordPath(200))));
-  expect(reads).toHaveLength(33);
+  expect(reads).toEqual([toRecordPath(200)]);
   contents.set(toRecordPath(200), '{');
   expect((await choose()).id).toBe(toId(199));
   contents.set(toRecordPath(198), '{');
