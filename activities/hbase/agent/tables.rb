@@ -239,11 +239,11 @@ module TemporalHBase
 
     def region_counts(admin)
       if admin.respond_to?(:getRegionMetrics)
-        metrics = Status.read_servers(@cluster).flat_map { |server| admin.getRegionMetrics(server).to_a }
+        metrics = Status.read_servers(@cluster).map { |server| admin.getRegionMetrics(server).to_a }.flatten(1)
         return metrics.map { |m| { 'region' => m.getNameAsString, 'reads' => m.getReadRequestCount, 'writes' => m.getWriteRequestCount } }
       end
       status = admin.getClusterStatus
-      loads = status.getServers.to_a.flat_map { |server| status.getLoad(server).getRegionsLoad.values.to_a }
+      loads = status.getServers.to_a.map { |server| status.getLoad(server).getRegionsLoad.values.to_a }.flatten(1)
       loads.map { |l| { 'region' => l.getNameAsString, 'reads' => l.getReadRequestsCount, 'writes' => l.getWriteRequestsCount } }
     end
 
