@@ -5,9 +5,10 @@ import { claimAll, type ClaimStore, releaseClaims } from './claims.ts';
 import { requireSound } from '../parse-file.ts';
 import { readMarkFile, setMarkFile } from './marks.ts';
 import { readKeptSnapshots, writeKeptSnapshots } from './kept-snapshots.ts';
-import { parseNote, parsePlan, type RunPlan } from './record-files.ts';
+import { isMigration, parseNote, parsePlan, type RunPlan } from './record-files.ts';
 import { decodePathName } from './record-paths.ts';
 import type { Mark } from '../../workflows/contract/migration/fencing.ts';
+import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import type { RecordNoteKind, RunNote, RunRecord } from './run-record.ts';
 
 /** A handle on one run's record; touches nothing until it is asked to. */
@@ -18,6 +19,7 @@ export function openRecord(store: ClaimStore, runId: RunId): RunRecord {
     folder: paths.run(runId),
     create: (plan) => createPlan(store, plan),
     readPlan: () => readPlan(store, runId),
+    findMigrationPlan: () => findMigrationPlan(store, runId),
     exists: async () => (await files.list(paths.run(runId))).length > 0,
     claimTables: async (tables) => {
       const { workflowId } = await readPlan(store, runId);
@@ -69,6 +71,12 @@ async function readPlan(store: ClaimStore, runId: RunId): Promise<RunPlan> {
   throw new Failure('run.unknown', `Run ${runId} has no record on cluster ${store.cluster} (${path}).`, {
     cluster: store.cluster,
   });
+}
+
+async function findMigrationPlan(store: ClaimStore, runId: RunId): Promise<MigrationPlan | undefined> {
+  const text = await store.files.read(store.paths.plan(runId));
+  const parsed = text === undefined ? undefined : parsePlan(text);
+  return parsed && 'value' in parsed && isMigration(parsed.value) ? parsed.value : undefined;
 }
 
 interface NotePlace {

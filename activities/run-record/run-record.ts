@@ -30,6 +30,8 @@ export interface RunRecord {
   create(plan: RunPlan): Promise<void>;
   /** @throws Failure `run.unknown` */
   readPlan(): Promise<RunPlan>;
+  /** undefined if the run is no migration, or if its plan is absent or damaged. */
+  findMigrationPlan(): Promise<MigrationPlan | undefined>;
   /** Has it been created, and not been closed since? */
   exists(): Promise<boolean>;
   /** Claims every table or none; throws `run.claimed` naming the holder. */

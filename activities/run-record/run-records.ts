@@ -41,14 +41,12 @@ export async function createRunRecords({ cluster, stateDir, nowMs }: RunRecordsO
 
 async function findBegun(store: ClaimStore, firstRunId: string): Promise<MigrationPlan | undefined> {
   const folders = (await store.files.list(store.paths.runs)).filter(({ directory }) => directory);
-  const plans = await inParallel({ items: folders, limit: READERS }, async ({ name }) => {
-    const text = await store.files.read(store.paths.plan(name));
-    const parsed = text === undefined ? undefined : parsePlan(text);
-    return parsed && 'value' in parsed && isMigration(parsed.value) ? [parsed.value] : [];
-  });
-  const found = plans
-    .flat()
-    .find((plan) => plan.firstRunId === firstRunId && !plan.wayBack && plan.source.name === store.cluster);
+  const plans = await inParallel({ items: folders, limit: READERS }, ({ name }) =>
+    openRecord(store, name).findMigrationPlan(),
+  );
+  const found = plans.find(
+    (plan) => plan?.firstRunId === firstRunId && !plan.wayBack && plan.source.name === store.cluster,
+  );
   if (found === undefined || (await store.files.read(store.paths.closed(found.runId))) === undefined) return found;
   // Everything else was settled before, and the other side was closed first.
   await openRecord(store, found.runId).close('undone');

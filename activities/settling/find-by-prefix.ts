@@ -37,8 +37,8 @@ export async function findByPrefix(run: RunRef, { side, kept }: Place, { deps }:
 
 /** It reads the plan, when the record still has it. */
 async function listPlannedTables({ runId, source }: RunRef, deps: StepDeps): Promise<TableName[]> {
-  const summaries = await (await deps.runs(source)).list();
-  return summaries.find((summary) => summary.runId === runId)?.plan?.tables.map(({ table }) => table) ?? [];
+  const plan = await (await deps.runs(source)).of(runId).findMigrationPlan();
+  return plan?.tables.map(({ table }) => table) ?? [];
 }
 
 /** The queue of the run's first peer is asked for by name: a removed peer can leave queues that no listing shows. */

@@ -11,9 +11,11 @@ export async function findForeignChanges(run: RunRef, side: Side, { deps }: Step
   if (side === 'target') return [];
   const name = run[side];
   const [cluster, records] = await Promise.all([deps.cluster(name), deps.runs(name)]);
-  const summary = (await records.list()).find(({ runId }) => runId === run.runId);
-  const noted = new Set(summary?.notes.map(({ kind, subject }) => `${kind} ${subject}`));
-  const found = await inParallel({ items: summary?.plan?.tables ?? [], limit: 8 }, async (planned) => {
+  const record = records.of(run.runId);
+  const plan = await record.findMigrationPlan();
+  if (plan === undefined) return [];
+  const noted = new Set((await record.readNotes()).map(({ kind, subject }) => `${kind} ${subject}`));
+  const found = await inParallel({ items: plan.tables, limit: 8 }, async (planned) => {
     const found = await cluster.readTable(planned.table);
     const now = found && withoutFamilies(found, planned.leftOut);
     return describeChanges({ planned, now, noted }).map((what) => `${name}: ${planned.table}: ${what}`);
