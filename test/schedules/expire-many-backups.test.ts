@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ExpiryReport } from '../../workflows/contract/backup/expiry.ts';
+import { CONTINUED_RELEASES } from '../support/releases.ts';
 import { type BackupStory, createBackupStory, PLACE, ROOT, TABLES } from './harness/backup-story.ts';
 import { expectSound, listIds, listPaths } from './harness/expiry-story.ts';
+import { getBuilds } from './harness/upgrade/upgrade.ts';
 
 const BACKUPS = 80;
 const SUMMARIES = '.temporal-hbase/needs/';
@@ -113,4 +115,16 @@ test('a file list that cannot be read gets no summary, and stops each expiry', a
   nodes.set(list, whole);
   await expire(story, { last: BACKUPS - 3 });
   await expectSound(story);
+});
+
+test.each(CONTINUED_RELEASES)("%s and today's code take turns at a root with summaries", async (release) => {
+  const { from, to } = await getBuilds(release);
+  const story = await withManyBackups();
+  for (const [turn, build] of [to, from, to, from, to].entries()) {
+    story.workers.upgrade(build, 100);
+    await backUpOften(story, 2);
+    expect((await expire(story, { last: BACKUPS - 5 * turn - 3 })).freed.files).toBeGreaterThan(0);
+    expect(listPaths(story, SUMMARIES)).not.toEqual([]);
+    await expectSound(story);
+  }
 });
