@@ -148,7 +148,12 @@ describe.concurrent('restoreTables to an instant', () => {
         await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
       );
       expect(full.message).toContain('The WALs are expanded or copied into');
-      fileSystem.capacityBytes = capacityBytes;
+      fileSystem.readOnlyBelow = '/backups';
+      const readOnly = await readFailure(
+        await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
+      );
+      expect(readOnly.message).toContain('copied into hdfs://old:8020/user/hbase/.temporal-hbase,');
+      Object.assign(fileSystem, { capacityBytes, readOnlyBelow: undefined });
 
       const compressed = [...site.source.state.fileSystem.nodes].filter(([path]) => path.endsWith('.gz'));
       for (const [, node] of compressed) node.payload = [];

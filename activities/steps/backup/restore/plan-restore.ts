@@ -30,6 +30,7 @@ import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/pr
 import { judgeReadOnly, openReadableRoot } from '../../../backup/roots/usable-root.ts';
 import { planMobRewrite } from '../../../restoring/mob-files.ts';
 import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
+import { toStateUri } from '../../../run-record/state-folder.ts';
 
 type WantedTable = Omit<RestoreFacts['tables'][number], 'found' | 'byScratch'>;
 
@@ -57,7 +58,7 @@ async function plan(
   );
   const known = await readKnown({ request, root, record, lastDrill, facts, tables, cluster }, deps);
   const stagedBytes = takesOnePath(facts.version) ? instant?.bytes : instant?.expandedBytes;
-  const expansion = root.isReadOnly ? undefined : await readExpansion({ root, cluster }, stagedBytes);
+  const expansion = await readExpansion(cluster, root.isReadOnly ? toStateUri(facts) : root.uri, stagedBytes);
   const findings = [
     ...judgeRestore({ ...known, expansion, nowMs: deps.nowMs() }),
     ...judgeReadOnly(root, cluster.name),
@@ -74,12 +75,9 @@ async function plan(
   };
 }
 
-async function readExpansion(
-  { root, cluster }: Pick<AskedOperation<RestoreRequest>, 'root' | 'cluster'>,
-  bytes = 0,
-): Promise<RestoreFacts['expansion']> {
+async function readExpansion(cluster: HBaseCluster, uri: string, bytes = 0): Promise<RestoreFacts['expansion']> {
   if (bytes === 0) return undefined;
-  return { uri: root.uri, bytes, freeBytes: await cluster.files.readFreeBytes(root.uri) };
+  return { uri, bytes, freeBytes: await cluster.files.readFreeBytes(uri) };
 }
 
 /** For an instant: the base that archived WALs lead on from, or the intervals that there are. */
