@@ -61,6 +61,7 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
     // One that is missing by now may have expired, and is no damage then.
     await judge();
   }
+  await stopOlderJobs(input, world);
   let [done, entries] = [0, 0];
   for (const [number, part] of parts.entries()) {
     const job = toJob(input, { part, fromMs, number });
@@ -71,6 +72,13 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
   }
   const edits = Object.values(editsByTable).reduce((sum, count) => sum + count, 0);
   return { wals: wals.length, bytes: sumBytes(wals), entries, edits, editsByTable };
+}
+
+/** A worker of 0.3.0 or older divided the WALs in another way. Its job must not write into a table that counts as replayed. */
+async function stopOlderJobs({ run }: ReplayInput, { deps }: StepWorld): Promise<void> {
+  const jobs = await deps.jobs(run.source);
+  const older = (await jobs.list(run.runId)).filter((key) => key.startsWith(`${run.runId}/replayWals/all/`));
+  for (const key of older) await jobs.stop(key);
 }
 
 type FoundWal = Omit<ArchivedWal, 'tables'>;
@@ -146,7 +154,6 @@ function toJob(
 ): JobSpec {
   const bytes = sumBytes(part.wals);
   return {
-    // Up to 0.3.0 the jobs had other files, and the subject `all`.
     key: `${run.runId}/replayWals/parts/${number + 1}`,
     timeLimitMs: toCopyLimitMs(bytes),
     kind: 'tool',
