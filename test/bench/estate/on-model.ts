@@ -43,7 +43,6 @@ export async function measureOnModel(share: number): Promise<Times> {
       });
       if (overview.wals !== wals) throw new Error(`The archive has ${overview.wals} of ${wals} WALs.`);
     }),
-    hash: async (path) => hashContent(await read(path)),
     list: await timed(() => readBackups('all')),
     planOfInstant: await timed(async () => {
       let found = 0;
@@ -78,6 +77,7 @@ function createFolders() {
   return {
     create: async (path: string, content: string) => (await read(path)) === undefined && (add(path, content), true),
     read,
+    hash: async (path) => hashContent(await read(path)),
     list: async (path: string) => list(path),
     ...deriveListings(list),
   };
