@@ -30,6 +30,11 @@ export interface FileStore {
   move(from: string, to: string): Promise<boolean>;
   /** Refuses anything inside an HBase root (H21). True when something was removed. */
   remove(path: string, options?: { recursive?: boolean }): Promise<boolean>;
+  /**
+   * Removes files of one bucket in one request, and refuses what `remove` refuses. An emptied folder may go with them.
+   * False, with nothing removed, where the storage or its client cannot do that (HB168).
+   */
+  removeInBulk(paths: string[]): Promise<boolean>;
   /** Folder of the HDFS encryption zone that a path is in; undefined outside of one. */
   readEncryptionZone(path: string): Promise<string | undefined>;
   /** Creates, renames and deletes a probe file as the job's user. `owner`: gives it to that user before. */

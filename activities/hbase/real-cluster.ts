@@ -259,6 +259,7 @@ export function createFileStore(call: Call): FileStore {
     // Of a folder, object stores may delete file by file.
     remove: (path, options) =>
       call('removeFile', { path, ...options }, options?.recursive === true ? { limitMs: MOVE_LIMIT_MS } : {}),
+    removeInBulk: async (paths) => paths[0]?.startsWith('s3a:') === true && call('removeInBulk', { paths }),
     probeWrite: (folder, options) => call('probeWrite', { folder, ...options }),
   };
 }

@@ -51,6 +51,7 @@ const FILE_VERBS = new Set([
   'readFolderRights',
   'moveFile',
   'removeFile',
+  'removeInBulk',
   'probeWrite',
   'listRoot',
   'listManifests',

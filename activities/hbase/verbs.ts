@@ -154,6 +154,7 @@ export const VERBS = {
   readFreeBytes: read(space),
   readEncryptionZone: read(text.optional()),
   moveFile: { ...write(flag), limitMs: MOVE_LIMIT_MS },
+  removeInBulk: write(flag),
   removeFile: write(flag),
   readFolderRights: read(folderRights.optional()),
   listOpenFiles: bulk(texts),

@@ -113,6 +113,7 @@ export function createModelFiles({ fileSystems, homeUri, clock, onCreated }: Mod
       if (place.path === HOME) throw new Failure('internal', `refuses to remove ${path}: it is the home folder`);
       return removeTree(place, options.recursive ?? false);
     },
+    removeInBulk: async () => false,
     readEncryptionZone: async (path) => (at(path).fileSystem.isEncrypted ? '/' : undefined),
     probeWrite: async (path, { owner } = {}) => {
       const { fileSystem } = requireWritable(at(path));

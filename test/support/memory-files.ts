@@ -38,6 +38,7 @@ export function createMemoryFiles(contents = new Map<string, string>()): FileSto
       const gone = options?.recursive ? [path, ...below(path)] : [path];
       return Promise.resolve(gone.map((file) => contents.delete(file)).includes(true));
     },
+    removeInBulk: async () => false,
     readEncryptionZone: () => Promise.resolve(undefined),
     probeWrite: () => Promise.resolve(),
   };

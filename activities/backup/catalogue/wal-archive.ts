@@ -4,6 +4,7 @@ import type { PeerId } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { FileEntry, FileGroup, FileStore } from '../../hbase/file-store.ts';
+import { inParallel } from '../../in-parallel.ts';
 import {
   boundReads,
   type CatalogueStore,
@@ -21,6 +22,8 @@ import { createCataloguePaths } from './catalogue-paths.ts';
 
 /** About 3 MB. The agent lists the folder from its beginning for each page. */
 const NAMES_IN_A_PAGE = 20_000;
+/** A crash can leave so many WALs without their index. */
+const REMOVED_AT_ONCE = 32;
 
 export interface WalArchiveOptions {
   /** File access through the gateway of a cluster that can read the root. */
@@ -90,7 +93,7 @@ export interface WalArchive {
   /** 0 when nothing has gone. */
   readHorizon(): Promise<number>;
   /** The index goes first: a WAL without it is nobody's, an index without its WAL would be a lie. */
-  removeWal(wal: HeldName): Promise<void>;
+  removeWals(wals: readonly HeldName[]): Promise<void>;
   removeTick(name: string): Promise<void>;
   /** Everything but the notes of the holders. */
   removeAll(): Promise<void>;
@@ -141,11 +144,7 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
       const newest = (await listNames(store, paths.horizons)).at(-1);
       return newest === undefined ? 0 : Number.parseInt(newest, 10);
     },
-    removeWal: async (wal) => {
-      await store.files.remove(paths.entry(wal));
-      // A tick that was killed may have left the other form.
-      for (const gzip of [false, true]) await store.files.remove(paths.wal({ ...wal, gzip }));
-    },
+    removeWals: (wals) => removeWals(files, paths, wals),
     removeTick: async (name) => {
       await store.files.remove(paths.tick(name));
     },
@@ -246,6 +245,19 @@ async function* listIndex(
 async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files: readonly { name: string }[]) {
   const found = await readAll(store, { folder: index, names: files.map(({ name }) => name), parse: parseWal });
   return { wals: found.flatMap(({ value }) => value ?? []), damaged: found.flatMap(({ damaged }) => damaged ?? []) };
+}
+
+async function removeWals(files: FileStore, paths: WalArchivePaths, wals: readonly HeldName[]): Promise<void> {
+  const remove = async (items: string[]): Promise<void> => {
+    if (!(await files.removeInBulk(items)))
+      await inParallel({ items, limit: REMOVED_AT_ONCE }, (path) => files.remove(path));
+  };
+  for (let done = 0; done < wals.length; done += REMOVED_AT_ONCE) {
+    const part = wals.slice(done, done + REMOVED_AT_ONCE);
+    await remove(part.map((wal) => paths.entry(wal)));
+    // A tick that was killed may have left the other form.
+    await remove(part.flatMap((wal) => [false, true].map((gzip) => paths.wal({ ...wal, gzip }))));
+  }
 }
 
 async function listTicks(store: CatalogueStore, { ticks }: WalArchivePaths): Promise<FileEntry[]> {

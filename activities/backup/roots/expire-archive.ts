@@ -110,7 +110,7 @@ async function removeWals(
     const lockedPaths = new Set(locked.map(({ name }) => `${archive.paths.index}/${name}`));
     const going = wals.filter((wal) => toEndedMs(wal) < limits.horizonMs && !lockedPaths.has(archive.paths.entry(wal)));
     if (going.length > 0 && gone.wals === 0) await archive.raiseHorizon(limits.horizonMs);
-    await removeEach(expiring, going, (wal) => archive.removeWal(wal));
+    await removeInGroups(expiring, going, (group) => archive.removeWals(group));
     gone.wals += going.length;
     gone.bytes += going.reduce((sum, wal) => sum + toStored(wal).bytes, 0);
     world.ctx.progress({ phase: `expired ${gone.wals} WALs` });
@@ -129,14 +129,22 @@ async function removeOldTicks(expiring: ExpiringArchive, { ticks }: ReadChain, l
   await removeEach(expiring, going, ({ name }) => archive.removeTick(name));
 }
 
-async function removeEach<T>(
-  { requireHeld, world }: ExpiringArchive,
+function removeEach<T>(
+  expiring: ExpiringArchive,
   items: readonly T[],
   remove: (item: T) => Promise<void>,
+): Promise<void> {
+  return removeInGroups(expiring, items, (group) => inParallel({ items: group, limit: AT_ONCE }, remove));
+}
+
+async function removeInGroups<T>(
+  { requireHeld, world }: ExpiringArchive,
+  items: readonly T[],
+  remove: (group: T[]) => Promise<unknown>,
 ): Promise<void> {
   for (let done = 0; done < items.length; done += GROUP) {
     world.ctx.signal.throwIfAborted();
     await requireHeld();
-    await inParallel({ items: items.slice(done, done + GROUP), limit: AT_ONCE }, remove);
+    await remove(items.slice(done, done + GROUP));
   }
 }

@@ -69,6 +69,21 @@ module TemporalHBase
       removed
     end
 
+    def remove_in_bulk(request)
+      names = request.fetch('paths')
+      _first, files = resolve(names.first)
+      return false unless files.respond_to?(:createBulkDelete)
+      paths = names.map { |name| resolve(name).first }
+      @cluster.fan_out.map(paths.map { |path| path.getParent.toString }.uniq) { |folder| writable(folder) }
+      bulk = files.createBulkDelete(files.makeQualified(HadoopFs::Path.new('/')))
+      return false if bulk.pageSize < paths.size
+      refused = request.change { bulk.bulkDelete(java.util.ArrayList.new(paths)) }.to_a.first
+      raise Java::JavaIo::IOException.new("#{refused.getKey} could not be removed: #{refused.getValue}") if refused
+      true
+    ensure
+      bulk.close if bulk
+    end
+
     # Never overwrites, and never moves into a folder that stands at the new name, as `FileSystem.rename` would.
     def move_file(request)
       from, files = writable(request.fetch('from'))

@@ -106,6 +106,7 @@ module TemporalHBase
     'readEncryptionZone' => [:files, :read_encryption_zone, :read],
     'moveFile' => [:files, :move_file, :change],
     'removeFile' => [:files, :remove_file, :change],
+    'removeInBulk' => [:files, :remove_in_bulk, :change],
     'readFolderRights' => [:hdfs, :read_folder_rights, :read],
     'listOpenFiles' => [:hdfs, :list_open_files, :bulk],
     'createFolderSnapshot' => [:hdfs, :create_folder_snapshot, :change],

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { createWalArchive } from '../../../activities/backup/catalogue/wal-archive.ts';
 import { probeRoot } from '../../../activities/backup/roots/read-root.ts';
 import { installStorageClient } from '../../../sandbox/hbase/install-extras.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
@@ -51,6 +52,30 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
     // The agent's own error, and not the end of the call's time limit.
     await expect(site.files.remove(file)).rejects.toMatchObject({ code: 'hdfs.failed', message: /503|SlowDown/ });
     expect(await site.files.read(file)).toBe('kept');
+  });
+
+  test('expired WALs go with their index, in bulk if the client can, and never in an HBase root (HB168)', async () => {
+    const archive = createWalArchive({ files: site.files, rootUri, set: 'shop', nowMs: Date.now });
+    const wals = [1, 2, 3].map((at) => ({ server: 'rs,1', name: `rs%2C1.${at}`, startedMs: at, gzip: at === 2 }));
+    const paths = wals.flatMap((wal) => [archive.paths.entry(wal), archive.paths.wal(wal)]);
+    const readAll = () => Promise.all(paths.map((file) => site.files.read(file)));
+    const remove = () => archive.removeWals(wals.slice(0, 2));
+    const isDelete = ({ method }) => ['DELETE', 'POST'].includes(method);
+    for (const file of paths) await site.files.create(file, 'kept');
+
+    const marked = createWalArchive({ files: site.files, rootUri, set: 'marked', nowMs: Date.now });
+    await site.files.create(`${marked.paths.index}/hbase.id`, '');
+    await expect(marked.removeWals(wals)).rejects.toThrow('is an HBase root');
+    proxy.decide = (asked) => (isDelete(asked) ? { status: 403, code: 'AccessDenied' } : undefined);
+    await expect(remove()).rejects.toMatchObject({ code: 'hbase.denied' });
+    expect(await readAll()).toEqual(Array(6).fill('kept'));
+
+    const asked = [];
+    proxy.decide = (request) => void asked.push(request);
+    await remove();
+    expect(asked.filter(isDelete)).toHaveLength(line === '2.6.1' ? 2 : 4);
+    await remove();
+    expect(await readAll()).toEqual([...Array(4).fill(undefined), 'kept', 'kept']);
   });
 
   test('a copy whose name someone takes meanwhile reads that file', async () => {

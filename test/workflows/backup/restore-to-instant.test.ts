@@ -224,7 +224,7 @@ describe.concurrent('restoreTables to an instant', () => {
         const startedMs = Date.now() + 7_200_000;
         const ahead = { ...wal, startedMs, name: wal.name.replace(/\d+$/, String(startedMs)) };
         await site.source.cluster.copyFile({ from: archive.paths.wal(wal), toUri: archive.paths.wal(ahead) });
-        await archive.removeWal(wal);
+        await archive.removeWals([wal]);
         await archive.writeWal(ahead);
         // The ticks have its name.
         await archive.writeWal({ ...wal, tables: [] });
@@ -248,7 +248,7 @@ describe.concurrent('restoreTables to an instant', () => {
         if (phase === 'working') await held.seen();
         await untilPhase(handle, phase);
         await archive.raiseHorizon(instantMs);
-        for (const wal of (await listArchived(archive)).wals) await archive.removeWal(wal);
+        for (const wal of (await listArchived(archive)).wals) await archive.removeWals([wal]);
         if (phase === 'working') held.release();
         await leases.release(other.runId);
         const { type, message } = await readFailure(handle);

@@ -47,7 +47,7 @@ describe('createWalArchive', () => {
     expect((await listArchived(archive)).wals).toEqual([early, late]);
     const other = archive.writeWal({ ...early, sha256: 'other' });
     await expect(other).rejects.toMatchObject({ code: 'backup.conflict' });
-    await archive.removeWal(early);
+    await archive.removeWals([early]);
     expect(await archive.readWal(early)).toBeUndefined();
   });
 
