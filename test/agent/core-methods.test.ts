@@ -29,5 +29,5 @@ test('the scripts for gateways call no method that only one of the oldest and th
   const called = findAll(/(?:(?<!\.)\.|&:)(\w+[?!]?)/g);
   const own = findAll(/\bdef (?:self\.)?(\w+[?!]?)/g);
   const doubtful = oldest.symmetricDifference(newest).intersection(called).difference(own);
-  expect([...doubtful].toSorted()).toEqual(Object.keys(HARMLESS));
+  expect(doubtful).toEqual(new Set(Object.keys(HARMLESS)));
 });

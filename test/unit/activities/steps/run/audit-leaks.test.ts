@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { auditLeaks } from '../../../../../activities/steps/run/audit-leaks.ts';
 import { closeRun } from '../../../../../activities/steps/run/close-run.ts';
 import { fenceTables } from '../../../../../activities/steps/migration/cutover/fence-tables.ts';
@@ -57,9 +57,10 @@ describe('auditLeaks and closeRun', () => {
     const fixture = await createStepsFixture();
     const runs = await fixture.deps.runs('old');
     await fixture.settle(fixture.old.cluster.files.create(`${runs.of('another').folder}/plan.json`, '{}'));
-    const read = vi.spyOn((await fixture.deps.cluster('old')).files, 'read');
+    const paths = [];
+    fixture.link.onCall = ({ args }) => void paths.push(args[0]);
     await fixture.call(auditLeaks, { run: fixture.run, outcome: 'undone' });
-    const runIds = read.mock.calls.flatMap(([path]) => /\/runs\/(\w+)\//.exec(path)?.[1] ?? []);
+    const runIds = paths.flatMap((path) => /\/runs\/(\w+)\//.exec(path)?.[1] ?? []);
     expect(new Set(runIds)).toEqual(new Set([fixture.run.runId]));
   });
 
