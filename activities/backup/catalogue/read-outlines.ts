@@ -5,6 +5,7 @@
  */
 
 import { hash } from 'node:crypto';
+import pLimit from 'p-limit';
 import type { BackupId, BackupRecord, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import type { FileStore } from '../../hbase/file-store.ts';
 import { inParallel } from '../../in-parallel.ts';
@@ -15,6 +16,8 @@ import { compareNames } from './seal.ts';
 
 /** A root with no more backups than this is checked whole each time. */
 const READ_AGAIN = 32;
+/** A large record takes several times its size in memory until it is outlined. */
+const FETCHED_AT_ONCE = 8;
 
 /** The hash is that of the whole file. */
 type HashedOutline = ParsedFile<RecordOutline> & { sha256: string };
@@ -54,28 +57,30 @@ export async function readOutlines(
   const due = new Set(
     current === 'all' ? listings.keys() : [...current, ...[...remembered.keys()].slice(0, READ_AGAIN)],
   );
-  const share = createSharing();
+  const readOutline = createOutlineReader(store);
   return inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
     const known = remembered.get(id);
     if (known?.listed === listed && !due.has(id)) return known.found;
-    const reading = readOutline(store, id, { known: known?.found.record, share });
-    const found = await readFound(store, { id, hasEvents }, reading);
+    const found = await readFound(store, { id, hasEvents }, readOutline(id, known?.found.record));
     remembered.delete(id);
     if (isSettled(found)) remembered.set(id, { listed, found });
     return found;
   });
 }
 
-async function readOutline(
-  { files, paths }: CatalogueStore,
-  id: BackupId,
-  { known, share }: { known: HashedOutline | undefined; share: Share },
-): Promise<HashedOutline | undefined> {
-  if (known && (await files.hash(paths.record(id))) === known.sha256) return known;
-  const text = await files.read(paths.record(id));
-  if (text === undefined) return undefined;
-  const parsed = parseRecordOf(id, text);
-  return { ...('value' in parsed ? { value: toOutline(parsed.value, share) } : parsed), sha256: hash('sha256', text) };
+type OutlineReader = (id: BackupId, known: HashedOutline | undefined) => Promise<HashedOutline | undefined>;
+
+function createOutlineReader({ files, paths }: CatalogueStore): OutlineReader {
+  const share = createSharing();
+  const limit = pLimit(FETCHED_AT_ONCE);
+  return async (id, known) => {
+    if (known && (await files.hash(paths.record(id))) === known.sha256) return known;
+    const text = await limit(() => files.read(paths.record(id)));
+    if (text === undefined) return undefined;
+    const parsed = parseRecordOf(id, text);
+    const sha256 = hash('sha256', text);
+    return 'value' in parsed ? { value: toOutline(parsed.value, share), sha256 } : { ...parsed, sha256 };
+  };
 }
 
 /** In the order of the IDs. */
