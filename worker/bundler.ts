@@ -6,14 +6,26 @@ export type BundlerOrder = Pick<BundleOptions, 'workflowsPath' | 'payloadConvert
 /** Lines of the log, and last the code or the error. */
 export type BundlerAnswer = Pick<LogEntry, 'level' | 'message'> | { code: string } | { error: Error };
 
+const INLINE_MAP = ';base64,';
+
 function answer(what: BundlerAnswer): void {
   process.send?.(what);
+}
+
+/**
+ * The source map at the end of a bundle has the text of every source, which costs a worker about 25 MB. Only the SDK's option
+ * `showStackTraceSources` reads that text. Stack traces keep their files and lines.
+ */
+function withoutSourceTexts(code: string): string {
+  const mapAt = code.lastIndexOf(INLINE_MAP) + INLINE_MAP.length;
+  const map = JSON.parse(Buffer.from(code.slice(mapAt), 'base64').toString()) as object;
+  return code.slice(0, mapAt) + Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString('base64');
 }
 
 const order = JSON.parse(process.argv[2] ?? '') as BundlerOrder;
 const logger = new DefaultLogger('DEBUG', ({ level, message }) => answer({ level, message }));
 try {
-  answer({ code: (await bundleWorkflowCode({ ...order, logger })).code });
+  answer({ code: withoutSourceTexts((await bundleWorkflowCode({ ...order, logger })).code) });
 } catch (error) {
   answer({ error: new Error(error instanceof Error ? error.message : String(error)) });
 }

@@ -1,4 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DefaultLogger, type LogEntry } from '@temporalio/worker';
@@ -16,4 +17,12 @@ test('bundleOurWorkflows: a converter that cannot be bundled is an error, and th
   expect(outcome).toMatch(/Webpack finished with errors/);
   expect(lines.map(({ message }) => message).join('\n')).toContain('missing-part.js');
   expect(lines.map(({ level }) => level)).not.toContain('INFO');
+}, 60_000);
+
+test('bundleOurWorkflows: its map leads from a line to the source file, and has no text of a source', async () => {
+  const { code } = await bundleOurWorkflows(new DefaultLogger('ERROR'));
+  const map = JSON.parse(Buffer.from(code.split('base64,').at(-1), 'base64').toString());
+  const line = code.split('\n').findIndex((text) => text.includes('async function backUpTables('));
+  expect(new SourceMap(map).findEntry(line + 1, 10).originalSource).toMatch(/backup\/back-up-tables\.ts$/);
+  expect(map).not.toHaveProperty('sourcesContent');
 }, 60_000);
