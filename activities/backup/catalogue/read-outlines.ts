@@ -15,7 +15,7 @@ import { type BackupFiles, parseRecordOf, readFound } from './read-catalogue.ts'
 import { compareNames } from './seal.ts';
 
 /** A root with no more backups than this is checked whole each time. */
-const READ_AGAIN = 32;
+const CHECKED_AGAIN = 32;
 /** A large record takes several times its size in memory until it is outlined. */
 const FETCHED_AT_ONCE = 8;
 
@@ -55,7 +55,7 @@ export async function readOutlines(
   const listings = await listBackups(store);
   for (const id of remembered.keys()) if (!listings.has(id)) remembered.delete(id);
   const due = new Set(
-    current === 'all' ? listings.keys() : [...current, ...[...remembered.keys()].slice(0, READ_AGAIN)],
+    current === 'all' ? listings.keys() : [...current, ...[...remembered.keys()].slice(0, CHECKED_AGAIN)],
   );
   const readOutline = createOutlineReader(store);
   return inParallel({ items: [...listings], limit: READERS }, async ([id, { listed, hasEvents }]) => {
