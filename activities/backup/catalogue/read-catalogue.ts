@@ -92,7 +92,13 @@ export async function readFound<Read>(
     hasEvents ? readEvents(store, id) : { events: [], damaged: [] },
   ]);
   if (record !== undefined) return { id, record, events };
-  return { id, record: undefined, events: await readUntilSteady(store, id, events) };
+  // An expiry may have marked the backup and deleted its record since the events were read.
+  const current = needsRecord(events) ? await readEvents(store, id) : events;
+  return { id, record: undefined, events: await readUntilSteady(store, id, current) };
+}
+
+function needsRecord({ events }: EventsOfBackup): boolean {
+  return events.length > 0 && !events.some(({ event }) => event.kind === 'expired');
 }
 
 /** An expiry may be deleting the events of a backup without a record: damage counts only if the next look finds the same. */
@@ -116,6 +122,6 @@ function toState<Kept extends RecordOutline>({ record, events }: BackupFiles<Kep
 function toDamage(store: CatalogueStore, { id, record, events }: BackupFiles<unknown>): DamagedBackup[] {
   const path = store.paths.record(id);
   if (record) return 'damage' in record ? [{ id, path, why: record.damage }] : [];
-  if (events.events.length === 0 || events.events.some(({ event }) => event.kind === 'expired')) return [];
+  if (!needsRecord(events)) return [];
   return [{ id, path, why: 'it does not exist, but events of the backup do' }];
 }

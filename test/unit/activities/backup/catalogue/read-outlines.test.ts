@@ -72,3 +72,19 @@ test('a restore reads one whole record of many, and passes over one that was dam
   contents.set(toRecordPath(198), '{');
   await expect(choose({ backup: toId(198) })).rejects.toMatchObject({ code: 'backup.damaged' });
 });
+
+test('a backup that expires between the reads of its events and of its record does not count as lost', async () => {
+  const { catalogue, contents } = await open(1);
+  const event = { at: '2026-12-01T00:00:00.000Z', by: 'v' };
+  await catalogue().appendEvent(toId(1), { ...event, kind: 'expire', reason: 'old' });
+  const plain = createMemoryFiles(contents);
+  const eventsRead = Promise.withResolvers();
+  const read = async (path) => {
+    if (path !== toRecordPath(1)) return plain.read(path).finally(eventsRead.resolve);
+    await eventsRead.promise;
+    await catalogue().appendEvent(toId(1), { ...event, kind: 'expired' });
+    return undefined;
+  };
+  const late = createCatalogue({ files: { ...plain, read }, rootUri: ROOT, nowMs: () => 0 });
+  expect(await late.readOutlines()).toEqual({ backups: [], damaged: [] });
+});
