@@ -32,7 +32,7 @@ export interface FileStore {
   remove(path: string, options?: { recursive?: boolean }): Promise<boolean>;
   /**
    * Removes files of one bucket in one request, and refuses what `remove` refuses. An emptied folder may go with them.
-   * False, with nothing removed, where the storage or its client cannot do that (HB168).
+   * False if the client cannot do that (HB168), or if the bucket has kept a file: `remove` then says why.
    */
   removeInBulk(paths: string[]): Promise<boolean>;
   /** Folder of the HDFS encryption zone that a path is in; undefined outside of one. */

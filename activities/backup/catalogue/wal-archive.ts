@@ -248,15 +248,15 @@ async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files
 }
 
 async function removeWals(files: FileStore, paths: WalArchivePaths, wals: readonly HeldName[]): Promise<void> {
-  const remove = async (items: string[]): Promise<void> => {
-    if (!(await files.removeInBulk(items)))
-      await inParallel({ items, limit: REMOVED_AT_ONCE }, (path) => files.remove(path));
-  };
+  // A tick that was killed may have left the other form.
+  const listForms = (wal: HeldName): string[] => [false, true].map((gzip) => paths.wal({ ...wal, gzip }));
   for (let done = 0; done < wals.length; done += REMOVED_AT_ONCE) {
-    const part = wals.slice(done, done + REMOVED_AT_ONCE);
-    await remove(part.map((wal) => paths.entry(wal)));
-    // A tick that was killed may have left the other form.
-    await remove(part.flatMap((wal) => [false, true].map((gzip) => paths.wal({ ...wal, gzip }))));
+    const items = wals.slice(done, done + REMOVED_AT_ONCE);
+    const entries = items.map((wal) => paths.entry(wal));
+    if ((await files.removeInBulk(entries)) && (await files.removeInBulk(items.flatMap(listForms)))) continue;
+    await inParallel({ items, limit: REMOVED_AT_ONCE }, async (wal) => {
+      for (const path of [paths.entry(wal), ...listForms(wal)]) await files.remove(path);
+    });
   }
 }
 

@@ -77,9 +77,8 @@ module TemporalHBase
       @cluster.fan_out.map(paths.map { |path| path.getParent.toString }.uniq) { |folder| writable(folder) }
       bulk = files.createBulkDelete(files.makeQualified(HadoopFs::Path.new('/')))
       return false if bulk.pageSize < paths.size
-      refused = request.change { bulk.bulkDelete(java.util.ArrayList.new(paths)) }.to_a.first
-      raise Java::JavaIo::IOException.new("#{refused.getKey} could not be removed: #{refused.getValue}") if refused
-      true
+      refused = request.change { bulk.bulkDelete(java.util.ArrayList.new(paths)) }
+      refused.to_a.empty?
     ensure
       bulk.close if bulk
     end

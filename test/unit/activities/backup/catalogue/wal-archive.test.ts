@@ -105,3 +105,14 @@ describe('createWalArchive', () => {
     await expect(archive.readLineage('gone')).rejects.toMatchObject({ code: 'backup.damaged' });
   });
 });
+
+test('an entry of the index that cannot be removed keeps its WAL, and leaves no other WAL without an entry', async () => {
+  const plain = createMemoryFiles();
+  const remove = (path) => (path.endsWith('locked.json') ? Promise.reject(new Error('refused')) : plain.remove(path));
+  const archive = createWalArchive({ files: { ...plain, remove }, rootUri: '/backups', set: 'shop', nowMs: () => 0 });
+  const wals = ['locked', 'free'].map((name) => ({ server: 'rs', name, startedMs: 1 }));
+  const toPaths = (wal) => [archive.paths.entry(wal), archive.paths.wal(wal)];
+  for (const path of wals.flatMap(toPaths)) await plain.create(path, '');
+  await expect(archive.removeWals(wals)).rejects.toThrow('refused');
+  expect([...plain.contents.keys()]).toEqual(toPaths(wals[0]));
+});
