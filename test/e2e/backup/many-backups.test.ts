@@ -36,7 +36,7 @@ test('a backup that two expiries have kept by a summary comes back whole, after 
   expect(await expire()).toMatchObject({ expired: [oldest], freed: { files: 3 } });
   expect(await opened.cluster('old').files.list(`${roots.uris.own}/.temporal-hbase/needs`)).not.toEqual([]);
   expect(await expire()).toMatchObject({ expired: [], freed: { files: 0 } });
-  await runWorkflow(bench, 'restoreTables', { ...place, cluster: 'new', backup });
+  await runWorkflow(bench, 'restoreTables', { cluster: 'new', root: place.root, backup });
   expect([cells.length, await target.readCells(table)]).toEqual([90, cells]);
 
   for (const cluster of ['old', 'new']) await dropNamespaces(opened.cluster(cluster), [name]);
