@@ -106,7 +106,10 @@ function requireLeaks(error: unknown): void {
 async function cleanUp(story: BackupStory): Promise<void> {
   story.workers.onCall = undefined;
   await story.clock.runFor(60_000);
-  for (const { run } of await story.run<{ run: { runId: string } }[]>('findLeaks', {})) {
+  const found = await story.run<{ run: { runId: string }; unreadable?: string }[]>('findLeaks', {});
+  // The faults of the story can hit each attempt to read a cluster. Its entry is no run, and a person asks again.
+  if (found.some(({ unreadable }) => unreadable !== undefined)) return cleanUp(story);
+  for (const { run } of found) {
     // A snapshot that was taken late, when everything was settled, is named, and deleted by hand.
     await story.run('cleanRun', { runId: run.runId }).catch(requireLeaks);
   }
