@@ -20,7 +20,7 @@ import {
   type Shard,
 } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
-import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
+import { listTestFiles, ROOT, toKey, type SuiteFile, type TestFile } from './testing/suites.ts';
 import { formatSeconds, Tally } from './testing/tally.ts';
 import { judgeFile } from './testing/verdicts.ts';
 
@@ -105,12 +105,14 @@ async function runShard(
   const limitSeconds = estimatedSeconds + SPARE_SECONDS;
   const givesWay = hasNeighbour && ofShard.every(hasVirtualClock);
   console.log(`\n=== ${name}: ${ofShard.length} files, about ${formatSeconds(estimatedSeconds)}`);
+  if (ofShard.some(readsRecord)) generateDocs();
   const run = await runVitest(ofShard, {
     signal: afterSeconds(Math.min(seconds, limitSeconds)),
     onFile: record,
     hasLowPriority: givesWay,
     holdsOutput: givesWay,
   });
+  updateRecord(allFiles);
   if (givesWay) console.log(`\n=== ${name}, from the second lane\n${run.output}`);
   if (seconds > limitSeconds) tally.addWholeRun(name, run);
   else tally.addRun(name, run);
@@ -118,9 +120,15 @@ async function runShard(
     console.log(`\nThe time ran out. These have no new result: ${run.unfinished.map(toKey).join(', ')}`);
 }
 
+/** A unit test compares the generated pages with the record, so the record must not change while these tests run. */
+function readsRecord({ project }: TestFile): boolean {
+  return project === 'unit';
+}
+
 function record(outcome: FileOutcome): void {
-  if (recordOutcome(outcome, checkout)) updateRecord(allFiles);
-  else if (checkout.uncommitted.length === 0)
+  if (recordOutcome(outcome, checkout)) {
+    if (!readsRecord(outcome)) updateRecord(allFiles);
+  } else if (checkout.uncommitted.length === 0)
     console.log(
       `\n${toKey(outcome)} is not recorded: the code or a page that it reads differs from ${checkout.commit}.`,
     );
