@@ -9,18 +9,19 @@ import { parseCommandLine, refuse } from './testing/command-line.ts';
 import type { FileOutcome } from './testing/file-reporter.ts';
 import { findCommit, readCheckout, readCommitted } from './testing/git.ts';
 import { importLog } from './testing/import-log.ts';
-import { parseResults, readResults, RECORD, recordOutcome, updateRecord } from './testing/results.ts';
+import { parseResults, readResults, RECORD, recordOutcome, updateRecord, type Results } from './testing/results.ts';
 import { afterSeconds, exitOnSignals, runVitest } from './testing/run-vitest.ts';
 import {
   estimateSeconds,
-  hasVirtualClock,
   planShards,
   sortByUrgency,
-  takeNextShards,
+  splitIntoLanes,
+  takeNextShard,
+  type Lane,
   type Shard,
 } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
-import { listTestFiles, ROOT, toKey, type SuiteFile, type TestFile } from './testing/suites.ts';
+import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
 import { formatSeconds, Tally } from './testing/tally.ts';
 import { judgeFile } from './testing/verdicts.ts';
 
@@ -58,6 +59,8 @@ const problems = listProblems();
 if (problems.length > 0) refuse(USAGE, problems);
 const shards = options.ci ? chooseCiShards() : chooseShards();
 const files = shards.flatMap((shard) => shard.files);
+/** A unit test compares the generated pages with the record, so no lane may change the record while the unit tests run. */
+let isRecordHeld = false;
 
 if (options.import !== undefined) importResults(options.import);
 else if (options.status) console.log(formatStatus(shards, { results: readResults(), checkout }));
@@ -83,36 +86,46 @@ async function verify(): Promise<void> {
     console.log(
       `${files.length - open.length} of ${files.length} files have passed on this code, and do not run again.`,
     );
-  let waiting = sortByUrgency(open, results);
   const tally = new Tally();
-  for (;;) {
-    const seconds = budgetSeconds - process.uptime();
-    const next = takeNextShards(waiting, { shards, results, seconds });
-    if (next.length === 0) break;
-    await Promise.all(next.map((shard) => runShard(shard, { tally, seconds, hasNeighbour: next.length > 1 })));
-    waiting = waiting.filter((file) => !next.some((shard) => shard.files.includes(file)));
-  }
+  await Promise.all(splitIntoLanes(sortByUrgency(open, results)).map((lane) => runLane(lane, { results, tally })));
   tally.printSlowest();
   console.log(`\n${formatCounts(files, { results: readResults(), checkout })}`);
   tally.finish();
 }
 
+async function runLane(lane: Lane, { results, tally }: { results: Results; tally: Tally }): Promise<void> {
+  let waiting = lane.files;
+  for (;;) {
+    const seconds = budgetSeconds - process.uptime();
+    const shard = takeNextShard(waiting, { shards, results, seconds });
+    if (shard === undefined) return;
+    await runShard(shard, { tally, seconds, givesWay: lane.givesWay });
+    waiting = waiting.filter((file) => !shard.files.includes(file));
+  }
+}
+
 async function runShard(
   { name, files: ofShard }: Shard,
-  { tally, seconds, hasNeighbour }: { tally: Tally; seconds: number; hasNeighbour: boolean },
+  { tally, seconds, givesWay }: { tally: Tally; seconds: number; givesWay: boolean },
 ): Promise<void> {
   const estimatedSeconds = estimateSeconds(ofShard, readResults());
   const limitSeconds = estimatedSeconds + SPARE_SECONDS;
-  const givesWay = hasNeighbour && ofShard.every(hasVirtualClock);
   console.log(`\n=== ${name}: ${ofShard.length} files, about ${formatSeconds(estimatedSeconds)}`);
-  if (ofShard.some(readsRecord)) generateDocs();
+  const holdsRecord = ofShard.some(({ project }) => project === 'unit');
+  if (holdsRecord) {
+    isRecordHeld = true;
+    generateDocs();
+  }
   const run = await runVitest(ofShard, {
     signal: afterSeconds(Math.min(seconds, limitSeconds)),
-    onFile: record,
+    onFile: (outcome) => record(givesWay ? withoutWaiting(outcome) : outcome),
     hasLowPriority: givesWay,
     holdsOutput: givesWay,
   });
-  updateRecord(allFiles);
+  if (holdsRecord) {
+    isRecordHeld = false;
+    updateRecord(allFiles);
+  }
   if (givesWay) console.log(`\n=== ${name}, from the second lane\n${run.output}`);
   if (seconds > limitSeconds) tally.addWholeRun(name, run);
   else tally.addRun(name, run);
@@ -120,14 +133,14 @@ async function runShard(
     console.log(`\nThe time ran out. These have no new result: ${run.unfinished.map(toKey).join(', ')}`);
 }
 
-/** A unit test compares the generated pages with the record, so the record must not change while these tests run. */
-function readsRecord({ project }: TestFile): boolean {
-  return project === 'unit';
+/** Shards and CI are planned by the recorded durations, so the time that a file waited for a processor does not count. */
+function withoutWaiting(outcome: FileOutcome): FileOutcome {
+  return { ...outcome, seconds: Math.min(outcome.seconds, outcome.cpuSeconds ?? Infinity) };
 }
 
 function record(outcome: FileOutcome): void {
   if (recordOutcome(outcome, checkout)) {
-    if (!readsRecord(outcome)) updateRecord(allFiles);
+    if (!isRecordHeld) updateRecord(allFiles);
   } else if (checkout.uncommitted.length === 0)
     console.log(
       `\n${toKey(outcome)} is not recorded: the code or a page that it reads differs from ${checkout.commit}.`,

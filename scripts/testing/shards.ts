@@ -1,6 +1,6 @@
 /** Divides the test files into shards, and chooses what fits into a given time. */
 import type { Results } from './results.ts';
-import { sharesPair, toKey, WAITING_SUITES, type Project, type SuiteFile, type TestFile } from './suites.ts';
+import { needsClusters, sharesPair, toKey, type Project, type SuiteFile, type TestFile } from './suites.ts';
 
 /** A shard takes at most 15 minutes. Packing it for 12 leaves room for a slow day. */
 const PACKED_SECONDS = 12 * 60;
@@ -68,7 +68,10 @@ interface Plan {
  * Goes through the files from the most urgent one, takes each that still fits into the time, and returns those of them
  * that share a shard or a pair of clusters with the first. The caller runs them and asks again with the time that is really left.
  */
-function takeNextShard(urgentFirst: readonly SuiteFile[], { shards, results, seconds }: Plan): Shard | undefined {
+export function takeNextShard(
+  urgentFirst: readonly SuiteFile[],
+  { shards, results, seconds }: Plan,
+): Shard | undefined {
   const names = new Map(shards.flatMap(({ name, files }) => files.map((file) => [toKey(file), name] as const)));
   const taken = new Map<string, SuiteFile[]>();
   let leftSeconds = seconds;
@@ -83,17 +86,20 @@ function takeNextShard(urgentFirst: readonly SuiteFile[], { shards, results, sec
   return [...taken].map(([name, files]) => ({ name, files }))[0];
 }
 
-/** The next shard, and one for the second lane: files that wait and files on a virtual clock run beside each other. */
-export function takeNextShards(urgentFirst: readonly SuiteFile[], plan: Plan): Shard[] {
-  const next = takeNextShard(urgentFirst, plan);
-  if (next === undefined) return [];
-  const isPartner = (file: SuiteFile): boolean =>
-    (isWaiting(file) && next.files.every(hasVirtualClock)) || (hasVirtualClock(file) && next.files.every(isWaiting));
-  const beside = takeNextShard(urgentFirst.filter(isPartner), plan);
-  return beside ? [next, beside] : [next];
+export interface Lane {
+  files: SuiteFile[];
+  /** The lane only gets the processor time that the other one leaves. */
+  givesWay: boolean;
+}
+
+/** Tests on real clusters often wait, so the files on a virtual clock run beside them in a second lane. */
+export function splitIntoLanes(files: readonly SuiteFile[]): Lane[] {
+  if (!files.some(({ project }) => needsClusters(project))) return [{ files: [...files], givesWay: false }];
+  return [
+    { files: files.filter((file) => !hasVirtualClock(file)), givesWay: false },
+    { files: files.filter(hasVirtualClock), givesWay: true },
+  ];
 }
 
 /** Such a test gives the same result however little processor time it gets. */
-export const hasVirtualClock = ({ project }: TestFile): boolean => project === 'schedules';
-
-const isWaiting = ({ suite }: SuiteFile): boolean => WAITING_SUITES.has(suite.name);
+const hasVirtualClock = ({ project }: TestFile): boolean => project === 'schedules';

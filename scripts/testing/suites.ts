@@ -70,9 +70,6 @@ const OWN_SANDBOX: Record<string, string[]> = {
   ),
 };
 
-/** These suites spend much of their time in real time-outs, so `verify` gives the idle processor to the project `schedules`. */
-export const WAITING_SUITES: ReadonlySet<string> = new Set(['hosts', 'kerberos', 'bulk-load']);
-
 const SHARED_PAIR: Record<string, string[]> = {
   core: e2e('core/*'),
   'hbase-calls': e2e('hbase/*', 'jobs/*'),

@@ -1,7 +1,13 @@
 import { globSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { estimateSeconds, planShards, sortByUrgency, takeNextShards } from '../../../../scripts/testing/shards.ts';
+import {
+  estimateSeconds,
+  planShards,
+  sortByUrgency,
+  splitIntoLanes,
+  takeNextShard,
+} from '../../../../scripts/testing/shards.ts';
 import * as suites from '../../../../scripts/testing/suites.ts';
 import { toResults } from './fixtures.ts';
 
@@ -65,7 +71,7 @@ describe('shards', () => {
       ...order.map(({ project, path }) => ({ project, path, seconds: path === long!.path ? 500 : 100 })),
     );
     const shards = planShards(order, results);
-    const take = (seconds: number) => takeNextShards(order, { shards, results, seconds })[0]?.files;
+    const take = (seconds: number) => takeNextShard(order, { shards, results, seconds })?.files;
     expect(take(260)).toEqual([first]);
     expect(take(120)).toEqual([second]);
     expect(take(100)).toBeUndefined();
@@ -76,18 +82,16 @@ describe('shards', () => {
     const results = withDurations([600]);
     const shared = ALL.filter(({ project }) => project === 'e2e');
     const plan = { shards: planShards(ALL, results), results, seconds: Infinity };
-    expect(takeNextShards([...shared, ...ofSuite('s3')], plan)).toEqual([{ name: 'e2e', files: shared }]);
+    expect(takeNextShard([...shared, ...ofSuite('s3')], plan)).toEqual({ name: 'e2e', files: shared });
   });
 
-  test('only a file that waits and one on a virtual clock run at once', () => {
-    const [[waits], [alsoWaits], [seeds], [busy]] = ['hosts', 'kerberos', 'schedules', 'busy'].map(ofSuite);
-    const results = toResults();
-    const take = (...order) =>
-      takeNextShards(order, { shards: planShards(order, results), results, seconds: Infinity }).map((one) => one.files);
-    expect(take(waits, busy, alsoWaits, seeds)).toEqual([[waits], [seeds]]);
-    expect(take(seeds, busy, waits)).toEqual([[seeds], [waits]]);
-    expect(take(waits, alsoWaits, busy)).toEqual([[waits]]);
-    expect(take(busy, waits, seeds)).toEqual([[busy]]);
+  test('only files on a virtual clock get the second lane, and only beside real clusters', () => {
+    const [[own], [shared], [seeds], [timed]] = ['hosts', 'backup', 'schedules', 'workflows'].map(ofSuite);
+    expect(splitIntoLanes([own, seeds, timed, shared])).toEqual([
+      { files: [own, timed, shared], givesWay: false },
+      { files: [seeds], givesWay: true },
+    ]);
+    expect(splitIntoLanes([seeds, timed])).toEqual([{ files: [seeds, timed], givesWay: false }]);
   });
 });
 
