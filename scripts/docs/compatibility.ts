@@ -3,7 +3,7 @@
  * against the code of the newest one, and name its commit, so a later commit makes them neither untrue nor out of date.
  */
 import { basename } from 'node:path';
-import type { Result, Results } from '../testing/results.ts';
+import { sortByTime, type Result, type Results } from '../testing/results.ts';
 import { toKey, type Project, type TestFile } from '../testing/suites.ts';
 import { judgeResult, type Verdict } from '../testing/verdicts.ts';
 import { SET_UPS, type SetUp } from './set-ups.ts';
@@ -77,7 +77,7 @@ This page lists the set-ups that have a test on real clusters, with the last rec
 
 | result | means |
 | --- | --- |
-| passed | Each of its tests passed on the code of ${formatNewest(results)}, the last one with a recorded result. |
+| passed | Each of its tests passed on the code of ${formatCommit(findNewest(results))}, the last one with a recorded result. |
 | passed on older code | Each of its tests passed, but at least one has not run on that code. The set-up may have broken since. |
 | failed | The last run of one of its tests failed. |
 | no result | One of its tests has no recorded run. |
@@ -100,21 +100,21 @@ ${BEYOND_THE_RECORD}`;
 
 export function formatEvidence(results: Results): string {
   const judge = createJudge(results);
-  const verdicts = Object.values(SET_UPS).flatMap((setUps) => setUps.map((setUp) => judgeSetUp(setUp, judge)));
+  const setUps = Object.values(SET_UPS).flat();
+  const verdicts = setUps.map((setUp) => judgeSetUp(setUp, judge));
+  const [oldest] = sortByTime(setUps.flatMap(({ files }) => files).flatMap((file) => results.get(toKey(file)) ?? []));
   const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length;
   return (
-    `Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed on ${formatNewest(results)}, ` +
+    `Of ${verdicts.length} [set-ups on real clusters](docs/compatibility.md), ${count('passed')} passed on ${formatCommit(findNewest(results))}, ` +
     `the last one with a recorded result.\n${count('passed on older code')} passed on older code, ` +
-    `${count('failed')} failed, and ${count('no result')} lack a result.`
+    `${count('failed')} failed, and ${count('no result')} lack a result. Their oldest result is from ${formatCommit(oldest)}.`
   );
 }
 
-const findNewest = (results: Results): Result | undefined =>
-  [...results.values()].toSorted((a, b) => a.at.localeCompare(b.at)).at(-1);
+const findNewest = (results: Results): Result | undefined => sortByTime(results.values()).at(-1);
 
-function formatNewest(results: Results): string {
-  const newest = findNewest(results);
-  return newest === undefined ? 'no commit' : `commit ${newest.commit.slice(0, 8)} (${newest.at.slice(0, 10)})`;
+function formatCommit(result: Result | undefined): string {
+  return result === undefined ? 'no commit' : `commit ${result.commit.slice(0, 8)} (${result.at.slice(0, 10)})`;
 }
 
 /** The record does not say which pages a commit has, so only the code counts here. */
@@ -153,7 +153,7 @@ function formatLayers(results: Results, judge: Judge): string {
 
 /** The commits of the oldest and of the newest result, and the day of the oldest. */
 function formatCommits(results: readonly Result[]): string {
-  const sorted = results.toSorted((a, b) => a.at.localeCompare(b.at));
+  const sorted = sortByTime(results);
   const [oldest, newest] = [sorted[0], sorted.at(-1)];
   if (oldest === undefined || newest === undefined) return '';
   const commits = new Set([oldest, newest].map(({ commit }) => commit.slice(0, 8)));

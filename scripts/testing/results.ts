@@ -29,7 +29,7 @@ export type Results = ReadonlyMap<string, Result>;
 export function parseResults(text: string): Results {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const results = new Map<string, Result>();
-  for (const result of lines.map(parseResult).toSorted((a, b) => a.at.localeCompare(b.at))) {
+  for (const result of sortByTime(lines.map(parseResult))) {
     const before = results.get(toKey(result));
     const lastPassedOn = result.lastPassedOn ?? (before?.outcome === 'passed' ? before.commit : before?.lastPassedOn);
     const isRegression = result.outcome === 'failed' && lastPassedOn !== undefined;
@@ -45,6 +45,10 @@ function parseResult(line: string): Result {
     throw new Error(`A line of ${RECORD} or ${JOURNAL} is not JSON; remove it: ${line.slice(0, 200)}`, { cause });
   }
 }
+
+/** The oldest comes first. */
+export const sortByTime = (results: Iterable<Result>): Result[] =>
+  [...results].toSorted((a, b) => a.at.localeCompare(b.at));
 
 /** The committed record alone, from which the docs are generated. */
 export function readRecord(root = ROOT): Results {

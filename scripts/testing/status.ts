@@ -1,4 +1,5 @@
 /** What `npm run verify -- --status` prints. */
+import { sortByTime } from './results.ts';
 import { estimateSeconds, type Shard } from './shards.ts';
 import { toKey, type SuiteFile } from './suites.ts';
 import { formatSeconds } from './tally.ts';
@@ -12,7 +13,9 @@ export function formatStatus(shards: readonly Shard[], standing: Standing): stri
     ...files.map((file) => `  ${formatFile(file, standing)}`),
   ]);
   const files = shards.flatMap((shard) => shard.files);
-  return [...lines, '', formatCounts(files, standing)].join('\n');
+  const [oldest] = sortByTime(files.flatMap((file) => standing.results.get(toKey(file)) ?? []));
+  const age = oldest ? [`The oldest result is from commit ${oldest.commit} (${oldest.at.slice(0, 10)}).`] : [];
+  return [...lines, '', ...age, formatCounts(files, standing)].join('\n');
 }
 
 export function formatCounts(files: readonly SuiteFile[], standing: Standing): string {

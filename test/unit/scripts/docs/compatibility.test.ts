@@ -48,5 +48,7 @@ test("README's summary names the commit that it speaks of, and counts each verdi
   expect(current).toContain(`0 passed on older code, ${lacking}`);
   const older = formatEvidence(toResults(migration!, calls!, { ...UNIT, ...NEWER }));
   expect(older).toContain('0 passed on commit beef0000 (2026-02-01)');
-  expect(older).toContain(`1 passed on older code, ${lacking}`);
+  expect(older).toContain(
+    `1 passed on older code, ${lacking}. Their oldest result is from commit c0ffee00 (2026-01-01).`,
+  );
 });

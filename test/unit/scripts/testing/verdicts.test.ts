@@ -54,6 +54,7 @@ describe('the verdicts of a test and of one that reads docs/security.md', () => 
     using clone = createTestedClone();
     const [failing, unknown] = [named('cli/look'), named('cli/bad-input')];
     clone.record(failing, ['a test: wrong']);
+    const first = clone.readStanding().checkout.commit;
     clone.commit('source.ts');
     clone.record(PLAIN);
     const status = formatStatus([{ name: 'all', files: [PLAIN, READER, failing, unknown] }], clone.readStanding());
@@ -63,6 +64,7 @@ describe('the verdicts of a test and of one that reads docs/security.md', () => 
       expect.stringMatching(/^ {2}FAILED .*look/),
       expect.stringMatching(/^ {2}no result .*bad-input/),
       '',
+      expect.stringContaining(`The oldest result is from commit ${first} (`),
       'Of 4 files, 1 passed on this code and 1 on older code; 1 failed, and 1 have no result.',
     ]);
   });
