@@ -79,8 +79,12 @@ describe('replication', () => {
             });
           }
           await source.rollWals();
-          const held = await waitForQueues(source, id, ({ queues }) => queues.some(({ wals }) => wals.length > 1));
-          expect(held.bytes).toBeGreaterThan(0);
+          // HDFS knows the length of a WAL only when the server has closed it, which comes after the roll.
+          await waitForQueues(
+            source,
+            id,
+            ({ queues, bytes }) => bytes > 0 && queues.some(({ wals }) => wals.length > 1),
+          );
           expect((await digestWhole(target, table)).rows).toBe(0);
 
           await source.setPeerBandwidth(id, 2 ** 20);
@@ -95,8 +99,8 @@ describe('replication', () => {
           expect(await source.findBulkLoads([table], Date.now() - 600_000)).toEqual([]);
           await source.setPeerBandwidth(id, 0);
           expect(await readPeer(source, id)).toEqual({ ...peer, enabled: true });
-        } finally {
           await source.disablePeer(id);
+        } finally {
           await source.removePeer(id);
         }
         expect((await source.listPeers()).map((peer) => peer.id)).not.toContain(id);
