@@ -6,7 +6,7 @@ import type { PeerQueues } from '../../hbase/cluster.ts';
 import type { StepContext } from '../../step/context.ts';
 import { judgeDrained } from './judge-drained.ts';
 import { judgeRolled, type RolledWal } from '../../replication/judge-rolled.ts';
-import { toFreeMarker } from '../../replication/marker-takers.ts';
+import { toMarkerTakers } from '../../replication/marker-takers.ts';
 import { listMissingSentinels, putSentinels, type MarkerTables, type Sentinels } from './sentinels.ts';
 
 export interface DrainOptions extends Omit<MarkerTables, 'markerTable'> {
@@ -147,15 +147,24 @@ async function tick(state: Drain, afterMs: number): Promise<number> {
   return Math.min(afterMs * 2, LONGEST_ROLL_TICK_MS);
 }
 
-/** False when a region of the marker table is closed for a moment. */
+/** False when a region of the marker table is closed for a moment, or when the peers do not exist any more. */
 async function writeSentinels(state: Drain, word: string): Promise<boolean> {
-  const { source, sentinels } = state;
-  const put = { sentinels, value: `${state.sentinel}.${word}` };
-  const write = async (): Promise<boolean> => {
-    state.markerTable = await toFreeMarker(source, state.markerTable);
-    if (state.markerTable !== undefined) await putSentinels({ source, markerTable: state.markerTable }, put);
+  const { source, sentinels, markerTable, peerIds } = state;
+  if (markerTable === undefined) return true;
+  const peers = await tolerate(state, 'listing the peers', () => source.listPeers());
+  if (!peers) return false;
+  // The attempt of a worker that is cut off outlives its run, and must write nothing after the run's last roll (H10).
+  if (!peers.some(({ id }) => peerIds.includes(id))) {
+    state.missing = ['the peer does not exist any more'];
+    await pause(state);
+    return false;
+  }
+  if (toMarkerTakers(peers, markerTable).length > 0) {
+    state.markerTable = undefined;
     return true;
-  };
+  }
+  const put = { sentinels, value: `${state.sentinel}.${word}` };
+  const write = (): Promise<boolean> => putSentinels({ source, markerTable }, put).then(() => true);
   return (await tolerate(state, 'writing the sentinels', write)) ?? false;
 }
 

@@ -5,7 +5,7 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
-import { toFreeMarker } from '../../replication/marker-takers.ts';
+import { toMarkerTakers } from '../../replication/marker-takers.ts';
 import { readPlan } from '../compare/read-plan.ts';
 import { toHex } from '../draining/sentinels.ts';
 import { listShippingPeers, type RunWatch } from './watch-looks.ts';
@@ -45,15 +45,19 @@ export async function keepProbingLag(watch: RunWatch, pause: Pause): Promise<nev
  *
  * @returns undefined if no probe row has ever arrived from some server, or if there is no marker table to write to.
  */
-async function probe(watch: RunWatch, planned: TableName | undefined, pause: Pause): Promise<number | undefined> {
+async function probe(watch: RunWatch, markerTable: TableName | undefined, pause: Pause): Promise<number | undefined> {
+  if (markerTable === undefined) return undefined;
   const {
     run,
     world: { deps, ctx },
   } = watch;
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
-  const markerTable = await toFreeMarker(source, planned);
-  const isShipped = listShippingPeers(watch).some(({ tables }) => tables.some(({ table }) => table === markerTable));
-  if (markerTable === undefined || !isShipped) return undefined;
+  // The watch of a worker that is cut off outlives its run, and must write nothing after the run's last roll (H10).
+  const peers = await source.listPeers();
+  const isShipped = listShippingPeers({ ...watch, peers }).some(({ tables }) =>
+    tables.some(({ table }) => table === markerTable),
+  );
+  if (!isShipped || toMarkerTakers(peers, markerTable).length > 0) return undefined;
   const writtenMs = ctx.nowMs();
   const readWrittenMs = async (row: string): Promise<number> => {
     const [cell] = (await target.readRow(markerTable, row)) ?? [];

@@ -88,6 +88,17 @@ test('while the peer is disabled, as on a way back, held WALs are shown, there i
   expect(calls).not.toContain('putSentinels');
 });
 
+test('a watch that has not yet seen the removal of its peer writes no probe row', async () => {
+  const { watch, clock, old, calls } = await prepare();
+  void watch();
+  while (!calls.includes('putSentinels')) await clock.runFor(10);
+  await clock.runFor(29_900);
+  old.state.peers.delete(PEER_ID);
+  calls.length = 0;
+  await clock.runFor(60_000);
+  expect(calls).not.toContain('putSentinels');
+});
+
 test('a lag that cannot be measured any more is absent', async () => {
   const { watch, clock, refused, getLast, read } = await prepare();
   void watch();

@@ -73,6 +73,21 @@ describe('proveDrained', () => {
     });
   });
 
+  test('no proof: an attempt that outlives its peer writes no more sentinels', async () => {
+    const fixture = await createStepsFixture();
+    await fixture.replicate();
+    const { cluster } = fixture.old;
+    let puts = 0;
+    const putSentinels = async (table: string, value: string) => {
+      puts += 1;
+      if (puts === 2) await cluster.removePeer(PEER_ID);
+      return cluster.putSentinels(table, value);
+    };
+    replaceVerbs(fixture, { putSentinels }, 'old');
+    await expect(fixture.call(proveDrained, input(fixture, 20_000))).rejects.toMatchObject({ code: 'cutover.failed' });
+    expect(puts).toBe(2);
+  });
+
   test('no proof: the peer is disabled, so nothing is ever shipped', async () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
