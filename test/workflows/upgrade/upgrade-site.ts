@@ -26,6 +26,9 @@ import {
 export const TABLES = ['shop:a', 'shop:b'];
 export const PATIENCE_MS = 120_000;
 
+/** The server repeats the last task of a run if an event arrives during it, such as the end of a cancelled step. */
+const REPEATED_LAST_TASK = 'UnhandledCommand';
+
 const TRAITS = { rollDelayMs: 200, servers: 1 };
 
 /** Also the identity of its worker in a history. */
@@ -214,9 +217,11 @@ export async function expectBothWorked(run: Handle): Promise<void> {
   expect({
     tasks: list(events.map((event) => event.workflowTaskCompletedEventAttributes?.identity)),
     steps: list(events.map((event) => event.activityTaskCompletedEventAttributes?.identity)),
-    failures: events.flatMap(({ workflowTaskFailedEventAttributes: failed }) =>
-      failed?.identity === 'today' && failed.failure?.message ? failed.failure.message : [],
-    ),
+    failures: events
+      .flatMap(({ workflowTaskFailedEventAttributes: failed }) =>
+        failed?.identity === 'today' && failed.failure?.message ? failed.failure.message : [],
+      )
+      .filter((message) => message !== REPEATED_LAST_TASK),
   }).toEqual({ tasks: ['released', 'today'], steps: ['released', 'today'], failures: [] });
 }
 
