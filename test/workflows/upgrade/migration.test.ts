@@ -31,7 +31,11 @@ afterAll(() => env.stop());
 /** The fence guard of the model counts ten times as fast, and must wait for the change of workers. */
 const MAX_WRITE_PAUSE = '30m';
 
-async function startMigration(site: UpgradeSite, approval: 'required' | 'automatic', maxWritePause = MAX_WRITE_PAUSE) {
+async function startMigration(
+  site: UpgradeSite,
+  approval: 'required' | 'automatic',
+  { maxWritePause = MAX_WRITE_PAUSE, options = {} } = {},
+) {
   const { world, target, clients } = site;
   const input = requestFor(TABLES, { approval, maxWritePause });
   const before = takeInventory(world);
@@ -40,7 +44,7 @@ async function startMigration(site: UpgradeSite, approval: 'required' | 'automat
     const { decision } = JSON.parse(content) as { decision: string };
     marks.push({ atMs: Date.now(), decision, tables: TABLES, broken: judgeMark(world, { input }, TABLES) });
   };
-  const run: Handle = await site.start('migrateTables', input);
+  const run: Handle = await site.start('migrateTables', input, options);
   const firstRun = site.getRun(run.workflowId, (await run.describe()).runId);
   /** By the model, whatever the run reports. */
   const expectCutOver = async (): Promise<void> => {
@@ -88,7 +92,7 @@ describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
   test('whose bound nothing can meet takes another one, and cuts over with the copy that it has', () =>
     env.withSite(release, async (site) => {
       const released = await site.startWorker('released');
-      const { run, expectCutOver } = await startMigration(site, 'required', '1s');
+      const { run, expectCutOver } = await startMigration(site, 'required', { maxWritePause: '1s' });
       await waitUntil('the evidence is sealed', () => released.steps.includes('sealEvidence'), PATIENCE_MS);
       const today = await site.upgrade(released, run);
       await approve(run);
@@ -119,7 +123,9 @@ describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
       // Without a cache, no run sticks to one worker: each task may go to the other version.
       const uncached = { maxCachedWorkflows: 0 };
       const released = await site.startWorker('released', uncached);
-      const { expectCutOver } = await startMigration(site, 'automatic');
+      // The release cannot replay a task behind a newer patch. If it gets one twice, the server waits for this time-out.
+      const options = { workflowTaskTimeout: '3s' };
+      const { expectCutOver } = await startMigration(site, 'automatic', { options });
       await waitUntil('the release has planned it', () => released.steps.length > 1, PATIENCE_MS);
       const today = await site.startWorker('today', uncached);
       await waitUntil("today's worker has joined", () => today.steps.length > 0, PATIENCE_MS);

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
+import type { WorkflowStartOptions } from '@temporalio/client';
 import { bundleWorkflowCode, DefaultLogger, NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker';
 import { expect } from 'vitest';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
@@ -49,7 +50,7 @@ export interface UpgradeSite {
   clients: Clients;
   /** Is told the content of each mark, at the moment at which it is set. */
   onMark: ((content: string) => void) | undefined;
-  start(type: string, input: unknown): Promise<Handle>;
+  start(type: string, input: unknown, options?: Partial<WorkflowStartOptions>): Promise<Handle>;
   getRun(workflowId: string, runId: string): Handle;
   until(run: Handle, isSo: (status: MigrationStatus) => boolean): Promise<void>;
   /** Today's command line. */
@@ -115,7 +116,8 @@ export async function withSite(env: WorkflowEnvironment, release: Release, use: 
     target: world.member('new'),
     clients,
     onMark: undefined,
-    start: (type, input) => env.start(type, { taskQueue, workflowId: randomUUID(), args: [input] }),
+    start: (type, input, options) =>
+      env.start(type, { taskQueue, workflowId: randomUUID(), args: [input], ...options }),
     getRun: (workflowId, runId) => env.temporal.client.workflow.getHandle(workflowId, runId),
     until: (run, isSo) => waitUntil('the status is as wanted', async () => isSo(await readStatus(run)), PATIENCE_MS),
     cli: cliOn(env, taskQueue),
