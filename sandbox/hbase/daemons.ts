@@ -164,13 +164,16 @@ async function waitForDaemons({ folders, daemons, record }: DaemonsToAwait): Pro
   const probe = async (): Promise<true | undefined> => {
     if (isReady(folders, daemons)) return true;
     if (isAlive(record)) return undefined;
-    throw new Failure('sandbox.failed', `${record.what} ended while it started. Log: ${record.logFile}`, {
-      logTail: await readEnd(record.logFile),
-    });
+    const logTail = await readEnd(record.logFile);
+    const message = `${record.what} ended while it started. Log: ${record.logFile}`;
+    // `startSandbox` removes the log after a failure, and a test runner prints only an error and its cause.
+    throw new Failure('sandbox.failed', message, { logTail }, { cause: new Error(logTail) });
   };
   await waitUntil(probe, { what: record.what, timeoutMs: 240_000, describe: () => readEnd(record.logFile) });
 }
 
+/** The frames of a Java stack are left out, since they would displace its message. */
 async function readEnd(logFile: string | undefined): Promise<string> {
-  return logFile === undefined ? '' : (await readFile(logFile, 'utf8')).slice(-1000);
+  if (logFile === undefined) return '';
+  return (await readFile(logFile, 'utf8')).replaceAll(/^\tat .*\n/gm, '').slice(-1000);
 }

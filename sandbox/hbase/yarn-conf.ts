@@ -45,6 +45,8 @@ function getYarnSite({ ports, host, folders, jars }: YarnPlace): YarnConf['yarnS
     // Otherwise a client asks a stopped ResourceManager for a quarter of an hour.
     'yarn.resourcemanager.connect.max-wait.ms': 8000,
     'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100,
+    // By default all ResourceManagers of a user share one folder, and one of two that start together can fail there.
+    'yarn.node-attribute.fs-store.root-dir': `file://${join(folders.dataDir, 'node-attributes')}`,
     'yarn.nodemanager.hostname': host,
     'yarn.nodemanager.bind-host': host,
     'yarn.nodemanager.address': `${host}:${ports.nodeManager}`,

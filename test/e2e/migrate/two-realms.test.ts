@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -63,6 +64,11 @@ afterAll(async () => {
   await bench?.[Symbol.asyncDispose]();
   await sandbox?.stop();
   await rm(folder, { recursive: true });
+});
+
+test('each ResourceManager keeps its state in the folder of its own cluster', () => {
+  const stores = globSync('hbase/*/*/*/nodeattribute.mirror', { cwd: sandbox.description.stateDir });
+  expect(stores).toHaveLength(2);
 });
 
 test('migrateTables: between two realms, on YARN, with every wire encrypted and the worker killed', async () => {
