@@ -56,7 +56,8 @@ export async function toCopierJob(
   const zones = await Promise.all([work.from, work.to].map((uri) => files.readEncryptionZone(uri)));
   const isEncrypted = zones.some((zone) => zone !== undefined);
   const call = { ...work, options, isEncrypted, settings: await readSettings(work, deps) };
-  const tuning = copier.tune?.({ ...call, hadoopVersion: (await cluster.readFacts()).hadoopVersion }) ?? [];
+  // A root directory is copied while its HBase is stopped, so nothing here may ask the master.
+  const tuning = copier.tune?.({ ...call, hadoopVersion: (await cluster.readIdentity()).hadoopVersion }) ?? [];
   const program = path === undefined ? copier.program : { path };
   return {
     job: {

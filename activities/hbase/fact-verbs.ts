@@ -65,7 +65,7 @@ export type ClusterFacts = z.output<typeof facts>;
 /** For what creates or replaces tables, which a peer may ship. */
 export type PeeredFacts = ClusterFacts & { peers: PeerInfo[] };
 
-export const identity = facts.pick({ clusterId: true, homeDir: true, settings: true });
+export const identity = facts.pick({ clusterId: true, homeDir: true, settings: true, hadoopVersion: true });
 
 /** The clock of one server, as the agent sends it. */
 export const clock = z.object({

@@ -1,3 +1,4 @@
+import { Failure } from '../../workflows/contract/failure.ts';
 import type { ClusterFacts, FileStore, HBaseCluster } from '../../activities/hbase/cluster.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
 import {
@@ -42,11 +43,14 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
   return {
     name: state.name,
     files,
-    readFacts: async () => readFacts(state),
+    readFacts: async () => {
+      if (state.down) throw new Failure('hbase.failed', `${state.name}: MasterNotRunningException`);
+      return readFacts(state);
+    },
     readClusterKey: async () => readFacts(state).clusterKey,
     readIdentity: async () => {
-      const { clusterId, homeDir, settings } = readFacts(state);
-      return { clusterId, homeDir, settings };
+      const { clusterId, homeDir, settings, hadoopVersion } = readFacts(state);
+      return { clusterId, homeDir, settings, hadoopVersion };
     },
     readFolderRights: async () => undefined,
     listOpenFiles: async (folder) =>

@@ -73,7 +73,7 @@ module TemporalHBase
     # The master is asked only by a gateway that cannot read the root directory.
     def read_identity(_request)
       { 'clusterId' => stored_id || Status.read(@cluster).cluster_id, 'homeDir' => @cluster.files.getHomeDirectory.to_s,
-        'settings' => settings }
+        'settings' => settings, 'hadoopVersion' => hello['hadoopVersion'] }
     end
 
     # The disk that held WALs fill. For those who look again and again: nothing of the servers, and no count of files.

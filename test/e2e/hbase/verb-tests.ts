@@ -18,6 +18,7 @@ export function defineVerbTests(open: () => HBaseCluster): void {
   test('facts: who is there, where the data is, what the line offers', async () => {
     const facts = await open().readFacts();
     expect(await open().readIdentity()).toEqual({
+      hadoopVersion: facts.hadoopVersion,
       clusterId: facts.clusterId,
       homeDir: facts.homeDir,
       settings: facts.settings,

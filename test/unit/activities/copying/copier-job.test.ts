@@ -32,8 +32,7 @@ function toDeps(copier: CopierChoice): StepDeps {
       storageRoots: new Map([['azure', azure]]),
     },
     cluster: async () => ({
-      readFacts: async () => ({ hadoopVersion: '3.3.6' }),
-      readIdentity: async () => ({ settings: HA }),
+      readIdentity: async () => ({ settings: HA, hadoopVersion: '3.3.6' }),
       files: { readEncryptionZone: async (uri: string) => (uri.endsWith('/zone') ? '/zone' : undefined) },
     }),
   } as unknown as StepDeps;
