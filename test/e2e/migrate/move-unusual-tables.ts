@@ -187,4 +187,5 @@ function expectSameSchema({ name, make }: Case, before?: TableDescription, after
   // A newer line gives a family more attributes, with their defaults.
   expect.soft([name, toLastingSchema(after)]).toMatchObject([name, toLastingSchema(before)]);
   expect.soft([name, after?.attributes]).toMatchObject([name, make.attributes ?? {}]);
+  expect.soft(Object.keys(after?.attributes ?? {}), name).not.toContain('temporal-hbase.moved');
 }
