@@ -37,9 +37,13 @@ export async function closeTable({ cluster, table }: TableFence, markPath: strin
 }
 
 /** Gives the table back as it was before, also behind a fence that is still queued. Returns whether it was not so. */
-export async function unfenceTable({ cluster, table, fence }: TableFence, readOnlyBefore: boolean): Promise<boolean> {
+export async function unfenceTable(
+  { cluster, table, fence }: TableFence,
+  readOnlyBefore: boolean,
+  markPath?: string,
+): Promise<boolean> {
   const now = await requireTable(cluster, table);
-  await cluster.giveBack(table, { readOnly: readOnlyBefore, enable: fence === 'disable' });
+  await cluster.giveBack(table, { readOnly: readOnlyBefore, enable: fence === 'disable', markPath });
   return now.readOnly !== readOnlyBefore || (fence === 'disable' && !now.enabled);
 }
 
@@ -124,9 +128,13 @@ async function requireTable(cluster: HBaseCluster, table: TableName): Promise<Ta
   });
 }
 
-/** A table that was READONLY before the run stays so, and no region of it can prove itself writable. */
-export async function giveBack(fence: TableFence, readOnlyBefore: boolean) {
-  const changed = await unfenceTable(fence, readOnlyBefore);
+/**
+ * A table that was READONLY before the run stays so, and no region of it can prove itself writable.
+ *
+ * @param markPath names the attempt, whose guards give the table back at the same time.
+ */
+export async function giveBack(fence: TableFence, readOnlyBefore: boolean, markPath?: string) {
+  const changed = await unfenceTable(fence, readOnlyBefore, markPath);
   return { changed, regions: readOnlyBefore ? 0 : await waitUntilWritable(fence) };
 }
 

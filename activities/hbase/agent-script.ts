@@ -22,6 +22,7 @@ const SHARED = [
   'procedures',
   'descriptors',
   'tables',
+  'shared_alter',
   'table_work',
   'fences',
   'looping_snapshots',

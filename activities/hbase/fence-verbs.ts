@@ -7,9 +7,9 @@ export interface FenceVerbs {
   /**
    * The table as it was before a fence: READONLY as said, and enabled if asked for. Submitted behind every change that is
    * queued for the table's lock, whatever the descriptor says now, since a fence may be among them; returns when nothing
-   * of it is queued any more.
+   * of it is queued any more. On 2.x, callers that name the same `markPath` share one change, so the regions reopen once (HB170).
    */
-  giveBack(table: TableName, as: { readOnly: boolean; enable: boolean }): Promise<void>;
+  giveBack(table: TableName, as: { readOnly: boolean; enable: boolean; markPath?: string }): Promise<void>;
   /** What a change of each table would wait for at the master: locks, queued changes, regions in transition. */
   readTableLocks(tables: TableName[]): Promise<TableLocks[]>;
   /** Per region, a `checkAndPut` that can never write: `rejected` proves READONLY (H16). */

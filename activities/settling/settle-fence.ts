@@ -38,7 +38,10 @@ async function lookAtLastingFence(note: FenceNote, settling: Settling): Promise<
   return { state: 'kept', why, command: unfence, label };
 }
 
-async function lookAtTableFence(note: FenceNote, { cluster, world, dryRun }: Settling): Promise<Leftover> {
+async function lookAtTableFence(
+  note: FenceNote,
+  { cluster, world, dryRun, sourceRecord }: Settling,
+): Promise<Leftover> {
   const { table, readOnlyBefore } = note;
   const now = await cluster.readTable(table);
   if (!now) return { state: 'settled', action: 'the table is gone' };
@@ -46,7 +49,8 @@ async function lookAtTableFence(note: FenceNote, { cluster, world, dryRun }: Set
   const isOpen = now.readOnly === readOnlyBefore && (fence === 'readonly' || now.enabled);
   if (isOpen && dryRun) return { state: 'settled', action: 'takes writes' };
   // Also when the descriptor says open: its regions may still be reopening, and the proof waits for them.
-  const act = () => giveBack({ ctx: world.ctx, cluster, table, fence }, readOnlyBefore);
+  const act = () =>
+    giveBack({ ctx: world.ctx, cluster, table, fence }, readOnlyBefore, sourceRecord.markPath(note.epoch));
   return { state: 'there', action: 'give writes back', proven: true, act };
 }
 

@@ -120,6 +120,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
       title: 'The worker and Temporal are killed inside the fence',
       files: [...shared('core/guard-alone'), ...own('faults/dead-orchestrator')],
     },
+    {
+      title: 'Waves of 12 and 100 tables keep to the bound: cut over, given up, and with a killed worker',
+      files: own('bound/everyday-wave', 'bound/given-up-wave', 'bound/wide-wave'),
+    },
     { title: 'A region server dies in a backup', files: own('faults/dead-server-in-backup') },
     {
       title:

@@ -66,6 +66,11 @@ def setting(name, key)
   plain_admin.getDescriptor(table_name(name)).getValue(key)
 end
 
+# Each change of a table writes its descriptor to a file with the next number.
+def count_descriptors(name)
+  store_files_of(name, '.tabledesc/.tableinfo.*').map { |path| path.getName.split('.')[2].to_i }.max
+end
+
 # Bulk-loads one file with these rows of the family d. HBase splits it by the regions.
 def load_rows(name, numbers, value)
   conf = plain_connection.getConfiguration

@@ -187,7 +187,8 @@ module TemporalHBase
     end
 
     def restore(entry)
-      @areas[:work].restore(name_of(entry), entry['readOnlyBefore'], entry['fence'] == 'disable') { |apply| apply.call }
+      enable = entry['fence'] == 'disable'
+      @areas[:work].restore(name_of(entry), entry['readOnlyBefore'], enable, @settings['markPath']) { |apply| apply.call }
     end
 
     # A table that was READONLY before has nothing to prove but that it is served.

@@ -25,7 +25,7 @@ module TemporalHBase
     end
 
     def give_back(request)
-      restore(request.table, request['readOnly'], request['enable']) { |apply| request.change { apply.call } }
+      restore(request.table, request['readOnly'], request['enable'], request['markPath']) { |apply| request.change { apply.call } }
       nil
     end
 
@@ -44,7 +44,10 @@ module TemporalHBase
 
     # Until the table is as it was and nothing is queued that would change it. What is needed is submitted behind what is
     # queued: the master carries it out in this order, also when no one is left to wait for it. Yields each submission.
-    def restore(table, read_only, enable)
+    #
+    # The worker and the guards of an attempt all look before the first change is queued. Those that name the same mark share it.
+    def restore(table, read_only, enable, mark_path)
+      can_share = mark_path && @cluster.admin { |admin| SharedAlter.offered?(@cluster.connection, admin) }
       loop do
         # First the queue, then the descriptor: what has left the queue in between shows in the descriptor.
         work = Work.read(@cluster)
@@ -52,7 +55,15 @@ module TemporalHBase
         queued = work.nil? ? nil : work.changes(table.getNameAsString)
         wanted = wanted(table, queued, read_only, enable)
         return if wanted == :nothing || (wanted == :blind && blindly(table, read_only, enable) { |apply| yield apply })
-        wanted == :wait ? Work::READING.rest : patiently { submit(table, wanted, read_only) { |apply| yield apply } }
+        if wanted == :wait
+          Work::READING.rest
+        elsif wanted == :alter && can_share
+          # A late fence may follow the shared change, and then needs one of its own.
+          can_share = false
+          patiently { submit_shared(table, read_only, mark_path) { |apply| yield apply } }
+        else
+          patiently { submit(table, wanted, read_only) { |apply| yield apply } }
+        end
       end
     end
 
@@ -123,6 +134,12 @@ module TemporalHBase
       else
         @cluster.admin { |admin| yield lambda { admin.enableTable(table) } }
       end
+    end
+
+    def submit_shared(table, read_only, mark_path)
+      line = Descriptors::Modern
+      descriptor = @cluster.admin { |admin| line.changed(line.read(admin, table), 'readOnly' => read_only) }
+      yield lambda { SharedAlter.new(@cluster.connection, mark_path).attempt(descriptor, PATIENCE_SECONDS * 1000) }
     end
 
     # A master remembers for a quarter of an hour what has ended (HB104), and the client makes JSON of all of it: seconds for

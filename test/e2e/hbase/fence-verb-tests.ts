@@ -38,6 +38,25 @@ export function defineFenceVerbTests(open: () => HBaseCluster): void {
     });
   });
 
+  test('an unfence that callers share: lifts the fence, and also a late fence of the same attempt', async () => {
+    const cluster = open();
+    await withNamespace(cluster, newNamespace(), async (namespace) => {
+      const table = `${namespace}:t`;
+      const giveBack = () =>
+        cluster.giveBack(table, { readOnly: false, enable: false, markPath: `/tmp/${namespace}/mark` });
+      await cluster.createTable({ table, families: [{ name: 'a', maxVersions: 3 }], splitKeys: SPLITS });
+      const { families } = (await cluster.readTable(table))!;
+      await cluster.alterTable(table, { readOnly: true });
+      await Promise.all([giveBack(), giveBack()]);
+      expect((await cluster.probeFence(table)).writable).toHaveLength(4);
+
+      await cluster.alterTable(table, { readOnly: true });
+      await giveBack();
+      expect((await cluster.probeFence(table)).writable).toHaveLength(4);
+      expect(await cluster.readTable(table)).toMatchObject({ readOnly: false, families });
+    });
+  });
+
   test('sentinels and clocks: one row a region, and the clock that stamped it', async () => {
     const cluster = open();
     await withNamespace(cluster, newNamespace(), async (namespace) => {

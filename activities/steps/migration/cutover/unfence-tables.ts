@@ -47,7 +47,7 @@ async function unfence(asked: FenceInput, { cluster, record, world }: Parts) {
   const { fence } = input;
   const opened = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, ({ table, readOnlyBefore }) => {
     const one: TableFence = { ctx: world.ctx, cluster, table, fence };
-    return giveBack(one, noted.get(table)?.readOnlyBefore ?? readOnlyBefore);
+    return giveBack(one, noted.get(table)?.readOnlyBefore ?? readOnlyBefore, record.markPath(input.epoch));
   });
   return {
     changed: opened.some(({ changed }) => changed),
