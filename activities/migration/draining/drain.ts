@@ -175,25 +175,25 @@ async function tolerate<T>(state: Drain, what: string, work: () => Promise<T>): 
   } catch (error) {
     state.ctx.signal.throwIfAborted();
     if (!(error instanceof Failure && error.retryable)) throw error;
-    state.missing = [`${what} failed: ${error.message}`];
-    await pause(state);
+    await pause(state, `${what} failed: ${error.message.replace(/\.$/, '')}`);
     return undefined;
   }
 }
 
-async function pause(state: Drain): Promise<void> {
+/** The deadline cuts the last call short, so a failure is told after what was missing, and does not replace it. */
+async function pause(state: Drain, failure = ''): Promise<void> {
   const { ctx, deadlineMs, missing } = state;
-  if (ctx.nowMs() >= deadlineMs) throw toNotDrained(state);
+  const reason = [describeMissing(missing), failure].filter((part) => part !== '').join('; then ');
+  if (ctx.nowMs() >= deadlineMs) throw toNotDrained(state, reason);
   // A bound around the step may end it first: the last heartbeat then tells what was missing.
-  ctx.progress({ phase: missing.length === 0 ? 'draining' : `not drained yet: ${describeMissing(missing)}` });
+  ctx.progress({ phase: reason === '' ? 'draining' : `not drained yet: ${reason}` });
   await ctx.sleep(POLL_MS);
 }
 
-function toNotDrained({ peerIds, timeLimitMs, missing, source }: Drain): Failure {
+function toNotDrained({ peerIds, timeLimitMs, source }: Drain, reason: string): Failure {
   return new Failure(
     'cutover.failed',
-    `${source.name}: peer ${peerIds.join(', ')} was not drained within ${formatDuration(timeLimitMs)}: ` +
-      `${describeMissing(missing)}.`,
+    `${source.name}: peer ${peerIds.join(', ')} was not drained within ${formatDuration(timeLimitMs)}: ${reason}.`,
     { cluster: source.name },
   );
 }

@@ -40,6 +40,7 @@ test('a wave that the guard and the worker give up together: each table reopens 
   });
   tellCutover(status);
   expect(status.cutovers[0]).toMatchObject({ outcome: 'unfenced', fencedAt: expect.any(String) });
+  expect(status.cutovers[0].failure?.message).toContain('from before the roll');
   await writer.waitForAcknowledged(5 * TABLES.length);
   await writer.stop();
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { setMark } from '../../../../../../activities/steps/migration/cutover/set-mark.ts';
 import { proveDrained } from '../../../../../../activities/steps/migration/cutover/prove-drained.ts';
+import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { readValues } from '../../../../../model/model-fixture.ts';
 import {
   createStepsFixture,
@@ -97,6 +98,23 @@ describe('proveDrained', () => {
       code: 'cutover.failed',
       message: expect.stringContaining('from before the roll') as string,
     });
+  });
+
+  test('no proof: a last reading that runs out of time does not hide what the drain has waited for', async () => {
+    const fixture = await createStepsFixture();
+    await fixture.replicate();
+    const { cluster } = fixture.old;
+    await fixture.settle(cluster.disablePeer(PEER_ID));
+    await writeMany(fixture, 5);
+    const lateMs = fixture.clock.nowMs() + 19_000;
+    const readPeerQueues = async (id: string) => {
+      if (fixture.clock.nowMs() > lateMs) throw new Failure('hbase.failed', 'No answer.');
+      return cluster.readPeerQueues(id);
+    };
+    replaceVerbs(fixture, { readPeerQueues }, 'old');
+    await expect(fixture.call(proveDrained, input(fixture, 20_000))).rejects.toThrow(
+      /from before the roll.*; then reading the queues failed: No answer\.$/,
+    );
   });
 
   test.each([
