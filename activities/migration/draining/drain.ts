@@ -29,8 +29,8 @@ const LONGEST_ROLL_TICK_MS = 60_000;
 interface Drain extends DrainOptions {
   deadlineMs: number;
   sentinels: Sentinels;
-  /** What was last seen missing, for the message at the deadline. */
-  missing: string[];
+  /** What was last seen missing, and what has failed since. The deadline fails the last call, so its message needs both. */
+  last: { missing: string[]; failure?: string };
 }
 type Pass = DrainProof['passes'][number];
 
@@ -45,7 +45,12 @@ type Pass = DrainProof['passes'][number];
 export async function drain(options: DrainOptions): Promise<DrainProof> {
   if (options.peerIds.length === 0) throw new Failure('internal', 'A drain without a peer proves nothing.');
   const startedMs = options.ctx.nowMs();
-  const state: Drain = { ...options, deadlineMs: startedMs + options.timeLimitMs, sentinels: new Map(), missing: [] };
+  const state: Drain = {
+    ...options,
+    deadlineMs: startedMs + options.timeLimitMs,
+    sentinels: new Map(),
+    last: { missing: [] },
+  };
   for (let round = 1; ; round += 1) {
     const rolled = await rollWals(state, round);
     const passes = rolled && (await waitForTwoPasses(state, rolled));
@@ -69,7 +74,7 @@ async function rollWals(state: Drain, round: number): Promise<RolledWal[] | unde
     const now = await readQueues(state);
     const judged = now?.[0] && judgeRolled(before[0], now[0]);
     if (judged && 'serversChanged' in judged) {
-      state.missing = [judged.serversChanged];
+      state.last = { missing: [judged.serversChanged] };
       await pause(state);
       return undefined;
     }
@@ -78,7 +83,7 @@ async function rollWals(state: Drain, round: number): Promise<RolledWal[] | unde
       state.sentinels.clear();
       return (await writeSentinels(state, `${round}.after`)) ? judged.rolled : undefined;
     }
-    if (judged) state.missing = [judged.waiting];
+    if (judged) state.last = { missing: [judged.waiting] };
     await pause(state);
   }
 }
@@ -109,12 +114,12 @@ async function look(state: Drain, rolled: RolledWal[]): Promise<Pass | 'roll-aga
   const listed = await readQueues(state);
   if (!listed) return undefined;
   const judged = listed.map((queues, at) => judgeDrained({ peerId: state.peerIds[at] ?? '', queues, rolled }));
-  state.missing = judged.flatMap(({ missing }) => missing);
+  state.last = { missing: judged.flatMap(({ missing }) => missing) };
   if (judged.some(({ rollAgain }) => rollAgain)) {
     await pause(state);
     return 'roll-again';
   }
-  if (state.missing.length > 0) return undefined;
+  if (state.last.missing.length > 0) return undefined;
   const servers = [...new Set(listed.flatMap(({ liveServers }) => liveServers))].sort();
   return { at: new Date(state.ctx.nowMs()).toISOString(), servers, wals: countHeld(listed) };
 }
@@ -132,7 +137,7 @@ async function haveSentinelsArrived(state: Drain): Promise<boolean> {
   const read = () => listMissingSentinels({ target, markerTable }, sentinels);
   const rows = await tolerate(state, 'reading the sentinels', read);
   if (rows && rows.length > 0) {
-    state.missing = [`${rows.length} of ${state.sentinels.size} sentinels are not on the target`];
+    state.last = { missing: [`${rows.length} of ${state.sentinels.size} sentinels are not on the target`] };
   }
   return rows?.length === 0;
 }
@@ -155,7 +160,7 @@ async function writeSentinels(state: Drain, word: string): Promise<boolean> {
   if (!peers) return false;
   // The attempt of a worker that is cut off outlives its run, and must write nothing after the run's last roll (H10).
   if (!peers.some(({ id }) => peerIds.includes(id))) {
-    state.missing = ['the peer does not exist any more'];
+    state.last = { missing: ['the peer does not exist any more'] };
     await pause(state);
     return false;
   }
@@ -175,14 +180,15 @@ async function tolerate<T>(state: Drain, what: string, work: () => Promise<T>): 
   } catch (error) {
     state.ctx.signal.throwIfAborted();
     if (!(error instanceof Failure && error.retryable)) throw error;
-    await pause(state, `${what} failed: ${error.message.replace(/\.$/, '')}`);
+    state.last.failure = `${what} failed: ${error.message.replace(/\.$/, '')}`;
+    await pause(state);
     return undefined;
   }
 }
 
-/** The deadline cuts the last call short, so a failure is told after what was missing, and does not replace it. */
-async function pause(state: Drain, failure = ''): Promise<void> {
-  const { ctx, deadlineMs, missing } = state;
+async function pause(state: Drain): Promise<void> {
+  const { ctx, deadlineMs } = state;
+  const { missing, failure = '' } = state.last;
   const reason = [describeMissing(missing), failure].filter((part) => part !== '').join('; then ');
   if (ctx.nowMs() >= deadlineMs) throw toNotDrained(state, reason);
   // A bound around the step may end it first: the last heartbeat then tells what was missing.
