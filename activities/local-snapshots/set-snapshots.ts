@@ -2,7 +2,7 @@ import type { RemovedSnapshots } from '../../workflows/contract/local-snapshots/
 import type { SnapshotRetention } from '../../workflows/contract/local-snapshots/requests/snapshot-tables.ts';
 import type { RunId, SnapshotName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster, SnapshotInfo } from '../hbase/cluster.ts';
-import { deleteSnapshotIfThere } from '../hbase/delete-snapshot.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import type { KeptSnapshot, KeptSnapshots } from '../run-record/record-files.ts';
 import type { RunRecords } from '../run-record/run-record.ts';
 import type { StepContext } from '../step/context.ts';
@@ -54,7 +54,7 @@ export async function deleteOwned(
     if (workflowId !== undefined) inUse.push({ snapshot, workflowId });
     else {
       ctx.progress({ phase: `delete ${snapshot}`, table });
-      await deleteSnapshotIfThere(cluster, snapshot);
+      await unlessGone(cluster.deleteSnapshot(snapshot));
       removed.push(snapshot);
     }
   }

@@ -1,6 +1,7 @@
 import type { PeerId } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import type { StepWorld } from '../step/define-step.ts';
 import { waitUntil } from '../step/wait-until.ts';
 
@@ -14,8 +15,8 @@ export async function removePeer(
 ): Promise<void> {
   const peer = (await cluster.listPeers()).find((one) => one.id === id);
   // Disabling a disabled peer is an error since 2.1 (HB4); a batch in flight then lands before the queue goes.
-  if (peer?.enabled) await cluster.disablePeer(id);
-  if (peer) await cluster.removePeer(id);
+  if (peer?.enabled) await unlessGone(cluster.disablePeer(id));
+  if (peer) await unlessGone(cluster.removePeer(id));
   await waitUntil({ ctx, everyMs: POLL_MS, limitMs: GONE_LIMIT_MS }, async () => {
     const missing = await describeLeft(cluster, id);
     return missing === undefined ? { found: undefined } : { missing, cluster: cluster.name };

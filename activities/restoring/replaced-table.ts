@@ -2,6 +2,7 @@ import type { CarriedLimits } from '../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
 import type { SnapshotPlace } from '../hbase/backup-verbs.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import type { RestoredTableNote } from '../run-record/note-values.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import type { RunSide } from '../step/define-step.ts';
@@ -34,7 +35,7 @@ function hasFileLists({ attributes, families }: Pick<TableDescription, 'attribut
 /** Drops a disabled table, after the run record has what HBase deletes with it. */
 export async function dropKeepingLimits({ cluster, record }: RunSide, table: TableName): Promise<void> {
   await record.keepFirst(`limits ${table}`, async () => (await readLimits(cluster, table)).limits);
-  await cluster.deleteTable(table);
+  await unlessGone(cluster.deleteTable(table));
 }
 
 /** What has to be set again on a table that this run has dropped. Up to 0.2.0 it was in the note. */

@@ -4,6 +4,7 @@ import type { SnapshotName, TableName } from '../../workflows/contract/names.ts'
 import type { RunRef } from '../../workflows/contract/run.ts';
 import { digestOf } from '../digest.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import { mintSnapshotName } from '../names/mint-names.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { type StepContext, toActivityId } from '../step/context.ts';
@@ -69,6 +70,6 @@ async function ensureWhole(
   }
   const files = await cluster.readSnapshotFiles(snapshot);
   if (files?.missing === 0) return;
-  if (files) await cluster.deleteSnapshot(snapshot);
+  if (files) await unlessGone(cluster.deleteSnapshot(snapshot));
   throw new Failure('step.not-converged', `The snapshot ${snapshot} is incomplete.`, { cluster: cluster.name, table });
 }

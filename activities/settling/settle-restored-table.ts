@@ -1,6 +1,7 @@
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import { toUndoneName } from '../names/own-names.ts';
 import type { NoteValues, RestoredTableNote } from '../run-record/note-values.ts';
 import { formatReplicate } from '../replication/scope-command.ts';
@@ -118,7 +119,7 @@ async function giveBack(note: RestoredTableNote, settling: Settling): Promise<vo
   const isNeeded = hasUnsafeReferences || (await lendsMobFiles(cluster, failsafe));
   const isEnabled = (await cluster.readTable(table))?.enabled === true;
   if (isEnabled && !enabledBefore) await cluster.disableTable(table);
-  await (isNeeded ? keepStage(record, table, 'failsafe needed') : cluster.deleteSnapshot(failsafe));
+  await (isNeeded ? keepStage(record, table, 'failsafe needed') : unlessGone(cluster.deleteSnapshot(failsafe)));
   if (enabledBefore && !isEnabled) await cluster.enableTable(table);
 }
 

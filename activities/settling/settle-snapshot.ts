@@ -1,7 +1,7 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { SnapshotName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
-import { deleteSnapshotIfThere } from '../hbase/delete-snapshot.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import { compactsByItself, countUnsafeReferences } from '../restoring/cloned-references.ts';
 import { lendsMobFiles, mayBorrowMobFiles, toMobRewritten } from '../restoring/mob-files.ts';
 import { hasKept } from '../run-record/record-files.ts';
@@ -30,7 +30,7 @@ export const lookAtSnapshot: Look<NoteValues['snapshot']> = async ({ subject, va
   if (scratchUri !== undefined && (await cluster.files.list(scratchUri)).length > 0) {
     const act = async (): Promise<void> => {
       await cluster.closeSnapshotReading(scratchUri);
-      await deleteSnapshotIfThere(cluster, subject);
+      await unlessGone(cluster.deleteSnapshot(subject));
     };
     return { state: 'there', action: `remove ${scratchUri}, and delete ${subject}`, act };
   }
@@ -144,7 +144,7 @@ async function listSnapshotAndFailsafes(cluster: HBaseCluster, snapshot: Snapsho
  * that of its snapshot, so two may want to delete it.
  */
 async function deleteSnapshots(cluster: HBaseCluster, names: SnapshotName[]): Promise<void> {
-  for (const name of names) await deleteSnapshotIfThere(cluster, name);
+  for (const name of names) await unlessGone(cluster.deleteSnapshot(name));
 }
 
 export function findTemporaryManifest(cluster: HBaseCluster, snapshot: SnapshotName) {

@@ -3,6 +3,7 @@ import type { SettledNotes } from '../../workflows/contract/notes.ts';
 import type { TableDescription } from '../hbase/table-verbs.ts';
 import type { MissingPart } from '../step/wait-until.ts';
 import type { HBaseCluster, PeerInfo } from '../hbase/cluster.ts';
+import { unlessGone } from '../hbase/unless-gone.ts';
 import { readDecisions } from '../migration/fencing/decisions.ts';
 import { isPlaceholder } from '../restoring/placeholder.ts';
 import type { LiftedFence, NoteValues } from '../run-record/note-values.ts';
@@ -89,8 +90,8 @@ async function lookAtQuotas(
 }
 
 export async function dropTable(cluster: HBaseCluster, table: TableName): Promise<void> {
-  if ((await cluster.readTable(table))?.enabled) await cluster.disableTable(table);
-  await cluster.deleteTable(table);
+  if ((await cluster.readTable(table))?.enabled) await unlessGone(cluster.disableTable(table));
+  await unlessGone(cluster.deleteTable(table));
 }
 
 async function keepStale({ table, before }: NoteValues['target-table'], settling: Settling): Promise<Leftover> {
@@ -172,7 +173,7 @@ export const lookAtNamespace: Look<NoteValues['namespace']> = async ({ subject: 
   const tables = (await cluster.listTables()).filter((table) => splitTableName(table).namespace === namespace);
   const command = `drop_namespace '${namespace}'`;
   if (tables.length > 0) return { state: 'kept', why: `it holds ${tables.slice(0, 5).join(', ')}`, command };
-  return { state: 'there', action: 'remove it', act: () => cluster.deleteNamespace(namespace) };
+  return { state: 'there', action: 'remove it', act: () => unlessGone(cluster.deleteNamespace(namespace)) };
 };
 
 /** Tombstones may be purged again once everything has been drained (H14). */
@@ -201,5 +202,5 @@ export const lookAtScratch: Look<NoteValues['scratch']> = async ({ subject: name
 async function dropNamespace(cluster: HBaseCluster, namespace: string): Promise<void> {
   const tables = (await cluster.listTables()).filter((table) => splitTableName(table).namespace === namespace);
   for (const table of tables) await dropTable(cluster, table);
-  await cluster.deleteNamespace(namespace);
+  await unlessGone(cluster.deleteNamespace(namespace));
 }

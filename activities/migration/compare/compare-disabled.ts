@@ -6,7 +6,7 @@ import { findScratchPlace } from '../../comparing/scratch-place.ts';
 import { isSameRange } from '../../comparing/compare-ranges.ts';
 import { type Comparison, emptyTally, listRanges } from '../../comparing/comparison.ts';
 import { type KeyRange, nextKey } from '../../comparing/key-ranges.ts';
-import { deleteSnapshotIfThere } from '../../hbase/delete-snapshot.ts';
+import { unlessGone } from '../../hbase/unless-gone.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { mintSnapshotName } from '../../names/mint-names.ts';
 import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
@@ -66,7 +66,7 @@ async function openReading({ cluster, record }: RunSide, of: { table: TableName;
   const { scratchUri } = await record.note('snapshot', snapshot, { ...of, scratchUri: `${folder}/${snapshot}` });
   const remove = async (): Promise<void> => {
     await cluster.closeSnapshotReading(scratchUri);
-    await deleteSnapshotIfThere(cluster, snapshot);
+    await unlessGone(cluster.deleteSnapshot(snapshot));
   };
   await remove();
   await cluster.takeSnapshot(snapshot, table);

@@ -3,6 +3,7 @@ import type { SnapshotName } from '../../../workflows/contract/names.ts';
 import { type ChangeWorld, defineStep } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { HBaseCluster, SnapshotFiles } from '../../hbase/cluster.ts';
+import { unlessGone } from '../../hbase/unless-gone.ts';
 import { requireNotCutOver } from '../../migration/fencing/marks.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
 import { waitUntil } from '../../step/wait-until.ts';
@@ -99,7 +100,7 @@ async function tryUntilSound(input: TakeSnapshotInput, world: ChangeWorld<'takeS
       skipFlush = true;
       const sinceMs = await record.keepFirst(flushed, async () => ctx.nowMs());
       // It is ours by name, and not yet exported.
-      await cluster.deleteSnapshot(snapshot);
+      await unlessGone(cluster.deleteSnapshot(snapshot));
       // The other tables of a backup, and the runs that need its root, do not wait for this one.
       if (run.source === run.target && ctx.nowMs() - sinceMs > LONGEST_OF_A_BACKUP_MS)
         throw new Failure(

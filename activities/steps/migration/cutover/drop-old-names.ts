@@ -7,6 +7,7 @@ import { dropTable } from '../../../settling/settle-tables.ts';
 import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide, type RunSide } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
+import { unlessGone } from '../../../hbase/unless-gone.ts';
 
 const POLL_MS = 5_000;
 
@@ -62,5 +63,5 @@ async function dropEmptyNamespaces({ cluster, record }: RunSide, renamed: readon
   const former = new Set(renamed.map(({ table }) => splitTableName(table).namespace));
   for (const { subject } of notes)
     if (former.has(subject) && namespaces.includes(subject) && !used.has(subject))
-      await cluster.deleteNamespace(subject);
+      await unlessGone(cluster.deleteNamespace(subject));
 }

@@ -2,7 +2,7 @@ import type { RenamedTable } from '../../../../workflows/contract/migration/plan
 import { type SnapshotName, splitTableName, type TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { digestOf } from '../../../digest.ts';
-import { deleteSnapshotIfThere } from '../../../hbase/delete-snapshot.ts';
+import { unlessGone } from '../../../hbase/unless-gone.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { judgeCloneName } from '../../../names/clone-limits.ts';
 import { mintSnapshotName } from '../../../names/mint-names.ts';
@@ -72,5 +72,5 @@ async function makeClone({ cluster, record }: RunSide, { table, snapshot, clone 
 /** The notes stay, since a request whose answer was lost may still make either. */
 async function removeClone({ cluster }: RunSide, { snapshot, clone }: Rehearsal): Promise<void> {
   if (await cluster.readTable(clone)) await dropTable(cluster, clone);
-  await deleteSnapshotIfThere(cluster, snapshot);
+  await unlessGone(cluster.deleteSnapshot(snapshot));
 }

@@ -1,5 +1,6 @@
 import type { PeerRef } from '../../../../workflows/contract/migration/plan.ts';
 import { withoutCancellation } from '../../../hbase/request-scope.ts';
+import { unlessGone } from '../../../hbase/unless-gone.ts';
 import { defineStep, type RunSide } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
@@ -50,7 +51,7 @@ async function noteAgain({ cluster, record }: Pick<RunSide, 'cluster' | 'record'
   try {
     await record.note('peer', peer.id, peer);
   } catch (error) {
-    if (!(await record.exists())) await cluster.removePeer(peer.id);
+    if (!(await record.exists())) await unlessGone(cluster.removePeer(peer.id));
     throw error;
   }
 }

@@ -1,0 +1,13 @@
+import { Failure } from '../../workflows/contract/failure.ts';
+
+/**
+ * Awaits a call that removes something, or prepares its removal. An earlier attempt may complete the same removal between
+ * the look and the call, so it is a success if the thing is gone.
+ */
+export async function unlessGone(call: Promise<void>): Promise<void> {
+  try {
+    await call;
+  } catch (error) {
+    if (!(error instanceof Failure && error.code === 'hbase.not-found')) throw error;
+  }
+}
