@@ -60,6 +60,7 @@ export async function startLiveMigration(
   });
   const until: LiveMigration['until'] = (what, is, timeoutMs = SLOW_MS) =>
     waitForStatus(bench, workflowId, { what, is, timeoutMs });
+  let approvedEpoch = 0;
   return {
     workflowId,
     table,
@@ -73,9 +74,16 @@ export async function startLiveMigration(
     async approve() {
       const gate = await until('the gate', ({ canCutOver, blockers }) => canCutOver && blockers.length === 1);
       await bench.hbase.approveCutover(workflowId, { by: 'test', digest: gate.evidenceDigest! });
-      return gate.cutovers.length + 1;
+      approvedEpoch = gate.cutovers.length + 1;
+      return approvedEpoch;
     },
     async expectNothingLost() {
+      // After a failed attempt the run would wait at its gate until the test's time is over.
+      const { cutovers } = await until(
+        'the decision',
+        (status) => status.cutovers[approvedEpoch - 1]?.outcome !== undefined,
+      );
+      expect(cutovers.at(-1)?.outcome, cutovers.at(-1)?.failure?.message).toBe('cut-over');
       expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
       await writer.waitForAcknowledged(20);
       await writer.stop();
