@@ -45,7 +45,9 @@ export function defineCopyLinksTest(): void {
     await loadTables(profile.sandbox.clusters.old, slow);
     await using onNew = openPlainClient(profile.sandbox.clusters.new);
     const names = slow.map(({ name }) => name);
-    await using migration = await startLiveMigration(profile, names, { parallelTables: 1, mappers: 1, bandwidthMb: 1 });
+    await using migration = await startLiveMigration(profile, names, {
+      copy: { parallelTables: 1, mappers: 1, bandwidthMb: 1 },
+    });
     const exporting = ({ tables }: MigrationStatus) =>
       tables.find(({ table, phase }) => names.includes(table) && phase === 'copying')?.table;
 

@@ -44,7 +44,10 @@ export interface LiveMigration extends AsyncDisposable {
 export async function startLiveMigration(
   { bench, sandbox }: Profile,
   otherTables: string[] = [],
-  copy?: { parallelTables: number; mappers: number; bandwidthMb: number },
+  {
+    copy,
+    maxWritePause,
+  }: { copy?: { parallelTables: number; mappers: number; bandwidthMb: number }; maxWritePause?: string } = {},
 ): Promise<LiveMigration> {
   const name = newNamespace();
   const table = `${name}:t`;
@@ -55,7 +58,7 @@ export async function startLiveMigration(
     tables: [table, ...otherTables],
     name,
     copy,
-    cutover: { switchClients: 'switch-writers' },
+    cutover: { switchClients: 'switch-writers', maxWritePause },
     acceptWarnings: ACCEPTED,
   });
   const until: LiveMigration['until'] = (what, is, timeoutMs = SLOW_MS) =>

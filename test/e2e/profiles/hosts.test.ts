@@ -32,7 +32,8 @@ test("like hosts: HBase's own test tools write through a migration with a half-o
   };
 
   await writeRound();
-  await using migration = await startLiveMigration(profile, [list, loaded]);
+  // With 14 ordinary JVMs on two cores, three tables are at the limit of the default bound. `broken-links.ts` tests that bound.
+  await using migration = await startLiveMigration(profile, [list, loaded], { maxWritePause: '60s' });
   await migration.untilStep('takeSnapshot');
   await Promise.all([writeRound(), migration.untilStep('waitForCatchUp')]);
   await links!.breakLink('old to new', 'half-open');
