@@ -77,6 +77,8 @@ async function restoreToInstant(stage: Stage): Promise<void> {
   await run('backup schedule apply backups.yaml');
   await runSchedule(stage, 'archive');
   await runSchedule(stage, 'backup');
+  // The instant is up to two seconds before the deletes, and must lie after the backup.
+  await sleep(2_000);
   const { firstMs } = await deleteRows(sandbox.clusters.old, { table: 'shop:items', prefix: '3' });
   const before = new Date(Math.floor(firstMs / 1_000) * 1_000 - 1_000).toISOString().replace('.000', '');
   // An archive ends two seconds before its last run.
