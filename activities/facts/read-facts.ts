@@ -20,6 +20,7 @@ import { findClosedPorts } from './closed-ports.ts';
 import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts.ts';
 import { readSeenRoot } from './seen-root.ts';
 import { readStaleCopy } from './stale-copy.ts';
+import { withOnlyStuckRegions } from './stuck-regions.ts';
 
 /** Tables are read a few at a time: each is several calls to one master. */
 const READERS = 8;
@@ -35,7 +36,10 @@ export interface WaveInput {
 export async function readPreflightFacts(input: WaveInput, world: StepWorld): Promise<PreflightFacts> {
   const { request, tables, stagingRoot } = input;
   const measureWrites = await startCountingWrites(await world.deps.cluster(request.source), tables, world.ctx);
-  const [source, target] = await Promise.all([readSide(request.source, world), readSide(request.target, world)]);
+  const [source, target] = await Promise.all([
+    readSettledSide(request.source, world),
+    readSettledSide(request.target, world),
+  ]);
   const targetRoot = toSharedUri(target.facts.rootDir, { owner: target, reader: source });
   const [tableFacts, failedProbes, surroundings, closedPorts] = await Promise.all([
     readTables({ tables, source, target, families: request.families }, world),
@@ -143,6 +147,12 @@ export async function readSide(name: ClusterName, { deps, ctx }: StepWorld): Pro
     held.map((table) => ({ table, runId, workflowId })),
   );
   return { name, facts, root, wals, clocks, namespaces, tableNames, unlogged, peerLags, claims };
+}
+
+/** A caller that judges the regions in transition reads this, which may wait some seconds for moving regions. */
+export async function readSettledSide(name: ClusterName, world: StepWorld): Promise<SideFacts> {
+  const side = await readSide(name, world);
+  return { ...side, facts: await withOnlyStuckRegions(await world.deps.cluster(name), side.facts, world.ctx) };
 }
 
 /** They include the address by which the other cluster reaches it. */

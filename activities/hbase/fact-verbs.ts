@@ -15,6 +15,8 @@ export interface FactVerbs {
   readClusterKey(): Promise<string>;
   /** Space of the file system of the WALs. */
   readSpace(): Promise<DiskSpace>;
+  /** Encoded names of the regions that are being moved, opened or closed. */
+  listTransitions(): Promise<string[]>;
   /** IDs of the YARN applications with this tag that have not ended. There are none where MapReduce is local. */
   listApplications(tag: string): Promise<string[]>;
   /**

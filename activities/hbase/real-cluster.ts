@@ -71,6 +71,7 @@ function createFactVerbs(call: Call, overriding: Overriding): FactVerbs {
       (await overriding.readClusterKey?.()) ?? withOverrides(await call('readFacts'), overriding).clusterKey,
     readIdentity: () => call('readIdentity'),
     readSpace: () => call('readSpace'),
+    listTransitions: () => call('listTransitions'),
     listApplications: (tag) => call('listApplications', { tag }),
     readClocks: (markerTable) => readClocks(call, markerTable),
   };

@@ -54,6 +54,7 @@ export const VERBS = {
   readFacts: read(facts),
   readIdentity: read(identity),
   readSpace: read(diskSpace),
+  listTransitions: read(texts),
   listApplications: read(texts),
   readReportedClocks: read(z.array(clock)),
   readUnloggedMutations: read(z.array(unloggedCount)),

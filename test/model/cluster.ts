@@ -57,6 +57,8 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
       const { capacityBytes, freeBytes } = readFacts(state);
       return { capacityBytes, freeBytes };
     },
+    // The regions of the model open at once.
+    listTransitions: async () => [],
     // The jobs of the model end with their process.
     listApplications: async () => [],
     readClocks: async (markerTable) => readServerClocks(state, writeToEachRegion(state, markerTable)),

@@ -81,6 +81,10 @@ module TemporalHBase
       space(@cluster.wal_root)
     end
 
+    def list_transitions(_request)
+      @cluster.admin { |admin| Status.read_transitions(admin) }.map { |transition| transition['region'] }
+    end
+
     # A server's clock at its last report, so its clock now is at or past this; at most `hbase.regionserver.msginterval`
     # (3 s) behind.
     def read_reported_clocks(_request)

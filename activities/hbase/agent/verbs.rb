@@ -6,6 +6,7 @@ module TemporalHBase
     'readFacts' => [:facts, :read_facts, :read],
     'readIdentity' => [:facts, :read_identity, :read],
     'readSpace' => [:facts, :read_space, :read],
+    'listTransitions' => [:facts, :list_transitions, :read],
     'listApplications' => [:applications, :list_applications, :read],
     'readReportedClocks' => [:facts, :read_reported_clocks, :read],
     'readUnloggedMutations' => [:facts, :read_unlogged_mutations, :read],

@@ -6,7 +6,7 @@ import { toClusterReport } from '../../../workflows/contract/cluster-report.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { judgeOwnPorts } from '../../facts/closed-ports.ts';
-import { readSide } from '../../facts/read-facts.ts';
+import { readSettledSide } from '../../facts/read-facts.ts';
 import { describeCluster } from '../../facts/describe-cluster.ts';
 import { judgeClocks } from '../../facts/judge-clocks.ts';
 import { judgeGateways } from '../../facts/judge-gateways.ts';
@@ -35,7 +35,7 @@ function requireKnown(names: ClusterName[], { deps: { inventory } }: StepWorld):
 }
 
 async function checkOne(cluster: ClusterName, world: StepWorld): Promise<ClusterReport> {
-  const side = await readSide(cluster, world);
+  const side = await readSettledSide(cluster, world);
   const [closedPorts, stateFolder, survival, phoenix] = await Promise.all([
     judgeOwnPorts(side, world),
     checkStateFolder(cluster, world),

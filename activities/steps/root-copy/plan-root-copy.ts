@@ -14,6 +14,7 @@ import {
 } from '../../facts/plan-operation.ts';
 import { addPeers } from '../../facts/add-peers.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
+import { withOnlyStuckRegions } from '../../facts/stuck-regions.ts';
 import type { FileEntry, HBaseCluster } from '../../hbase/cluster.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { findClusterRecord, RECORD_FOLDER } from '../../root-copy/cluster-record.ts';
@@ -31,13 +32,17 @@ const NEVER = new Set(['oldWALs', 'peers', '.tmp', 'staging', '.hbck', RECORD_FO
 /** Answers with all reasons at once, or with the plan. Writes nothing but a probe file in the root, which it removes. */
 export const planRootCopy = defineActivity({ name: 'planRootCopy', run: plan });
 
-async function plan({ request: given, workflowId }: PlanOperationInput, { deps }: StepWorld): Promise<RootCopyPlan> {
+async function plan(
+  { request: given, workflowId }: PlanOperationInput,
+  { deps, ctx }: StepWorld,
+): Promise<RootCopyPlan> {
   const { inventory } = deps;
   const request = requireRequest(given, inventory);
   const root = { name: request.root, uri: requireRootFolder(request.root, inventory) };
   const stored = request.from && requireRootFolder(request.from, inventory);
   const place = await openPlace(request.cluster, deps);
-  const { cluster, facts } = place;
+  const { cluster } = place;
+  const facts = await withOnlyStuckRegions(cluster, place.facts, ctx);
   const from = stored ?? facts.rootDir;
   const entries = await cluster.files.list(from);
   const measure = async (folder: string) => ({

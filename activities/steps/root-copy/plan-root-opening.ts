@@ -3,13 +3,14 @@ import type { RootOpeningPlan } from '../../../workflows/contract/root-copy/copy
 import { OPEN_ROOT_COPY } from '../../../workflows/contract/root-copy/requests/copy-root.ts';
 import { openPlace, requireClusterRequest, sealPlan } from '../../facts/plan-operation.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
+import { withOnlyStuckRegions } from '../../facts/stuck-regions.ts';
 import { findClusterRecord } from '../../root-copy/cluster-record.ts';
 import { judgeTransitions } from '../../root-copy/judge-root-copy.ts';
 import { toFindings } from '../../root-copy/root-directory.ts';
 
 export const planRootOpening = defineActivity({
   name: 'planRootOpening',
-  run: async ({ request: given, workflowId }, { deps }) => {
+  run: async ({ request: given, workflowId }, { deps, ctx }) => {
     const request = requireClusterRequest(OPEN_ROOT_COPY.parse(given), deps.inventory);
     const name = request.cluster;
     const place = await openPlace(name, deps);
@@ -21,7 +22,7 @@ export const planRootOpening = defineActivity({
         !record && `${rootDir}, the root directory of ${name}, has no record of a copy.`,
       ),
       ...toFindings('rootdir.protected', deps.inventory.clusters.get(name)?.protected && `${name} is protected.`),
-      ...judgeTransitions(name, place.facts),
+      ...judgeTransitions(name, await withOnlyStuckRegions(place.cluster, place.facts, ctx)),
     ];
     requireAcceptable(findings, { refusal: `${name} cannot be opened yet`, ...request });
     const claims = record?.tables.map(({ table }) => table) ?? [];

@@ -31,6 +31,10 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     expect(facts.settings['hbase.snapshot.enabled']).toBe('true');
   });
 
+  test('transitions: a cluster at rest lists none', async () => {
+    await expect.poll(() => open().listTransitions(), { timeout: 30_000 }).toEqual([]);
+  });
+
   test('a disabled table: its files say whether it has rows; a READONLY one: its snapshot is taken without a flush', async () => {
     const cluster = open();
     await withNamespace(cluster, newNamespace(), async (namespace) => {

@@ -58,7 +58,7 @@ export const PREFLIGHT_CODES = {
   ),
   'cluster.regions-in-transition': row(
     'warn',
-    'Snapshots fail while a region is not open',
+    'Regions stay in transition for 15 s. Snapshots fail while a region is not open',
     'Wait until they are open. If they stay, look at the page of the master',
   ),
   'replication.off': untriedRow(

@@ -49,7 +49,7 @@ export const ROOT_COPY_CODES = {
     'The cluster is `protected`, so it is never a target',
     'Name the cluster that was started on the copy',
   ),
-  'rootdir.in-transition': row('error', 'Regions are being moved, opened or closed', 'Wait until all regions are open'),
+  'rootdir.in-transition': row('error', 'Regions stay in transition for 15 s', 'Wait until all regions are open'),
   'rootdir.peers': untriedRow(
     'warn',
     'Replication peers and their queues are not copied',

@@ -1,0 +1,29 @@
+import type { HBaseCluster } from '../hbase/cluster.ts';
+import type { ClusterFacts } from '../hbase/fact-verbs.ts';
+import type { StepContext } from '../step/context.ts';
+import { waitUntil } from '../step/wait-until.ts';
+
+const POLL_MS = 500;
+/** A region that moves first flushes its memstore, which takes some seconds on a busy server. */
+const LONGEST_MOVE_MS = 15_000;
+
+/**
+ * The balancer and splits keep some region of a healthy cluster in transition, at times for minutes on end. So a plan counts
+ * only the regions that stay in transition, and waits for no region whose move begins later.
+ */
+export async function withOnlyStuckRegions<Facts extends ClusterFacts>(
+  cluster: HBaseCluster,
+  facts: Facts,
+  ctx: StepContext,
+): Promise<Facts> {
+  if (facts.regionsInTransition === 0) return facts;
+  let staying = await cluster.listTransitions();
+  const waiting = { ctx, everyMs: POLL_MS, limitMs: LONGEST_MOVE_MS, late: (): number => staying.length };
+  const regionsInTransition = await waitUntil(waiting, async () => {
+    const current = new Set(await cluster.listTransitions());
+    staying = staying.filter((region) => current.has(region));
+    if (staying.length === 0) return { found: 0 };
+    return { missing: `${staying.length} regions are in transition`, cluster: cluster.name };
+  });
+  return { ...facts, regionsInTransition };
+}
