@@ -6,6 +6,7 @@ import { createActivities } from '../../../worker/activities.ts';
 import { type ConnectedDeps, createDeps } from '../../../worker/deps.ts';
 import type { Steps } from '../../../workflows/contract/both/steps.ts';
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import { toReopenTurns } from '../../../workflows/contract/reopen-turns.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import { toPeer, toRun } from '../../support/recipe-bench.ts';
 import { timed } from '../backup/by-hand.ts';
@@ -16,7 +17,6 @@ const MANY = 1_000;
 /** Tables. A run takes up to 300, so more of them are moved in several, one after another. */
 const IN_ONE_RUN = 250;
 /** As the workflow does it. */
-const SCOPES_AT_ONCE = 1;
 const COPIES_AT_ONCE = 4;
 const CREATED_AT_ONCE = 16;
 
@@ -127,9 +127,10 @@ async function openPeer(steps: Steps, { run, plan }: { run: RunRef; plan: Migrat
     await steps.createMarkerTable({ run, side, table: markerTable!, splitKeys, peerId });
   await steps.addPeer({ run, peer: toPeer(plan) });
   await steps.waitForPeerQueues({ run, peerId });
-  await inParallel({ items: plan.tables, limit: SCOPES_AT_ONCE }, ({ table, families }) =>
-    steps.setReplicationScope({ run, table, families: families.map(({ name }) => name) }),
-  );
+  for (const turn of toReopenTurns(plan.tables))
+    await inParallel({ items: turn, limit: turn.length }, ({ table, families }) =>
+      steps.setReplicationScope({ run, table, families: families.map(({ name }) => name) }),
+    );
 }
 
 /** At everything: disks, peers, schemas and what was written past the peer. */
