@@ -5,7 +5,7 @@ const HEADLINES: readonly { figure: RegExp; format: (found: string) => string }[
     figure: /\*\*(\w+ tables of \d+ regions)\*\* with one family cut over/,
     format: (wave) =>
       `On two cores, ${wave.toLowerCase()} under a writer are at the limit of the default \`maxWritePause\`.\n` +
-      '  [The forecast](docs/sizing.md#the-forecast) can be too low in `plan`, and at the gate if the load has grown since the start.',
+      '  [The forecast](docs/sizing.md#the-forecast) can be too low in `plan` and at the gate, above all if the load has grown since the start.',
   },
   {
     figure: /([\d,]+ to [\d,]+) writes a second were proven/,
