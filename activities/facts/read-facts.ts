@@ -149,7 +149,7 @@ export async function readSide(name: ClusterName, { deps, ctx }: StepWorld): Pro
   return { name, facts, root, wals, clocks, namespaces, tableNames, unlogged, peerLags, claims };
 }
 
-/** A caller that judges the regions in transition reads this, which may wait some seconds for moving regions. */
+/** Waits for moving regions, so that the facts count only stuck regions. The way back judges none, and need not wait. */
 export async function readSettledSide(name: ClusterName, world: StepWorld): Promise<SideFacts> {
   const side = await readSide(name, world);
   return { ...side, facts: await withOnlyStuckRegions(await world.deps.cluster(name), side.facts, world.ctx) };

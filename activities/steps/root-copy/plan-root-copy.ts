@@ -42,7 +42,7 @@ async function plan(
   const stored = request.from && requireRootFolder(request.from, inventory);
   const place = await openPlace(request.cluster, deps);
   const { cluster } = place;
-  const facts = await withOnlyStuckRegions(cluster, place.facts, ctx);
+  const facts = stored ? place.facts : await withOnlyStuckRegions(cluster, place.facts, ctx);
   const from = stored ?? facts.rootDir;
   const entries = await cluster.files.list(from);
   const measure = async (folder: string) => ({
