@@ -2,7 +2,6 @@ import pLimit from 'p-limit';
 import type { ClusterName, FamilyName, TableName } from '../../workflows/contract/names.ts';
 import type { CopyWay } from '../../workflows/contract/copy.ts';
 import type { MigrationRequest } from '../../workflows/contract/migration/plan.ts';
-import type { Side } from '../../workflows/contract/run.ts';
 import type { StepWorld } from '../step/define-step.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { toSharedUri } from '../hbase/nameservices.ts';
@@ -24,7 +23,7 @@ import type { FailedProbe, PreflightFacts, SideFacts, TableFacts } from './facts
 import { readSeenRoot } from './seen-root.ts';
 import { readStaleCopy } from './stale-copy.ts';
 import { withOnlyStuckRegions } from './stuck-regions.ts';
-import { readWhereabouts } from './whereabouts.ts';
+import { addWhereabouts } from './whereabouts.ts';
 
 /** Tables are read a few at a time: each is several calls to one master. */
 const READERS = 8;
@@ -76,7 +75,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   );
   const senders = await readSenders(others, toPeerMove({ request, source, target, tables: tableFacts }), world);
   const peerClusters = await readPeerClusters({ source, target, tables: tableFacts }, world);
-  const located = await addWhereabouts(tableFacts, request, world);
+  const located = await addWhereabouts(world.deps, request, { pairs: tableFacts, getTarget: (one) => one.target });
   const found = {
     tables: request.standing ? located : await addStaleCopies(located, target, world),
     failedProbes,
@@ -98,24 +97,6 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
 async function startCountingOnTarget(tables: TableName[], { name, tableNames }: SideFacts, { deps, ctx }: StepWorld) {
   const existing = tables.filter((table) => tableNames.includes(table));
   return existing.length === 0 ? undefined : startCountingWrites(await deps.cluster(name), existing, ctx);
-}
-
-async function addWhereabouts(
-  tables: TableFacts[],
-  request: MigrationRequest,
-  { deps }: StepWorld,
-): Promise<TableFacts[]> {
-  const read = (side: Side) =>
-    readWhereabouts(
-      deps,
-      request[side],
-      tables.flatMap((one) => one[side] ?? []),
-    );
-  const [source, target] = await Promise.all([read('source'), read('target')]);
-  return tables.map((one) => ({
-    ...one,
-    whereabouts: { source: source.get(one.table), target: target.get(one.table) },
-  }));
 }
 
 async function addStaleCopies(

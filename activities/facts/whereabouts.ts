@@ -2,8 +2,9 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import type { ClusterName, TableName } from '../../workflows/contract/names.ts';
+import type { Side } from '../../workflows/contract/run.ts';
 import type { ClaimingRun, Whereabouts } from '../../workflows/contract/whereabouts.ts';
-import type { TableDescription } from '../hbase/table-verbs.ts';
+import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import { STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { READERS } from '../run-record/claims.ts';
@@ -11,9 +12,10 @@ import { readDecisions } from '../run-record/decisions.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import type { StepDeps } from '../step/deps.ts';
 import { readMove } from './moved-table.ts';
+import { readStaleCopy } from './stale-copy.ts';
 
 type LabelledTable = Pick<TableDescription, 'table' | 'attributes'>;
-type Records = Pick<StepDeps, 'runs'>;
+type Clusters = Pick<StepDeps, 'runs' | 'cluster'>;
 
 interface Cutover {
   /** ISO time of the mark. */
@@ -30,24 +32,52 @@ interface RunState {
 
 /** The record of an open run decides, and after its end the labels that it has left. Every given table gets an answer. */
 export async function readWhereabouts(
-  deps: Records,
+  deps: Clusters,
   cluster: ClusterName,
-  tables: readonly LabelledTable[],
+  tables: readonly TableDescription[],
 ): Promise<Map<TableName, Whereabouts>> {
   const holders = await (await deps.runs(cluster)).listHolders();
   const runIds = [...new Set(tables.flatMap(({ table }) => holders.get(table) ?? []))];
   const states = await inParallel({ items: runIds, limit: READERS }, (runId) => readRun(deps, cluster, runId));
   const runs = new Map(states.flatMap((state) => (state ? [[state.run.runId, state]] : [])));
-  return new Map(
-    tables.map((found) => {
+  const located = await inParallel(
+    { items: tables, limit: READERS },
+    async (found): Promise<[TableName, Whereabouts]> => {
       const state = runs.get(holders.get(found.table) ?? '');
-      return [found.table, state ? judgeClaimed(found, cluster, state) : judgeLabels(found)];
-    }),
+      const judged = state ? judgeClaimed(found, cluster, state) : judgeLabels(found);
+      const isUsed = judged.state === 'stale' && (await isWrittenSinceLabel(await deps.cluster(cluster), found));
+      return [found.table, isUsed ? { state: 'in-use', leftStaleBy: judged.runId } : judged];
+    },
   );
+  return new Map(located);
+}
+
+/** Asks both clusters of a migration or a copy. A table that the target lacks has no whereabouts there. */
+export async function addWhereabouts<Pair extends { source: TableDescription }>(
+  deps: Clusters,
+  clusters: Record<Side, ClusterName>,
+  { pairs, getTarget }: { pairs: readonly Pair[]; getTarget: (pair: Pair) => TableDescription | undefined },
+): Promise<(Pair & { whereabouts: Record<Side, Whereabouts | undefined> })[]> {
+  const sources = pairs.map(({ source }) => source);
+  const targets = pairs.flatMap((pair) => getTarget(pair) ?? []);
+  const [here, there] = await Promise.all([
+    readWhereabouts(deps, clusters.source, sources),
+    readWhereabouts(deps, clusters.target, targets),
+  ]);
+  return pairs.map((pair) => {
+    const target = getTarget(pair);
+    return { ...pair, whereabouts: { source: here.get(pair.source.table), target: target && there.get(target.table) } };
+  });
+}
+
+/** Someone may have switched the clients to a stale copy by hand, and it is then the only table with their writes (H63). */
+async function isWrittenSinceLabel(cluster: HBaseCluster, found: TableDescription): Promise<boolean> {
+  const { rootDir } = await cluster.readFacts();
+  return (await readStaleCopy(cluster, { found, rootDir }))?.isUnwritten === false;
 }
 
 /** @returns undefined for a run that moves no clients, such as a restore. */
-async function readRun(deps: Records, cluster: ClusterName, runId: string): Promise<RunState | undefined> {
+async function readRun(deps: Clusters, cluster: ClusterName, runId: string): Promise<RunState | undefined> {
   const record = (await deps.runs(cluster)).of(runId);
   const plan = await record.findMigrationPlan();
   if (plan === undefined) return undefined;
@@ -87,7 +117,8 @@ function judgeClaimed(found: LabelledTable, cluster: ClusterName, { run, cutover
   return run.kind === 'replication' ? { state: 'standby', run } : { state: 'arriving', run, ...(doubt && { doubt }) };
 }
 
-function judgeLabels(found: LabelledTable): Whereabouts {
+/** Of a descriptor in a backup, a snapshot or an export, nothing else is known. */
+export function judgeLabels(found: LabelledTable): Whereabouts {
   const move = readMove(found);
   if (move) return { state: 'moved', to: move.to, at: move.at, ...(move.as && { as: move.as }) };
   const runId = found.attributes[STALE_ATTRIBUTE];

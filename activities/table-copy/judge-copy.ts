@@ -4,7 +4,7 @@ import { formatBytes } from '../../workflows/contract/quantities.ts';
 import type { CopyTablesRequest } from '../../workflows/contract/table-copy/requests/copy-tables.ts';
 import { type TableCopyFinding, copyFinding } from '../../workflows/contract/table-copy/finding-codes.ts';
 import type { TableName } from '../../workflows/contract/names.ts';
-import { describeWhereabouts, type Whereabouts } from '../../workflows/contract/whereabouts.ts';
+import { describeWhereabouts, wasLeftStale, type Whereabouts } from '../../workflows/contract/whereabouts.ts';
 import type { Side } from '../../workflows/contract/run.ts';
 import { namePorts } from '../facts/closed-ports.ts';
 import { findingIf, type SizedTable } from '../facts/facts.ts';
@@ -136,7 +136,8 @@ function judgeName({ source: { table } }: TableToCopy, { request, facts }: CopyF
 function judgeWhereabouts({ source, as, found, whereabouts }: TableToCopy, { request }: CopyFacts): TableCopyFinding[] {
   return (['source', 'target'] as const).flatMap((side) => {
     const here = whereabouts?.[side];
-    if (here?.state !== 'moved' && here?.state !== 'stale' && here?.state !== 'arriving') return [];
+    if (here === undefined || !(here.state === 'moved' || here.state === 'arriving' || wasLeftStale(here))) return [];
+    const doubt = here.state === 'in-use' ? 'may' : 'do';
     const [table, cluster] = [side === 'source' ? source.table : as, request[side]];
     const isMixed = side === 'source' && found?.hasRows === true;
     const effect = side === 'source' ? 'The copy lacks their newer writes' : 'They will not see what is copied';
@@ -145,7 +146,7 @@ function judgeWhereabouts({ source, as, found, whereabouts }: TableToCopy, { req
       level: isMixed ? 'warn' : 'info',
       table,
       cluster,
-      message: `Clients do not use ${table} on ${cluster}: ${describeWhereabouts(table, cluster, here)}. ${effect}${risk}.`,
+      message: `Clients ${doubt} not use ${table} on ${cluster}: ${describeWhereabouts(table, cluster, here)}. ${effect}${risk}.`,
     });
   });
 }

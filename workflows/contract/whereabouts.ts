@@ -12,8 +12,11 @@ export interface ClaimingRun {
 
 /** What a table on one cluster is to its clients. */
 export type Whereabouts =
-  /** Clients use it here, as far as we know. The run keeps a standby or a way back, or has just brought the table here. */
-  | { state: 'in-use'; run?: ClaimingRun }
+  /**
+   * Clients use it here, as far as we know. The run keeps a standby or a way back, or has just brought the table here.
+   * With `leftStaleBy` it was a stale copy until someone wrote to it, so it may lack writes all the same.
+   */
+  | { state: 'in-use'; run?: ClaimingRun; leftStaleBy?: RunId }
   /** A migration is running, and clients still use the table here. */
   | { state: 'leaving'; run: ClaimingRun }
   /** It is the copy of a running migration or rollback. `doubt` says why the source could not tell whether the run has cut over. */
@@ -25,10 +28,17 @@ export type Whereabouts =
   /** No one keeps it current since this run has ended. */
   | { state: 'stale'; runId: RunId };
 
+/** Whether a run has left the table as a stale copy, whether or not someone has written to it since. */
+export function wasLeftStale(found: Whereabouts): boolean {
+  return found.state === 'stale' || (found.state === 'in-use' && found.leftStaleBy !== undefined);
+}
+
 /** One clause, without a full stop. */
 export function describeWhereabouts(table: TableName, cluster: ClusterName, found: Whereabouts): string {
   if (found.state === 'moved') return describeMove({ table, to: found.to, at: found.at });
   if (found.state === 'stale') return `${table} on ${cluster} is a stale copy that run ${found.runId} has left`;
+  if (found.state === 'in-use' && found.leftStaleBy !== undefined)
+    return `${table} on ${cluster} is a stale copy of run ${found.leftStaleBy} that someone has written to since`;
   if (found.state === 'in-use') return `${table} is in use on ${cluster}`;
   const { workflowId, source, target } = found.run;
   if (found.state === 'leaving') return `${workflowId} is moving ${table} from ${cluster} to ${target}`;

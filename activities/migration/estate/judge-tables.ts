@@ -3,7 +3,8 @@ import type { EstateTable, StayReason, TableRequests } from '../../../workflows/
 import { type ClusterName, type TableName, toCanonicalName } from '../../../workflows/contract/names.ts';
 import { formatSome } from '../../../workflows/contract/quantities.ts';
 import { formatShellCommands } from '../../../workflows/contract/shell-advice.ts';
-import { describeTables, type LocatedTable, toEstateState } from './read-tables.ts';
+import { describeTables } from '../../facts/describe-tables.ts';
+import { type LocatedTable, toEstateState } from './read-tables.ts';
 import { type Dependents, joinDependents, orUnknown, type Survey, toUnknown } from './survey.ts';
 
 /** As many as a reason names tables. The next look names the others. */

@@ -2,13 +2,11 @@ import type { EstateState, MoveCount } from '../../../workflows/contract/migrati
 import { type ClusterName, isHBaseTable, isOwnTable, type TableName } from '../../../workflows/contract/names.ts';
 import { formatShortTime } from '../../../workflows/contract/quantities.ts';
 import type { Whereabouts } from '../../../workflows/contract/whereabouts.ts';
+import { describeTables } from '../../facts/describe-tables.ts';
 import { PHOENIX_STATISTICS } from '../../facts/phoenix.ts';
 import { readWhereabouts } from '../../facts/whereabouts.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
-import { inParallel } from '../../in-parallel.ts';
 import type { StepDeps } from '../../step/deps.ts';
-
-const READERS = 8;
 
 export interface LocatedTable extends TableDescription {
   whereabouts: Whereabouts;
@@ -19,12 +17,6 @@ export async function listMovableTables(cluster: HBaseCluster): Promise<TableNam
   return (await cluster.listTables())
     .filter((table) => !isHBaseTable(table) && !isOwnTable(table) && !PHOENIX_STATISTICS.includes(table))
     .toSorted();
-}
-
-/** Asks only the master, so no region counts it as a read. A table that was dropped meanwhile is left out. */
-export async function describeTables(cluster: HBaseCluster, tables: readonly TableName[]): Promise<TableDescription[]> {
-  const found = await inParallel({ items: tables, limit: READERS }, (table) => cluster.readTable(table));
-  return found.filter((one) => one !== undefined);
 }
 
 export async function locateTables(
@@ -51,6 +43,8 @@ export const toEstateState = ({ whereabouts }: LocatedTable): EstateState => STA
 /** For a column beside the table's name. */
 export function describeState({ whereabouts: found }: LocatedTable): string {
   if (found.state === 'stale') return `a stale copy, left by run ${found.runId}`;
+  if (found.state === 'in-use' && found.leftStaleBy !== undefined)
+    return `remaining: written to since run ${found.leftStaleBy} left it as a stale copy`;
   if (found.state === 'standby')
     return `a standby of the table on ${found.run.source}, kept by ${found.run.workflowId}`;
   if (found.state === 'leaving') return `in a run to ${found.run.target}: ${found.run.workflowId}`;

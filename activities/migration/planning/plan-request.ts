@@ -3,13 +3,13 @@ import type { MigrationPlan, PlanMigrationInput } from '../../../workflows/contr
 import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { type TableName, toCanonicalName } from '../../../workflows/contract/names.ts';
 import type { TableMove } from '../../../workflows/contract/table-move.ts';
+import { describeTables } from '../../facts/describe-tables.ts';
 import type { PreflightFacts } from '../../facts/facts.ts';
 import { withoutStatistics } from '../../facts/phoenix.ts';
 import { readPreflightFacts } from '../../facts/read-facts.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import { resolveTables } from '../../facts/resolve-tables.ts';
 import { readWhereabouts } from '../../facts/whereabouts.ts';
-import { inParallel } from '../../in-parallel.ts';
 import { digestUse } from '../../inventory/digest.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { runPreflight } from '../preflight/run-preflight.ts';
@@ -17,8 +17,6 @@ import { foreseeWayBack } from '../way-back/way-back-facts.ts';
 import { buildPlan, type PlanParts } from './build-plan.ts';
 import { refuse, toUse } from './check-request.ts';
 import { findBackupSets } from '../preflight/find-backup-sets.ts';
-
-const READERS = 8;
 
 interface Planning
   extends
@@ -46,13 +44,8 @@ async function findMovedByPattern(
 ): Promise<TableMove[]> {
   const named = new Set(patterns.map(toCanonicalName));
   const cluster = await deps.cluster(source);
-  const items = tables.filter((table) => !named.has(table));
-  const found = await inParallel({ items, limit: READERS }, (table) => cluster.readTable(table));
-  const whereabouts = await readWhereabouts(
-    deps,
-    source,
-    found.flatMap((one) => one ?? []),
-  );
+  const matched = tables.filter((table) => !named.has(table));
+  const whereabouts = await readWhereabouts(deps, source, await describeTables(cluster, matched));
   return [...whereabouts].flatMap(([table, here]) =>
     here.state === 'moved' ? { table, to: here.to, at: here.at } : [],
   );

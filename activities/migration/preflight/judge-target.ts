@@ -1,7 +1,7 @@
 import { splitTableName } from '../../../workflows/contract/names.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { plural, toIso } from '../../../workflows/contract/quantities.ts';
-import { describeWhereabouts } from '../../../workflows/contract/whereabouts.ts';
+import { describeWhereabouts, wasLeftStale } from '../../../workflows/contract/whereabouts.ts';
 import { isSameCluster } from '../../facts/endpoints.ts';
 import { isLabelledCopy } from '../../facts/stale-copy.ts';
 import { withStorage } from '../../facts/table-classes.ts';
@@ -64,7 +64,7 @@ function findOtherRun({ table, whereabouts }: FoundTable, cluster: string): stri
 function findClients({ table, source, target, whereabouts }: FoundTable, facts: PreflightFacts): string | undefined {
   const [from, to] = [facts.source, facts.target];
   const here = whereabouts?.source;
-  if (here?.state === 'stale' || here?.state === 'moved')
+  if (here && (here.state === 'moved' || wasLeftStale(here)))
     return `clients may use it there, since ${describeWhereabouts(table, from.name, here)}`;
   const back = findPeer(target, { from: to, to: from });
   if (back) return `peer ${back.id} ships it from there to ${from.name}, so clients may write to it on ${to.name}`;

@@ -1,6 +1,6 @@
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatSome } from '../../../workflows/contract/quantities.ts';
-import { describeWhereabouts } from '../../../workflows/contract/whereabouts.ts';
+import { describeWhereabouts, wasLeftStale } from '../../../workflows/contract/whereabouts.ts';
 import type { PreflightFacts, TableFacts } from '../../facts/facts.ts';
 
 /** H69: a run must not take what clients have left for the table that they use. */
@@ -28,7 +28,7 @@ function judgeTable(found: TableFacts, facts: PreflightFacts): PreflightFinding[
   const { table } = found;
   const cluster = facts.source.name;
   const here = found.whereabouts?.source;
-  if (here?.state === 'stale') {
+  if (here && wasLeftStale(here)) {
     const message = `${describeWhereabouts(table, cluster, here)}. It may lack writes, and is copied as it is.`;
     return [preflightFinding('table.stale', { table, cluster, message })];
   }

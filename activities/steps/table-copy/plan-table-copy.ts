@@ -14,7 +14,7 @@ import { readReachableFacts } from '../../facts/read-facts.ts';
 import { readListedTable } from '../../facts/read-sized-table.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../facts/table-classes.ts';
-import { readWhereabouts } from '../../facts/whereabouts.ts';
+import { addWhereabouts } from '../../facts/whereabouts.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
@@ -35,7 +35,8 @@ async function plan({ request: given, workflowId }: PlanOperationInput, world: S
   const { deps } = world;
   const request = requireRequest(given, deps.inventory);
   const [place, target] = await Promise.all([openPlace(request.source, deps), deps.cluster(request.target)]);
-  const tables = await addWhereabouts(await readTables(request, { source: place.cluster, target }), request, world);
+  const pairs = await readTables(request, { source: place.cluster, target });
+  const tables = await addWhereabouts(deps, request, { pairs, getTarget: ({ found }) => found });
   const known = await readKnown({ request, tables, target, source: place }, world);
   const findings = judgeCopy(known);
   const { acceptWarnings } = request;
@@ -106,29 +107,6 @@ async function readTables(
     ),
   );
   return tables;
-}
-
-async function addWhereabouts(
-  tables: TableToCopy[],
-  request: CopyTablesRequest,
-  { deps }: StepWorld,
-): Promise<TableToCopy[]> {
-  const [here, there] = await Promise.all([
-    readWhereabouts(
-      deps,
-      request.source,
-      tables.map(({ source }) => source),
-    ),
-    readWhereabouts(
-      deps,
-      request.target,
-      tables.flatMap(({ found }) => found ?? []),
-    ),
-  ]);
-  return tables.map((one) => ({
-    ...one,
-    whereabouts: { source: here.get(one.source.table), target: there.get(one.as) },
-  }));
 }
 
 async function readExisting(cluster: HBaseCluster, table: TableName): Promise<TableToCopy['found']> {

@@ -1,5 +1,5 @@
 import type { ClusterName, TableName } from '../../../../workflows/contract/names.ts';
-import { describeWhereabouts, type Whereabouts } from '../../../../workflows/contract/whereabouts.ts';
+import { describeWhereabouts, wasLeftStale, type Whereabouts } from '../../../../workflows/contract/whereabouts.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { readWhereabouts } from '../../../facts/whereabouts.ts';
 import { MOVED_ATTRIBUTE } from '../../../names/own-names.ts';
@@ -48,7 +48,7 @@ export const liftFence = defineActivity({
 
 function describeLifted({ cluster, table }: StepInput<'liftFence'>, before: Whereabouts): string | undefined {
   const clause = describeWhereabouts(table, cluster, before);
-  if (before.state === 'stale') return `${clause}. It may lack writes, and keeps that label`;
+  if (wasLeftStale(before)) return `${clause}. It may lack writes, and keeps that label`;
   if (before.state !== 'moved') return undefined;
   return `${clause}. It lacks every later write, and no peer of ours ships between the two. From now on, plans and backups take both tables for ones in use`;
 }

@@ -23,7 +23,7 @@ import { defineActivity, type StepInput, type StepWorld } from '../../../step/de
 /** Temporal refuses an answer above 2 MiB. This holds about 6,000 tables, and leaves room for the rest. */
 const MOST_TABLE_BYTES = 1_400_000;
 
-/** Reads everything that depends on the source of a request. It writes nothing, and reads no row. */
+/** Reads everything that depends on the source of a request. It writes nothing. */
 export const surveyEstate = defineActivity({ name: 'surveyEstate', run: survey });
 
 async function survey({ request: input }: StepInput<'surveyEstate'>, world: StepWorld): Promise<Estate> {
@@ -33,9 +33,17 @@ async function survey({ request: input }: StepInput<'surveyEstate'>, world: Step
   const cluster = await deps.cluster(source);
   const names = await listMovableTables(cluster);
   const asked = resolveAsked(request, names);
-  const [{ countedMs, byTable }, { known, dependents }] = await Promise.all([
+  // A stale copy is scanned for later writes, and that scan must not be counted as the read of a client.
+  const [facts, located, runs] = await Promise.all([
+    cluster.readFacts(),
+    locateTables(deps, source, names),
+    deps.runs(source).then((records) => records.list()),
+  ]);
+  ctx.progress({ phase: `read the tables of ${source}` });
+  const known: Survey = { deps, ctx, cluster, facts, tables: located, runs };
+  const [{ countedMs, byTable }, dependents] = await Promise.all([
     countRequests(cluster, names, ctx),
-    readDependents({ source, names }, world),
+    readDependents(known),
   ]);
   const tables = known.tables.map((one): EstateTable => {
     const requests = byTable.get(one.table);
@@ -60,18 +68,7 @@ function resolveAsked({ source, tables: patterns }: MigrationRequest, existing: 
   return new Set(tables);
 }
 
-async function readDependents(
-  { source, names }: { source: string; names: TableName[] },
-  { deps, ctx }: StepWorld,
-): Promise<{ known: Survey; dependents: Pick<Estate, 'peers' | 'schedules' | 'folders' | 'reasons'> }> {
-  const cluster = await deps.cluster(source);
-  const [facts, tables, runs] = await Promise.all([
-    cluster.readFacts(),
-    locateTables(deps, source, names),
-    deps.runs(source).then((records) => records.list()),
-  ]);
-  ctx.progress({ phase: `read the tables of ${source}` });
-  const known: Survey = { deps, ctx, cluster, facts, tables, runs };
+async function readDependents(known: Survey): Promise<Pick<Estate, 'peers' | 'schedules' | 'folders' | 'reasons'>> {
   const [ofArrivals, ofRuns, peers, folders] = await Promise.all([
     judgeArrivals(known),
     judgeRuns(known),
@@ -80,7 +77,7 @@ async function readDependents(
   ]);
   const schedules = await surveySchedules(known, folders.items);
   const reasons = [...ofArrivals, ...ofRuns, ...peers.reasons, ...schedules.reasons, ...folders.reasons];
-  return { known, dependents: { peers: peers.items, schedules: schedules.items, folders: folders.items, reasons } };
+  return { peers: peers.items, schedules: schedules.items, folders: folders.items, reasons };
 }
 
 const toRank = ({ isAsked, state }: EstateTable): number => (isAsked ? 0 : 2) + (state === 'remaining' ? 0 : 1);

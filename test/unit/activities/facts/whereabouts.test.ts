@@ -2,12 +2,13 @@ import { expect, test } from 'vitest';
 import { readWhereabouts } from '../../../../activities/facts/whereabouts.ts';
 import { keepDecisions } from '../../../../activities/run-record/decisions.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { tableDescription } from '../../../support/preflight-facts.ts';
 import { createStepsFixture, RUN_ID, type StepsFixture, TABLE } from '../steps/steps-fixture.ts';
 
 const MOVED = { 'temporal-hbase.moved': `run0 new 2026-03-01T00:00:00.000Z ${TABLE}` };
 
 async function ask({ deps, settle }: StepsFixture, cluster: string, attributes = {}, table = TABLE) {
-  return (await settle(readWhereabouts(deps, cluster, [{ table, attributes }]))).get(table);
+  return (await settle(readWhereabouts(deps, cluster, [{ ...tableDescription(table), attributes }]))).get(table);
 }
 
 const askBoth = async (fixture: StepsFixture) => [

@@ -71,6 +71,18 @@ test('a stale copy counts only while someone uses it', async () => {
   expect(await listReasons()).toEqual(['still-read']);
 });
 
+test('a stale copy that was written to keeps the cluster on, also after the last write', async () => {
+  const { old, clock, settle, survey } = await openEstate();
+  await settle(old.cluster.alterTable(TABLE, { attributes: { [STALE_ATTRIBUTE]: RUN_ID } }));
+  await clock.runFor(60_000);
+  put(old, TABLE, ['10', 'ab']);
+  await clock.runFor(3_600_000);
+  expect(await survey()).toMatchObject({
+    tables: [{ state: 'remaining', where: expect.stringContaining('written to since') }],
+    reasons: [{ code: 'tables-remain' }],
+  });
+});
+
 test('a moved table without a fence keeps the cluster on', async () => {
   const estate = await openEstate();
   await estate.move(TABLE, { readOnly: false });
