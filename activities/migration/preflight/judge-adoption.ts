@@ -32,7 +32,7 @@ export function judgeAdoption(found: FoundTable, facts: PreflightFacts): Preflig
   return preflightFinding('target.adopted', { table, cluster, message: message.filter(Boolean).join(' ') });
 }
 
-function listObstacles(found: FoundTable, facts: PreflightFacts): string[] {
+export function listObstacles(found: FoundTable, facts: PreflightFacts): string[] {
   const { source, target } = found;
   const differences = findVisibleDifferences(found, facts);
   return [

@@ -11,7 +11,7 @@ import { findingIf, type PreflightFacts, type SideFacts, type TableFacts } from 
 import { findSettingDifferences } from '../../hbase/table-settings.ts';
 import { findTargetDifferences, findVisibleDifferences, isAdopted, isEarlierCopy } from '../planning/target-schema.ts';
 import { describeDifferences, listOwnLimits } from './describe-settings.ts';
-import { judgeAdoption, judgeFeedingPeers } from './judge-adoption.ts';
+import { judgeAdoption, judgeFeedingPeers, listObstacles } from './judge-adoption.ts';
 import { judgeEmptyTable } from './judge-empty-table.ts';
 
 type FoundTable = TableFacts & { target: TableDescription };
@@ -83,7 +83,11 @@ function findPeer(
   return toOther.find((peer) => listShippedFamilies(peer, { table, families }).length > 0);
 }
 
-function toEarlierCopy({ table, staleCopy }: TableFacts, cluster: string): PreflightFinding {
+function toEarlierCopy({ table, target, staleCopy }: FoundTable, cluster: string): PreflightFinding {
+  if (!target.hasRows) {
+    const message = `${table} on ${cluster} is the copy of an earlier run, and empty. It is compared, and gets the rows of the source.`;
+    return preflightFinding('target.earlier-copy', { level: 'info', table, cluster, message, fix: 'Nothing to do.' });
+  }
   const loss = staleCopy
     ? 'No cell of it is newer than its label; what clients have written to it with an older timestamp is lost.'
     : 'What clients have written to the copy is lost.';
@@ -115,15 +119,25 @@ function toHasData(found: FoundTable, facts: PreflightFacts): PreflightFinding {
   const { table, target } = found;
   const [from, cluster] = [facts.source.name, facts.target.name];
   const stale = isLabelledCopy(target) ? ` It is labelled as a stale copy, but ${describeStale(found, facts)}.` : '';
-  const adopt = [...(facts.request.adopt ?? []), table].join(',');
   return preflightFinding('target.has-data', {
     table,
     cluster,
     message: `${table} exists on ${cluster} and ${target.enabled ? 'has rows' : 'is disabled with stored files'}; it is never overwritten.${stale}`,
     fix:
-      `If it is a copy of ${from} that no client writes to, adopt it: --adopt ${adopt}. If clients use it on ${cluster}, leave it out. ` +
+      `${adviseTaking(found, facts)} If clients use it on ${cluster}, leave it out. ` +
       `A drop deletes all its rows, also those that ${from} lacks, and its permissions and quotas.`,
   });
+}
+
+/** An adoption is advised only where it would be accepted. */
+function adviseTaking(found: FoundTable, facts: PreflightFacts): string {
+  const from = facts.source.name;
+  if (isLabelledCopy(found.target) && found.staleCopy?.isUnwritten !== false)
+    return `Give it the schema and the state that it has on ${from}, so that the run continues from it.`;
+  const obstacles = listObstacles(found, facts);
+  if (obstacles.length > 0) return `It cannot be adopted as it is: ${obstacles.join('; ')}.`;
+  const adopt = [...(facts.request.adopt ?? []), found.table].join(',');
+  return `If it is a copy of ${from} that no client writes to, adopt it: --adopt ${adopt}.`;
 }
 
 /** A standing replication takes a copy that was written to, so it does not look for writes. */

@@ -60,6 +60,25 @@ test('a table with rows gets the advice to adopt it, and what a drop loses', () 
   expect(judge({ hasRows: true })).toEqual(saying(/has-data.*--adopt shop:orders\..*A drop deletes all its rows/));
 });
 
+test.each<[OnTarget, RegExp]>([
+  [{ cf: { ttlSeconds: 60 } }, /cannot be adopted as it is: TTL of family/],
+  [{ readOnly: true, attributes: { thb_stale: 'r' }, cf: { ttlSeconds: 60 } }, /so that the run continues from it/],
+])('a table with rows and %j gets no advice that would be refused', (onTarget, advice) => {
+  const findings = judge({ hasRows: true, ...onTarget });
+  expect(findings).toEqual(saying(advice));
+  expect(findings.join()).not.toContain('--adopt');
+});
+
+test.each([
+  [true, 'warn'],
+  [false, 'info'],
+])('a stale copy with other tuning needs an acceptance only if it has rows: %s', (hasRows, level) => {
+  const copy = { hasRows, attributes: { thb_stale: 'r' }, cf: { attributes: { BLOCKSIZE: '8192' } } };
+  expect(judge(copy, ({ tables }) => (tables[0]!.staleCopy = { sinceMs: 1, isUnwritten: true }))).toEqual(
+    saying(`${level} target.earlier-copy`, 'info target.keeps-settings'),
+  );
+});
+
 test('an adopted table keeps its tuning, and says so', () => {
   expect(judge({ hasRows: true, regions: 8, cf: { compression: 'gz' } }, adopt)).toEqual(
     saying('warn target.adopted', 'keeps its 8 regions, its settings: COMPRESSION of family cf'),
@@ -81,6 +100,10 @@ test.each<[string, (facts: PreflightFacts) => unknown]>([
   [
     'has a stale source',
     ({ tables }) => (tables[0]!.whereabouts = { source: { state: 'stale', runId: 'r' }, target: undefined }),
+  ],
+  [
+    'has a stale source that was written to',
+    ({ tables }) => (tables[0]!.whereabouts = { source: { state: 'in-use', leftStaleBy: 'r' }, target: undefined }),
   ],
   [
     'feeds the source',
