@@ -7,6 +7,8 @@ export interface Acceptance {
   /** The one cluster it is about, if it is one. */
   cluster?: string;
   acceptWarnings: string[];
+  /** What to do about warnings, if no request can accept them any more. */
+  insteadOfAccepting?: string;
 }
 
 /**
@@ -15,7 +17,8 @@ export interface Acceptance {
  * @throws Failure with every error, and every warning that was not accepted: `root.unusable` when only the root is to
  * blame, else `preflight.failed`.
  */
-export function requireAcceptable(findings: Finding[], { refusal, cluster, acceptWarnings }: Acceptance): void {
+export function requireAcceptable(findings: Finding[], acceptance: Acceptance): void {
+  const { refusal, cluster, acceptWarnings, insteadOfAccepting } = acceptance;
   const blocking = findBlocking(findings, acceptWarnings);
   if (blocking.length === 0) return;
   // Each message names its table.
@@ -23,7 +26,8 @@ export function requireAcceptable(findings: Finding[], { refusal, cluster, accep
   const warnings = blocking.filter(({ level }) => level === 'warn').map(({ code }) => code);
   // The advice replaces the user's list, so it repeats what was accepted already.
   const codes = [...new Set([...acceptWarnings, ...warnings])];
-  const accept = warnings.length > 0 ? [`To accept the warnings: "acceptWarnings": ${JSON.stringify(codes)}`] : [];
+  const advice = insteadOfAccepting ?? `To accept the warnings: "acceptWarnings": ${JSON.stringify(codes)}`;
+  const accept = warnings.length > 0 ? [advice] : [];
   const problems = blocking.map(({ code, table, cluster: on, message, fix }) => ({
     // Where one cluster is meant, its name tells nothing.
     field: [code, table ?? (cluster === undefined ? on : undefined) ?? ''].join(' ').trim(),

@@ -52,6 +52,8 @@ export function findMissingTwin({ peer, tables }: Feed, move: PeerMove): Gap | u
     needsValues && `Take each ${UNREAD_VALUE} from what list_peer_configs shows on ${source.name}.`,
     renamed.length > 0 &&
       `The receiver must know the new name of ${nameTables(renamed)}, or the peer stops. ${NOT_TRIED}`,
+    (peer.replicateAll || peer.namespaces.length > 0) &&
+      `Unlike peer ${peer.id}, the twin ships only the tables that it names, so add each new table to the twin.`,
     adviseKeeping(peer, move),
   ];
   return {

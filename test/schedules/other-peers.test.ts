@@ -134,6 +134,44 @@ describe('a standby that the source feeds', () => {
   });
 });
 
+describe('a new table in a namespace that the source ships to its standby', () => {
+  const NEW_TABLE = { table: 'shop:week2', families: [{ name: 'd' }], splitKeys: [] };
+
+  async function startWithNewTable(clusters: string[]) {
+    const run = await start({ input: { tables: ['shop:*'] } });
+    await run.until(waitsForTwin);
+    run.old.state.peers.get('dr')!.namespaces = ['shop'];
+    for (const name of clusters) await run.settle(run.world.member(name).cluster.createTable(NEW_TABLE));
+    await run.until(isBlockedBy('not-replicated'));
+    return run;
+  }
+
+  async function retry(run: SteeredRun) {
+    await run.send('retryTable', { table: NEW_TABLE.table });
+    await run.clock.runFor(120_000);
+    const { notices } = await run.until(() => true);
+    const found = await run.settle(run.old.cluster.readTable(NEW_TABLE.table));
+    return { scope: found?.families[0]?.scope, refusal: notices.find((one) => /stays as it is/.test(one.message)) };
+  }
+
+  test('is not taken while the standby lacks it, since that would stop the peer', async () => {
+    const run = await startWithNewTable(['old']);
+    expect(await retry(run)).toMatchObject({ scope: 0, refusal: { message: expect.stringContaining('would stop') } });
+  });
+
+  test('gets no advice to accept a warning, which a running workflow cannot do', async () => {
+    const run = await startWithNewTable(['old', 'dr']);
+    const { refusal } = await retry(run);
+    expect(refusal?.message).toContain('leave shop:week2 out, and give it a run of its own');
+    expect(refusal?.message).not.toContain('To accept the warnings');
+    await run.send('cutOverWithout', { tables: [NEW_TABLE.table] });
+    expect(await followAdvice(run)).toContain('add each new table to the twin');
+    await run.approve();
+    await run.until(isOfferedFrom('new'));
+    await expectWholeStandby(run);
+  });
+});
+
 test('a standby that ships back: its writes of the fence reach the target, and its peers run on', async () => {
   const run = await start({ shipsBack: true });
   const dr = run.world.member('dr');

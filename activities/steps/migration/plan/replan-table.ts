@@ -6,9 +6,9 @@ import {
   type MigrationPlan,
   type PlannedTable,
 } from '../../../../workflows/contract/migration/plan.ts';
-import type { RunId, TableName } from '../../../../workflows/contract/names.ts';
+import type { ClusterName, RunId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
-import type { PreflightFacts, SideFacts } from '../../../facts/facts.ts';
+import type { PreflightFacts, SideFacts, TableFacts } from '../../../facts/facts.ts';
 import { withoutStatistics } from '../../../facts/phoenix.ts';
 import { readPreflightFacts } from '../../../facts/read-facts.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
@@ -37,14 +37,20 @@ export const replanTable = defineActivity({
     const stagingRoot = toStagingRoot(request, world);
     const read = await readPreflightFacts({ request, tables: [table], stagingRoot }, world);
     const facts = withoutOwn(read, { runId: run.runId, hasCopy: before !== undefined });
-    const findings = runPreflight(facts).filter(
-      (finding) =>
-        isAbout(finding, { table, isNew: before === undefined }) || (plan.wayBack && finding.code.startsWith('path.')),
-    );
-    requireAcceptable(findings, { refusal: `This run cannot take ${table} as it is now`, ...request });
     const [found] = read.tables;
     const [judged] = facts.tables;
     if (!found || !judged) throw new Failure('internal', `The facts of ${table} were not read.`);
+    const findings = runPreflight(facts).filter(
+      (finding) =>
+        isAbout(finding, { table, isNew: before === undefined }) ||
+        stopsOtherPeer(finding, { found, before, source: request.source }) ||
+        (plan.wayBack && finding.code.startsWith('path.')),
+    );
+    requireAcceptable(findings, {
+      refusal: `This run cannot take ${table} as it is now`,
+      acceptWarnings: request.acceptWarnings,
+      insteadOfAccepting: `A running workflow accepts no further warnings. Fix their causes; or leave ${table} out, and give it a run of its own.`,
+    });
     const now = planTable(judged, { facts, runId: run.runId }, before?.targetSettings);
     if (!before) await claim(run, { plan, table }, world);
     const planned = before ? withPast(now, before) : now;
@@ -57,6 +63,18 @@ export const replanTable = defineActivity({
 /** The labels and the free space of the target are not findings about one table, but they decide whether it can be copied. */
 function isAbout({ code, table }: Finding, wanted: { table: TableName; isNew: boolean }): boolean {
   return table === wanted.table || code === 'cells.labels-differ' || (wanted.isNew && code === 'disk.target-full');
+}
+
+/**
+ * This error is about a peer, so it has no `table`. The scope that the run gives a new table or a new family would stop that peer
+ * for all its tables (H10).
+ */
+function stopsOtherPeer(
+  { code, cluster }: Finding,
+  { found, before, source }: { found: TableFacts; before: PlannedTable | undefined; source: ClusterName },
+): boolean {
+  if (code !== 'peer.matches-table') return false;
+  return before === undefined || (cluster === source && found.source.families.some(({ scope }) => scope === 0));
 }
 
 /** A copy has the source's schema, so it would take away what only the table that the clients have left has. */
