@@ -29,7 +29,6 @@ export async function applyFile({
   const clusters = flags.clusters ?? context.env['TEMPORAL_HBASE_CLUSTERS'];
   const inventory = clusters === undefined ? undefined : loadInventory(clusters);
   const file = loadBackupsFile(path, { nowMs: context.nowMs(), inventory });
-  const warnings = adviseOnBackups(file, context.nowMs());
   await using connected = await context.connect(flags);
   const { client, target } = connected;
   const taskQueue = file.taskQueue ?? target.taskQueue;
@@ -38,6 +37,7 @@ export async function applyFile({
     prune: flags.prune === true,
   });
   if (difference.foreign.length > 0) throw toForeignFailure(difference.foreign);
+  const warnings = [...adviseOnBackups(file, context.nowMs()), ...difference.warnings];
   const shown = { nowMs: context.nowMs(), retention: formatRetention(file), isDryRun: flags.dryRun === true };
   for (const line of formatDifference(difference, shown)) output.line(line);
   for (const warning of warnings) output.note(`warning: ${warning}`);

@@ -1,5 +1,6 @@
 import type { DesiredSchedule, ScheduleShape } from './desired-schedules.ts';
 import { type ArchivePlace, findEndedArchive, isLeftStopping } from './end-archive.ts';
+import { warnOfLeftClusters } from './left-cluster.ts';
 import { listAttributes, type LiveSchedule } from './live-schedules.ts';
 
 /** What `apply` does about one schedule. */
@@ -26,6 +27,8 @@ export interface ScheduleDifference {
   changes: ScheduleChange[];
   /** IDs that the file wants and someone else has taken. Nothing is applied while there are any. */
   foreign: string[];
+  /** The protection that tables may lose by these changes. */
+  warnings: string[];
 }
 
 interface Sides {
@@ -46,6 +49,7 @@ export function diffSchedules({ desired, live, prune }: Sides): ScheduleDifferen
       ...rest.flatMap((schedule) => toRest(schedule, prune)),
     ],
     foreign: desired.flatMap(({ id }) => (byId.has(id) && byId.get(id)?.mark === undefined ? [id] : [])),
+    warnings: warnOfLeftClusters(desired, live),
   };
 }
 

@@ -255,3 +255,14 @@ test('difference: an id of the file that somebody else made is foreign', () => {
   const { mark: _, ...unmarked } = toLive(first);
   expect(diff(FULL, [unmarked]).foreign).toEqual(['hbase-backup/nightly']);
 });
+
+test('a set that changes both its cluster and its root gets a warning, unless another set takes its place', () => {
+  const toSet = (name: string, cluster: string, root: string) =>
+    `  ${name}: { cluster: ${cluster}, root: ${root}, tables: ['*:*'], schedule: { every: 1d } }\n`;
+  const live = desire(`sets:\n${toSet('nightly', 'old', 'here')}`).map((one) => toLive(one));
+  const warn = (...sets: string[]) =>
+    diffSchedules({ desired: desire(`sets:\n${sets.join('')}`), live, prune: false }).warnings;
+  expect(warn(toSet('nightly', 'new', 'there'))).toEqual([expect.stringContaining('no longer backs up *:* on old')]);
+  expect(warn(toSet('nightly', 'new', 'there'), toSet('rest', 'old', 'here'))).toEqual([]);
+  expect(warn(toSet('nightly', 'old', 'there'))).toEqual([]);
+});

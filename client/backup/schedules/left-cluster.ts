@@ -1,0 +1,27 @@
+import type { ScheduledSet } from '../../../workflows/contract/scheduled-sets.ts';
+import type { DesiredSchedule, ScheduleShape } from './desired-schedules.ts';
+import type { LiveSchedule } from './live-schedules.ts';
+
+/**
+ * `backup status` finds the tables that a set has left behind by the older backups in its root (H69). A set that changes its root
+ * too has none there, so `apply` is the last command that knows both clusters.
+ */
+export function warnOfLeftClusters(desired: readonly DesiredSchedule[], live: readonly LiveSchedule[]): string[] {
+  const sets = desired.flatMap(({ set, part, shape }) => (part === 'backup' ? toSet(set, shape) : []));
+  const before = live.flatMap(({ mark, shape }) => (mark?.part === 'backup' ? toSet(mark.set, shape) : []));
+  return before.flatMap(({ set, cluster, root, tables }) => {
+    const now = sets.find((one) => one.set === set);
+    if (now === undefined || now.cluster === cluster || now.root === root) return [];
+    if (sets.some((one) => one.cluster === cluster && one.tables.join() === tables.join())) return [];
+    return (
+      `set ${set}: it no longer backs up ${tables.join(', ')} on ${cluster}, and in another root no alert names the tables that stay there. ` +
+      `If some have not moved to ${now.cluster}, keep this set as it was, and add a second one for ${now.cluster}`
+    );
+  });
+}
+
+/** Someone may have edited the input of a schedule in the Web UI. */
+function toSet(set: string, { input }: ScheduleShape): ScheduledSet[] {
+  const { cluster, root, tables } = input as Partial<ScheduledSet>;
+  return cluster !== undefined && Array.isArray(tables) ? [{ set, cluster, root, tables }] : [];
+}
