@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { dropTable } from '../../../activities/settling/settle-tables.ts';
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
-import { NightlySets } from '../../lives/careers/nightly-sets.ts';
-import type { SetsFile } from '../../lives/careers/sets-file.ts';
+import { NightlySets } from './nightly-sets.ts';
+import type { SetsFile } from './sets-file.ts';
 import type { CareerWorld } from './career-world.ts';
 import { readRows } from './moves.ts';
 import type { SteeredRun } from './steered-run.ts';

@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import { NO_TWIN } from '../../../workflows/contract/migration/run-watch.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { listSetAdvice, SetsFile } from '../../lives/careers/sets-file.ts';
+import { listSetAdvice, SetsFile } from './sets-file.ts';
 import { BACKUP_ROOT } from '../../model/model-deps.ts';
 import { createRandom, type Random } from '../../model/random.ts';
 import { WRITER_FAMILIES } from '../../model/writer.ts';

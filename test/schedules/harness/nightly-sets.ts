@@ -1,4 +1,4 @@
-/** The nightly backups of a career, on the model and on real clusters. They change only as the product advises. */
+/** The nightly backups of a career. They change only as the product advises. */
 import type { WatchReport } from '../../../workflows/contract/backup/alerts.ts';
 import type { BackupReport } from '../../../workflows/contract/backup/back-up.ts';
 import type { SetsFile, SetTrouble } from './sets-file.ts';
