@@ -1,13 +1,46 @@
+import path from 'node:path';
 import { expect, test } from 'vitest';
+import { startRecorded } from '../../../sandbox/host/processes.ts';
+import { type SandboxDescription, startSandbox } from '../../../sandbox/index.ts';
+import { runCli } from '../cli/run-cli.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
-import { openPlainClient } from '../plain-client.ts';
-import { ACCEPTED, openSharedBench, waitForStatus } from '../support.ts';
+import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { ACCEPTED, openBench, waitForStatus } from '../support.ts';
 
-/** Each cluster is on one host, so every block is local from the start: this shows that the advice is safe, not that it helps. */
-test('the gate shows the locality, and a major compaction on the target keeps the proof and the approval', async () => {
-  await using bench = await openSharedBench();
+/**
+ * Gives the target a DataNode with another host name than its region server. Only that one has archival storage, and an export
+ * writes into `archive`, so a storage policy sends each copied block there. Between real hosts, chance does the same.
+ */
+async function addDistantDataNode({ clusters, stateDir }: SandboxDescription, target: PlainClient): Promise<void> {
+  const settings = {
+    hostname: '127.0.0.2',
+    'data.dir': `[ARCHIVE]file://${stateDir}/hbase/new/distant`,
+    ...Object.fromEntries(['address', 'ipc.address', 'http.address'].map((key) => [key, '127.0.0.1:0'])),
+  };
+  startRecorded(stateDir, {
+    what: 'hbase/new/distant',
+    command: path.join(clusters.new.binDir, 'hdfs'),
+    args: [
+      'org.apache.hadoop.hdfs.server.datanode.DataNode',
+      ...Object.entries(settings).map(([key, value]) => `-Ddfs.datanode.${key}=${value}`),
+    ],
+    cwd: stateDir,
+    logFile: path.join(stateDir, 'logs', 'distant-datanode.log'),
+    stopSignal: 'SIGKILL',
+  });
+  const files = 'org.apache.hadoop.fs.FileSystem.get(plain_connection.getConfiguration)';
+  const archive = "org.apache.hadoop.fs.Path.new('/hbase/archive')";
+  const countDataNodes = () => target.run(`${files}.getDataNodeStats.count { |one| one.getCapacity > 0 }`);
+  await expect.poll(countDataNodes, { timeout: 120_000, interval: 1_000 }).toBe('2');
+  await target.run(`${files}.mkdirs(${archive})`, `${files}.setStoragePolicy(${archive}, 'COLD')`);
+}
+
+test('the gate shows a low locality, and a major compaction raises it and keeps the proof and the approval', async () => {
+  await using sandbox = await startSandbox({ pinnedTemporal: true });
+  await using bench = await openBench(sandbox.description, 'locality');
   await using source = openPlainClient(bench.sandbox.clusters.old);
   await using target = openPlainClient(bench.sandbox.clusters.new);
+  await addDistantDataNode(bench.sandbox, target);
   const name = newNamespace();
   const table = `${name}:orders`;
   await source.run(
@@ -26,7 +59,8 @@ test('the gate shows the locality, and a major compaction on the target keeps th
   });
   const wanted = { what: 'the gate', timeoutMs: 300_000, pollMs: 1_000 };
   const gate = await waitForStatus(bench, workflowId, { ...wanted, is: ({ canCutOver }) => canCutOver });
-  expect(gate.locality?.percent).toEqual({ old: 100, new: 100 });
+  expect(gate.locality?.percent).toEqual({ old: 100, new: 0 });
+  expect((await runCli(bench, ['status', workflowId])).stdout).toContain('run major_compact');
 
   await source.run(`deleteall '${table}', 'r001'`);
   await expect.poll(() => target.readCells(table), { timeout: 60_000 }).toHaveLength(49);
@@ -36,6 +70,8 @@ test('the gate shows the locality, and a major compaction on the target keeps th
   const countRewritten = `${regions}.count { |region| region.getLastMajorCompactionTimestamp > 0 }`;
   await expect.poll(() => target.run(countRewritten), { timeout: 60_000 }).toBe('2');
   await expect.poll(() => target.run(`compaction_state '${table}'`), { timeout: 60_000 }).toBe('NONE');
+  const readStatus = async () => (await runCli(bench, ['status', workflowId])).stdout;
+  await expect.poll(readStatus, { timeout: 180_000, interval: 10_000 }).toContain('old 100 %, new 100 %');
   // The first put is older than the delete. It would show on the target if the marker were gone (H14).
   await source.run(`fill '${table}', 'd', 1..1, 'late', ${Date.now() - 3_600_000}`, `fill '${table}', 'd', 51..60`);
 
