@@ -1,0 +1,47 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { parseShellCommands } from '../../../workflows/contract/shell-advice.ts';
+import { approveWhenReady } from '../support.ts';
+import { hasBlocker, useScenes } from '../way-back/scene.ts';
+
+const openScene = useScenes();
+const SOURCE_FILE = path.join(import.meta.dirname, 'FileFeed.java');
+
+/** The folder of the configuration is on the class path of the servers, so they need no restart. */
+async function installEndpoint({ binDir, confDir }: { binDir: string; confDir: string }): Promise<void> {
+  const classPath = await runProgramOrFail([path.join(binDir, 'hbase'), 'classpath'], { timeoutMs: 30_000 });
+  const compile = [getJavaTools().javac, '-proc:none', '-cp', classPath.trim(), '-d', confDir, SOURCE_FILE] as const;
+  await runProgramOrFail(compile, { timeoutMs: 120_000 });
+}
+
+test('a feed with its own endpoint gets every row and none of ours, by the twin that the gate prints', async () => {
+  const { bench, name, onOld, onNew, migrate } = await openScene('t');
+  const { clusters, stateDir } = bench.sandbox;
+  const [table, feedFile] = [`${name}:t`, path.join(stateDir, `${name}.feed`)];
+  await Promise.all([installEndpoint(clusters.old), installEndpoint(clusters.new), writeFile(feedFile, '')]);
+  await using peers = new AsyncDisposableStack();
+  await onOld.run(
+    `alter '${table}', NAME => 'd', REPLICATION_SCOPE => 1`,
+    `add_peer '${name}', ENDPOINT_CLASSNAME => 'FileFeed', NAMESPACES => ['${name}'], CONFIG => {'feed.file' => '${feedFile}'}`,
+  );
+  peers.defer(async () => void (await onOld.run(`remove_peer '${name}'`)));
+  await onOld.run(`fill '${table}', 'd', 101..110`);
+
+  const { until, workflowId } = await migrate({ cutover: { switchClients: 'switch-writers' } });
+  const { blockers, canCutOver } = await until('the wait for a twin', hasBlocker('no-twin'));
+  expect(canCutOver).toBe(false);
+  const commands = parseShellCommands(blockers.find(({ code }) => code === 'no-twin')?.fix ?? '');
+  await onNew.run(...commands.map(({ command }) => command.replace('=> VALUE', `=> '${feedFile}'`)));
+  peers.defer(async () => void (await onNew.run(`remove_peer '${name}'`)));
+  await onOld.run(`fill '${table}', 'd', 111..120`);
+  await approveWhenReady(bench, workflowId, { pollMs: 1_000 });
+  expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+  await onNew.run(`fill '${table}', 'd', 121..130`);
+
+  const readFeed = async () => [...new Set((await readFile(feedFile, 'utf8')).trim().split('\n'))].toSorted();
+  const written = Array.from({ length: 30 }, (_, index) => `${table} r${101 + index}`);
+  await expect.poll(readFeed, { timeout: 60_000, interval: 1_000 }).toEqual(written);
+});
