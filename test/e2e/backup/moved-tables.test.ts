@@ -44,7 +44,7 @@ test.concurrent('during two waves each table is in a set where it is in use', as
     for (const table of held)
       expect(await shell.readCells(table.replace(set, namespace))).toEqual(await shell.readCells(table));
   };
-  const cutover = { switchClients: 'switch-writers', maxWritePause: '3m' };
+  const cutover = { switchClients: 'switch-writers' };
   onTestFinished(() => deleteSchedules(scene.bench, set));
 
   await apply(
@@ -121,7 +121,7 @@ test.concurrent('a set whose table has moved is unhealthy, and continues where i
   await apply('old');
   const { backupId } = await begin();
   const before = await writeAndArchive(onOld, '21..30');
-  const operator = await migrate({ cutover: { switchClients: 'switch-writers', maxWritePause: '3m' } }, bench);
+  const operator = await migrate({ cutover: { switchClients: 'switch-writers' } }, bench);
   await operator.approve();
   await bench.hbase.waitForMigration(operator.workflowId);
   expect(await operator.run('report')).toContain(`The set ${set} backs up`);

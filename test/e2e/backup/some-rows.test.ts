@@ -42,7 +42,7 @@ test('deleted rows come back into the live table and its standby, and newer writ
     await runWorkflow(bench, 'backUpTables', place);
     const before = await readValues(old, table);
     await old.run(deleteRows(table, '10..14'), flush(table), deleteRows(table, '15..19'), deleteRows(table, '30..31'));
-    await old.run(`fill '${table}', 'e', 11..11, 'newer'`);
+    await old.run(`fill '${table}', 'e', 11..11, 'newer'`, `merge_first_regions '${table}'`);
 
     const command = ['backup', 'restore', '--cluster', 'old', '--root', BACKUP_ROOT, '--set', name, '--tables', table];
     const planned = await runCli(bench, [...command, '--row-prefix', 'r01', '--plan']);

@@ -29,7 +29,7 @@ const REQUEST = {
   adopt: [standby],
   storage: { COMPRESSION: 'GZ', DATA_BLOCK_ENCODING: 'FAST_DIFF' },
   acceptWarnings: [...ACCEPTED, 'target.adopted', 'peer.buffers'],
-  cutover: { switchClients: 'switch-writers', maxWritePause: '3m' },
+  cutover: { switchClients: 'switch-writers' },
 } as const;
 const WAIT = { timeout: 90_000, interval: 1_000 };
 const describeTarget = (table: string) => target.run(`plain_admin.getDescriptor(table_name('${table}')).toString`);
@@ -81,6 +81,8 @@ test('a standby is adopted and leaves its peers as advised, and a compaction wri
   const refused = await readFailure(bench.hbase.planMigration(REQUEST));
   expect(refused.message).toContain('VERSIONS of family d is the default on old and "2" on new');
   await target.run(`alter '${standby}', NAME => 'd', VERSIONS => 1`, `fill '${standby}', 'd', 5..5, 'stray'`);
+  await target.run(`flush '${standby}'; split '${standby}', 'r010'`);
+  await expect.poll(() => target.run(`regions('${standby}').size`), WAIT).toBe('2');
 
   const { workflowId } = await bench.hbase.startMigration(REQUEST);
   const followed = await followBlockers(workflowId);

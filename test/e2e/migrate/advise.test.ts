@@ -22,8 +22,7 @@ test('advise sees a move, a reader of the moved table, and the queue of a foreig
       queue: peers.find(({ id }) => id === name)?.queue,
     };
   };
-  // Other tests load the pair, and the write pause is not judged here.
-  const cutover = { approval: 'automatic', switchClients: 'switch-writers', maxWritePause: '3m' };
+  const cutover = { approval: 'automatic', switchClients: 'switch-writers' };
   const { plan } = await bench.hbase.planMigration({ source: 'old', target: 'new', tables: [moved] });
   await bench.hbase.waitForMigration((await migrate({ tables: [moved], cutover })).workflowId);
   await onOld.run(

@@ -63,7 +63,7 @@ async function moveAndRollBack(bench: Bench, shells: Shells): Promise<void> {
   const { workflowId } = await bench.hbase.startMigration({
     ...request,
     tables: [FIRST],
-    cutover: { rollbackWindow: '1h', maxWritePause: '3m' },
+    cutover: { rollbackWindow: '1h' },
   });
   const moved = await passGate(bench, workflowId, shells);
   await target.run(

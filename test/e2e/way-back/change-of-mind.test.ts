@@ -9,7 +9,7 @@ test('a wave changes its tables and gets a window at the gate, and is rolled bac
   const { bench, onOld, onNew, name, tables, migrate } = await openScene('kept', 'dropped');
   const [kept, dropped, added] = [tables[0]!, tables[1]!, `${name}:added`];
   const acceptWarnings = [...ACCEPTED, 'cluster.regions-in-transition', 'peer.buffers'];
-  const run = await migrate({ acceptWarnings, cutover: { switchClients: 'switch-writers', maxWritePause: '2m' } });
+  const run = await migrate({ acceptWarnings, cutover: { switchClients: 'switch-writers' } });
   await run.until('the gate', ({ canCutOver }) => canCutOver);
 
   // The guard has just been started, so the drop meets its warm-up.
