@@ -51,8 +51,6 @@ These should work, but no test shows it. Begin with one small table.
 - **Storages:** real accounts of S3 and Azure; real OSS, JindoSDK and OSS-HDFS; \`viewfs\`, \`gs\`, \`obs\` and \`cosn\`; the copiers \`jindo-distcp\` (JindoDistCp) and \`s3-dist-cp\`, whose arguments follow their makers' documentation.
 - **On HBase 1.x:** restores, drills, exports, imports, CopyTable, snapshots as rollback points and standing replications.
 - **Rollback, failover and failback:** on HBase 1.x, with Kerberos, in a bucket, with Phoenix or MOB. The curves of \`report\` on HBase 1.x.
-- **Waves, on real clusters:** the steps for a table under \`replicate\`; the verdict of \`advise\` that a cluster can be switched off;
-  twins with a custom endpoint; that a major compaction raises the locality.
 - **Phoenix:** drills, and backups restored to a cluster that has tables.
 - **Temporal:** PostgreSQL and Temporal Cloud; a power loss under \`serve\`.
 - **Others:** alerts to real services; runs of more than 210 tables, a number that is only tested on a model of HBase.

@@ -113,6 +113,7 @@ async function migrate({ show, client }: Stage): Promise<void> {
   await show('first migration', `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
   await show('first migration', `switched ${id} --by ops`);
   await show('cutover', `status ${id} --watch`);
+  await show('estate', `advise ${OLD_TO_NEW} --tables '*:*'`);
 }
 
 const BOTH_WAYS = `--accept-warnings bug.HBASE-29987,bug.HBASE-28850`;

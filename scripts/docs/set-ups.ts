@@ -55,6 +55,11 @@ export const SET_UPS: Record<string, SetUp[]> = {
   'Clusters and tables': [
     { title: 'Jobs on YARN', files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn') },
     { title: 'Other replication peers', files: own('migrate/beside-other-peers', 'migrate/beside-other-peers-1.7') },
+    {
+      title:
+        'A whole cluster in three waves, beside standbys and a backup set; twins of peers, also with a custom endpoint',
+      files: [...own('estate/whole-cluster'), ...shared('migrate/follow-other-peers', 'migrate/custom-endpoint')],
+    },
     { title: 'The same HDFS nameservice on both clusters', files: own('migrate/one-nameservice') },
     { title: 'Region server groups and quotas', files: own('migrate/region-server-groups') },
     { title: 'MOB tables, with MOB compactions and cleaners', files: own('migrate/mob-tables') },

@@ -1,4 +1,3 @@
-import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
@@ -63,11 +62,11 @@ function adviseBridge(run: ClaimingRun, moving: readonly TableName[], facts: Pre
   return [
     `A replication has to end before its tables move. ${run.target} then has no compare and no \`failover\` for about`,
     `${formatDuration(Math.max(SHORTEST_RUN_MS, copyMs + compareMs) + windowMs)}, and for as long as the gate waits. A peer of your own keeps it current meanwhile.`,
-    `1. Add it ${formatShellCommands(commands)}.`,
+    `1. Add it ${formatShellCommands(commands)}. Keep it as it is, although the replication then shows the blocker tables-taken.`,
     `2. When the status of ${run.workflowId} says that a failover would keep every write up to step 1: \`temporal-hbase cancel ${id}\`.`,
     `3. Migrate. The gate asks for the twin of your peer.`,
     `4. At the end: \`temporal-hbase replicate --source ${target.name} --target ${run.target} --tables ${names} --adopt ${names}\`.`,
-    `It copies nothing, and says when your peer can go. ${NOT_TRIED}`,
+    `It copies nothing, and says when your peer can go.`,
     ...(claimed.length > moving.length
       ? [`Your peer also ships the ${claimed.length - moving.length} tables that stay.`]
       : []),
