@@ -3,6 +3,7 @@ import type { Failsafe, WithFailsafe } from '../../workflows/contract/failsafe.t
 import type { StoredCell } from '../hbase/cluster.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
 import { inParallel } from '../in-parallel.ts';
+import { waitUntil } from '../step/wait-until.ts';
 import { type Comparison, emptyTally, type Tally } from './comparison.ts';
 import { judgeSuspects, type JudgeOptions, type Recheck } from './recheck-rows.ts';
 
@@ -11,6 +12,8 @@ const MOST_ROWS = 1_000;
 const ROWS_AT_ONCE = 8;
 /** A cell that is deleted may uncover an older one. */
 const MOST_ROUNDS = 3;
+const CATCH_UP_POLL_MS = 1_000;
+const CATCH_UP_LIMIT_MS = 60_000;
 
 export interface RepairOptions extends JudgeOptions {
   /** @default 1,000 */
@@ -81,7 +84,7 @@ async function addHotRows(recheck: Recheck, options: RepairOptions): Promise<Rec
   const readChanges = (rows: string[]): Promise<RowChange[]> =>
     inParallel({ items: rows, limit: ROWS_AT_ONCE }, (row) => readChange(comparison, row));
   const earlier = (await readChanges(recheck.moving)).filter((change) => listWrongCells(change).length > 0);
-  if (earlier.length === 0 || !(await options.isCaughtUp())) return recheck;
+  if (earlier.length === 0 || !(await waitForCatchUp(options))) return recheck;
   // A sink may acknowledge before it has written (HB20).
   await comparison.ctx.sleep(rules.longestPauseMs);
   const later = await readChanges(earlier.map(({ row }) => row));
@@ -94,6 +97,16 @@ async function addHotRows(recheck: Recheck, options: RepairOptions): Promise<Rec
     healed: recheck.healed - hot.size,
     moving: recheck.moving.filter((row) => !hot.has(row)),
   };
+}
+
+/** One slow batch must not leave the hot rows unrepaired. After the limit they are carried, and a later round names them. */
+function waitForCatchUp(options: RepairOptions): Promise<boolean> {
+  const waiting = { ctx: options.comparison.ctx, everyMs: CATCH_UP_POLL_MS, limitMs: CATCH_UP_LIMIT_MS };
+  return waitUntil<boolean>({ ...waiting, late: () => false }, async () =>
+    (await options.isCaughtUp())
+      ? { found: true }
+      : { missing: 'waiting for replication, to judge the rows that keep changing' },
+  );
 }
 
 function listWrongCells({ row, puts, deletes }: RowChange): string[] {
