@@ -119,7 +119,7 @@ export const SERVER_SELECTION: Partial<Record<Project, string[]>> = {
 export const CODE_SELECTION: Partial<Record<Project, string[]>> = {
   unit: ['test/**'],
   replay: ['test/**'],
-  agent: ['test/agent/mappers-jar.test.ts'],
+  agent: ['test/agent/mappers-jar.test.ts', 'test/agent/same-as-model.test.ts'],
 };
 
 /** What `npm test` runs on one real pair of clusters. */

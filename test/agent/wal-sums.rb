@@ -1,4 +1,5 @@
 # Writes the WALs of a JSON file as this HBase does, reads each list of them as one WAL group, and prints what the agent answers.
+# A group with `after` continues the group of that name.
 script, folder = ARGV
 load script
 load File.expand_path('../stand-ins.rb', __FILE__)
@@ -19,6 +20,7 @@ def write(conf, path, wal)
   writing = Writing.new(conf, path)
   wal['entries'].each do |entry|
     writing.next_at(entry['atMs'])
+    writing.region = entry['region'] || Writing::REGION
     next writing.region_event('t', 'REGION_OPEN') if entry['type'] == 'open'
     writing.append('t', Line::EDIT.new.add(to_cell(entry)))
   end
@@ -38,14 +40,16 @@ def read(conf, asked)
 end
 
 answers = {}
+tails = {}
 TemporalHBase::Json.parse(File.read("#{folder}/groups.json")).each_with_index do |(name, group), number|
-  tail = nil
+  tails[name] = tails[group['after']]
   answers[name] = group['wals'].each_with_index.flat_map do |wal, at|
     path = org.apache.hadoop.fs.Path.new("file://#{folder}/wal#{number}.#{at}")
     write(conf, path, wal)
-    sums = group['sums'].merge('plain' => group['plain'].merge('startedMs' => wal['startedMs'], 'tail' => tail))
+    plain = group['plain'] && group['plain'].merge('startedMs' => wal['startedMs'], 'tail' => tails[name])
+    sums = group['sums'] && group['sums'].merge('plain' => plain)
     pages = read(conf, Asked[group['page'].merge('uri' => path.to_s, 'sums' => sums)])
-    tail = pages.last['tail']
+    tails[name] = pages.last['tail']
     pages.flat_map { |page| page['tables'] }
   end
 end

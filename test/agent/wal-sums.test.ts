@@ -1,14 +1,6 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { JRUBY } from '../../activities/hbase/jruby.ts';
-import { installHBase } from '../../sandbox/hbase/install.ts';
-import { JVM_LIGHT, JVM_OPENS } from '../../sandbox/hbase/jvm.ts';
-import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
-import { writeAgent } from '../support/write-agent.ts';
+import { askAboutWals } from './ask-about-wals.ts';
 
-const SCRIPT = new URL('./wal-sums.rb', import.meta.url).pathname;
 const STARTED_MS = 1_700_000_000_000;
 /** Long after the first WAL has begun. */
 const T = STARTED_MS + 60_000;
@@ -122,21 +114,9 @@ const toTotal = (pages) =>
     pages.flatMap(({ sums }) => sums).reduce((total, [, , hex]) => total + BigInt(`0x${hex}`), 0n),
   );
 
-async function askAgent(line) {
-  const { java, jruby, jars } = await installHBase(line);
-  const folder = await mkdtemp(path.join(tmpdir(), 'thb-wal-sums-'));
-  try {
-    const groups = [...Object.entries(LISTINGS).map(([name, [, group]]) => [name, group]), ...Object.entries(SUMS)];
-    await writeFile(
-      path.join(folder, 'groups.json'),
-      JSON.stringify(Object.fromEntries(groups.map(([name, group]) => [name, toGroup(group)]))),
-    );
-    const script = [...JRUBY, SCRIPT, await writeAgent(folder), folder];
-    const argv = [java.java, ...JVM_LIGHT, ...JVM_OPENS, '-cp', [jruby, ...jars].join(':'), ...script] as const;
-    return JSON.parse(/^answers: (.*)$/m.exec(await runProgramOrFail(argv, { timeoutMs: 240_000 }))![1]!);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+function askAgent(line) {
+  const groups = [...Object.entries(LISTINGS).map(([name, [, group]]) => [name, group]), ...Object.entries(SUMS)];
+  return askAboutWals(line, Object.fromEntries(groups.map(([name, group]) => [name, toGroup(group)])));
 }
 
 const totals = new Set();

@@ -23,7 +23,10 @@ end
 class Writing
   REGION = '0123456789abcdef0123456789abcdef'
 
+  attr_writer :region
+
   def initialize(conf, path)
+    @region = REGION
     @writer = Java::OrgApacheHadoopHbaseWal::WALFactory.createWALWriter(path.getFileSystem(conf), path, conf)
     @at = 1_700_000_000_000
   end
@@ -36,7 +39,7 @@ class Writing
     @at += 10
     ids = java.util.ArrayList.new(clusters)
     name = Line::HB::TableName.valueOf(table)
-    key = Line::KEY.new(REGION.to_java_bytes, name, @at % 1000, @at, ids, 0, 0, nil)
+    key = Line::KEY.new(@region.to_java_bytes, name, @at % 1000, @at, ids, 0, 0, nil)
     @writer.append(Java::OrgApacheHadoopHbaseWal::WAL::Entry.new(key, edit))
   end
 

@@ -119,6 +119,8 @@ export interface Wal {
 
 export interface WalEntry {
   table: string;
+  /** Its encoded name. */
+  region: string;
   cells: Omit<Cell, 'sequence'>[];
   /** As the region knew it when it wrote: an edit without scope is never shipped, whatever comes later. */
   scopes: Record<string, number>;

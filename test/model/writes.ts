@@ -72,6 +72,7 @@ export function append(
   group.entries.push({
     openedMs: region.logged.sinceMs,
     table: table.name,
+    region: region.encodedName,
     cells,
     scopes: { ...region.scopes },
     consumedBy,

@@ -2,96 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readCells } from '../../../../model/row-verbs.ts';
 import { TABLE } from '../../steps/steps-fixture.ts';
+import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites, ROW } from './planted-faults.ts';
 import { startProof, toKey } from './proof-fixture.ts';
 
 /** The model takes no sample, so each fault is found by a rule. */
 
-const ROW = '5a5a';
-
-/** Each leaves ROW different. */
-const FAULTS = {
-  'a dropped put': ({ putUnshipped }) => putUnshipped(ROW),
-  'a dropped delete': async ({ put, putUnshipped, clock }) => {
-    put(ROW);
-    await clock.runFor(5_000);
-    putUnshipped(ROW, { type: 'delete-family' });
-  },
-  'a changed value': ({ putUnshipped, ship }) => ship({ ...putUnshipped(ROW), value: 'bb' }),
-  'one cell lost, and another one doubled in the same second': ({ put, putUnshipped, ship }) => {
-    putUnshipped(ROW);
-    ship(put('6b6b'));
-  },
-  'a tie that arrives reversed': ({ putUnshipped, ship }) => {
-    const [loser, winner] = [putUnshipped(ROW), putUnshipped(ROW, { value: 'bb' })];
-    ship(winner, loser);
-  },
-  'a tie across a roll': async ({ putUnshipped, ship, rollSource }) => {
-    const loser = putUnshipped(ROW);
-    await rollSource();
-    ship(putUnshipped(ROW, { value: 'bb', timestampMs: loser.timestampMs }), loser);
-  },
-  'a tie whose loser is repeated after the row was read equal': async ({ put, ship, follow }) => {
-    const loser = put(ROW);
-    put(ROW, { value: 'bb' });
-    await follow();
-    ship(loser);
-  },
-  'a tie whose loser arrives after the row was read equal': async ({ putUnshipped, ship, follow, clock }) => {
-    const loser = putUnshipped(ROW);
-    ship(putUnshipped(ROW, { value: 'bb' }));
-    await clock.runFor(5_000);
-    await follow();
-    ship(loser);
-  },
-  'a version delete after the source has compacted the older version away': async (proof) => {
-    for (const value of ['01', '02', '03', '04']) {
-      proof.put(ROW, { value });
-      await proof.clock.runFor(3_000);
-    }
-    proof.compactSource();
-    // The target still has the oldest version, and shows it once the others are deleted.
-    proof.new.state.tables.get(TABLE).families.get('d').maxVersions = 4;
-    proof.put(ROW, { type: 'delete' });
-  },
-  'a put under an old marker that only the source has purged': async ({ put, compactSource, clock }) => {
-    const { timestampMs } = put(ROW, { type: 'delete-family' });
-    await clock.runFor(20_000);
-    compactSource();
-    put(ROW, { timestampMs: timestampMs - 1 });
-  },
-  'a put under a future marker that only the source has purged': async ({ put, compactSource, clock, renew }) => {
-    put(ROW, { type: 'delete-family', timestampMs: clock.nowMs() + 3_600_000 });
-    await renew();
-    await renew();
-    compactSource();
-    put(ROW);
-  },
-  'a foreign write on the target': ({ putOnTarget }) => putOnTarget(ROW),
-  'a foreign future marker on the target that hides a later put': async ({ put, putOnTarget, clock, renew }) => {
-    putOnTarget(ROW, { type: 'delete-family', timestampMs: clock.nowMs() + 3_600_000 });
-    await renew();
-    await renew();
-    put(ROW);
-  },
-  'a write that the recovery of a dead server has lost, after it was summed': async (proof) => {
-    proof.put(ROW);
-    await proof.clock.runFor(5_000);
-    await proof.follow();
-    const table = proof.new.state.tables.get(TABLE);
-    table.rows.cellsOf(ROW).splice(0);
-    proof.new.killServer(table.regions[0].server);
-    await proof.clock.runFor(120_000);
-  },
-};
-
 describe.each(Object.entries(FAULTS))('%s', (_what, plant) => {
-  async function startWithFault() {
-    const proof = await startProof();
-    await proof.writeMany(100);
-    await plant(proof);
-    await proof.writeMany(100, 2_000);
-    return proof;
-  }
+  const startWithFault = async () => plantAmongWrites(await startProof(), plant);
 
   test('is found by the next renewal', async () => {
     const { renew } = await startWithFault();
@@ -177,28 +94,10 @@ test('a WAL that has lost cells since it was summed makes the table outdated', a
 });
 
 test('whatever is reordered, repeated, lost or compacted: the fence says equal only if the rows are', async () => {
-  const step = fc.record({
-    row: fc.integer({ min: 0, max: 2 }),
-    type: fc.constantFrom('put', 'put', 'put', 'delete', 'delete-column', 'delete-family'),
-    value: fc.constantFrom('01', '02'),
-    offsetMs: fc.constantFrom(0, 0, 0, -1, -1_000, -10_000, 1_000, 120_000),
-    arrives: fc.constantFrom('at once', 'at once', 'after the next', 'twice', 'never'),
-    next: fc.constantFrom(0, 0, 1, 1_000, 10_000, 'rollSource', 'compactSource', 'follow', 'renew'),
-  });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 12, size: 'max' }), async (steps) => {
+    fc.asyncProperty(ANY_WRITES, async (steps) => {
       const proof = await startProof();
-      let late = [];
-      for (const { row, offsetMs, arrives, next, ...mutation } of steps) {
-        const cell = proof.putUnshipped(toKey(row), { ...mutation, timestampMs: proof.clock.nowMs() + offsetMs });
-        proof.ship(...(['at once', 'twice'].includes(arrives) ? [cell] : []), ...late);
-        late = ['after the next', 'twice'].includes(arrives) ? [cell] : [];
-        // A round waits until replication has shipped what was written. Only a repetition can come later.
-        if (['follow', 'renew'].includes(next) && arrives === 'after the next') proof.ship(...late.splice(0));
-        const answer = await (typeof next === 'number' ? proof.clock.runFor(next) : proof[next]());
-        if (answer?.different?.length > 0) return;
-      }
-      proof.ship(...late);
+      if (!(await playWrites(proof, steps))) return;
       const { result } = await proof.fence();
       const [source, target] = [proof.old, proof.new].map(({ state }) =>
         [0, 1, 2].map((row) => readCells(state, state.tables.get(TABLE), toKey(row))),
