@@ -173,6 +173,8 @@ export const walRows = z.object({
       fileEvents: z.array(fileEvent),
       /** Each with its latest timestamp. */
       futureRows: z.array(z.tuple([text, count])).optional(),
+      /** They come with `futureRows`. Each has the first and the last time at which the TTL of one of its cells ends. */
+      expiringRows: z.array(z.tuple([text, count, count])).optional(),
       sums: z.array(cellSum).optional(),
     }),
   ),

@@ -22,3 +22,6 @@ export async function askAboutWals(line, groups) {
     await rm(folder, { recursive: true, force: true });
   }
 }
+
+/** In hex: the length of the tag, its type and its value. */
+export const toTtlTag = (ttlMs) => `000908${ttlMs.toString(16).padStart(16, '0')}`;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites } from '../unit/activities/migration/round/planted-faults.ts';
 import { startProof } from '../unit/activities/migration/round/proof-fixture.ts';
 import { TABLE } from '../unit/activities/steps/steps-fixture.ts';
-import { askAboutWals } from './ask-about-wals.ts';
+import { askAboutWals, toTtlTag } from './ask-about-wals.ts';
 
 const RANDOM_CASES = { seed: 1, numRuns: 40 };
 const TYPES = { put: 'Put', delete: 'Delete', 'delete-column': 'DeleteColumn', 'delete-family': 'DeleteFamily' };
@@ -50,7 +50,8 @@ function toWritten({ table, region, atMs, openedMs, cells }) {
   if (table !== TABLE) return [];
   return [
     ...(atMs === openedMs ? [{ type: 'open', region, atMs }] : []),
-    ...cells.map(({ type, timestampMs, ...cell }) => ({
+    ...cells.map(({ type, timestampMs, ttlMs, ...cell }) => ({
+      tag: ttlMs && toTtlTag(ttlMs),
       ...cell,
       type: TYPES[type],
       timeMs: timestampMs,
@@ -67,6 +68,7 @@ function describePages(pages, { toRow, isByRow }) {
   return {
     rows: pages.flatMap(({ rows }) => rows.map(toRow)).toSorted(),
     futureRows: Object.fromEntries(futureRows.map(([row, timeMs]) => [toRow(row), timeMs])),
+    expiringRows: pages.flatMap((page) => page.expiringRows ?? []).map(([row, ...times]) => [toRow(row), ...times]),
     cells: Object.fromEntries(sums.map(([key, cells]) => [isByRow ? toRow(key) : key, cells])),
   };
 }

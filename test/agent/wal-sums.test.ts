@@ -1,11 +1,9 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { askAboutWals } from './ask-about-wals.ts';
+import { askAboutWals, toTtlTag } from './ask-about-wals.ts';
 
 const STARTED_MS = 1_700_000_000_000;
 /** Long after the first WAL has begun. */
 const T = STARTED_MS + 60_000;
-/** A TTL of one cell. */
-const TAG = '00090800000000000003e8';
 
 const cell = (row, atMs, more = {}) => ({
   row,
@@ -77,6 +75,19 @@ const LISTINGS = {
   ],
   'a back-dated cell': [['r'], { wals: [[cell('r', T, { timeMs: T - 2_001 })]] }],
   'a cell from the future': [['r'], { wals: [[cell('r', T, { timeMs: T + 2_001 })]] }],
+  'cells with a TTL of their own': [
+    [],
+    {
+      wals: [
+        [
+          cell('r', T, { tag: toTtlTag(1_000) }),
+          cell('r', T + 1, { tag: toTtlTag(9_000) }),
+          cell('s', T, { tag: toTtlTag(86_400_000) }),
+          cell('t', T, { tag: toTtlTag(2n ** 63n - 1n) }),
+        ],
+      ],
+    },
+  ],
   'a clock that was set back': [['r'], { wals: [[cell('o', T), cell('r', T - 10_000)]] }],
   'the first seconds of a WAL without a predecessor': [
     ['r'],
@@ -105,7 +116,7 @@ const SUMS = {
   lostAndDoubled: { wals: [[a, a]] },
   otherValue: { wals: [[a, { ...b, value: 'w' }]] },
   otherType: { wals: [[a, { ...b, type: 'DeleteColumn' }]] },
-  tagged: { wals: [[a, { ...b, tag: TAG }]] },
+  tagged: { wals: [[a, { ...b, tag: toTtlTag(1_000) }]] },
 };
 
 const toTotal = (pages) =>
@@ -134,6 +145,10 @@ describe.each(['1.7.1', '2.4.17', '2.6.1'])('WALs of HBase %s', (line) => {
 
   test('a cell from the future is named with its timestamp', () => {
     expect(answers['a cell from the future']).toMatchObject([{ futureRows: [['72', T + 2_001]] }]);
+  });
+
+  test('a cell that expires soon is named with that time', () => {
+    expect(answers['cells with a TTL of their own']).toMatchObject([{ expiringRows: [['72', T + 1_000, T + 9_001]] }]);
   });
 
   test('the same cells have the same sum, in any order, in any WAL and on every line', () => {

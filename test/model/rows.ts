@@ -11,6 +11,8 @@ export interface Cell {
   timestampMs: number;
   type: CellType;
   value: string;
+  /** A TTL of its own, which HBase keeps in a tag. */
+  ttlMs?: number;
   /** Order of arrival in this store: between equal coordinates the later one is read. */
   sequence: number;
 }
@@ -101,7 +103,9 @@ function isHeld(cell: Cell, { nowMs, holdMs }: { nowMs: number; holdMs: number }
  */
 function toVisible(cells: readonly Cell[], { rules, nowMs }: View): Cell[] {
   const markers = cells.filter((cell) => cell.type !== 'put');
-  const newestFirst = cells.filter((cell) => cell.type === 'put' && !isHidden(cell, markers));
+  // A cell whose own TTL is over does not count as a version either (HB171).
+  const isAlive = ({ timestampMs, ttlMs = Infinity }: Cell): boolean => timestampMs + ttlMs >= nowMs;
+  const newestFirst = cells.filter((cell) => cell.type === 'put' && isAlive(cell) && !isHidden(cell, markers));
   newestFirst.sort(byPlace);
   const counts = new Map<string, number>();
   return newestFirst.filter((cell) => {

@@ -137,7 +137,10 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
   const { uri, tables, sinceMs, markersUntilMs, fromEntry, limit } = page;
   const all = (readSource(world, uri).payload ?? []) as WalEntry[];
   const rows = new Map(
-    tables.map((table): [string, SummedPage] => [table, { rows: new Set(), futureRows: [], sums: new Map() }]),
+    tables.map((table): [string, SummedPage] => [
+      table,
+      { rows: new Set(), futureRows: [], expiringRows: [], sums: new Map() },
+    ]),
   );
   const summer = createSummer(page);
   for (const entry of all.slice(0, fromEntry)) summer.skip(entry);
@@ -165,6 +168,7 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
         table,
         rows: [...touched.rows],
         ...(touched.futureRows.length > 0 && { futureRows: touched.futureRows }),
+        ...(touched.expiringRows.length > 0 && { expiringRows: touched.expiringRows }),
         ...(touched.sums.size > 0 && { sums: tellSums(touched) }),
         loadedRegions: loads.get(table) ?? [],
         emptyRegions: emptied.get(table) ?? [],

@@ -15,6 +15,7 @@ interface Tail {
 export interface SummedPage {
   rows: Set<string>;
   futureRows: [string, number][];
+  expiringRows: [string, number, number][];
   sums: Map<string, { cells: number; sum: bigint }>;
 }
 
@@ -29,6 +30,7 @@ export function createSummer({ sums, futureFromMs = Infinity }: WalRowsPage) {
       const table = findTable(entry);
       for (const cell of entry.cells.filter((one) => !table || isWanted(table, one))) {
         if (cell.timestampMs - entry.atMs > futureFromMs) page.futureRows.push([cell.row, cell.timestampMs]);
+        if (futureFromMs !== Infinity) addIfExpiring(page, entry, cell);
         if (table) addSum(page, table.seconds ? cell.row : toSecond(cell), `${sums!.salt} ${toText(cell)}`);
         const isCleared = table && (!plain || (plain.isPlain(entry, cell) && !isListed(table, entry)));
         if (!isCleared) page.rows.add(cell.row);
@@ -46,6 +48,11 @@ const toSecond = ({ timestampMs }: LoggedCell): string => String(Math.floor(time
 
 const toText = ({ row, family, qualifier, timestampMs, type, value }: LoggedCell): string =>
   [row, family, qualifier, timestampMs, type, value].join(' ');
+
+function addIfExpiring(page: SummedPage, { atMs }: WalEntry, { row, timestampMs, ttlMs = Infinity }: LoggedCell): void {
+  const expiresMs = timestampMs + ttlMs;
+  if (expiresMs <= atMs + 3_600_000) page.expiringRows.push([row, expiresMs, expiresMs]);
+}
 
 function isListed({ listedFromMs = 0, listedUntilMs = 0 }: SummedTable, { atMs }: WalEntry): boolean {
   return atMs >= listedFromMs && atMs < listedUntilMs;

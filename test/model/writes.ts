@@ -19,6 +19,7 @@ export interface Mutation {
   value?: string;
   /** Absent: the server's clock decides. */
   timestampMs?: number;
+  ttlMs?: number;
   skipWal?: boolean;
 }
 
@@ -39,9 +40,17 @@ export function mutate(state: ClusterState, tableName: string, mutation: Mutatio
 }
 
 function toCell(state: ClusterState, table: TableState, mutation: Mutation): Omit<Cell, 'sequence'> {
-  const { row, family, qualifier, type, value = '' } = mutation;
+  const { row, family, qualifier, type, value = '', ttlMs } = mutation;
   const timestampMs = mutation.timestampMs ?? defaultTimestamp(state, table, mutation);
-  return { row, family, qualifier: type === 'delete-family' ? '' : qualifier, timestampMs, type, value };
+  return {
+    row,
+    family,
+    qualifier: type === 'delete-family' ? '' : qualifier,
+    timestampMs,
+    type,
+    value,
+    ...(ttlMs !== undefined && { ttlMs }),
+  };
 }
 
 function defaultTimestamp(state: ClusterState, table: TableState, { row, family, qualifier, type }: Mutation): number {

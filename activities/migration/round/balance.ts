@@ -36,6 +36,8 @@ export interface TableBalance {
   fileEvents: Record<string, FileEvent[]>;
   /** Absent while it is unknown. The table cannot be summed then. */
   future?: FutureRows | undefined;
+  /** By row: the first and the last time at which the TTL of one of its cells ends. */
+  expiring?: Record<string, [firstMs: number, lastMs: number]> | undefined;
   /** By second. Present while the table is summed. */
   buckets?: Record<string, Bucket> | undefined;
   whyNotSummed?: string | undefined;

@@ -86,7 +86,7 @@ async function takePage(
   { wal, number, touched }: { wal: RoundWal; number: number; touched: WalRows['tables'][number] },
 ): Promise<void> {
   const { round, balance, rows } = counting;
-  const { table, fileEvents, futureRows = [] } = touched;
+  const { table, fileEvents, futureRows = [], expiringRows = [] } = touched;
   const entry = balance.tables[table];
   const isProven = wal.startedMs < (entry?.provenWals?.[toGroup(wal)] ?? 0);
   const { rows: listed, sums = [] } = isProven ? { rows: [] } : touched;
@@ -97,6 +97,7 @@ async function takePage(
   if (wal.side === 'source' || !entry?.buckets)
     for (const [row, timeMs] of futureRows) counting.keepFutureRow(table, { row, untilMs: timeMs + WINDOW_MS });
   rows.add(table, listed);
+  rows.add(table, counting.expiring.take(table, expiringRows));
   counting.checkMethod();
   await rows.readRegions(round.sides[wal.side].cluster, touched);
   await rows.readIfMany();

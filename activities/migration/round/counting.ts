@@ -4,6 +4,7 @@ import type { Side } from '../../../workflows/contract/run.ts';
 import { toRates } from '../proof-window/predict-window.ts';
 import type { Balance } from './balance.ts';
 import { type Method, requireFitMethod } from './choose-method.ts';
+import { ExpiringRows } from './expiring-rows.ts';
 import { type FoundFuture, MANY_FUTURE_ROWS, MOST_FUTURE_ROWS } from './future-rows.ts';
 import { type RoundWal, type RoundWals, sumBytes, toCrashKey, toGroup } from './round-wals.ts';
 import type { OpenRound, RoundCost } from './round.ts';
@@ -24,6 +25,7 @@ export class Counting {
   readonly balance: Balance;
   readonly listed: RoundWals;
   readonly rows: TouchedRows;
+  readonly expiring: ExpiringRows;
   readonly #method: Method;
   readonly #futures: CountingStart['futures'];
   readonly #startedMs: number;
@@ -44,6 +46,7 @@ export class Counting {
     this.balance = balance;
     this.listed = listed;
     this.rows = new TouchedRows(comparisons, createPace(ctx, limit));
+    this.expiring = new ExpiringRows(round, balance);
     this.#method = method;
     this.#futures = futures;
     this.#startedMs = ctx.nowMs();
@@ -104,6 +107,7 @@ export class Counting {
     for (const [table, { carried, future, buckets }] of Object.entries(this.balance.tables)) {
       const rows = Object.entries(future?.untilMs ?? {});
       this.rows.add(table, [...carried, ...(buckets ? rows.map(([row]) => row) : [])]);
+      this.rows.add(table, this.expiring.takeKept(table));
       const left = rows.filter(([, untilMs]) => untilMs > this.listed.coveredUntilMs);
       if (future) future.untilMs = Object.fromEntries(left);
       this.#futureCounts.set(table, left.length);

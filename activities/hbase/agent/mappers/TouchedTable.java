@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -20,6 +21,8 @@ final class TouchedTable {
   private final Set<ByteBuffer> rows = new HashSet<>();
   /** The latest timestamp of each row that has a cell from the future. */
   private final Map<ByteBuffer, Long> futureRows = new HashMap<>();
+  /** When the cells of each row expire by a TTL of their own. */
+  private final Map<ByteBuffer, LongSummaryStatistics> expiringRows = new HashMap<>();
   /** Encoded names of regions, quoted, into which files were bulk-loaded. No WAL has the rows of such files. */
   private final Set<String> loadedRegions = new HashSet<>();
   /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
@@ -33,7 +36,7 @@ final class TouchedTable {
   }
 
   int size() {
-    return rows.size() + futureRows.size() + fileEvents.size() + (sums == null ? 0 : sums.size());
+    return rows.size() + futureRows.size() + expiringRows.size() + fileEvents.size() + (sums == null ? 0 : sums.size());
   }
 
   void addRow(Cell cell) {
@@ -43,6 +46,10 @@ final class TouchedTable {
 
   void addFutureRow(Cell cell) {
     futureRows.merge(ByteBuffer.wrap(CellUtil.cloneRow(cell)), Math.min(cell.getTimestamp(), MOST_EXACT), Math::max);
+  }
+
+  void addExpiringRow(Cell cell, long expiresMs) {
+    expiringRows.computeIfAbsent(ByteBuffer.wrap(CellUtil.cloneRow(cell)), row -> new LongSummaryStatistics()).accept(expiresMs);
   }
 
   void addMarker(WalEntries entry, Cell marker) throws IOException {
@@ -60,7 +67,10 @@ final class TouchedTable {
     for (ByteBuffer row : rows) keys.add("\"" + Bytes.toHex(row.array()) + "\"");
     StringJoiner future = new StringJoiner(",", ",\"futureRows\":[", "]").setEmptyValue("");
     futureRows.forEach((row, timeMs) -> future.add("[\"" + Bytes.toHex(row.array()) + "\"," + timeMs + "]"));
+    StringJoiner expiring = new StringJoiner(",", ",\"expiringRows\":[", "]").setEmptyValue("");
+    expiringRows.forEach((row, times) -> expiring.add("[\"" + Bytes.toHex(row.array()) + "\"," + times.getMin() + "," + times.getMax() + "]"));
     return "{\"table\":" + WalRows.quote(table) + ",\"loadedRegions\":" + loadedRegions + ",\"fileEvents\":" + fileEvents
-        + ",\"emptyRegions\":" + emptyRegions + ",\"rows\":" + keys + future + (sums == null ? "" : ",\"sums\":" + sums.take()) + "}";
+        + ",\"emptyRegions\":" + emptyRegions + ",\"rows\":" + keys + future + expiring
+        + (sums == null ? "" : ",\"sums\":" + sums.take()) + "}";
   }
 }

@@ -18,6 +18,9 @@ import org.apache.hadoop.util.Progressable;
  * listed. For wal_rows.rb, which calls the setters before the first page.
  */
 public final class WalRows implements Closeable {
+  /** Many tables give each cell a TTL of days, and no round could keep all their rows. */
+  private static final long EXPIRES_SOON_MS = 3_600_000;
+
   private final String wal;
   private final long bytes;
   private final WalReading reading;
@@ -55,7 +58,7 @@ public final class WalRows implements Closeable {
     markersUntilMs = untilMs;
   }
 
-  /** Names the rows whose timestamps are more than so far ahead of the time of their write. */
+  /** Names the rows whose timestamps are more than so far ahead of the time of their write, and those with a cell that expires soon. */
   public void nameFutureRows(long aheadMs) {
     futureFromMs = aheadMs;
   }
@@ -147,9 +150,16 @@ public final class WalRows implements Closeable {
     if (markersUntilMs != Long.MAX_VALUE) return;
     for (Cell cell : entry.cells) {
       if (table != null && !table.sums.isWanted(cell)) continue;
-      if (cell.getTimestamp() - entry.writtenMs > futureFromMs) touched.addFutureRow(cell);
+      if (futureFromMs != Long.MAX_VALUE) nameLaterChanges(touched, entry, cell);
       if (table == null || !isCleared(table, entry, cell)) touched.addRow(cell);
     }
+  }
+
+  private void nameLaterChanges(TouchedTable touched, WalEntries entry, Cell cell) {
+    long aheadMs = cell.getTimestamp() - entry.writtenMs;
+    if (aheadMs > futureFromMs) touched.addFutureRow(cell);
+    long ttlMs = CellTags.getTtlMs(Portable.toKeyValue(cell));
+    if (ttlMs <= EXPIRES_SOON_MS - aheadMs) touched.addExpiringRow(cell, Math.max(0, cell.getTimestamp() + ttlMs));
   }
 
   /** Adds the cell to its sum, and says whether that sum is enough for its row. */

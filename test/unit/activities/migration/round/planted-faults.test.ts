@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readCells } from '../../../../model/row-verbs.ts';
 import { TABLE } from '../../steps/steps-fixture.ts';
-import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites, ROW } from './planted-faults.ts';
+import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites, putOverOldestVersion, ROW } from './planted-faults.ts';
 import { startProof, toKey } from './proof-fixture.ts';
 
 /** The model takes no sample, so each fault is found by a rule. */
@@ -44,6 +44,15 @@ test('a marker some seconds ahead, which that scan does not see, is covered by r
   compactSource();
   put(ROW);
   expect(await fence()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a table that is too quiet for sums also has a row read again when the TTL of its cell has ended', async () => {
+  const proof = await startProof({ writeProof: { by: 'auto', rowsPerSecond: 25_000 } });
+  await putOverOldestVersion(proof, { ttlMs: 600_000 });
+  await proof.renew();
+  expect(await proof.renew()).toMatchObject({ different: [] });
+  await proof.clock.runFor(600_000);
+  expect(await proof.fence()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
 /** Changes another column of ROW, until the answer is called. */

@@ -5,6 +5,16 @@ import { toKey } from './proof-fixture.ts';
 
 export const ROW = '5a5a';
 
+/** The family keeps three versions. Only the target still has a fourth one afterwards. */
+export async function putOverOldestVersion({ put, clock, compactSource }, newest) {
+  for (const value of ['01', '02', '03']) {
+    put(ROW, { value });
+    await clock.runFor(3_000);
+  }
+  put(ROW, newest);
+  compactSource();
+}
+
 /** Each leaves ROW different. */
 export const FAULTS = {
   'a dropped put': ({ putUnshipped }) => putUnshipped(ROW),
@@ -49,6 +59,16 @@ export const FAULTS = {
     // The target still has the oldest version, and shows it once the others are deleted.
     proof.new.state.tables.get(TABLE).families.get('d').maxVersions = 4;
     proof.put(ROW, { type: 'delete' });
+  },
+  'a put whose own TTL ends after the source has compacted the older version away': async (proof) => {
+    await putOverOldestVersion(proof, { ttlMs: 12_000 });
+    await proof.clock.runFor(14_000);
+  },
+  'such a put that ends after its row was read equal': async (proof) => {
+    await putOverOldestVersion(proof, { ttlMs: 600_000 });
+    await proof.renew();
+    await proof.renew();
+    await proof.clock.runFor(600_000);
   },
   'a put under an old marker that only the source has purged': async ({ put, compactSource, clock }) => {
     const { timestampMs } = put(ROW, { type: 'delete-family' });
