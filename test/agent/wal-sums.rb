@@ -27,6 +27,15 @@ def write(conf, path, wal)
   writing.close
   file = path.toUri.getPath
   File.truncate(file, File.size(file) - 8) if wal['isCutOff']
+  lengthen_cell(file, wal['damagedRow']) if wal['damagedRow']
+end
+
+# The length of a cell is 14 bytes before its row. Afterwards it reaches beyond the end of the file.
+def lengthen_cell(file, row)
+  File.open(file, 'r+b') do |wal|
+    wal.seek(wal.read.index(row) - 14)
+    wal.write([1 << 20].pack('N'))
+  end
 end
 
 # Each page has another reader, as after a lost connection, so it has to find its place again.
@@ -37,6 +46,8 @@ def read(conf, asked)
     pages << TemporalHBase::Json.parse(TemporalHBase::WalRows.new(Place.new(conf)).read_wal_rows(asked).text)
     return pages unless pages.last['nextEntry']
   end
+rescue Java::JavaIo::IOException => e
+  [{ 'tables' => [{ 'error' => e.message }] }]
 end
 
 answers = {}

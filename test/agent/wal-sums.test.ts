@@ -102,6 +102,7 @@ const LISTINGS = {
     { wals: [[cell('o', T - 1), cell('r', T), cell('s', T + 1)]], table: { listedFromMs: T, listedUntilMs: T + 1 } },
   ],
   'a closed WAL without a trailer': [['r'], { wals: [{ entries: [cell('r', T)], isCutOff: true }] }],
+  'a closed WAL without entries': [[], { wals: [[]] }],
   'a sample of all': [['r'], { wals: [[cell('r', T)]], plain: { sampleOneIn: 1 } }],
   'a family that is left out': [[], { wals: [[cell('r', T, { family: 'x', timeMs: 5 })]] }],
 };
@@ -111,6 +112,7 @@ const SUMS = {
   both: { wals: [[a, b]] },
   reversed: { wals: [[{ ...b, atMs: T + 500 }], [{ ...a, atMs: T + 9_000 }, cell('c', T, { family: 'x' })]] },
   byRow: { wals: [[a, b, cell('c', T + 1_000)]], table: { seconds: [String(T / 1_000)] } },
+  damaged: { wals: [{ entries: [a, cell('damaged', T), b], damagedRow: 'damaged' }] },
   lost: { wals: [[a]] },
   doubled: { wals: [[a, b, b]] },
   lostAndDoubled: { wals: [[a, a]] },
@@ -149,6 +151,10 @@ describe.each(['1.7.1', '2.4.17', '2.6.1'])('WALs of HBase %s', (line) => {
 
   test('a cell that expires soon is named with that time', () => {
     expect(answers['cells with a TTL of their own']).toMatchObject([{ expiringRows: [['72', T + 1_000, T + 9_001]] }]);
+  });
+
+  test('a closed WAL with a damaged entry is an error, and not a shorter WAL', () => {
+    expect(answers.damaged).toEqual([{ error: expect.stringContaining('damaged entry') }]);
   });
 
   test('the same cells have the same sum, in any order, in any WAL and on every line', () => {

@@ -40,7 +40,12 @@ final class WalReading implements Closeable {
     for (int look = 1;; look++) {
       try {
         if (entries == null) open();
-        if (!hasHeader || hasNothingNew || !entries.next()) return false;
+        if (!hasHeader || hasNothingNew) return false;
+        long entryAt = stream.getPos();
+        if (!entries.next()) {
+          requireNoEntryFrom(entryAt);
+          return false;
+        }
         position = stream.getPos();
         count += 1;
         return true;
@@ -93,6 +98,17 @@ final class WalReading implements Closeable {
     if (stream != null) stream.release();
     entries = null;
     stream = null;
+  }
+
+  /** HBase's reader takes a damaged entry for the end of the file (HB103). A trailer says where the entries really end. */
+  private void requireNoEntryFrom(long stoppedAt) throws IOException {
+    byte[] last = new byte[Integer.BYTES + COMPLETE.length];
+    long lastAt = stream.length() - last.length;
+    if (lastAt <= stoppedAt) return;
+    stream.readFully(lastAt, last);
+    if (!Bytes.equals(Bytes.tail(last, COMPLETE.length), COMPLETE)) return;
+    long trailerAt = lastAt - Bytes.toInt(last);
+    if (stoppedAt < trailerAt) throw new IOException(wal + " has a damaged entry at byte " + stoppedAt + " of " + trailerAt);
   }
 
   private void open() throws IOException {

@@ -68,6 +68,11 @@ class WatchedStream extends FSInputStream {
     if (failure != null) throw failure;
   }
 
+  /** As it was when the file was opened. */
+  final long length() {
+    return length;
+  }
+
   /** Everything was read, or nothing was there to read on. */
   final boolean isAtEnd() {
     return file != null && at >= length;
