@@ -3,6 +3,7 @@ import { type Comparison, emptyTally, isSameRow, sumTallies, type Tally } from '
 import { inParallel } from '../../in-parallel.ts';
 import { nextKey } from '../../comparing/key-ranges.ts';
 import { lookAtBatch } from '../../comparing/recheck-rows.ts';
+import type { SecondLook } from '../../comparing/second-look.ts';
 
 const BATCH_ROWS = 1_000;
 const BATCHES_AT_ONCE = 6;
@@ -15,6 +16,8 @@ const FEWEST_FENCED_SPAN_ROWS = 300;
 export interface KeysCompare {
   comparison: Comparison;
   spans: Spans;
+  /** It takes the rows that differ out of the tally. */
+  secondLook?: SecondLook | undefined;
   /** Returns when so many more rows may be read. */
   pace: (rows: number) => Promise<void>;
 }
@@ -26,7 +29,8 @@ export async function compareKeys(compare: KeysCompare, rows: readonly string[])
   );
   const tallies = await inParallel({ items: batches, limit: BATCHES_AT_ONCE }, async (batch) => {
     await compare.pace(batch.length);
-    return (await compareSpan(compare, batch)) ?? compareBatch(compare.comparison, batch);
+    const tally = (await compareSpan(compare, batch)) ?? (await compareBatch(compare.comparison, batch));
+    return compare.secondLook?.take(tally) ?? tally;
   });
   return sumTallies(tallies);
 }

@@ -2,6 +2,7 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from '../../comparing/comparison.ts';
+import { createSecondLook, type SecondLook } from '../../comparing/second-look.ts';
 import type { WalRows } from '../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
@@ -29,6 +30,8 @@ interface OpenTable {
   /** Each as `<cluster>/<region>`. */
   loadedRegions: Set<string>;
   spans: { tooWide: number };
+  /** Keeps the rows that differed. Inside the fence none is in flight, and writers would wait for its pauses. */
+  secondLook: SecondLook | undefined;
   /** One compare of the table runs at a time. */
   work: Promise<void>;
 }
@@ -45,7 +48,8 @@ export class TouchedRows {
     for (const comparison of comparisons) {
       const sets = { waiting: new Set<string>(), read: new Set<string>(), loadedRegions: new Set<string>() };
       const outcome = { tally: emptyTally() };
-      const open = { comparison, outcome, ...sets, spans: { tooWide: 0 }, work: Promise.resolve() };
+      const secondLook = comparison.isFenced ? undefined : createSecondLook(comparison);
+      const open = { comparison, outcome, secondLook, ...sets, spans: { tooWide: 0 }, work: Promise.resolve() };
       this.#tables.set(comparison.table.table, open);
     }
   }
@@ -55,7 +59,8 @@ export class TouchedRows {
   }
 
   getOutcome(table: TableName): TableOutcome {
-    return this.#get(table).outcome;
+    const { outcome, secondLook } = this.#get(table);
+    return 'error' in outcome || !secondLook ? outcome : { tally: sumTallies([outcome.tally, secondLook.end()]) };
   }
 
   fail(table: TableName, error: unknown): void {
@@ -95,7 +100,8 @@ export class TouchedRows {
     await this.#compare(open, () => {
       const rows = this.#takeWaiting(open);
       this.#remember(open, rows);
-      return compareKeys({ comparison: open.comparison, spans: open.spans, pace: this.#pace }, rows);
+      const { comparison, spans, secondLook } = open;
+      return compareKeys({ comparison, spans, secondLook, pace: this.#pace }, rows);
     });
     // No row of a table that has failed is read any more.
     if ('error' in open.outcome) this.#takeWaiting(open);
