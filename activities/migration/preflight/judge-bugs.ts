@@ -1,7 +1,7 @@
 import { NOT_TRIED } from '../../../workflows/contract/findings.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import type { PreflightFacts, SideFacts } from '../../facts/facts.ts';
-import { toFixState } from '../../hbase/versions.ts';
+import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts';
+import { isBefore, toFixState } from '../../hbase/versions.ts';
 
 interface KnownBug {
   jira: string;
@@ -12,10 +12,16 @@ interface KnownBug {
   fixes: string[];
   losesData: boolean;
   /** Holds only in some set-ups. */
-  when?: (side: SideFacts) => boolean;
+  when?: (side: SideFacts, tables: readonly TableFacts[]) => boolean;
+  /** What an acceptance means, if the compare does not find the damage. */
+  risk?: string;
 }
 
 const isMultiwal = ({ facts }: SideFacts): boolean => facts.settings['hbase.wal.provider'] === 'multiwal';
+
+/** HBase 1.x does not reuse the buffers of requests. */
+const hasAsyncWal = ({ facts }: SideFacts, tables: readonly TableFacts[]): boolean =>
+  !isBefore(facts.version, '2.0.0') && tables.some(({ source }) => source.durability === 'ASYNC_WAL');
 
 /**
  * Each with the first release of every line that has the fix, by HBase's own list of changes (H23). A bug that only
@@ -25,6 +31,11 @@ const KNOWN_BUGS: KnownBug[] = [
   bug('HBASE-12865', 'a WAL can be deleted before it was shipped', ['1.0.2', '1.1.2', '1.2.0']),
   bug('HBASE-23205', 'replication continues from a wrong WAL position', ['1.4.13']),
   { ...bug('HBASE-26120', 'edits are lost with more than ten WAL groups', ['2.4.5', '2.5.0']), when: isMultiwal },
+  {
+    ...bug('HBASE-24984', 'a table with ASYNC_WAL can have cells that its WAL lacks', ['2.3.6', '2.4.5', '2.5.0']),
+    when: hasAsyncWal,
+    risk: 'such a cell is not replicated, and only a whole compare finds it. A table with another DURABILITY is not affected',
+  },
   bug('HBASE-29987', 'the replication position can be corrupted at a WAL switch', ['2.6.5']),
   {
     ...bug('HBASE-28850', 'the sink acknowledges before its writes have ended', ['2.5.11', '2.6.1']),
@@ -47,13 +58,14 @@ function bug(jira: string, effect: string, fixes: string[]): KnownBug {
 
 /** H23: a `warn` is accepted by its code, `bug.<Jira id>`. */
 export function judgeBugs(facts: PreflightFacts): PreflightFinding[] {
-  return KNOWN_BUGS.flatMap((known) => toFindings(known, facts[known.side]));
+  return KNOWN_BUGS.flatMap((known) => toFindings(known, facts[known.side], facts.tables));
 }
 
-function toFindings({ jira, effect, fixes, losesData, when }: KnownBug, side: SideFacts): PreflightFinding[] {
+function toFindings(known: KnownBug, side: SideFacts, tables: readonly TableFacts[]): PreflightFinding[] {
+  const { jira, effect, fixes, losesData, when, risk = 'every cell is compared before the cutover' } = known;
   const { version } = side.facts;
   const state = toFixState(version, fixes);
-  if (state === 'fixed' || (when && !when(side))) return [];
+  if (state === 'fixed' || (when && !when(side, tables))) return [];
   const remedy =
     state === 'no-fix-in-line'
       ? `No release of its line has the fix (first in ${fixes.join(', ')}).`
@@ -65,7 +77,7 @@ function toFindings({ jira, effect, fixes, losesData, when }: KnownBug, side: Si
       cluster: side.name,
       message: `HBase ${version} on ${side.name} has ${jira}: ${effect}.`,
       fix: losesData
-        ? `${remedy} To continue anyway, accept "bug.${jira}": every cell is compared before the cutover.`
+        ? `${remedy} To continue anyway, accept "bug.${jira}": ${risk}.`
         : `${remedy} If replication stops, check this bug first.`,
     }),
   ];

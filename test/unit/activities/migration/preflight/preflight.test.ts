@@ -38,6 +38,18 @@ describe('runPreflight', () => {
     expect(findingsAfter(() => {})).toEqual([]);
   });
 
+  test.each([
+    ['1.7.1', 'ASYNC_WAL', false],
+    ['2.2.7', 'ASYNC_WAL', true],
+    ['2.4.4', 'ASYNC_WAL', true],
+    ['2.4.4', 'USE_DEFAULT', false],
+    ['2.4.5', 'ASYNC_WAL', false],
+    ['2.6.1', 'ASYNC_WAL', false],
+  ])('on HBase %s a table with %s can have writes that its WAL lacks: %s', (version, durability, isWarned) => {
+    const found = findingsAfter((f) => [(f.source.facts.version = version), (sourceTable(f).durability = durability)]);
+    expect(found.includes('warn bug.HBASE-24984')).toBe(isWarned);
+  });
+
   const CASES: [what: string, change: (facts: PreflightFacts) => void, finding: string][] = [
     ['equal cluster ids', toCopiedFolders, 'error cluster.same-id'],
     ['no master', (f) => (f.source.facts.activeMaster = ''), 'error cluster.no-master'],
