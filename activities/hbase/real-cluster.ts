@@ -195,6 +195,7 @@ export function createSurroundingVerbs(call: Call): SurroundingVerbs {
     findMissingClasses: (names) => call('findMissingClasses', { names }),
     findRefusedSchemas: (tables) => call('findRefusedSchemas', { tables }),
     readLastReceivedMs: () => call('readLastReceivedMs'),
+    listServerCoprocessors: () => call('listServerCoprocessors'),
     readLocality: (tables) => call('readLocality', { tables }),
     readPeerLags: () => call('readPeerLags'),
     readPhoenix: (table) => call('readPhoenix', { table }),

@@ -25,6 +25,8 @@ export interface SurroundingVerbs {
   readPeerLags(): Promise<PeerLag[]>;
   /** When the last write was made that replication has brought to a live server, for any table. HBase says it from 2.3 on. */
   readLastReceivedMs(): Promise<number | undefined>;
+  /** The coprocessors that region servers run although no table names them, as class names without their packages. */
+  listServerCoprocessors(): Promise<string[]>;
   /** How much of the store files of these tables is on the host of their region server. Both are 0 if the root is not on HDFS. */
   readLocality(tables: TableName[]): Promise<z.output<typeof localBytes>>;
   /** Opens and closes a connection from the gateway to each of them. */

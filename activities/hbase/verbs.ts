@@ -73,6 +73,7 @@ export const VERBS = {
   findMissingCodecs: read(texts),
   findRefusedSchemas: read(z.array(refusedSchema)),
   readLastReceivedMs: read(count.optional()),
+  listServerCoprocessors: read(texts),
   readLocality: read(localBytes),
   readPeerLags: read(z.array(peerLag)),
   readPhoenix: read(phoenix),

@@ -246,6 +246,7 @@ function createSurroundingVerbs(state: ClusterState) {
       })),
     readPhoenix: async () => ({ tables: 0, indexes: 0, views: 0, systemTables: 1 }),
     readLastReceivedMs: async () => state.lastReceivedMs,
+    listServerCoprocessors: async () => ['MultiRowMutationEndpoint'],
     readLocality: async () => state.locality ?? { bytes: 0, localBytes: 0 },
     readPeerLags: async () => [...state.otherPeerLags],
     probePorts: async (endpoints) =>

@@ -97,7 +97,16 @@ module TemporalHBase
       wanted.select { |region| files?(region) }.map { |region| [[stored_bytes(region), MIB].max, region.getDataLocality] }
     end
 
+    # Class names without their packages.
+    def coprocessors
+      servers.map { |server| coprocessors_of(server) }.flatten.uniq
+    end
+
     private
+
+    def coprocessors_of(server)
+      load(server).getRsCoprocessors.to_a
+    end
 
     def region_loads(server)
       load(server).getRegionsLoad.values.to_a
@@ -147,6 +156,10 @@ module TemporalHBase
     end
 
     private
+
+    def coprocessors_of(server)
+      load(server).getCoprocessorNames.to_a
+    end
 
     def region_loads(server)
       load(server).getRegionMetrics.values.to_a

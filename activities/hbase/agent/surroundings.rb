@@ -81,6 +81,13 @@ module TemporalHBase
         'localBytes' => stores.inject(0) { |sum, (bytes, share)| sum + (bytes * share).round } }
     end
 
+    # A server reports the coprocessors of all its regions in one list, so those of the tables' descriptors are taken out.
+    def list_server_coprocessors(_request)
+      loaded = Status.read_loads(@cluster).coprocessors
+      tables = @cluster.admin { |admin| admin.respond_to?(:listTableDescriptors) ? admin.listTableDescriptors : admin.listTables }
+      loaded - tables.map { |descriptor| Descriptors.coprocessors(descriptor) }.flatten.map { |name| name.split(/[.$]/).last }
+    end
+
     def probe_ports(request)
       @cluster.fan_out.map(request.fetch('endpoints')) do |endpoint|
         { 'host' => endpoint['host'], 'port' => endpoint['port'], 'why' => refusal(endpoint['host'], endpoint['port']) }

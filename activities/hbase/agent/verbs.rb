@@ -16,6 +16,7 @@ module TemporalHBase
     'findMissingClasses' => [:surroundings, :find_missing_classes, :read],
     'findRefusedSchemas' => [:surroundings, :find_refused_schemas, :read],
     'readLastReceivedMs' => [:surroundings, :read_last_received_ms, :read],
+    'listServerCoprocessors' => [:surroundings, :list_server_coprocessors, :read],
     'readLocality' => [:surroundings, :read_locality, :read],
     'readPeerLags' => [:surroundings, :read_peer_lags, :read],
     'readPhoenix' => [:phoenix, :read_phoenix, :read],

@@ -7,7 +7,7 @@ import { toFreeMarker } from '../../replication/marker-takers.ts';
 import type { Balance, TableBalance } from './balance.ts';
 import { type ProofEnd, toUncounted } from './open-balance.ts';
 import type { OpenRound, Round } from './round.ts';
-import { findWhyNotSummed } from './sum-rules.ts';
+import { findWhyNotSummed, findWhyServersNotSummed } from './sum-rules.ts';
 
 const TABLES_AT_ONCE = 8;
 /** The touched rows fit the limit if they can be read in this time. */
@@ -101,12 +101,15 @@ async function startSumming(round: OpenRound, balance: Balance): Promise<void> {
   const candidates = listSummable(balance);
   if (candidates.length === 0) return;
   const clusters = await Promise.all(
-    [sides.source, sides.target].map(async ({ cluster }) => ({ cluster, facts: await cluster.readFacts() })),
+    [sides.source, sides.target].map(async ({ cluster }) => {
+      const [facts, loaded] = await Promise.all([cluster.readFacts(), cluster.listServerCoprocessors()]);
+      return { cluster, facts, whyOfServers: findWhyServersNotSummed(loaded) };
+    }),
   );
   const started = await inParallel({ items: candidates, limit: TABLES_AT_ONCE }, async ([table, entry]) => {
-    for (const { cluster, facts } of clusters) {
+    for (const { cluster, facts, whyOfServers } of clusters) {
       const description = await cluster.readTable(table);
-      const why = description ? findWhyNotSummed(description, facts.settings) : 'it does not exist';
+      const why = description ? (findWhyNotSummed(description, facts.settings) ?? whyOfServers) : 'it does not exist';
       entry.whyNotSummed ??= why && `on ${cluster.name} ${why}`;
     }
     if (entry.whyNotSummed === undefined) entry.buckets = {};

@@ -350,6 +350,8 @@ export function defineVerbTests(open: () => HBaseCluster): void {
         unread: [],
       };
       expect(await cluster.readSurroundings([table, 'absent'])).toEqual(nothing);
+      // It is the coprocessor of hbase:meta.
+      expect(await cluster.listServerCoprocessors()).toEqual(['MultiRowMutationEndpoint']);
       expect(await cluster.readLocality([table, 'absent'])).toEqual({ bytes: 0, localBytes: 0 });
     });
     const [name, properties] = [newNamespace(), { 'hbase.namespace.quota.maxtables': '5' }];

@@ -57,6 +57,15 @@ describe('the method', () => {
   });
 
   test.each([
+    ['Indexer', undefined],
+    ['AccessController', true],
+  ])('servers that load %s, which the gateway does not know of: summed %s', async (name, isSummed) => {
+    const proof = await startProof();
+    replaceVerbs(proof, { listServerCoprocessors: async () => [name] }, 'new');
+    expect((await proof.renew()).isSummed).toBe(isSummed);
+  });
+
+  test.each([
     { perCall: 0, isRead: true },
     { perCall: 100_000, isRead: false },
   ])(
