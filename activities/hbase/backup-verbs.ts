@@ -108,6 +108,8 @@ export interface WalRowsPage {
   /** Asks for `futureRows`: those with a timestamp that is more than so far ahead of the time of its write. */
   futureFromMs?: number | undefined;
   sums?: SumsQuestion | undefined;
+  /** Server's clock, by encoded region name: the cells that were written before are left out. */
+  closedAtMs?: Record<string, number> | undefined;
   /** `nextEntry` of the previous page; 0 for the first. */
   fromEntry: number;
   /** A page has more rows when the last entry has many. */

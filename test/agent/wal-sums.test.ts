@@ -103,6 +103,14 @@ const LISTINGS = {
   ],
   'a closed WAL without a trailer': [['r'], { wals: [{ entries: [cell('r', T)], isCutOff: true }] }],
   'a closed WAL without entries': [[], { wals: [[]] }],
+  'a region that was closed, and opened again': [
+    ['r', 's'],
+    {
+      wals: [[cell('o', T, { region: 'a1' }), cell('r', T, { region: 'b2' }), cell('s', T + 9, { region: 'a1' })]],
+      page: { closedAtMs: { a1: T + 5 } },
+      plain: { sampleOneIn: 1 },
+    },
+  ],
   'a sample of all': [['r'], { wals: [[cell('r', T)]], plain: { sampleOneIn: 1 } }],
   'a family that is left out': [[], { wals: [[cell('r', T, { family: 'x', timeMs: 5 })]] }],
 };

@@ -160,7 +160,8 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
     if (loaded) loads.set(table, [...(loads.get(table) ?? []), loaded.region]);
     if (emptyRegion !== undefined) emptied.set(table, [...(emptied.get(table) ?? []), emptyRegion]);
     if (fileEvent) events.get(table)?.push({ ...fileEvent, atMs });
-    if (markersUntilMs === undefined && rows.has(table)) summer.add(rows.get(table)!, entry);
+    const isFlushed = atMs < (page.closedAtMs?.[entry.region] ?? 0);
+    if (markersUntilMs === undefined && rows.has(table) && !isFlushed) summer.add(rows.get(table)!, entry);
   }
   return {
     tables: [...rows]

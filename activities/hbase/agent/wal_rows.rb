@@ -27,7 +27,7 @@ module TemporalHBase
 
     # A reader remembers its question, so only the same question may continue with it.
     def place(request, entries)
-      %w[uri tables sinceMs markersUntilMs futureFromMs sums].map { |name| request[name] } + [entries]
+      %w[uri tables sinceMs markersUntilMs futureFromMs sums closedAtMs].map { |name| request[name] } + [entries]
     end
 
     def wake(request)
@@ -51,6 +51,7 @@ module TemporalHBase
       reading = Java::Temporalhbase::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0, tables, request.fetch('sinceMs'))
       reading.readMarkersUntil(request['markersUntilMs']) if request['markersUntilMs']
       reading.nameFutureRows(request['futureFromMs']) if request['futureFromMs']
+      (request['closedAtMs'] || {}).each { |region, at_ms| reading.leaveOutBefore(region, at_ms) }
       ask_for_sums(reading, request['sums']) if request['sums']
       reading.skipTo(request['fromEntry'] || 0) { request.stop_if_cancelled }
       reading

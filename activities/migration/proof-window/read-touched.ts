@@ -17,7 +17,7 @@ const RETRY_PAUSES_MS = [500, 2_000, 8_000];
 
 export interface TouchedReading extends Pick<
   WalRowsPage,
-  'tables' | 'sinceMs' | 'markersUntilMs' | 'futureFromMs' | 'sums'
+  'tables' | 'sinceMs' | 'markersUntilMs' | 'futureFromMs' | 'sums' | 'closedAtMs'
 > {
   ctx: StepContext;
   cluster: HBaseCluster;
@@ -41,9 +41,9 @@ export async function countWalsAtOnce(cluster: HBaseCluster, wals: readonly Wind
 
 /** @returns the last page's `tail`. */
 export async function readWal(reading: TouchedReading, wal: WindowWal): Promise<string | undefined> {
-  const { tables, sinceMs, markersUntilMs, futureFromMs, sums } = reading;
+  const { tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs } = reading;
   const { path: uri = '', bytes } = wal;
-  const question = { uri, bytes, tables, sinceMs, markersUntilMs, futureFromMs, sums, limit: PAGE_ROWS };
+  const question = { uri, bytes, tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs, limit: PAGE_ROWS };
   let reader = await chooseReader(reading.cluster, wal);
   for (let fromEntry = 0; ;) {
     const asked = { ...question, fromEntry };

@@ -14,7 +14,7 @@ import { WINDOW_MS } from './sum-rules.ts';
 const BATCH_CELLS = 200_000;
 /** Each batch reads its WALs again. With more batches than this, all rows of the open buckets are read instead. */
 const MOST_BATCHES = 5;
-/** A bucket that is further ahead would keep its WALs beyond the next renewal. */
+/** A bucket that is further ahead of the target's roll would keep its WALs beyond the next renewal. */
 const NEAR_FUTURE_MS = 60_000;
 
 export function addToBuckets(
@@ -61,10 +61,10 @@ function listDue(counting: Counting): OpenBucket[] {
     .filter((bucket) => !mayStillBalance(bucket));
 }
 
-function toDistance({ listed: { coveredUntilMs } }: Counting, second: string): 'due' | 'near' | 'far' {
+function toDistance({ listed: { coveredUntilMs, shippingMs } }: Counting, second: string): 'due' | 'near' | 'far' {
   const leftMs = toDueMs(second) - coveredUntilMs;
   if (leftMs <= 0) return 'due';
-  return leftMs < NEAR_FUTURE_MS ? 'near' : 'far';
+  return leftMs < shippingMs + NEAR_FUTURE_MS ? 'near' : 'far';
 }
 
 /** No plain cell of this second is written after this time. */

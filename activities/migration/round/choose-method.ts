@@ -5,6 +5,7 @@ import { readClockBounds } from '../../facts/read-clocks.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { toFreeMarker } from '../../replication/marker-takers.ts';
 import type { Balance, TableBalance } from './balance.ts';
+import { MANY_FUTURE_ROWS } from './future-rows.ts';
 import { type ProofEnd, toUncounted } from './open-balance.ts';
 import type { OpenRound, Round } from './round.ts';
 import { findWhyNotSummed, findWhyServersNotSummed } from './sum-rules.ts';
@@ -67,6 +68,8 @@ export function endWindow(round: Round, balance: Balance): void {
   const entries = Object.values(balance.tables);
   const isQuiet = balance.summedCells <= toMostReadRows(round) && entries.every((entry) => countBuckets(entry) === 0);
   balance.summedCells = 0;
+  // The time of those rows may have come, so the next round scans for them again.
+  for (const entry of entries) if (entry.whyNotSummed === MANY_FUTURE_ROWS) entry.whyNotSummed = undefined;
   if (!isQuiet || round.plan.writeProof?.by === 'sums') return;
   balance.summing = undefined;
   for (const entry of entries) entry.buckets = undefined;

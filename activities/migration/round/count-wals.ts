@@ -15,26 +15,36 @@ const SLICE_BYTES = 2 * 1024 ** 3;
 
 interface WalTask {
   wal: RoundWal;
-  /** Lists all rows of a WAL that is summed or counted already, since a recovery may have lost some of them. */
+  /** Lists the rows of a WAL that is summed or counted already, since a recovery may have lost some of them. */
   isAfterCrash?: true;
 }
 
-/** The WALs of both clusters in the order of their time, so that buckets balance as early as possible. */
+/**
+ * The WALs of both clusters in the order of their time, so that buckets balance as early as possible. The rows of a server that has
+ * ended come last, since its last WAL says which regions it has closed.
+ */
 export function toSlices({ balance, listed }: Counting): WalTask[][] {
+  const wals = listed.wals.toSorted((a, b) => a.startedMs - b.startedMs);
+  const isCounted = ({ key }: RoundWal): boolean => key in balance.wals;
+  const left = wals.filter(
+    (wal) => wal.isLeft && !(toCrashKey(wal) in balance.wals) && (isCounted(wal) || balance.summing),
+  );
+  return [
+    ...divide(wals.filter((wal) => !isCounted(wal)).map((wal) => ({ wal }))),
+    ...divide(left.map((wal) => ({ wal, isAfterCrash: true }))),
+  ];
+}
+
+function divide(tasks: readonly WalTask[]): WalTask[][] {
   const slices: WalTask[][] = [];
   let bytes = Number.POSITIVE_INFINITY;
-  for (const wal of listed.wals.toSorted((a, b) => a.startedMs - b.startedMs)) {
-    const isCounted = wal.key in balance.wals;
-    const tasks: WalTask[] = isCounted ? [] : [{ wal }];
-    const isReadAgain = wal.isLeft && !(toCrashKey(wal) in balance.wals) && (isCounted || balance.summing);
-    if (isReadAgain) tasks.push({ wal, isAfterCrash: true });
-    if (tasks.length === 0) continue;
+  for (const task of tasks) {
     if (bytes >= SLICE_BYTES) {
       slices.push([]);
       bytes = 0;
     }
-    slices.at(-1)?.push(...tasks);
-    bytes += wal.bytes;
+    slices.at(-1)?.push(task);
+    bytes += task.wal.bytes;
   }
   return slices;
 }
@@ -55,7 +65,8 @@ export async function countSlice(counting: Counting, slice: readonly WalTask[], 
     });
   };
   await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side)], limit: 2 }, countSide);
-  for (const { wal } of slice) if (wal.isLeft) balance.wals[toCrashKey(wal)] = -1;
+  for (const { wal, isAfterCrash } of slice)
+    if (wal.isLeft && (isAfterCrash || !balance.summing)) balance.wals[toCrashKey(wal)] = -1;
   for (const { buckets = {} } of Object.values(balance.tables)) removeBalanced(buckets);
 }
 
@@ -78,7 +89,16 @@ async function listRowsAgain(counting: Counting, wal: RoundWal): Promise<void> {
     counting.rows.add(table, rows);
     return counting.rows.readIfMany();
   };
-  await readWal({ ...toReading(counting, wal), take }, wal);
+  await readWal({ ...toReading(counting, wal), closedAtMs: findClosedRegions(counting, wal), take }, wal);
+}
+
+/** A server logs the close of a region after its last flush, and not when it aborts. No recovery replays the earlier entries. */
+function findClosedRegions({ balance }: Counting, wal: RoundWal): Record<string, number> {
+  const closes = Object.values(balance.tables)
+    .flatMap(({ fileEvents }) => Object.entries(fileEvents))
+    .flatMap(([key, events]) => (toGroup({ key }) === toGroup(wal) ? events : []))
+    .filter(({ kind }) => kind === 'closed');
+  return Object.fromEntries(closes.toSorted((a, b) => a.atMs - b.atMs).map(({ region, atMs }) => [region, atMs]));
 }
 
 async function takePage(

@@ -91,7 +91,9 @@ export class Counting {
     const walBytes = sumBytes(this.#counted);
     const summed = `${this.balance.summedCells - this.#summedBefore} cells summed`;
     const done = `${formatBytes(walBytes)} of WALs, ${summed}, ${this.rows.takenRows} rows read, in ${formatDuration(lookMs)}`;
-    this.round.world.ctx.log(`round of proof (${this.round.purpose.kind}): ${done}`);
+    const { shippingMs } = this.listed;
+    const waited = shippingMs === 0 ? '' : `, after a wait of ${formatDuration(shippingMs)} for replication`;
+    this.round.world.ctx.log(`round of proof (${this.round.purpose.kind}): ${done}${waited}`);
     return { walBytes, lookMs, rates: toRates(sides, this.#readMs) };
   }
 

@@ -13,6 +13,7 @@ import type { TableBalance } from './balance.ts';
 import { WINDOW_MS } from './sum-rules.ts';
 
 export const MOST_FUTURE_ROWS = 20_000;
+/** WARNING: stored in balances, and recognised by its text. */
 export const MANY_FUTURE_ROWS: string = `more than ${MOST_FUTURE_ROWS} rows have timestamps in the future`;
 /** A scan that takes longer than its lead also finds what is written meanwhile, and is then repeated with the next one. */
 const LEADS_MS = [3_000, 60_000];

@@ -11,6 +11,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.TableName;
+import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.util.Progressable;
 
 /**
@@ -27,6 +28,7 @@ public final class WalRows implements Closeable {
   private final String[] tables;
   private final long sinceMs;
   private final Map<TableName, Summed> summed = new HashMap<>();
+  private final Map<String, Long> closedAtMs = new HashMap<>();
   private long markersUntilMs = Long.MAX_VALUE;
   private long futureFromMs = Long.MAX_VALUE;
   /** Null on the target, whose order of cells says nothing. */
@@ -56,6 +58,11 @@ public final class WalRows implements Closeable {
   /** No rows are listed, and the last page ends at the first entry that was written after this time. */
   public void readMarkersUntil(long untilMs) {
     markersUntilMs = untilMs;
+  }
+
+  /** The cells that this region has logged before its close are in store files. */
+  public void leaveOutBefore(String region, long closedMs) {
+    closedAtMs.put(region, closedMs);
   }
 
   /** Names the rows whose timestamps are more than so far ahead of the time of their write, and those with a cell that expires soon. */
@@ -148,6 +155,7 @@ public final class WalRows implements Closeable {
       return;
     }
     if (markersUntilMs != Long.MAX_VALUE) return;
+    if (!closedAtMs.isEmpty() && entry.writtenMs < closedAtMs.getOrDefault(Bytes.toString(entry.region), 0L)) return;
     for (Cell cell : entry.cells) {
       if (table != null && !table.sums.isWanted(cell)) continue;
       if (futureFromMs != Long.MAX_VALUE) nameLaterChanges(touched, entry, cell);

@@ -137,11 +137,11 @@ export const REQUEST: MigrationRequest = {
   acceptWarnings: [],
 };
 
-function toPlannedCluster(name: string) {
+function toPlannedCluster(name: string, version = '2.6.1') {
   return {
     name,
     clusterId: `id-${name}`,
-    version: '2.6.1',
+    version,
     clusterKey: `zk-${name}:2181:/hbase`,
     rootDir: `hdfs://${name}:8020/hbase`,
     regionServers: 2,
@@ -151,7 +151,7 @@ function toPlannedCluster(name: string) {
 function toPlan(
   run: RunRef,
   table: PlannedTable,
-  { isStanding, writeProof, showKeys = false }: FixtureOptions,
+  { isStanding, writeProof, traits, showKeys = false }: FixtureOptions,
 ): MigrationPlan {
   const request = { ...REQUEST, verify: { ...REQUEST.verify, showKeys } };
   const plan = {
@@ -163,7 +163,7 @@ function toPlan(
     peerId: PEER_ID,
     markerTable: MARKER,
     markerSplitKeys: ['40', '80', 'c0'],
-    source: toPlannedCluster('old'),
+    source: toPlannedCluster('old', traits?.version),
     target: toPlannedCluster('new'),
     tables: [table],
     findings: [],
