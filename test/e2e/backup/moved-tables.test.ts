@@ -69,7 +69,7 @@ test.concurrent('during two waves each table is in a set where it is in use', as
   await expectRestored('new', tables, '5');
   const status = await readStatus();
   expect(status).not.toContain('ERROR');
-  const [, retire = ''] = /retire it: `temporal-hbase backup (.+?)`/.exec(status) ?? [];
+  const [, retire = ''] = /retire it: `npx temporal-hbase backup (.+?)`/.exec(status) ?? [];
   await runBackupCommand(bench, ...retire.split(' '), '--yes');
   await expect(bench.temporal.schedule.getHandle(`hbase-backup/${set}`).describe()).rejects.toThrow(/not found/i);
 });
