@@ -92,7 +92,7 @@ function toEarlierCopy({ table, target, staleCopy }: FoundTable, cluster: string
     ? 'No cell of it is newer than its label; what clients have written to it with an older timestamp is lost.'
     : 'What clients have written to the copy is lost.';
   const message = `${table} on ${cluster} is the copy of an earlier run, so nothing is copied. It is compared, and each row that differs is made equal to the source. ${loss}`;
-  return preflightFinding('target.earlier-copy', { table, cluster, message });
+  return preflightFinding('target.earlier-copy', { level: 'warn', table, cluster, message });
 }
 
 /** A table that is not copied stays unlike the source in whatever no reader notices. */

@@ -223,7 +223,7 @@ export const PREFLIGHT_CODES = {
     'To change them sooner, run `major_compact` for the table on the target',
   ),
   'target.earlier-copy': row(
-    'warn',
+    'warn; info if the copy is empty',
     'A migration or a standing replication finds the copy of an earlier run, and continues from it by a compare and a repair',
     'Accept it if no client has written to the copy',
   ),
