@@ -17,7 +17,9 @@ def to_cell(entry)
 end
 
 def write(conf, path, wal)
-  writing = Writing.new(conf, path)
+  own = org.apache.hadoop.conf.Configuration.new(conf)
+  (wal['settings'] || {}).each { |key, value| own.set(key, value) }
+  writing = Writing.new(own, path)
   wal['entries'].each do |entry|
     writing.next_at(entry['atMs'])
     writing.region = entry['region'] || Writing::REGION

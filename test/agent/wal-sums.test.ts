@@ -4,6 +4,11 @@ import { askAboutWals, toTtlTag } from './ask-about-wals.ts';
 const STARTED_MS = 1_700_000_000_000;
 /** Long after the first WAL has begun. */
 const T = STARTED_MS + 60_000;
+/** Lines before 2.5 do not know the second setting. */
+const COMPRESSED = {
+  'hbase.regionserver.wal.enablecompression': 'true',
+  'hbase.regionserver.wal.value.enablecompression': 'true',
+};
 
 const cell = (row, atMs, more = {}) => ({
   row,
@@ -109,6 +114,15 @@ const LISTINGS = {
       wals: [[cell('o', T, { region: 'a1' }), cell('r', T, { region: 'b2' }), cell('s', T + 9, { region: 'a1' })]],
       page: { closedAtMs: { a1: T + 5 } },
       plain: { sampleOneIn: 1 },
+    },
+  ],
+  'compressed WALs': [
+    ['r'],
+    {
+      wals: [
+        { entries: [...others, ...tie], settings: COMPRESSED },
+        { entries: [], settings: COMPRESSED },
+      ],
     },
   ],
   'a sample of all': [['r'], { wals: [[cell('r', T)]], plain: { sampleOneIn: 1 } }],
