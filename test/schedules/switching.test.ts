@@ -59,7 +59,7 @@ test('a cutover and its rollback by a person: a warning, "not yet", and "now" on
 test('the cutover of a standing replication by a command: no warning, and the wait ends when it has run', async () => {
   const run = await startSteeredRun({ isStanding: true });
   await run.until(({ phase }) => phase === 'replicating');
-  await run.send('startCutover', { cutover: { switchClients: SWITCH_COMMAND } });
+  await run.send('startCutover', { cutover: { switchClients: SWITCH_COMMAND, rollbackWindow: '1h' } });
   const { before, verdict } = await approveAndWait(run);
   for (const text of show(before)) expect(text).not.toContain('warning');
   expect([verdict, run.countSteps('switchClients')]).toEqual(['switched', 1]);
