@@ -11,7 +11,8 @@ const openScene = useScenes();
 const SOURCE_FILE = path.join(import.meta.dirname, 'FileFeed.java');
 
 /** The folder of the configuration is on the class path of the servers, so they need no restart. */
-async function installEndpoint({ binDir, confDir }: { binDir: string; confDir: string }): Promise<void> {
+async function installEndpoint({ binDir }: { binDir: string }): Promise<void> {
+  const confDir = path.join(binDir, '../conf');
   const classPath = await runProgramOrFail([path.join(binDir, 'hbase'), 'classpath'], { timeoutMs: 30_000 });
   const compile = [getJavaTools().javac, '-proc:none', '-cp', classPath.trim(), '-d', confDir, SOURCE_FILE] as const;
   await runProgramOrFail(compile, { timeoutMs: 120_000 });
