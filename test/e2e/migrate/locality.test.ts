@@ -29,10 +29,14 @@ async function addDistantDataNode({ clusters, stateDir }: SandboxDescription, ta
     stopSignal: 'SIGKILL',
   });
   const files = 'org.apache.hadoop.fs.FileSystem.get(plain_connection.getConfiguration)';
-  const archive = "org.apache.hadoop.fs.Path.new('/hbase/archive')";
-  const countDataNodes = () => target.run(`${files}.getDataNodeStats.count { |one| one.getCapacity > 0 }`);
-  await expect.poll(countDataNodes, { timeout: 120_000, interval: 1_000 }).toBe('2');
+  const [archive, probe] = ['', '/probe'].map((name) => `org.apache.hadoop.fs.Path.new('/hbase/archive${name}')`);
   await target.run(`${files}.mkdirs(${archive})`, `${files}.setStoragePolicy(${archive}, 'COLD')`);
+  const findHostOfBlock = () =>
+    target.run(
+      `${files}.create(${probe}).tap { |file| file.write(1) }.close`,
+      `${files}.getFileBlockLocations(${probe}, 0, 1)[0].getHosts[0]`,
+    );
+  await expect.poll(findHostOfBlock, { timeout: 60_000, interval: 1_000 }).toBe(settings.hostname);
 }
 
 test('the gate shows a low locality, and a major compaction raises it and keeps the proof and the approval', async () => {
