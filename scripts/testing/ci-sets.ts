@@ -92,7 +92,7 @@ export const CI_SETS: readonly CiSet[] = [
   {
     name: 'compare',
     sources: [
-      ...below('activities', ['comparing/', 'migration/compare/', 'migration/proof-window/', 'migration/round/']),
+      ...below('activities', ['comparing/', 'migration/proof/', 'hbase/agent/mappers/']),
       ...below('activities/steps', ['compare/', 'migration/compare/']),
       ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
     ],

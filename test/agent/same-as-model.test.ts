@@ -1,8 +1,8 @@
 /** The tests of the proof judge a model of `WalRows.java`. Here the shipped Java gets each question that the model has got. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites } from '../unit/activities/migration/round/planted-faults.ts';
-import { startProof } from '../unit/activities/migration/round/proof-fixture.ts';
+import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites } from '../unit/activities/migration/proof/planted-faults.ts';
+import { startProof } from '../unit/activities/migration/proof/proof-fixture.ts';
 import { TABLE } from '../unit/activities/steps/steps-fixture.ts';
 import { askAboutWals, toTtlTag } from './ask-about-wals.ts';
 

@@ -7,8 +7,8 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { toFreeMarker } from '../../replication/marker-takers.ts';
 import { type MissingPart, waitUntil } from '../../step/wait-until.ts';
-import { readTouched, type TouchedReading } from '../proof-window/read-touched.ts';
-import { listNewestWals } from '../proof-window/window-wals.ts';
+import { readTouched, type TouchedReading } from '../proof/wals/read-touched.ts';
+import { listNewestWals } from '../proof/wals/window-wals.ts';
 import { readNewestClockMs, readOldestClockMs } from '../../facts/read-clocks.ts';
 
 /** How long no write may be seen. */

@@ -13,7 +13,7 @@ import { dropTable } from '../../settling/settle-tables.ts';
 import { toActivityId } from '../../step/context.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
 import { runJob } from '../../step/run-job.ts';
-import { readPlan } from '../compare/read-plan.ts';
+import { readPlan } from '../planning/read-plan.ts';
 
 /** Call it before the last drain, which a disabled table would stop. */
 export async function receiveLateWrites(run: RunRef, world: StepWorld): Promise<void> {

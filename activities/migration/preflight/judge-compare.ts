@@ -5,7 +5,7 @@ import { BUSY_WRITES_PER_SECOND } from '../../../workflows/contract/migration/pr
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
 import { findingIf, type PreflightFacts, type TableFacts } from '../../facts/facts.ts';
-import { findWhyNotSummed } from '../round/sum-rules.ts';
+import { findWhyNotSummed } from '../proof/sums/sum-rules.ts';
 
 /** Who reads what is compared, and whether it can. */
 export function judgeCompare(facts: PreflightFacts): PreflightFinding[] {

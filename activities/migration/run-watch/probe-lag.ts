@@ -6,7 +6,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { toMarkerTakers } from '../../replication/marker-takers.ts';
-import { readPlan } from '../compare/read-plan.ts';
+import { readPlan } from '../planning/read-plan.ts';
 import { toHex } from '../draining/sentinels.ts';
 import { listShippingPeers, type RunWatch } from './watch-looks.ts';
 

@@ -5,8 +5,8 @@ import { digestOf } from '../../digest.ts';
 import { isCreatedAgain, readDescriptorFiles, readLineage, type TableLineage } from '../../facts/table-lineage.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type RunSide, type StepWorld } from '../../step/define-step.ts';
-import { listNewestProofs } from '../compare/newest-proofs.ts';
-import { findReplaced, readKeptLineage } from '../compare/replaced-tables.ts';
+import { listNewestProofs } from '../proof/checkpoint/newest-proofs.ts';
+import { findReplaced, readKeptLineage } from '../proof/outside-wals/replaced-tables.ts';
 import { toDropped } from './watch-schemas.ts';
 import { toCutoverProof } from '../way-back/cutover-proof.ts';
 

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
-import { findUnexplainedRegions, toProvenRegions } from '../../../activities/migration/compare/judge-store-files.ts';
+import {
+  findUnexplainedRegions,
+  toProvenRegions,
+} from '../../../activities/migration/proof/outside-wals/judge-store-files.ts';
 import { createDeps } from '../../../worker/deps.ts';
 import { openPlainClient } from '../../e2e/plain-client.ts';
 import type { BackupBench } from '../backup/backup-bench.ts';

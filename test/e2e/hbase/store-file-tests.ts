@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { findUnexplainedRegions, toProvenRegions } from '../../../activities/migration/compare/judge-store-files.ts';
+import {
+  findUnexplainedRegions,
+  toProvenRegions,
+} from '../../../activities/migration/proof/outside-wals/judge-store-files.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { type BackupVerbSubject, putRows, split, waitForHolder, withBackupRoot } from './backup-roots.ts';
 

@@ -4,17 +4,13 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import { BULK_LOAD_LOOKBACK_MS, requireNoBulkLoads } from '../../../migration/draining/bulk-loads.ts';
-import {
-  compareFencedRows,
-  type FencedTable,
-  isComparedByWals,
-} from '../../../migration/compare/compare-fenced-rows.ts';
+import { compareFencedRows, type FencedTable, isComparedByWals } from '../../../migration/proof/compare-fenced-rows.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
-import { judgeTable } from '../../../migration/compare/judge-table.ts';
-import { type FenceMemory, openFenceMemory } from '../../../migration/compare/fence-memory.ts';
+import { judgeTable } from '../../../migration/proof/judge/judge-table.ts';
+import { type FenceMemory, openFenceMemory } from '../../../migration/proof/checkpoint/fence-memory.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { CompareInsideFenceInput } from '../../../../workflows/contract/migration/compare.ts';
-import { startFencedProof } from '../../../migration/compare/start-proof.ts';
+import { startFencedProof } from '../../../migration/proof/start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 

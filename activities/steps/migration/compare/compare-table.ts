@@ -1,21 +1,21 @@
 import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
 import { startCountingWrites } from '../../../facts/count-writes.ts';
-import { toRepairOptions } from '../../../migration/compare/plan-repair.ts';
-import { findFutureRows, waitOutListedWrites } from '../../../migration/round/future-rows.ts';
-import { keepProofStart } from '../../../migration/round/open-balance.ts';
+import { toRepairOptions } from '../../../migration/proof/judge/plan-repair.ts';
+import { findFutureRows, waitOutListedWrites } from '../../../migration/proof/rows/future-rows.ts';
+import { keepProofStart } from '../../../migration/proof/checkpoint/open-checkpoint.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import type { Comparison } from '../../../comparing/comparison.ts';
-import { listBeforeCompare } from '../../../migration/compare/changed-files.ts';
-import { type FirstLook, judgeTable } from '../../../migration/compare/judge-table.ts';
+import { listBeforeCompare } from '../../../migration/proof/outside-wals/changed-files.ts';
+import { type FirstLook, judgeTable } from '../../../migration/proof/judge/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
 import { explainByMark } from '../../../migration/fencing/marks.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
-import { keepLineage } from '../../../migration/compare/replaced-tables.ts';
-import { compareDisabled } from '../../../migration/compare/compare-disabled.ts';
-import { startProof } from '../../../migration/compare/start-proof.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
+import { keepLineage } from '../../../migration/proof/outside-wals/replaced-tables.ts';
+import { compareDisabled } from '../../../migration/proof/rows/compare-disabled.ts';
+import { startProof } from '../../../migration/proof/start-proof.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While writers run, a difference

@@ -1,4 +1,4 @@
-import { compareWindow } from '../../../migration/compare/compare-window.ts';
+import { compareWindow } from '../../../migration/proof/compare-window.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 
 /** The renewal of the runs that follow the flow of 0.2.0. */

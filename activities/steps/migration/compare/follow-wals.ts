@@ -1,6 +1,6 @@
-import { isComparedByWals, prepareRound } from '../../../migration/compare/compare-fenced-rows.ts';
-import { readBalance } from '../../../migration/round/balance.ts';
-import { followOnce } from '../../../migration/round/run-round.ts';
+import { isComparedByWals, prepareRound } from '../../../migration/proof/compare-fenced-rows.ts';
+import { readBalance } from '../../../migration/proof/checkpoint/checkpoint.ts';
+import { followOnce } from '../../../migration/proof/run-round.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /**

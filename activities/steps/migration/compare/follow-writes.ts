@@ -1,9 +1,9 @@
 import type { FollowWritesInput } from '../../../../workflows/contract/migration/proof-window.ts';
 import { startCountingWrites } from '../../../facts/count-writes.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
-import { startProof } from '../../../migration/compare/start-proof.ts';
-import { followOnce } from '../../../migration/round/run-round.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
+import { startProof } from '../../../migration/proof/start-proof.ts';
+import { followOnce } from '../../../migration/proof/run-round.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 

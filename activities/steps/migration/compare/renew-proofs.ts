@@ -1,7 +1,7 @@
 import { toIso } from '../../../../workflows/contract/quantities.ts';
-import { compareWindow } from '../../../migration/compare/compare-window.ts';
-import { ensureNewestProofs } from '../../../migration/compare/newest-proofs.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { compareWindow } from '../../../migration/proof/compare-window.ts';
+import { ensureNewestProofs } from '../../../migration/proof/checkpoint/newest-proofs.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 

@@ -6,7 +6,7 @@ import { readOldestClockMs } from '../../../facts/read-clocks.ts';
 import type { LoadedFile } from '../../../hbase/replication-verbs.ts';
 import { VERBS } from '../../../hbase/verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { requireClientsOnSource } from '../../../migration/fencing/marks.ts';
 import { ensureStagingOwner } from '../../../run-record/staging-owner.ts';
 import { defineActivity, openSide, type RunSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';

@@ -5,7 +5,7 @@ import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { FenceNote } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { keepDecisions } from '../../../run-record/decisions.ts';
 import { callFenceCommand, readQuietStartMs, waitUntilQuiet } from '../../../migration/fencing/fence-application.ts';
 import {

@@ -7,8 +7,8 @@ import { defineActivity, openSide, type StepWorld } from '../../../step/define-s
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { BULK_LOAD_LOOKBACK_MS } from '../../../migration/draining/bulk-loads.ts';
-import { measureProofShare, predictWindowMs } from '../../../migration/proof-window/predict-window.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { measureProofShare, predictWindowMs } from '../../../migration/proof/predict-window.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
 import { predictCosts, type Rehearsed } from '../../../migration/forecast/cutover-costs.ts';

@@ -2,7 +2,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { FailoverTable } from '../../../../workflows/contract/migration/failover.ts';
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
-import { findChangedSinceProof } from '../../../migration/compare/replaced-tables.ts';
+import { findChangedSinceProof } from '../../../migration/proof/outside-wals/replaced-tables.ts';
 import { readArrivals } from '../../../migration/failover/arrivals.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 

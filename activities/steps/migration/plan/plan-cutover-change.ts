@@ -4,7 +4,7 @@ import type { TableFacts } from '../../../facts/facts.ts';
 import { readSide, readTables } from '../../../facts/read-facts.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { withCommands } from '../../../inventory/digest.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { withCutoverChange } from '../../../migration/planning/change-cutover.ts';
 import { foreseeWayBack, withoutPreparedPeers } from '../../../migration/way-back/way-back-facts.ts';

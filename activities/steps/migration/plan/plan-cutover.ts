@@ -1,5 +1,5 @@
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { withCutover } from '../../../migration/planning/check-request.ts';
 import { judgeWayBack } from '../../../migration/preflight/judge-way-back.ts';
 import { readWayBackFacts, withoutPreparedPeers } from '../../../migration/way-back/way-back-facts.ts';

@@ -1,4 +1,4 @@
-import { forgetNewestProof } from '../../../migration/compare/newest-proofs.ts';
+import { forgetNewestProof } from '../../../migration/proof/checkpoint/newest-proofs.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { mintRetryNames } from '../../../names/mint-names.ts';
 

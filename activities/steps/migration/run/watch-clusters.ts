@@ -2,7 +2,7 @@ import { getNewTablesWatch, type MigrationPlan } from '../../../../workflows/con
 import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { watchLinksUntilRead, watchUntilChange } from '../../../migration/run-watch/watch-loop.ts';
 import { requireOpen } from '../../../run-record/require-open.ts';
 import { defineActivity } from '../../../step/define-step.ts';

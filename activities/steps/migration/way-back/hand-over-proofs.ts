@@ -1,10 +1,10 @@
 import { toMigrationRef } from '../../../../workflows/contract/migration/plan.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { keepFilesNow } from '../../../migration/compare/changed-files.ts';
-import { findReplaced, keepLineage } from '../../../migration/compare/replaced-tables.ts';
-import { readFencedWals } from '../../../migration/round/fenced-wals.ts';
-import { findFutureRows } from '../../../migration/round/future-rows.ts';
-import { keepProofStart } from '../../../migration/round/open-balance.ts';
+import { keepFilesNow } from '../../../migration/proof/outside-wals/changed-files.ts';
+import { findReplaced, keepLineage } from '../../../migration/proof/outside-wals/replaced-tables.ts';
+import { readFencedWals } from '../../../migration/proof/wals/fenced-wals.ts';
+import { findFutureRows } from '../../../migration/proof/rows/future-rows.ts';
+import { keepProofStart } from '../../../migration/proof/checkpoint/open-checkpoint.ts';
 import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';

@@ -3,7 +3,7 @@ import { getNewTablesWatch, type MigrationPlan } from '../../../../workflows/con
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { resolveTables } from '../../../facts/resolve-tables.ts';
 import { digestUse } from '../../../inventory/digest.ts';
-import { readPlan } from '../../../migration/compare/read-plan.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { buildPlan } from '../../../migration/planning/build-plan.ts';
 import { toUse } from '../../../migration/planning/check-request.ts';
 import { toStagingRoot } from '../../../migration/planning/plan-request.ts';

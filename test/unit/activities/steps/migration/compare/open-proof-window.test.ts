@@ -7,7 +7,7 @@ import { closeProofWindow } from '../../../../../../activities/steps/migration/c
 import { compareInsideFence } from '../../../../../../activities/steps/migration/compare/compare-inside-fence.ts';
 import { compareTouchedRows } from '../../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
-import { toRates, toReadMs } from '../../../../../../activities/migration/proof-window/predict-window.ts';
+import { toRates, toReadMs } from '../../../../../../activities/migration/proof/predict-window.ts';
 import type { VerificationVerdict } from '../../../../../../workflows/contract/migration/status.ts';
 import type { TouchedVerdicts } from '../../../../../../workflows/contract/migration/proof-window.ts';
 import type { Mutation } from '../../../../../model/writes.ts';

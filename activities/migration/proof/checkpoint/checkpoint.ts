@@ -1,0 +1,133 @@
+/** What the rounds of a proof hand on to each other, in the run record on the source. Row keys must not be in a payload (H33). */
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { FileEvent } from '../../../hbase/backup-verbs.ts';
+import type { RunSide } from '../../../step/define-step.ts';
+
+export interface Balance {
+  /** Server's clock. Entries that were written before do not count. */
+  sinceMs: number;
+  /** The WALs that are counted, each with a number that buckets name it by. */
+  wals: Record<string, number>;
+  nextWalNumber: number;
+  /** The cells of the source that were summed since the last renewal. */
+  summedCells: number;
+  /** Present while some table is summed. */
+  summing?: Summing | undefined;
+  tables: Record<TableName, TableBalance>;
+}
+
+export interface Summing {
+  salt: string;
+  /** How far the clocks of the source's servers differ. */
+  skewMs: number;
+  /** By WAL group of the source: what the next WAL has to know of the last one that was counted. */
+  tails: Record<string, string>;
+}
+
+export interface TableBalance {
+  /** The name of the whole compare that it continues. */
+  proof?: string | undefined;
+  /** The values of `provenUntilMs` that it continues. A renewal adds one, and its answer may be lost. */
+  provenUntilMs: number[];
+  /** Rows that were not equal when they were read last. */
+  carried: string[];
+  /** The markers in the counted WALs, by WAL. */
+  fileEvents: Record<string, FileEvent[]>;
+  /** Absent while it is unknown. The table cannot be summed then. */
+  future?: FutureRows | undefined;
+  /** By row: the first and the last time at which the TTL of one of its cells ends. */
+  expiring?: Record<string, [firstMs: number, lastMs: number]> | undefined;
+  /** By second. Present while the table is summed. */
+  buckets?: Record<string, Bucket> | undefined;
+  whyNotSummed?: string | undefined;
+  /** Only until the first renewal of a way back. */
+  provenWals?: ProvenWals | undefined;
+}
+
+/** By WAL group: the cutover has proven the rows of every WAL that began before this time. Their markers still count. */
+export type ProvenWals = Record<string, number>;
+
+/** A cell from the future decides what an ordinary write does to its row, so sums do not clear such a row (H67). */
+export interface FutureRows {
+  /** Each row is read in every round, until the source's clocks have passed this time. */
+  untilMs: Record<string, number>;
+  /** Future cells up to this time are not known, so every row that is written from the proof until then is read. */
+  listedUntilMs: number;
+}
+
+/** The cells of one table whose timestamps are in one second. A bucket whose sum is zero is removed. */
+export interface Bucket {
+  /** The source's digests minus the target's, modulo 2^128, in hex. */
+  sum: string;
+  /** The cells of both sides. */
+  cells: number;
+  wals: number[];
+}
+
+export interface KeptBalance {
+  /** 0 if there is none yet. */
+  number: number;
+  balance?: Balance;
+}
+
+/** The agent reads files of 16 MB at most. */
+const MOST_BYTES = 15 * 1024 ** 2;
+/** A later format gets other names, so that a worker never reads a balance that it does not understand. */
+const BALANCE_NAME = /^balance-(\d+)$/;
+
+export async function readBalance(source: RunSide): Promise<KeptBalance> {
+  for (;;) {
+    const number = Math.max(0, ...(await listNumbers(source)));
+    if (number === 0) return { number };
+    const balance = await readPacked<Balance>(source, `balance-${number}`);
+    // Otherwise another worker has replaced it since the listing.
+    if (balance !== undefined) return { number, balance };
+  }
+}
+
+/**
+ * Keeps the balance that follows number `after`, and removes the older ones. A balance that is too large is not kept, and the next
+ * round then continues from the one before.
+ *
+ * @returns the newest number, or undefined if another worker has kept its balance first.
+ */
+export async function keepBalance(source: RunSide, balance: Balance, after: number): Promise<number | undefined> {
+  const content = pack(balance);
+  if (content.length > MOST_BYTES) return after;
+  const { files } = source.cluster;
+  if (!(await files.create(toPath(source, `balance-${after + 1}`), content, { within: source.record.folder })))
+    return undefined;
+  const numbers = await listNumbers(source);
+  for (const number of numbers) if (number <= after) await files.remove(toPath(source, `balance-${number}`));
+  return numbers.some((number) => number > after + 1) ? undefined : after + 1;
+}
+
+export async function readPacked<T>(source: RunSide, name: string): Promise<T | undefined> {
+  const content = await source.cluster.files.read(toPath(source, name));
+  return content === undefined ? undefined : (JSON.parse(gunzipSync(Buffer.from(content, 'base64')).toString()) as T);
+}
+
+export async function replacePacked(source: RunSide, name: string, value: object): Promise<void> {
+  const { files } = source.cluster;
+  await files.remove(toPath(source, name));
+  await files.create(toPath(source, name), pack(value), { within: source.record.folder });
+}
+
+/** The agent passes a text without quotes on in one piece, and JSON only character by character. */
+function pack(value: object): string {
+  return gzipSync(JSON.stringify(value), { level: 1 }).toString('base64');
+}
+
+async function listNumbers(source: RunSide): Promise<number[]> {
+  const entries = await source.cluster.files.list(toFolder(source));
+  return entries.flatMap(({ name }) => BALANCE_NAME.exec(name)?.[1] ?? []).map(Number);
+}
+
+function toPath(source: RunSide, name: string): string {
+  return `${toFolder(source)}/${name}`;
+}
+
+function toFolder({ record }: RunSide): string {
+  return `${record.folder}/rounds`;
+}

@@ -1,0 +1,88 @@
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
+import type { CompareInsideFenceInput } from '../../../../workflows/contract/migration/compare.ts';
+import { digestOf } from '../../../digest.ts';
+import type { StepContext } from '../../../step/context.ts';
+import { emptyTally, type RangeMemory, type Tally } from '../../../comparing/comparison.ts';
+import type { KeyRange } from '../../../comparing/key-ranges.ts';
+
+/** Each heartbeat carries them. Beyond these a second worker compares again. */
+const MOST_RANGES = 1_000;
+
+type RowCounts = Pick<Tally, 'rowsSource' | 'rowsTarget' | 'cells'>;
+
+/** What was equal inside one fence, as the heartbeats carry it. No row keys are in it (H33). */
+interface FenceCheckpoint {
+  of: string;
+  startMs?: number;
+  verdicts: Record<TableName, VerificationVerdict>;
+  /** Regions of tables that are not done, by their digest. */
+  ranges: Record<string, RowCounts>;
+}
+
+/** What the attempts of one compare inside one fence have found equal so far. */
+export interface FenceMemory {
+  keepStart(read: () => Promise<number>): Promise<number>;
+  /** A table that was equal is not compared again. */
+  once(table: TableName, compare: () => Promise<VerificationVerdict>): Promise<VerificationVerdict>;
+  ranges: RangeMemory;
+}
+
+/**
+ * Bound to the run, the number of the fence and all that is compared: whatever another compare has left counts for
+ * nothing. Inside a fence nothing is written, so what was equal stays so.
+ */
+export function openFenceMemory(input: CompareInsideFenceInput, ctx: StepContext): FenceMemory {
+  const saved = readSaved(input, ctx.checkpoint);
+  const report = (): void => ctx.progress({ phase: 'comparing inside the fence', checkpoint: saved });
+  return {
+    keepStart: async (read) => {
+      saved.startMs ??= await read();
+      report();
+      return saved.startMs;
+    },
+    once: async (table, compare) => {
+      const known = saved.verdicts[table];
+      if (known) return known;
+      const verdict = await compare();
+      if (verdict.result === 'equal') saved.verdicts[table] = verdict;
+      report();
+      return verdict;
+    },
+    ranges: openRanges(saved, report),
+  };
+}
+
+function readSaved(input: CompareInsideFenceInput, checkpoint: unknown): FenceCheckpoint {
+  const of = digestOf({ format: 2, input });
+  const before = checkpoint as FenceCheckpoint | undefined;
+  if (before?.of === of) return structuredClone(before);
+  return { of, verdicts: {}, ranges: {} };
+}
+
+function openRanges({ ranges }: FenceCheckpoint, report: () => void): RangeMemory {
+  return {
+    recall: (table, range) => toTally(ranges[toKey(table, range)]),
+    keep: (table, { tally, ...range }) => {
+      if (!isEqual(tally) || Object.keys(ranges).length >= MOST_RANGES) return;
+      ranges[toKey(table, range)] = toSeen(tally);
+      report();
+    },
+  };
+}
+
+function isEqual({ suspects, moreSuspects }: Tally): boolean {
+  return suspects.length === 0 && moreSuspects === 0;
+}
+
+function toKey(table: TableName, { startRow, stopRow }: KeyRange): string {
+  return digestOf({ table, startRow, stopRow }).slice(0, 24);
+}
+
+function toSeen({ rowsSource, rowsTarget, cells }: Tally): RowCounts {
+  return { rowsSource, rowsTarget, cells };
+}
+
+function toTally(seen: RowCounts | undefined): Tally | undefined {
+  return seen && { ...emptyTally(), ...seen };
+}

@@ -1,0 +1,53 @@
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { type Balance, keepBalance, readBalance, type TableBalance } from './checkpoint.ts';
+import type { Counting } from '../counting.ts';
+
+export interface CarriedRows {
+  carried: string[];
+  /** The end of the table's new proof, if the round has made one. */
+  provenUntilMs?: number;
+}
+
+/** Keeps the balance for the next round, for these tables alone. @default all, with the rows that differed at the first look */
+export type KeepBalance = (tables?: ReadonlyMap<TableName, CarriedRows>) => Promise<void>;
+
+/**
+ * A round inside the fence keeps nothing, since it also counts WALs that are still open. Of two rounds that run at once the first
+ * one keeps its balance. A renewal always does, since only its balance continues the proofs that the workflow will name.
+ */
+export function createKeeper(counting: Counting, openedNumber: number): KeepBalance {
+  const { purpose, sides } = counting.round;
+  let after: number | undefined = openedNumber;
+  return async (tables = listSuspects(counting)) => {
+    if (purpose.kind === 'fence' || tables === undefined || after === undefined) return;
+    const balance = toNextBalance(counting, tables);
+    after = await keepBalance(sides.source, balance, after);
+    while (after === undefined && purpose.kind === 'renewal')
+      after = await keepBalance(sides.source, balance, (await readBalance(sides.source)).number);
+  };
+}
+
+/** @returns undefined if some table has failed, or has more rows that differ than are known by their keys. */
+function listSuspects({ round, rows }: Counting): Map<TableName, CarriedRows> | undefined {
+  const suspects = new Map<TableName, CarriedRows>();
+  for (const table of round.tables.keys()) {
+    const outcome = rows.getOutcome(table);
+    if ('error' in outcome || outcome.tally.moreSuspects > 0) return undefined;
+    suspects.set(table, { carried: outcome.tally.suspects });
+  }
+  return suspects;
+}
+
+function toNextBalance({ round, balance }: Counting, tables: ReadonlyMap<TableName, CarriedRows>): Balance {
+  const entries = Object.entries(balance.tables).flatMap(([table, entry]): [TableName, TableBalance][] => {
+    const next = tables.get(table);
+    if (next === undefined) return [];
+    const { sinceMs = 0 } = round.tables.get(table) ?? {};
+    const renewed = next.provenUntilMs !== undefined && {
+      provenUntilMs: [sinceMs, next.provenUntilMs],
+      provenWals: undefined,
+    };
+    return [[table, { ...entry, carried: next.carried, ...renewed }]];
+  });
+  return { ...balance, tables: Object.fromEntries(entries) };
+}

@@ -1,0 +1,69 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { type CompareInsideFenceInput, isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
+import { isLive } from '../../../workflows/contract/migration/plan.ts';
+import type { VerificationVerdict } from '../../../workflows/contract/migration/status.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { openSide, type StepWorld } from '../../step/define-step.ts';
+import { keepFencedWals } from './wals/fenced-wals.ts';
+import type { Round } from './round.ts';
+import { type RoundLook, runRound } from './run-round.ts';
+import { judgeTable } from './judge/judge-table.ts';
+import { readPlan } from '../planning/read-plan.ts';
+import { findReplaced } from './outside-wals/replaced-tables.ts';
+import { startFencedProof } from './start-proof.ts';
+
+const TABLES_AT_ONCE = 8;
+
+export type FencedTable = CompareInsideFenceInput['tables'][number];
+
+export function isComparedByWals(fenced: FencedTable, fullInsideFenceCells: number): boolean {
+  return !isLive(fenced.table) || !isComparedWhole(fenced, fullInsideFenceCells);
+}
+
+/** Proves inside the fence the rows that the WALs since the last round touch, and those that it has carried. */
+export async function compareFencedRows(
+  input: CompareInsideFenceInput,
+  world: StepWorld,
+): Promise<VerificationVerdict[]> {
+  if (input.tables.length === 0) return [];
+  const comparing = prepareRound(input, world).then((round) =>
+    runRound({ ...round, purpose: { kind: 'fence' } }, world),
+  );
+  const [{ looks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
+  const verdicts = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) => judge(input, { look, world }));
+  if (input.hasWayBack === true) {
+    const tables = verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table);
+    await keepFencedWals((await openSide(input.run, world, 'target')).record, { epoch: input.epoch, tables, wals });
+  }
+  return verdicts;
+}
+
+/** A round of a cutover attempt. */
+export async function prepareRound(input: CompareInsideFenceInput, world: StepWorld): Promise<Omit<Round, 'purpose'>> {
+  const { run, level, window, peerIds = [], rowsPerSecond } = input;
+  const [plan, tables] = await Promise.all([
+    readPlan(run, world.deps),
+    inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs, proof }) => {
+      const comparison = await startFencedProof({ run, table, level }, world);
+      return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
+    }),
+  ]);
+  return { run, plan, held: window.held, tables: new Map(tables), peerIds, rowsPerSecond, isAwaited: true };
+}
+
+async function requireSameTables({ run, tables, epoch }: CompareInsideFenceInput, world: StepWorld): Promise<void> {
+  const proven = tables.map(({ table, proof }) => ({ table: table.table, proof }));
+  const [first] = await findReplaced({ run, tables: proven, epoch }, world);
+  if (first !== undefined) throw new Failure('verify.outdated', `${first[1]}.`, { table: first[0] });
+}
+
+async function judge(
+  { run, level, showKeys }: CompareInsideFenceInput,
+  { look, world }: { look: RoundLook; world: StepWorld },
+): Promise<VerificationVerdict> {
+  const { comparison, outcome } = look;
+  if ('error' in outcome) throw outcome.error;
+  const method = level === 'rows' ? 'counts' : 'agents';
+  const first = { run, scope: 'window', showKeys, comparison, tally: outcome.tally, method } as const;
+  return (await judgeTable(first, world.deps)).verdict;
+}

@@ -1,0 +1,119 @@
+import type { CompareTouchedInput, TouchedVerdicts } from '../../../workflows/contract/migration/proof-window.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
+import { compareChangedRegions, listAfterWindow, type WindowFiles } from './outside-wals/changed-files.ts';
+import { sumTallies } from '../../comparing/comparison.ts';
+import { withPresentTtl } from '../../comparing/present-ttl.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { type JudgedLook, judgeTable } from './judge/judge-table.ts';
+import { readPlan } from '../planning/read-plan.ts';
+import { findReplaced } from './outside-wals/replaced-tables.ts';
+import { openSides } from './wals/window-holders.ts';
+import type { CarriedRows } from './checkpoint/next-checkpoint.ts';
+import type { RoundCost, RoundTable } from './round.ts';
+import { type RoundLook, runRound } from './run-round.ts';
+import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import { startProof } from './start-proof.ts';
+
+/** Most of a table's time goes into round trips to the gateways. */
+const TABLES_AT_ONCE = 12;
+
+/**
+ * Proves the rows that the closed WALs of the window touch on either cluster. The time of the write chooses those rows, not
+ * the timestamps of their cells (H3). Regions whose store files have changed without a marker in these WALs are compared
+ * too (H53).
+ */
+export async function compareWindow(input: CompareTouchedInput, world: StepWorld): Promise<TouchedVerdicts> {
+  const { run, window, rowsPerSecond, isAwaited } = input;
+  const [sides, plan] = await Promise.all([openSides(run, world), readPlan(run, world.deps)]);
+  const live = input.tables.map(({ table }) => table).filter(isLive);
+  const listing = { tables: live.map(({ table }) => table), next: window.next, world };
+  const files = await Promise.all(sides.map((side) => listAfterWindow(side, listing)));
+  const tables = await startProofs(input, world);
+  const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
+  const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
+  const [{ looks, keep, isSummed, ...cost }, replaced] = await Promise.all([
+    runRound({ run, plan, held: window.held, purpose, tables, peerIds, rowsPerSecond, isAwaited }, world),
+    findReplaced({ run, tables: input.tables.map(({ table, proof }) => ({ table: table.table, proof })) }, world),
+  ]);
+  const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
+    judge({ ...input, markerTable: plan.markerTable }, { look: withChange(look, replaced), files, world }),
+  );
+  const verdicts = judged.filter((one) => 'verdict' in one);
+  // Of a table that differs in very many rows not all keys are known.
+  await keep(
+    new Map(verdicts.filter(({ verdict, carried }) => carried.length >= verdict.differentRows).map(toCarried)),
+  );
+  return {
+    verdicts: verdicts.map(({ verdict }) => ({ ...verdict, lookMs: cost.lookMs })),
+    failures: judged.flatMap((one) => ('failure' in one ? [one.failure] : [])),
+    ...cost,
+    ...(isSummed && { isSummed }),
+    ...findBehind(input, cost),
+  };
+}
+
+/** A short round is mostly round trips, which say nothing of a rate. */
+const LEAST_BEHIND_MS = 60_000;
+
+function findBehind(
+  { window, tables }: CompareTouchedInput,
+  { walBytes, lookMs }: RoundCost,
+): Pick<TouchedVerdicts, 'behind'> {
+  const windowMs = Math.max(1, window.heldFromMs - Math.min(...tables.map(({ sinceMs }) => sinceMs)));
+  if (lookMs < Math.max(LEAST_BEHIND_MS, windowMs)) return {};
+  const toRate = (ms: number): number => Math.round((1_000 * walBytes) / ms);
+  return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(lookMs) } };
+}
+
+async function startProofs(
+  { run, window, level, tables }: CompareTouchedInput,
+  world: StepWorld,
+): Promise<Map<TableName, RoundTable>> {
+  const started = await inParallel(
+    { items: tables, limit: TABLES_AT_ONCE },
+    async ({ table: planned, sinceMs, proof }) => {
+      const table = await withPresentTtl(planned, { run, world });
+      const begun = await startProof({ run, table, level }, world);
+      const comparison = { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
+      return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
+    },
+  );
+  return new Map(started);
+}
+
+function withChange(look: RoundLook, replaced: ReadonlyMap<TableName, string>): RoundLook {
+  const why = replaced.get(look.comparison.table.table);
+  return why === undefined ? look : { ...look, outcome: { error: new Failure('verify.outdated', `${why}.`) } };
+}
+
+/** A table that differs keeps the end of its last proof, so that another attempt of this step finds its rows again. */
+function toCarried({ verdict: { table, result, provenUntilMs }, carried }: JudgedLook): [TableName, CarriedRows] {
+  return [table, { carried, ...(result === 'equal' && { provenUntilMs }) }];
+}
+
+type TableOutcome = JudgedLook | { failure: TouchedVerdicts['failures'][number] };
+
+/** One table that cannot be compared does not keep the others from their proof. */
+async function judge(
+  { run, level, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
+  { look, files, world }: { look: RoundLook; files: WindowFiles[]; world: StepWorld },
+): Promise<TableOutcome> {
+  const { comparison, outcome, fileEvents } = look;
+  const { table } = comparison.table;
+  const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
+  try {
+    if ('error' in outcome) throw outcome.error;
+    const method = level === 'rows' ? 'counts' : 'agents';
+    const live = { peerId, markerTable };
+    const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
+    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, method, live }, world.deps);
+  } catch (error) {
+    world.ctx.signal.throwIfAborted();
+    // What heals, or says nothing of this table, must not cost its proof.
+    if (!(error instanceof Failure) || error.retryable || NO_ACCESS_OR_RIGHT.test(error.code)) throw error;
+    return { failure: { table, code: error.code, message: error.message } };
+  }
+}

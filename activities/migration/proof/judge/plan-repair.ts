@@ -1,0 +1,45 @@
+import type { CompareTableInput } from '../../../../workflows/contract/migration/compare.ts';
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { MOST_SUSPECTS } from '../../../comparing/comparison.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { takeRepairFailsafe } from '../../../restoring/take-failsafe.ts';
+import type { StepWorld } from '../../../step/define-step.ts';
+import { readExportedRows } from '../../failover/unshipped-files.ts';
+import { requireClientsOnSource } from '../../fencing/marks.ts';
+import type { FirstLook } from './judge-table.ts';
+
+const ROWS_AT_ONCE = 8;
+
+/** How the compare of one table may change the target. */
+export function toRepairOptions(
+  { run, table, isUnasked }: CompareTableInput,
+  { plan, world }: { plan: MigrationPlan; world: StepWorld },
+): NonNullable<FirstLook['repair']> {
+  // A copy that is replaced is away for a while, and may be the only second one. So these runs repair all rows that they know.
+  const repairsAll = (plan.request.standing ?? plan.wayBack) !== undefined || table.targetBefore === 'copy';
+  return {
+    mostRows: repairsAll ? MOST_SUSPECTS : undefined,
+    requireWritable: () => requireClientsOnSource(run, world),
+    takeFailsafe: () => takeRepairFailsafe(run, table.table, world),
+    countLost: isUnasked && ((rows) => countLost({ plan, table: table.table, rows }, world)),
+  };
+}
+
+/** A row is not lost if the export of the failover has it, or if the source still has the marker of a client's delete (H68). */
+async function countLost(
+  { plan, table, rows }: { plan: MigrationPlan; table: TableName; rows: string[] },
+  { deps, ctx }: StepWorld,
+): Promise<number> {
+  if (rows.length === 0) return 0;
+  const [source, target] = await Promise.all([deps.cluster(plan.source.name), deps.cluster(plan.target.name)]);
+  const { unshippedFolder: folder } = plan;
+  const exported = folder === undefined ? new Set() : await readExportedRows(target, { folder, table });
+  const items = rows.filter((row) => !exported.has(row));
+  const areLost = await inParallel({ items, limit: ROWS_AT_ONCE }, async (row) => {
+    ctx.progress({ table, phase: 'looking for the deletes of rows that only the target has', unit: 'rows' });
+    const always = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
+    return (await source.listTouchedRows({ table, ...always, startRow: row, limit: 1 })).rows[0] !== row;
+  });
+  return areLost.filter(Boolean).length;
+}

@@ -1,0 +1,141 @@
+/** H53: store files that come or go by hand leave no WAL entry. Each proof lists the files, and the next one explains them. */
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { type RunRef, type Side, sidesOf } from '../../../../workflows/contract/run.ts';
+import { type Comparison, emptyTally, sumTallies, type Tally } from '../../../comparing/comparison.ts';
+import { type ClockBounds, readClockBounds } from '../../../facts/read-clocks.ts';
+import type { FileEvent } from '../../../hbase/backup-verbs.ts';
+import type { RegionFiles } from '../../../hbase/table-verbs.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { openSide, type StepWorld } from '../../../step/define-step.ts';
+import { readTouched } from '../wals/read-touched.ts';
+import type { WindowSide } from '../wals/window-holders.ts';
+import { listWindowWals } from '../wals/window-wals.ts';
+import { compareRegions } from '../rows/compare-regions.ts';
+import { findUnexplainedRegions, toProvenRegions } from './judge-store-files.ts';
+import {
+  keepProvenFiles,
+  readProvenFiles,
+  removeProvenFiles,
+  requireNoFileMissing,
+  type TableOnSide,
+} from './proven-files.ts';
+
+const TABLES_AT_ONCE = 8;
+
+/**
+ * Lists the files of a table before it is compared whole. A further attempt may attach to the jobs of the first one, so the
+ * first listing counts.
+ *
+ * @returns a function that makes the listing the start of the window that begins at `provenUntilMs`.
+ */
+export async function listBeforeCompare(
+  { run, table, proof }: { run: RunRef; table: TableName; proof: string },
+  world: StepWorld,
+): Promise<(provenUntilMs: number) => Promise<void>> {
+  const listOn = async (side: Side) => {
+    const place = { ...(await openSide(run, world, side)), table };
+    await keepFilesNow(place, proof);
+    return { place, first: await readProvenFiles(place, proof) };
+  };
+  const sides = await Promise.all(sidesOf(run).map(listOn));
+  return async (provenUntilMs) => {
+    for (const { place, first } of sides) if (first) await keepProvenFiles(place, provenUntilMs, first);
+  };
+}
+
+/** Lists the files of a table, unless a listing has this name already. */
+export async function keepFilesNow(place: TableOnSide, name: number | string): Promise<void> {
+  const listed = await place.cluster.listStoreFiles(place.table);
+  requireNoFileMissing(place, listed);
+  if (listed === undefined) return;
+  const listedAt = await readClockBounds(place.cluster);
+  await keepProvenFiles(place, name, { listedAt, regions: toProvenRegions(listed) });
+}
+
+/** The files of all tables on one cluster, after a window has closed. */
+export interface WindowFiles {
+  side: WindowSide;
+  listedAt: ClockBounds;
+  listed: Map<TableName, RegionFiles[] | undefined>;
+  /** The markers in the WALs between the end of the window and the listing. They are read once, and only on demand. */
+  readLaterEvents(table: TableName): Promise<FileEvent[]>;
+}
+
+export async function listAfterWindow(
+  side: WindowSide,
+  { tables, next, world }: { tables: TableName[]; next: number; world: StepWorld },
+): Promise<WindowFiles> {
+  const listed = await inParallel(
+    { items: tables, limit: TABLES_AT_ONCE },
+    async (table) => [table, await side.cluster.listStoreFiles(table)] as const,
+  );
+  const listedAt = await readClockBounds(side.cluster);
+  const reading = { tables, next, untilMs: listedAt.newestMs, world };
+  let later: Promise<Map<TableName, FileEvent[]>> | undefined;
+  return {
+    side,
+    listedAt,
+    listed: new Map(listed),
+    readLaterEvents: async (table) => (await (later ??= readEvents(side, reading))).get(table) ?? [],
+  };
+}
+
+/** A marker from after the listing cannot explain it, and a busy cluster writes gigabytes while the window is compared. */
+async function readEvents(
+  side: WindowSide,
+  { tables, next, untilMs, world }: { tables: TableName[]; next: number; untilMs: number; world: StepWorld },
+): Promise<Map<TableName, FileEvent[]>> {
+  const events = new Map(tables.map((table): [TableName, FileEvent[]] => [table, []]));
+  const wals = await listWindowWals(side, { window: { held: next }, world });
+  await readTouched({
+    ctx: world.ctx,
+    cluster: side.cluster,
+    wals: wals.filter(({ startedMs }) => startedMs <= untilMs),
+    tables,
+    sinceMs: 0,
+    markersUntilMs: untilMs,
+    take: async ({ table, fileEvents }) => void events.get(table)?.push(...fileEvents),
+  });
+  return events;
+}
+
+export interface TableWindow {
+  comparison: Comparison;
+  /** The end of the table's last proof. */
+  sinceMs: number;
+  fileEvents: Partial<Record<Side, FileEvent[]>>;
+}
+
+/**
+ * Compares the regions whose files have changed without a marker that explains it, and keeps the listings for the next window.
+ * A proof that an older release has made has no listing, so its first window only keeps one.
+ */
+export async function compareChangedRegions(window: TableWindow, sides: readonly WindowFiles[]): Promise<Tally> {
+  const tallies: Tally[] = [];
+  for (const files of sides) tallies.push(await compareOnSide(window, files));
+  return sumTallies(tallies);
+}
+
+async function compareOnSide({ comparison, sinceMs, fileEvents }: TableWindow, files: WindowFiles): Promise<Tally> {
+  const { side, cluster, record } = files.side;
+  const place = { cluster, record, table: comparison.table.table };
+  const listed = files.listed.get(place.table);
+  if (listed === undefined) return emptyTally();
+  requireNoFileMissing(place, listed);
+  const proven = await readProvenFiles(place, sinceMs);
+  const events = fileEvents[side] ?? [];
+  let regions = proven ? findUnexplainedRegions({ proven, events, listed }) : [];
+  if (proven && regions.length > 0) {
+    // A flush between the end of the window and the listing has its marker in the next window.
+    regions = findUnexplainedRegions({ proven, events, listed, laterEvents: await files.readLaterEvents(place.table) });
+  }
+  if (regions.length > 0) {
+    const why = 'store files have changed without a flush or a compaction';
+    comparison.ctx.log(`${cluster.name}: ${place.table}: comparing the regions ${regions.join(', ')} whole: ${why}`);
+  }
+  const tally = regions.length === 0 ? emptyTally() : await compareRegions(comparison, { cluster, regions });
+  await removeProvenFiles(place, { except: sinceMs });
+  const next = { listedAt: files.listedAt, regions: toProvenRegions(listed, { proven, events }) };
+  await keepProvenFiles(place, comparison.provenUntilMs, next);
+  return tally;
+}

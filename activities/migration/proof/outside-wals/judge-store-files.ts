@@ -1,0 +1,89 @@
+import type { ClockBounds } from '../../../facts/read-clocks.ts';
+import type { FileEvent } from '../../../hbase/backup-verbs.ts';
+import type { RegionFiles } from '../../../hbase/table-verbs.ts';
+
+/** The store files that the regions of a table read, by encoded region name, when its rows were last proven. */
+export interface ProvenFiles {
+  listedAt: ClockBounds;
+  regions: Record<string, string[]>;
+}
+
+export interface FileHistory {
+  proven: ProvenFiles;
+  /** The markers in the WALs of the window. They may begin before `proven` was listed, and end before `listed` was. */
+  events: readonly FileEvent[];
+  /** Markers from after the window. They can explain a change, but `listed` may be older than they are. */
+  laterEvents?: readonly FileEvent[];
+  listed: readonly RegionFiles[];
+}
+
+/** The regions that have gained or lost a store file without a flush, a compaction or a bulk load that explains it (H53). */
+export function findUnexplainedRegions({ proven, events, laterEvents = [], listed }: FileHistory): string[] {
+  const [inWindow, later] = [groupByRegion(events), groupByRegion(laterEvents)];
+  const filesNow = new Map(listed.map(({ region, files }) => [region, files]));
+  return [...new Set([...filesNow.keys(), ...inWindow.keys()])].filter((region) => {
+    const own = inWindow.get(region) ?? [];
+    const now = filesNow.get(region);
+    // A region that has split since is only known by its openings.
+    const looks = [
+      ...own.filter(({ kind, atMs }) => kind === 'opened' && atMs >= proven.listedAt.newestMs),
+      ...(now === undefined ? [] : [{ files: now, atMs: Infinity }]),
+    ];
+    const past = { before: proven.regions[region] ?? [], sinceMs: proven.listedAt.oldestMs, events: own };
+    const all = [...own, ...(later.get(region) ?? [])];
+    const allowed = new Set([...past.before, ...filesOf(all, 'written'), ...listRecovered(all)]);
+    const replaced = new Set(filesOf(all, 'replaced'));
+    return looks.some(({ files, atMs }) => {
+      const found = new Set(files);
+      const isLost = (file: string): boolean => !found.has(file) && !replaced.has(file);
+      return files.some((file) => !allowed.has(file)) || listAcquired(past, atMs).some(isLost);
+    });
+  });
+}
+
+/** What the next window starts from. A region that did not answer keeps the files that its markers imply. */
+export function toProvenRegions(
+  listed: readonly RegionFiles[],
+  { proven, events = [] }: Partial<Pick<FileHistory, 'proven' | 'events'>> = {},
+): ProvenFiles['regions'] {
+  const byRegion = groupByRegion(events);
+  const entries = listed.flatMap(({ region, files }): [string, string[]][] => {
+    if (files !== undefined) return [[region, files]];
+    if (proven === undefined) return [];
+    const own = byRegion.get(region) ?? [];
+    const replaced = new Set(filesOf(own, 'replaced'));
+    const past = { before: proven.regions[region] ?? [], sinceMs: proven.listedAt.oldestMs, events: own };
+    return [[region, [...new Set(listAcquired(past, Infinity))].filter((file) => !replaced.has(file))]];
+  });
+  return Object.fromEntries(entries);
+}
+
+interface RegionPast {
+  before: readonly string[];
+  sinceMs: number;
+  events: readonly FileEvent[];
+}
+
+/** The files that a region had at some time between its proof and `untilMs`. */
+function listAcquired({ before, sinceMs, events }: RegionPast, untilMs: number): string[] {
+  const between = events.filter(({ atMs }) => atMs >= sinceMs && atMs < untilMs);
+  return [...before, ...filesOf(between, 'written'), ...filesOf(between, 'opened')];
+}
+
+/**
+ * A region that opens without having closed is new, or its server has crashed. It then has references, or files of recovered
+ * edits, and HBase writes no marker for either (HB135).
+ */
+function listRecovered(events: readonly FileEvent[]): string[] {
+  const turns = events.filter(({ kind }) => kind === 'opened' || kind === 'closed').toSorted((a, b) => a.atMs - b.atMs);
+  const unclosed = turns.filter((_, index) => turns[index - 1]?.kind !== 'closed');
+  return filesOf(unclosed, 'opened');
+}
+
+function filesOf(events: readonly FileEvent[], kind: FileEvent['kind']): string[] {
+  return events.filter((event) => event.kind === kind).flatMap(({ files }) => files);
+}
+
+function groupByRegion(events: readonly FileEvent[]): Map<string, FileEvent[]> {
+  return Map.groupBy(events, ({ region }) => region);
+}

@@ -1,0 +1,168 @@
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { type RunRef, type Side, sidesOf } from '../../../../workflows/contract/run.ts';
+import { findChange, readDescribedLineage, readLineage, type TableLineage } from '../../../facts/table-lineage.ts';
+import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { followOwnChanges, noteHarmlessChange } from '../../../run-record/own-descriptors.ts';
+import type { RunRecord } from '../../../run-record/run-record.ts';
+import { isOnlyFenced, readFencedDescriptors } from '../../fencing/fenced-descriptors.ts';
+import { toActivityId } from '../../../step/context.ts';
+import { openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
+import { keepNewestProof } from '../checkpoint/newest-proofs.ts';
+import { readPlan } from '../../planning/read-plan.ts';
+import { digestUntuned, isOnlyTuned, type SeenTable } from './tuned-tables.ts';
+
+/** A table that was compared whole. */
+export interface ProvenTable {
+  table: TableName;
+  /** Name of that compare. */
+  proof?: string | undefined;
+}
+
+/** It is empty if the table was not there. */
+type KeptTable = Partial<SeenTable>;
+
+/**
+ * Notes what the table is now, on both sides, so that `findReplaced` can find out whether it is still the same one. A further
+ * attempt may go on with what the first one has read, so the first note counts.
+ *
+ * @returns the name of the proof
+ */
+export async function keepLineage(
+  { run, table }: { run: RunRef; table: TableName },
+  world: StepWorld,
+  proof = `proof-${table}-${toActivityId(world.ctx)}`,
+): Promise<string> {
+  const plan = await readPlan(run, world.deps);
+  const keep = async (side: Side): Promise<void> => {
+    const opened = await openSide(run, world, side);
+    await opened.record.keepFirst(proof, async (): Promise<KeptTable> => {
+      const [seen] = await seeTables(opened.cluster, { tables: [table], rootDir: plan[side].rootDir });
+      return { ...seen };
+    });
+    await keepNewestProof(opened, { table, proof });
+  };
+  await Promise.all(sidesOf(run).map(keep));
+  return proof;
+}
+
+/**
+ * H53: tables that were truncated, created again or restored since they were compared, with the reason. No WAL has the rows that
+ * went or came that way, so a compare of touched rows does not see them. A descriptor that was written again counts as a restore,
+ * unless this run has written it or the table was only tuned.
+ *
+ * @param epoch of the attempt whose fence is set
+ */
+export async function findReplaced(
+  {
+    run,
+    tables,
+    epoch,
+    sides = sidesOf(run),
+  }: { run: RunRef; tables: readonly ProvenTable[]; epoch?: number; sides?: readonly Side[] },
+  world: StepWorld,
+): Promise<Map<TableName, string>> {
+  const plan = await readPlan(run, world.deps);
+  const found = await Promise.all(sides.map((side) => findOnSide({ plan, run, side, tables, epoch }, world)));
+  return new Map(found.flat());
+}
+
+export interface ChangeSinceProof {
+  why: string;
+  /** Otherwise only its descriptor was written, which may have lowered its versions or its TTL. */
+  mayBeEmptied: boolean;
+}
+
+/** The tables of one side that may have lost cells since their proofs. It needs no other cluster. */
+export async function findChangedSinceProof(
+  { cluster, record }: RunSide,
+  tables: readonly ProvenTable[],
+): Promise<Map<TableName, ChangeSinceProof>> {
+  const { rootDir } = await cluster.readFacts();
+  const present = await readLineage(cluster, { tables: tables.map(({ table }) => table), rootDir });
+  const found = await inParallel(
+    { items: present, limit: 8 },
+    async (now): Promise<[TableName, ChangeSinceProof][]> => {
+      const proof = tables.find(({ table }) => table === now.table)?.proof;
+      const kept = proof === undefined ? undefined : await readKeptLineage(record, proof);
+      if (kept === undefined) return [];
+      const was = await withOwnChanges(record, kept, now);
+      // A family that has come takes no row away.
+      const families = now.families.filter((name) => was.families.includes(name));
+      const change = findChange(was, { ...now, families });
+      if (change !== undefined) return [[now.table, { why: change.why, mayBeEmptied: true }]];
+      const isAltered = was.descriptorFile !== undefined && was.descriptorFile !== now.descriptorFile;
+      return isAltered ? [[now.table, { why: 'it was altered', mayBeEmptied: false }]] : [];
+    },
+  );
+  return new Map(found.flat());
+}
+
+interface ProvenSide {
+  plan: MigrationPlan;
+  run: RunRef;
+  side: Side;
+  tables: readonly ProvenTable[];
+  epoch: number | undefined;
+}
+
+async function findOnSide(proven: ProvenSide, world: StepWorld): Promise<[TableName, string][]> {
+  const { plan, run, side, tables, epoch } = proven;
+  const { cluster, record } = await openSide(run, world, side);
+  const names = tables.map(({ table }) => table);
+  const [seen, fences] = await Promise.all([
+    seeTables(cluster, { tables: names, rootDir: plan[side].rootDir }),
+    readFencedDescriptors(record, epoch),
+  ]);
+  const changes = tables.map(async ({ table, proof }): Promise<[TableName, string][]> => {
+    const kept = proof === undefined ? undefined : await readKeptTable(record, proof);
+    const after = seen.find(({ lineage }) => lineage.table === table);
+    if (kept?.lineage === undefined || after === undefined) return [];
+    const before = { ...kept, lineage: await withOwnChanges(record, kept.lineage, after.lineage) };
+    if (isOnlyTuned(before, after)) {
+      await noteHarmlessChange(record, {
+        table,
+        was: before.lineage.descriptorFile!,
+        now: after.lineage.descriptorFile!,
+      });
+      return [];
+    }
+    const why = judgeChange(before.lineage, { after: after.lineage, fences });
+    return why === undefined ? [] : [[table, `${cluster.name}: ${table} was replaced since it was compared: ${why}`]];
+  });
+  return (await Promise.all(changes)).flat();
+}
+
+async function seeTables(cluster: HBaseCluster, place: { tables: TableName[]; rootDir: string }): Promise<SeenTable[]> {
+  const found = await readDescribedLineage(cluster, place);
+  return found.map(({ lineage, description }) => ({ lineage, untuned: digestUntuned(description) }));
+}
+
+async function readKeptTable(record: RunRecord, proof: string): Promise<KeptTable | undefined> {
+  return (await record.readKept(proof))?.value as KeptTable | undefined;
+}
+
+export async function readKeptLineage(record: RunRecord, proof: string): Promise<TableLineage | undefined> {
+  return (await readKeptTable(record, proof))?.lineage;
+}
+
+async function withOwnChanges(record: RunRecord, before: TableLineage, after: TableLineage): Promise<TableLineage> {
+  const { table, descriptorFile: file } = before;
+  if (file === undefined || file === after.descriptorFile) return before;
+  return { ...before, descriptorFile: await followOwnChanges(record, table, file) };
+}
+
+function judgeChange(
+  before: TableLineage,
+  { after, fences }: { after: TableLineage; fences: Parameters<typeof isOnlyFenced>[0] },
+): string | undefined {
+  const hasChangedState = after.enabled || after.stateMs !== before.stateMs || after.stored !== before.stored;
+  if (before.enabled === false && hasChangedState) return 'it was enabled';
+  const [was, now] = [before.descriptorFile, after.descriptorFile];
+  const isSeen = was !== undefined && now !== undefined;
+  if (isSeen && isOnlyFenced(fences, { table: before.table, was, now })) return undefined;
+  const change = findChange(before, after);
+  if (change?.kind === 're-created') return change.why;
+  return isSeen ? 'its descriptor was written again, as by restore_snapshot or alter' : undefined;
+}

@@ -1,0 +1,86 @@
+import type { WindowCost } from '../../../workflows/contract/migration/proof-window.ts';
+import type { RunRef, Side } from '../../../workflows/contract/run.ts';
+import type { HeldQueue } from '../../hbase/backup-verbs.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { openSides, type WindowSide } from './wals/window-holders.ts';
+
+/**
+ * First guess of the speed at which WALs are read and compared, on the slow side. Later the run uses its own
+ * measurement.
+ */
+const BYTES_PER_MS = 5_000;
+/** A smaller window tells of fixed costs, not of a rate. */
+const FEWEST_BYTES = 4_000_000;
+
+/**
+ * How long reading and comparing will take inside the fence: what each cluster's holder holds now, by the rate at which
+ * this run has read its last window there. Asked after a roll, when a file system knows the length of what was written.
+ */
+export async function predictWindowMs(
+  { run, window }: { run: RunRef; window: WindowCost },
+  world: StepWorld,
+): Promise<number> {
+  const sides = await openSides(run, world);
+  const costs = await Promise.all(
+    sides.map(async ({ side, cluster, holders }) => {
+      const id = holders.find(({ number }) => number === window.held)?.id;
+      const bytes = id === undefined ? 0 : (await cluster.readPeerQueues(id)).bytes;
+      return toReadMs(bytes, window.rates?.[side]);
+    }),
+  );
+  // Side by side, each by its own agent.
+  return Math.max(...costs);
+}
+
+/**
+ * How many milliseconds of proof one millisecond of writes costs, by the last round. Asked after a roll of the source.
+ *
+ * @returns undefined unless the wave is summed, since the rounds of a quiet wave are mostly round trips.
+ */
+export async function measureProofShare(
+  { run, window }: { run: RunRef; window: WindowCost },
+  world: StepWorld,
+): Promise<number | undefined> {
+  const { isSummed, walBytes, lookMs } = window;
+  if (!isSummed || !walBytes || lookMs === undefined) return undefined;
+  const [source = 0, target = 0] = await Promise.all(
+    (await openSides(run, world)).map(async ({ cluster, holders }) => {
+      const id = holders.find(({ number }) => number === window.held)?.id;
+      return id === undefined ? 0 : toWrittenPerMs(await cluster.listHeldWals(id));
+    }),
+  );
+  // The target has not been rolled, and logs at least what it is sent.
+  return ((source + Math.max(source, target)) * lookMs) / walBytes;
+}
+
+/** Each WAL group counts by its own time, since the WAL of an idle server may be an hour old. */
+function toWrittenPerMs(queues: readonly HeldQueue[]): number {
+  const groups = queues.flatMap(({ wals }) => [...Map.groupBy(wals, ({ group }) => group).values()]);
+  return groups.reduce((sum, wals) => {
+    const times = wals.map(({ startedMs }) => startedMs);
+    const spanMs = Math.max(...times) - Math.min(...times);
+    return spanMs === 0 ? sum : sum + wals.reduce((bytes, wal) => bytes + wal.bytes, 0) / spanMs;
+  }, 0);
+}
+
+export function toReadMs(bytes: number, bytesPerMs = BYTES_PER_MS): number {
+  return Math.round(bytes / bytesPerMs);
+}
+
+interface ReadSide {
+  side: Pick<WindowSide, 'side'>;
+  wals: readonly { bytes: number }[];
+}
+
+/** The measured speed of each cluster whose last window was large enough, in bytes per ms. */
+export function toRates(
+  sides: readonly ReadSide[],
+  readMs: Partial<Record<Side, number>>,
+): Partial<Record<Side, number>> {
+  const rates = sides.flatMap(({ side: { side }, wals }): [Side, number][] => {
+    const bytes = wals.reduce((sum, wal) => sum + wal.bytes, 0);
+    const ms = readMs[side] ?? 0;
+    return bytes >= FEWEST_BYTES && ms > 0 ? [[side, bytes / ms]] : [];
+  });
+  return Object.fromEntries(rates);
+}

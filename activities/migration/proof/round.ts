@@ -1,0 +1,51 @@
+import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
+import type { RunRef, Side } from '../../../workflows/contract/run.ts';
+import type { Comparison } from '../../comparing/comparison.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import type { WindowSide } from './wals/window-holders.ts';
+
+/** What a round of proof is asked for. */
+export interface Round {
+  run: RunRef;
+  plan: MigrationPlan;
+  /** The number of the holder that has the WALs since the last proof. */
+  held: number;
+  purpose: RoundPurpose;
+  tables: ReadonlyMap<TableName, RoundTable>;
+  /** The peers that ship these tables. A round inside the fence needs none. */
+  peerIds: readonly PeerId[];
+  /** The limit that `tune` has set. @default that of the plan */
+  rowsPerSecond?: number | undefined;
+  /** A cutover waits for this round, so rows are read without a limit. */
+  isAwaited?: boolean;
+}
+
+export type RoundPurpose =
+  /** Proves the window that ends where holder `next` begins. The WALs of that window are released afterwards. */
+  | { kind: 'renewal'; next: number; heldFromMs: number }
+  /** Proves nothing by itself, and leaves less to do for the next round. */
+  | { kind: 'follow' }
+  /** Proves everything. Writes are stopped, and replication is drained. */
+  | { kind: 'fence' };
+
+export interface RoundTable {
+  comparison: Comparison;
+  /** The name of the table's whole compare, and the end of its last proof. */
+  proof?: string | undefined;
+  sinceMs: number;
+  isDisabled?: true | undefined;
+}
+
+/** What a round has counted on both clusters, how long that took, and each side's bytes a millisecond. */
+export interface RoundCost {
+  walBytes: number;
+  lookMs: number;
+  rates: Partial<Record<Side, number>>;
+}
+
+export interface OpenRound extends Round {
+  sides: Record<Side, WindowSide>;
+  world: StepWorld;
+  startedMs: number;
+}

@@ -1,0 +1,79 @@
+import { isSameRange } from '../../../comparing/compare-ranges.ts';
+import { type Comparison, emptyTally, isSameRow, sumTallies, type Tally } from '../../../comparing/comparison.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { nextKey } from '../../../comparing/key-ranges.ts';
+import { lookAtBatch } from '../../../comparing/recheck-rows.ts';
+import type { SecondLook } from '../../../comparing/second-look.ts';
+
+const BATCH_ROWS = 1_000;
+const BATCHES_AT_ONCE = 6;
+/** A scan reads so many rows in the time in which one is asked for. */
+const SPAN_ROWS_PER_ROW = 4;
+const MOST_WIDE_SPANS = 2;
+/** Fewer rows are read in the time of the round trip that a span would cost if it turned out too wide, or different. */
+const FEWEST_FENCED_SPAN_ROWS = 300;
+
+export interface KeysCompare {
+  comparison: Comparison;
+  spans: Spans;
+  /** It takes the rows that differ out of the tally. */
+  secondLook?: SecondLook | undefined;
+  /** Returns when so many more rows may be read. */
+  pace: (rows: number) => Promise<void>;
+}
+
+/** Compares rows whole, given in order. */
+export async function compareKeys(compare: KeysCompare, rows: readonly string[]): Promise<Tally> {
+  const batches = Array.from({ length: Math.ceil(rows.length / BATCH_ROWS) }, (_, at) =>
+    rows.slice(at * BATCH_ROWS, (at + 1) * BATCH_ROWS),
+  );
+  const tallies = await inParallel({ items: batches, limit: BATCHES_AT_ONCE }, async (batch) => {
+    await compare.pace(batch.length);
+    const tally = (await compareSpan(compare, batch)) ?? (await compareBatch(compare.comparison, batch));
+    return compare.secondLook?.take(tally) ?? tally;
+  });
+  return sumTallies(tallies);
+}
+
+interface Spans {
+  /** This many batches were spread so wide that reading all between their rows would cost more than asking for each. */
+  tooWide: number;
+}
+
+/**
+ * Rows that stand close together are digested in one go with what is between them, several times faster than row by
+ * row; inside the fence writers wait for it. Equal spans prove their rows; undefined when each row must be looked at.
+ */
+async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): Promise<Tally | undefined> {
+  const [startRow, lastRow] = [rows[0], rows.at(-1)];
+  if (startRow === undefined || lastRow === undefined || spans.tooWide >= MOST_WIDE_SPANS) return undefined;
+  if (comparison.isFenced && rows.length < FEWEST_FENCED_SPAN_ROWS) return undefined;
+  const { source, target, table, level, ctx } = comparison;
+  const bounds = comparison.bounds();
+  const span = { table: table.table, startRow, stopRow: nextKey(lastRow) };
+  const limit = rows.length * SPAN_ROWS_PER_ROW + 1;
+  const [onSource, atOnce] = await Promise.all([
+    source.digestRange({ ...span, ...bounds.source, limit }),
+    comparison.isFenced && target.digestRange({ ...span, ...bounds.target, limit }),
+  ]);
+  if (!onSource.done) {
+    spans.tooWide += 1;
+    return undefined;
+  }
+  const onTarget = atOnce ?? (await target.digestRange({ ...span, ...bounds.target, limit: onSource.rows + 1 }));
+  ctx.progress({ table: table.table, phase: 'comparing the rows touched', unit: 'rows' });
+  if (!onTarget.done || !isSameRange({ onSource, onTarget }, level)) return undefined;
+  return { ...emptyTally(), rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };
+}
+
+async function compareBatch(comparison: Comparison, rows: string[]): Promise<Tally> {
+  const looks = await lookAtBatch(comparison, rows);
+  comparison.ctx.progress({ table: comparison.table.table, phase: 'comparing the rows touched', unit: 'rows' });
+  return {
+    rowsSource: looks.filter(({ onSource }) => onSource).length,
+    rowsTarget: looks.filter(({ onTarget }) => onTarget).length,
+    cells: looks.reduce((sum, { onSource }) => sum + (onSource?.cells ?? 0), 0),
+    suspects: looks.filter((look) => !isSameRow(look, comparison.level)).map(({ row }) => row),
+    moreSuspects: 0,
+  };
+}

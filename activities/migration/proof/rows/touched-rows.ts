@@ -1,0 +1,172 @@
+/** Reads the rows and regions that a round has listed, on both clusters. */
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { type Comparison, emptyTally, sumTallies, type Tally } from '../../../comparing/comparison.ts';
+import { createSecondLook, type SecondLook } from '../../../comparing/second-look.ts';
+import type { WalRows } from '../../../hbase/backup-verbs.ts';
+import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import type { StepContext } from '../../../step/context.ts';
+import { compareKeys } from './compare-keys.ts';
+import { compareRegions } from './compare-regions.ts';
+
+/** So many rows of all tables wait to be read together, since rows that are close to each other are read at once. */
+const WAITING_ROWS = 60_000;
+/** So many keys are remembered as read. Without sums, most rows are listed by the WALs of both clusters. */
+const MOST_REMEMBERED = 400_000;
+const TABLES_AT_ONCE = 8;
+const FEW_REGIONS = 16;
+/** The fence reopens every region, and an empty one costs little more than its round trip. */
+const EMPTY_REGIONS_AT_ONCE = 32;
+
+/** Or why the table could not be compared; the others were, all the same. */
+export type TableOutcome = { tally: Tally } | { error: unknown };
+
+interface OpenTable {
+  comparison: Comparison;
+  outcome: TableOutcome;
+  waiting: Set<string>;
+  read: Set<string>;
+  /** Each as `<cluster>/<region>`. */
+  loadedRegions: Set<string>;
+  spans: { tooWide: number };
+  /** Keeps the rows that differed. Inside the fence none is in flight, and writers would wait for its pauses. */
+  secondLook: SecondLook | undefined;
+  /** One compare of the table runs at a time. */
+  work: Promise<void>;
+}
+
+/** All WALs of a round are closed before it reads a row, so no row has to be read twice. */
+export class TouchedRows {
+  readonly #tables = new Map<TableName, OpenTable>();
+  readonly #pace: (rows: number) => Promise<void>;
+  #takenRows = 0;
+  #waitingRows = 0;
+
+  constructor(comparisons: readonly Comparison[], pace: (rows: number) => Promise<void>) {
+    this.#pace = pace;
+    for (const comparison of comparisons) {
+      const sets = { waiting: new Set<string>(), read: new Set<string>(), loadedRegions: new Set<string>() };
+      const outcome = { tally: emptyTally() };
+      const secondLook = comparison.isFenced ? undefined : createSecondLook(comparison);
+      const open = { comparison, outcome, secondLook, ...sets, spans: { tooWide: 0 }, work: Promise.resolve() };
+      this.#tables.set(comparison.table.table, open);
+    }
+  }
+
+  get takenRows(): number {
+    return this.#takenRows;
+  }
+
+  getOutcome(table: TableName): TableOutcome {
+    const { outcome, secondLook } = this.#get(table);
+    return 'error' in outcome || !secondLook ? outcome : { tally: sumTallies([outcome.tally, secondLook.end()]) };
+  }
+
+  fail(table: TableName, error: unknown): void {
+    this.#get(table).outcome = { error };
+  }
+
+  add(table: TableName, rows: Iterable<string>): void {
+    const { waiting, read } = this.#get(table);
+    const before = waiting.size;
+    for (const row of rows) if (!read.has(row)) waiting.add(row);
+    this.#takenRows += waiting.size - before;
+    this.#waitingRows += waiting.size - before;
+  }
+
+  /** A reader of WALs calls it after each page, and so waits for the compare. */
+  async readIfMany(): Promise<void> {
+    while (this.#waitingRows > WAITING_ROWS)
+      await this.#readWaiting([...this.#tables.values()].reduce((a, b) => (a.waiting.size >= b.waiting.size ? a : b)));
+  }
+
+  async readAll(): Promise<void> {
+    await inParallel({ items: [...this.#tables.values()], limit: TABLES_AT_ONCE }, (open) => this.#readWaiting(open));
+  }
+
+  /** No WAL has the rows that were bulk-loaded, nor those of a region that `truncate_region` has emptied (HB130). */
+  async readRegions(cluster: HBaseCluster, touched: WalRows['tables'][number]): Promise<void> {
+    const open = this.#get(touched.table);
+    const { loadedRegions: loaded, emptyRegions: regions } = touched;
+    if (loaded.length > 0) await this.#compare(open, () => compareLoaded(open, { cluster, loaded }));
+    if (regions.length > 0)
+      await this.#compare(open, () =>
+        compareRegions(open.comparison, { cluster, regions, atOnce: EMPTY_REGIONS_AT_ONCE }),
+      );
+  }
+
+  async #readWaiting(open: OpenTable): Promise<void> {
+    await this.#compare(open, () => {
+      const rows = this.#takeWaiting(open);
+      this.#remember(open, rows);
+      const { comparison, spans, secondLook } = open;
+      return compareKeys({ comparison, spans, secondLook, pace: this.#pace }, rows);
+    });
+    // No row of a table that has failed is read any more.
+    if ('error' in open.outcome) this.#takeWaiting(open);
+  }
+
+  #takeWaiting(open: OpenTable): string[] {
+    const rows = [...open.waiting].toSorted();
+    open.waiting = new Set();
+    this.#waitingRows -= rows.length;
+    return rows;
+  }
+
+  /** The newest rows are remembered, since the other cluster's WAL of the same time is read next. */
+  #remember(open: OpenTable, rows: readonly string[]): void {
+    const tables = [...this.#tables.values()];
+    if (tables.reduce((sum, { read }) => sum + read.size, rows.length) > MOST_REMEMBERED)
+      for (const { read } of tables) read.clear();
+    for (const row of rows) open.read.add(row);
+  }
+
+  #compare(open: OpenTable, compare: () => Promise<Tally>): Promise<void> {
+    const compareNext = async (): Promise<void> => {
+      if ('error' in open.outcome) return;
+      const before = open.outcome.tally;
+      try {
+        open.outcome = { tally: sumTallies([before, await compare()]) };
+      } catch (error) {
+        open.outcome = { error };
+      }
+    };
+    open.work = open.work.then(compareNext);
+    return open.work;
+  }
+
+  #get(table: TableName): OpenTable {
+    const open = this.#tables.get(table);
+    if (open === undefined) throw new Failure('internal', `${table} is not a table of this round.`);
+    return open;
+  }
+}
+
+/** @throws Failure `verify.outdated` if much of a large table was loaded, since only a whole compare can use jobs. */
+async function compareLoaded(
+  { comparison, loadedRegions }: OpenTable,
+  { cluster, loaded }: { cluster: HBaseCluster; loaded: string[] },
+): Promise<Tally> {
+  const { table } = comparison.table;
+  const prefix = `${cluster.name}/`;
+  const regions = loaded.filter((region) => !loadedRegions.has(prefix + region));
+  for (const region of regions) loadedRegions.add(prefix + region);
+  const { length } = [...loadedRegions].filter((name) => name.startsWith(prefix));
+  if (length <= FEW_REGIONS || length <= ((await cluster.readTable(table))?.regions ?? 0) / 4)
+    return compareRegions(comparison, { cluster, regions });
+  const message = `${cluster.name}: files were bulk-loaded into many regions of ${table} since it was compared, and no WAL has their rows.`;
+  throw new Failure('verify.outdated', message, { cluster: cluster.name, table });
+}
+
+/** Spaces the batches of all tables, so that so many rows a second are read on average. The first second is free. */
+export function createPace(ctx: StepContext, rowsPerSecond: number | undefined): (rows: number) => Promise<void> {
+  let freeAtMs = Number.NEGATIVE_INFINITY;
+  return async (rows) => {
+    if (rowsPerSecond === undefined) return;
+    const nowMs = ctx.nowMs();
+    const turnMs = Math.max(freeAtMs, nowMs - 1_000);
+    freeAtMs = turnMs + (1_000 * rows) / rowsPerSecond;
+    if (turnMs > nowMs) await ctx.sleep(turnMs - nowMs);
+  };
+}

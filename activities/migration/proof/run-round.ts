@@ -1,0 +1,112 @@
+/**
+ * One round of proof, for the gate, a standing replication, the way back and the fence. It counts the WALs that no round has
+ * counted yet, and reads the rows that they touch: all while they are few, and otherwise those that sums cannot clear (H3, H67).
+ */
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { Side } from '../../../workflows/contract/run.ts';
+import type { Comparison } from '../../comparing/comparison.ts';
+import type { FileEvent } from '../../hbase/backup-verbs.ts';
+import { inParallel } from '../../in-parallel.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { openWindowSide } from './wals/window-holders.ts';
+import type { Balance } from './checkpoint/checkpoint.ts';
+import { explainBuckets } from './sums/buckets.ts';
+import { ChangeOfMethod, chooseMethod, endWindow, type Method } from './sums/sum-or-read.ts';
+import { countSlice, toSlices } from './sums/count-wals.ts';
+import { Counting } from './counting.ts';
+import { findFutureRows, type FoundFuture } from './rows/future-rows.ts';
+import { createKeeper, type KeepBalance } from './checkpoint/next-checkpoint.ts';
+import { openBalance } from './checkpoint/open-checkpoint.ts';
+import { listRoundWals, type RoundWal } from './wals/round-wals.ts';
+import type { OpenRound, Round, RoundCost } from './round.ts';
+import { summarizeBacklog } from './sums/summarize-backlog.ts';
+import type { TableOutcome } from './rows/touched-rows.ts';
+
+const TABLES_AT_ONCE = 8;
+
+export interface RoundLook {
+  comparison: Comparison;
+  outcome: TableOutcome;
+  /** The markers of the table in the window of a renewal. */
+  fileEvents: Record<Side, FileEvent[]>;
+}
+
+export interface RoundResult extends RoundCost {
+  looks: RoundLook[];
+  isSummed: boolean;
+  wals: RoundWal[];
+  keep: KeepBalance;
+}
+
+export async function runRound(asked: Round, world: StepWorld): Promise<RoundResult> {
+  const { run } = asked;
+  const [source, target] = await Promise.all([
+    openWindowSide(run, world, 'source'),
+    openWindowSide(run, world, 'target'),
+  ]);
+  const round: OpenRound = { ...asked, sides: { source, target }, world, startedMs: world.ctx.nowMs() };
+  for (let method: Method = { wantsSums: false, unsummed: new Map() }; ;) {
+    try {
+      return await countAll(round, method);
+    } catch (error) {
+      if (!(error instanceof ChangeOfMethod)) throw error;
+      world.ctx.log(error.message);
+      method = error.method;
+    }
+  }
+}
+
+/** A round that judges nothing: the rows that differ are carried. */
+export async function followOnce(asked: Omit<Round, 'purpose'>, world: StepWorld): Promise<void> {
+  const { looks, keep } = await runRound({ ...asked, purpose: { kind: 'follow' } }, world);
+  for (const { outcome } of looks) if ('error' in outcome) throw outcome.error;
+  await keep();
+}
+
+async function countAll(round: OpenRound, method: Method): Promise<RoundResult> {
+  const ends = [...round.tables].map(([table, { proof, sinceMs }]) => ({ table, proof, sinceMs }));
+  const opened = await openBalance(round.sides.source, ends);
+  const balance = await chooseMethod(round, { balance: opened.balance, ends, method });
+  const isSummed = balance.summing !== undefined;
+  const futures = await findUnknownFutures(round, balance);
+  const listed = await listRoundWals(round, { isSumming: isSummed });
+  const counting = new Counting({ round, balance, listed, method, futures });
+  const keep = createKeeper(counting, opened.number);
+  const slices = toSlices(counting);
+  const summaries = await summarizeBacklog(counting);
+  for (const slice of slices) {
+    await countSlice(counting, slice, summaries);
+    if (slice === slices.at(-1)) break;
+    await counting.rows.readAll();
+    await keep();
+  }
+  await summaries.remove();
+  await explainBuckets(counting);
+  counting.checkMethod();
+  await counting.rows.readAll();
+  const cost = counting.finish();
+  for (const [table, found] of futures) Object.assign(balance.tables[table] ?? {}, found);
+  if (round.purpose.kind === 'renewal') endWindow(round, balance);
+  const looks = [...round.tables.values()].map(({ comparison }) => toLook(counting, comparison));
+  return { looks, isSummed, wals: listed.wals, ...cost, keep };
+}
+
+/** These tables have all their touched rows read in this round, and can be summed from the next one on. */
+async function findUnknownFutures(round: OpenRound, { tables }: Balance): Promise<Map<TableName, FoundFuture>> {
+  if (round.purpose.kind === 'fence') return new Map();
+  const unknown = Object.entries(tables)
+    .filter(([table, { future, whyNotSummed }]) => !future && !whyNotSummed && !round.tables.get(table)?.isDisabled)
+    .map(([table]) => table);
+  const find = async (table: TableName) => [table, await findFutureRows({ ...round, table }, round.world)] as const;
+  return new Map(await inParallel({ items: unknown, limit: TABLES_AT_ONCE }, find));
+}
+
+function toLook({ balance, listed, rows }: Counting, comparison: Comparison): RoundLook {
+  const { table } = comparison.table;
+  const listEvents = (side: Side): FileEvent[] =>
+    listed.wals
+      .filter((wal) => wal.side === side && listed.ending.has(wal.key))
+      .flatMap(({ key }) => balance.tables[table]?.fileEvents[key] ?? []);
+  const fileEvents = { source: listEvents('source'), target: listEvents('target') };
+  return { comparison, outcome: rows.getOutcome(table), fileEvents };
+}

@@ -1,0 +1,164 @@
+/** The source adds its cells to a bucket, and the target subtracts them. A bucket that stays open names rows to read (H67). */
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { Side } from '../../../../workflows/contract/run.ts';
+import type { CellSum } from '../../../hbase/backup-verbs.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { countWalsAtOnce, readWal } from '../wals/read-touched.ts';
+import type { Bucket } from '../checkpoint/checkpoint.ts';
+import type { Counting } from '../counting.ts';
+import type { RoundWal } from '../wals/round-wals.ts';
+import { WINDOW_MS } from './sum-rules.ts';
+
+/** So many cells are summed by row at a time, in the worker's memory. */
+const BATCH_CELLS = 200_000;
+/** Each batch reads its WALs again. With more batches than this, all rows of the open buckets are read instead. */
+const MOST_BATCHES = 5;
+/** A bucket that is further ahead of the target's roll would keep its WALs beyond the next renewal. */
+const NEAR_FUTURE_MS = 60_000;
+
+export function addToBuckets(
+  buckets: Record<string, Bucket>,
+  { side, wal, sums }: { side: Side; wal: number; sums: readonly CellSum[] },
+): void {
+  for (const [second, cells, hex] of sums) {
+    const bucket = (buckets[second] ??= { sum: '0', cells: 0, wals: [] });
+    bucket.sum = addSum(BigInt(`0x${bucket.sum}`), { side, hex }).toString(16);
+    bucket.cells += cells;
+    if (!bucket.wals.includes(wal)) bucket.wals.push(wal);
+  }
+}
+
+/** Only between WALs: a bucket names whole WALs, which are summed again if it does not balance. */
+export function removeBalanced(buckets: Record<string, Bucket>): void {
+  for (const [second, { sum }] of Object.entries(buckets)) if (sum === '0') delete buckets[second];
+}
+
+interface OpenBucket extends Bucket {
+  table: TableName;
+  second: string;
+}
+
+/** Lists the rows that keep buckets from balancing, and removes those buckets. Only a bucket that may still balance stays. */
+export async function explainBuckets(counting: Counting): Promise<void> {
+  const open = listDue(counting);
+  // The rows of one batch are all read again until its last bucket is due.
+  for (const alike of Map.groupBy(open, ({ second }) => toDistance(counting, second)).values()) {
+    const batches = toBatches(alike);
+    if (batches.length > MOST_BATCHES) await listAllRows(counting, alike);
+    else for (const batch of batches) await listUnbalancedRows(counting, batch);
+  }
+  for (const { table, second } of open) delete counting.balance.tables[table]?.buckets?.[second];
+}
+
+function listDue(counting: Counting): OpenBucket[] {
+  const { balance, listed } = counting;
+  const staying = new Set(listed.wals.filter(({ key }) => !listed.ending.has(key)).map(({ key }) => balance.wals[key]));
+  const mayStillBalance = ({ second, wals }: OpenBucket): boolean =>
+    toDistance(counting, second) === 'near' && wals.every((number) => staying.has(number));
+  return Object.entries(balance.tables)
+    .flatMap(([table, { buckets = {} }]) => Object.entries(buckets).map(([second, one]) => ({ ...one, table, second })))
+    .filter((bucket) => !mayStillBalance(bucket));
+}
+
+function toDistance({ listed: { coveredUntilMs, shippingMs } }: Counting, second: string): 'due' | 'near' | 'far' {
+  const leftMs = toDueMs(second) - coveredUntilMs;
+  if (leftMs <= 0) return 'due';
+  return leftMs < shippingMs + NEAR_FUTURE_MS ? 'near' : 'far';
+}
+
+/** No plain cell of this second is written after this time. */
+function toDueMs(second: string): number {
+  return (Number(second) + 1) * 1_000 + WINDOW_MS;
+}
+
+function toBatches(open: readonly OpenBucket[]): OpenBucket[][] {
+  const batches: OpenBucket[][] = [];
+  let cells = Number.POSITIVE_INFINITY;
+  for (const bucket of open.toSorted((a, b) => Number(a.second) - Number(b.second))) {
+    cells += bucket.cells;
+    if (cells <= BATCH_CELLS) batches.at(-1)?.push(bucket);
+    else {
+      batches.push([bucket]);
+      cells = bucket.cells;
+    }
+  }
+  return batches;
+}
+
+async function listUnbalancedRows(counting: Counting, batch: readonly OpenBucket[]): Promise<void> {
+  const byTable = Map.groupBy(batch, ({ table }) => table);
+  const unbalanced = new Map([...byTable.keys()].map((table) => [table, new Map<string, bigint>()]));
+  await sumByRow(counting, batch, async ({ side }, table, sums) => {
+    const rows = unbalanced.get(table);
+    for (const [row, , hex] of sums) {
+      const sum = addSum(rows?.get(row) ?? 0n, { side, hex });
+      if (sum === 0n) rows?.delete(row);
+      else rows?.set(row, sum);
+    }
+  });
+  for (const [table, buckets] of byTable) {
+    const rows = unbalanced.get(table) ?? new Map<string, bigint>();
+    // The rows have to explain the whole difference. Otherwise a WAL is gone, or does not have what it had.
+    const rest = [...rows.values()].reduce((total, sum) => total + sum, -sumBuckets(buckets));
+    if (BigInt.asUintN(128, rest) === 0n) await listRows(counting, { table, rows: [...rows.keys()], buckets });
+    else counting.rows.fail(table, toChangedWals(table));
+  }
+}
+
+async function listAllRows(counting: Counting, open: readonly OpenBucket[]): Promise<void> {
+  const byTable = Map.groupBy(open, ({ table }) => table);
+  const rests = new Map([...byTable].map(([table, buckets]) => [table, -sumBuckets(buckets)]));
+  await sumByRow(counting, open, (wal, table, sums) => {
+    for (const [, , hex] of sums) rests.set(table, addSum(rests.get(table) ?? 0n, { side: wal.side, hex }));
+    return listRows(counting, { table, rows: sums.map(([row]) => row), buckets: byTable.get(table) ?? [] });
+  });
+  for (const [table, rest] of rests)
+    if (BigInt.asUintN(128, rest) !== 0n) counting.rows.fail(table, toChangedWals(table));
+}
+
+/** A row of a bucket that is not due yet is read again in later rounds. */
+async function listRows(
+  counting: Counting,
+  { table, rows, buckets }: { table: TableName; rows: string[]; buckets: readonly OpenBucket[] },
+): Promise<void> {
+  const untilMs = buckets.reduce((latest, { second }) => Math.max(latest, toDueMs(second)), 0);
+  for (const row of rows) counting.keepFutureRow(table, { row, untilMs });
+  counting.rows.add(table, rows);
+  await counting.rows.readIfMany();
+}
+
+/** Reads exactly the cells that are in these buckets: of each WAL only the seconds that it has added to. */
+async function sumByRow(
+  { round, balance, listed }: Counting,
+  buckets: readonly OpenBucket[],
+  take: (wal: RoundWal, table: TableName, sums: CellSum[]) => Promise<void>,
+): Promise<void> {
+  const salt = balance.summing?.salt ?? '';
+  const limit = await countWalsAtOnce(round.sides.source.cluster, listed.wals);
+  await inParallel({ items: listed.wals, limit }, async (wal) => {
+    const own = buckets.filter(({ wals }) => wals.includes(balance.wals[wal.key] ?? -1));
+    const tables = [...Map.groupBy(own, ({ table }) => table)].map(([table, ofTable]) => ({
+      table,
+      leftOut: round.tables.get(table)?.comparison.table.leftOut ?? [],
+      seconds: ofTable.map(({ second }) => second),
+    }));
+    if (tables.length === 0) return;
+    const place = { ctx: round.world.ctx, cluster: round.sides[wal.side].cluster, sinceMs: balance.sinceMs };
+    const question = { tables: tables.map(({ table }) => table), sums: { salt, tables } };
+    await readWal({ ...place, ...question, take: ({ table, sums = [] }) => take(wal, table, sums) }, wal);
+  });
+}
+
+function addSum(sum: bigint, { side, hex }: { side: Side; hex: string }): bigint {
+  const added = BigInt(`0x${hex}`);
+  return BigInt.asUintN(128, side === 'source' ? sum + added : sum - added);
+}
+
+function sumBuckets(buckets: readonly Bucket[]): bigint {
+  return buckets.reduce((total, { sum }) => total + BigInt(`0x${sum}`), 0n);
+}
+
+function toChangedWals(table: TableName): Failure {
+  return new Failure('verify.outdated', `The WALs do not have the cells of ${table} that they had before.`, { table });
+}

@@ -1,0 +1,124 @@
+/** Takes WALs into a balance: their rows are listed, and their sums go into buckets. */
+import type { Side } from '../../../../workflows/contract/run.ts';
+import type { WalRows } from '../../../hbase/backup-verbs.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { countWalsAtOnce, readWal, type TouchedReading } from '../wals/read-touched.ts';
+import { addToBuckets, removeBalanced } from './buckets.ts';
+import type { Counting } from '../counting.ts';
+import { type RoundWal, toCrashKey, toGroup } from '../wals/round-wals.ts';
+import { WINDOW_MS } from './sum-rules.ts';
+import type { Summaries } from './summarize-backlog.ts';
+import { toReading, toSumsQuestion } from './wal-question.ts';
+
+/** The balance is kept after each slice, so a failure costs no more than this. */
+const SLICE_BYTES = 2 * 1024 ** 3;
+
+interface WalTask {
+  wal: RoundWal;
+  /** Lists the rows of a WAL that is summed or counted already, since a recovery may have lost some of them. */
+  isAfterCrash?: true;
+}
+
+/**
+ * The WALs of both clusters in the order of their time, so that buckets balance as early as possible. The rows of a server that has
+ * ended come last, since its last WAL says which regions it has closed.
+ */
+export function toSlices({ balance, listed }: Counting): WalTask[][] {
+  const wals = listed.wals.toSorted((a, b) => a.startedMs - b.startedMs);
+  const isCounted = ({ key }: RoundWal): boolean => key in balance.wals;
+  const left = wals.filter(
+    (wal) => wal.isLeft && !(toCrashKey(wal) in balance.wals) && (isCounted(wal) || balance.summing),
+  );
+  return [
+    ...divide(wals.filter((wal) => !isCounted(wal)).map((wal) => ({ wal }))),
+    ...divide(left.map((wal) => ({ wal, isAfterCrash: true }))),
+  ];
+}
+
+function divide(tasks: readonly WalTask[]): WalTask[][] {
+  const slices: WalTask[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const task of tasks) {
+    if (bytes >= SLICE_BYTES) {
+      slices.push([]);
+      bytes = 0;
+    }
+    slices.at(-1)?.push(task);
+    bytes += task.wal.bytes;
+  }
+  return slices;
+}
+
+export async function countSlice(counting: Counting, slice: readonly WalTask[], summaries: Summaries): Promise<void> {
+  const { round, balance } = counting;
+  // The source's WALs of one group are summed in their order, since each needs the tail of the one before.
+  const isInOrder = ({ wal, isAfterCrash }: WalTask) => balance.summing && wal.side === 'source' && !isAfterCrash;
+  const countSide = async ([side, tasks]: [Side, WalTask[]]): Promise<void> => {
+    const chains = [...Map.groupBy(tasks, (task) => (isInOrder(task) ? toGroup(task.wal) : task)).values()];
+    const limit = await countWalsAtOnce(
+      round.sides[side].cluster,
+      tasks.map(({ wal }) => wal),
+    );
+    await inParallel({ items: chains, limit }, async (chain) => {
+      for (const { wal, isAfterCrash } of chain)
+        await (isAfterCrash ? listRowsAgain(counting, wal) : countWal(counting, wal, summaries));
+    });
+  };
+  await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side)], limit: 2 }, countSide);
+  for (const { wal, isAfterCrash } of slice)
+    if (wal.isLeft && (isAfterCrash || !balance.summing)) balance.wals[toCrashKey(wal)] = -1;
+  for (const { buckets = {} } of Object.values(balance.tables)) removeBalanced(buckets);
+}
+
+async function countWal(counting: Counting, wal: RoundWal, summaries: Summaries): Promise<void> {
+  const { balance } = counting;
+  const number = balance.nextWalNumber;
+  balance.nextWalNumber += 1;
+  const take: TouchedReading['take'] = (touched) => takePage(counting, { wal, number, touched });
+  const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, take };
+  const summary = await summaries.read(wal);
+  for (const touched of summary?.tables ?? []) await take(touched);
+  const tail = summary ? summary.tail : await readWal({ ...toReading(counting, wal), ...question }, wal);
+  if (balance.summing && tail !== undefined) balance.summing.tails[toGroup(wal)] = tail;
+  balance.wals[wal.key] = number;
+  counting.noteCounted(wal, { byJob: summary !== undefined });
+}
+
+async function listRowsAgain(counting: Counting, wal: RoundWal): Promise<void> {
+  const take: TouchedReading['take'] = ({ table, rows }) => {
+    counting.rows.add(table, rows);
+    return counting.rows.readIfMany();
+  };
+  await readWal({ ...toReading(counting, wal), closedAtMs: findClosedRegions(counting, wal), take }, wal);
+}
+
+/** A server logs the close of a region after its last flush, and not when it aborts. No recovery replays the earlier entries. */
+function findClosedRegions({ balance }: Counting, wal: RoundWal): Record<string, number> {
+  const closes = Object.values(balance.tables)
+    .flatMap(({ fileEvents }) => Object.entries(fileEvents))
+    .flatMap(([key, events]) => (toGroup({ key }) === toGroup(wal) ? events : []))
+    .filter(({ kind }) => kind === 'closed');
+  return Object.fromEntries(closes.toSorted((a, b) => a.atMs - b.atMs).map(({ region, atMs }) => [region, atMs]));
+}
+
+async function takePage(
+  counting: Counting,
+  { wal, number, touched }: { wal: RoundWal; number: number; touched: WalRows['tables'][number] },
+): Promise<void> {
+  const { round, balance, rows } = counting;
+  const { table, fileEvents, futureRows = [], expiringRows = [] } = touched;
+  const entry = balance.tables[table];
+  const isProven = wal.startedMs < (entry?.provenWals?.[toGroup(wal)] ?? 0);
+  const { rows: listed, sums = [] } = isProven ? { rows: [] } : touched;
+  if (entry && fileEvents.length > 0) (entry.fileEvents[wal.key] ??= []).push(...fileEvents);
+  if (entry?.buckets) addToBuckets(entry.buckets, { side: wal.side, wal: number, sums });
+  if (wal.side === 'source') for (const [, cells] of sums) balance.summedCells += cells;
+  // A future cell that only the target has keeps its bucket open.
+  if (wal.side === 'source' || !entry?.buckets)
+    for (const [row, timeMs] of futureRows) counting.keepFutureRow(table, { row, untilMs: timeMs + WINDOW_MS });
+  rows.add(table, listed);
+  rows.add(table, counting.expiring.take(table, expiringRows));
+  counting.checkMethod();
+  await rows.readRegions(round.sides[wal.side].cluster, touched);
+  await rows.readIfMany();
+}

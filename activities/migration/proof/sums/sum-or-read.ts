@@ -1,0 +1,128 @@
+/** A round reads all touched rows while they fit the limit for reads. Otherwise it sums every table that can be summed. */
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { digestOf } from '../../../digest.ts';
+import { readClockBounds } from '../../../facts/read-clocks.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { toFreeMarker } from '../../../replication/marker-takers.ts';
+import type { Balance, TableBalance } from '../checkpoint/checkpoint.ts';
+import { MANY_FUTURE_ROWS } from '../rows/future-rows.ts';
+import { type ProofEnd, toUncounted } from '../checkpoint/open-checkpoint.ts';
+import type { OpenRound, Round } from '../round.ts';
+import { findWhyNotSummed, findWhyServersNotSummed } from './sum-rules.ts';
+
+const TABLES_AT_ONCE = 8;
+/** The touched rows fit the limit if they can be read in this time. */
+const READ_SECONDS = 2;
+/** Each second that is open takes some hundred bytes. Timestamps that are no times of the writes open millions. */
+const MOST_BUCKETS = 300_000;
+
+/** What the attempts of one round have learned. */
+export interface Method {
+  wantsSums: boolean;
+  /** Tables that were summed and cannot be, with the reason. */
+  unsummed: ReadonlyMap<TableName, string>;
+}
+
+/** The round begins again from its last balance. */
+export class ChangeOfMethod extends Error {
+  readonly method: Method;
+
+  constructor(message: string, method: Method) {
+    super(message);
+    this.method = method;
+  }
+}
+
+export async function chooseMethod(
+  round: OpenRound,
+  { balance: opened, ends, method }: { balance: Balance; ends: readonly ProofEnd[]; method: Method },
+): Promise<Balance> {
+  const wantsSums = method.wantsSums || opened.summing !== undefined || round.plan.writeProof?.by === 'sums';
+  const hasLostSums = [...method.unsummed.keys()].some((table) => opened.tables[table]?.buckets !== undefined);
+  const balance = hasLostSums ? toUncounted(opened.tables, ends) : opened;
+  for (const [table, whyNotSummed] of method.unsummed)
+    Object.assign(balance.tables[table] ?? {}, { future: undefined, whyNotSummed });
+  if (wantsSums) await startSumming(round, balance);
+  return balance;
+}
+
+/** @throws ChangeOfMethod if too many rows would have to be read, or if a table that is summed cannot be. */
+export function requireFitMethod(
+  round: Round,
+  { balance, method, listedRows }: { balance: Balance; method: Method; listedRows: number },
+): void {
+  const mostRows = toMostReadRows(round);
+  if (listedRows > mostRows && listSummable(balance).length > 0)
+    throw new ChangeOfMethod(`more than ${mostRows} rows were touched, so the WALs are summed`, {
+      ...method,
+      wantsSums: true,
+    });
+  const [table, why] = findUnsummable(balance) ?? [];
+  if (table === undefined || why === undefined) return;
+  const unsummed = new Map([...method.unsummed, [table, why]]);
+  throw new ChangeOfMethod(`${table}: all touched rows are read, since ${why}`, { wantsSums: true, unsummed });
+}
+
+/** A wave that has become quiet has all its touched rows read again. Sums can only be given up when no bucket is open. */
+export function endWindow(round: Round, balance: Balance): void {
+  const entries = Object.values(balance.tables);
+  const isQuiet = balance.summedCells <= toMostReadRows(round) && entries.every((entry) => countBuckets(entry) === 0);
+  balance.summedCells = 0;
+  // The time of those rows may have come, so the next round scans for them again.
+  for (const entry of entries) if (entry.whyNotSummed === MANY_FUTURE_ROWS) entry.whyNotSummed = undefined;
+  if (!isQuiet || round.plan.writeProof?.by === 'sums') return;
+  balance.summing = undefined;
+  for (const entry of entries) entry.buckets = undefined;
+}
+
+function toMostReadRows({ plan, rowsPerSecond = plan.writeProof?.rowsPerSecond }: Round): number {
+  return READ_SECONDS * (rowsPerSecond ?? Number.POSITIVE_INFINITY);
+}
+
+/** The tables that are not summed, although nothing is known that forbids it. */
+function listSummable({ tables }: Balance): [TableName, TableBalance][] {
+  return Object.entries(tables).filter(
+    ([, { future, buckets, whyNotSummed }]) => future !== undefined && (buckets ?? whyNotSummed) === undefined,
+  );
+}
+
+function findUnsummable({ tables }: Balance): [table: TableName, why: string] | undefined {
+  const summed = Object.entries(tables).filter(([, { buckets }]) => buckets !== undefined);
+  for (const [table, { whyNotSummed }] of summed) if (whyNotSummed !== undefined) return [table, whyNotSummed];
+  const counts = summed.map(([table, entry]) => ({ table, count: countBuckets(entry) }));
+  if (counts.reduce((sum, { count }) => sum + count, 0) <= MOST_BUCKETS) return undefined;
+  const { table } = counts.reduce((a, b) => (a.count >= b.count ? a : b));
+  return [table, 'its timestamps are not the times of its writes'];
+}
+
+function countBuckets({ buckets = {} }: TableBalance): number {
+  return Object.keys(buckets).length;
+}
+
+async function startSumming(round: OpenRound, balance: Balance): Promise<void> {
+  const { sides, plan, world } = round;
+  const candidates = listSummable(balance);
+  if (candidates.length === 0) return;
+  const clusters = await Promise.all(
+    [sides.source, sides.target].map(async ({ cluster }) => {
+      const [facts, loaded] = await Promise.all([cluster.readFacts(), cluster.listServerCoprocessors()]);
+      return { cluster, facts, whyOfServers: findWhyServersNotSummed(loaded) };
+    }),
+  );
+  const started = await inParallel({ items: candidates, limit: TABLES_AT_ONCE }, async ([table, entry]) => {
+    for (const { cluster, facts, whyOfServers } of clusters) {
+      const description = await cluster.readTable(table);
+      const why = description ? (findWhyNotSummed(description, facts.settings) ?? whyOfServers) : 'it does not exist';
+      entry.whyNotSummed ??= why && `on ${cluster.name} ${why}`;
+    }
+    if (entry.whyNotSummed === undefined) entry.buckets = {};
+    else world.ctx.log(`${table}: all touched rows are read, since ${entry.whyNotSummed}`);
+    return entry.buckets !== undefined;
+  });
+  if (!started.includes(true)) return;
+  const { cluster } = sides.source;
+  const { oldestMs, newestMs } = await readClockBounds(cluster, await toFreeMarker(cluster, plan.markerTable));
+  const salt = balance.summing?.salt ?? digestOf({ runId: plan.runId, by: world.ctx.operation }).slice(0, 16);
+  // The tails do not know the tables that join.
+  balance.summing = { salt, skewMs: newestMs - oldestMs, tails: {} };
+}

@@ -1,0 +1,138 @@
+/** A job on each cluster sums a large backlog of WALs. It only saves time: the gateways read each WAL that it has left no summary of. */
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { Side } from '../../../../workflows/contract/run.ts';
+import { digestOf } from '../../../digest.ts';
+import { walRows, type WalRows } from '../../../hbase/backup-verbs.ts';
+import { isYarn } from '../../../hbase/map-reduce.ts';
+import { type SummarizedWal, toSummaryWork } from '../../../hbase/wal-summaries.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import type { JobSpec } from '../../../jobs/jobs.ts';
+import { reasonIn, runJob } from '../../../step/run-job.ts';
+import type { Counting } from '../counting.ts';
+import { type RoundWal, sumBytes, toGroup } from '../wals/round-wals.ts';
+import type { OpenRound } from '../round.ts';
+import { WINDOW_MS } from './sum-rules.ts';
+import { toReading, toSumsQuestion } from './wal-question.ts';
+
+/** A gateway reads fewer WALs in about the time that a job takes to start and end. */
+const BACKLOG_BYTES = 8 * 1024 ** 3;
+/** The WALs of one mapper. The rows at the start of each chain are read, so a chain is not short. */
+const CHAIN_BYTES = 2 * 1024 ** 3;
+/** A job in a full queue is given up after the time that a gateway needs for WALs of small rows (docs/sizing.md). */
+const GATEWAY_BYTES_PER_MS = 20_000;
+const LEAST_LIMIT_MS = 300_000;
+
+export interface Summaries {
+  /** @returns undefined if no job has summed this WAL. */
+  read(wal: RoundWal): Promise<WalRows | undefined>;
+  remove(): Promise<void>;
+}
+
+export async function summarizeBacklog(counting: Counting): Promise<Summaries> {
+  const { round, balance, listed } = counting;
+  const mayUseJobs = balance.summing !== undefined && round.purpose.kind !== 'fence';
+  const uncounted = mayUseJobs ? listed.wals.filter(({ key, closed }) => closed && !(key in balance.wals)) : [];
+  const backlogs = [...Map.groupBy(uncounted, ({ side }) => side)].filter(
+    ([, wals]) => sumBytes(wals) >= BACKLOG_BYTES,
+  );
+  const folders = new Map(
+    await inParallel(
+      { items: backlogs, limit: 2 },
+      async ([side, wals]) => [side, await summarize(counting, wals)] as const,
+    ),
+  );
+  return {
+    async read(wal) {
+      const folder = folders.get(wal.side);
+      const text = folder && (await round.sides[wal.side].cluster.files.read(`${folder}/${toFileName(wal)}`));
+      return text ? walRows.parse(JSON.parse(text)) : undefined;
+    },
+    async remove() {
+      for (const side of folders.keys()) await removeSummaries(round, side);
+    },
+  };
+}
+
+/** @returns the folder of the summaries, or undefined if no job was run. */
+async function summarize(counting: Counting, wals: RoundWal[]): Promise<string | undefined> {
+  const { round } = counting;
+  const [first] = wals;
+  const sums = first && toSumsQuestion(counting, first);
+  if (!first || !sums || sums.tables.length === 0) return undefined;
+  const { cluster, tables, sinceMs } = toReading(counting, first);
+  if (!isYarn(await cluster.readFacts())) return undefined;
+  // A round that was killed has left its job, whose question may have been another one.
+  await removeSummaries(round, first.side);
+  const question = { tables, sinceMs, futureFromMs: WINDOW_MS, sums };
+  const generation = digestOf({ question, by: round.world.ctx.operation, atMs: round.startedMs }).slice(0, 16);
+  const folder = `${toFolder(round, first.side)}/${generation}`;
+  const job: JobSpec = {
+    key: `${toKeyPrefix(round, first.side)}${generation}`,
+    timeLimitMs: Math.max(LEAST_LIMIT_MS, Math.round(sumBytes(wals) / GATEWAY_BYTES_PER_MS)),
+    kind: 'mapper',
+    work: {
+      ...toSummaryWork(question, { folder, chains: toChains(wals) }),
+      mappers: round.plan.request.verify.mappers,
+    },
+    settings: { 'mapreduce.job.name': `temporal-hbase-${round.run.runId}-sum-wals` },
+  };
+  await runOnce(round, { side: first.side, job, totalBytes: sumBytes(wals) });
+  return folder;
+}
+
+async function runOnce(
+  { run, world }: OpenRound,
+  { side, job, totalBytes }: { side: Side; job: JobSpec; totalBytes: number },
+): Promise<void> {
+  const cluster = run[side];
+  const unfinished = `${cluster}: the gateways read the WALs that a job has not summed`;
+  try {
+    const phase = `summing the WALs on ${cluster}`;
+    const { exitCode, logTail } = await runJob({ world, cluster, job, phase, totalBytes, relaunches: 0 });
+    if (exitCode !== 0) world.ctx.log(`${unfinished}: it ended with exit code ${exitCode}. ${reasonIn(logTail)}`);
+  } catch (error) {
+    if (!(error instanceof Failure && error.code === 'job.failed')) throw error;
+    world.ctx.log(`${unfinished}: ${error.message}`);
+  }
+}
+
+async function removeSummaries(round: OpenRound, side: Side): Promise<void> {
+  const { run, sides, world } = round;
+  const jobs = await world.deps.jobs(run[side]);
+  for (const key of await jobs.list(run.runId)) {
+    if (!key.startsWith(toKeyPrefix(round, side))) continue;
+    await jobs.stop(key);
+    await jobs.remove(key);
+  }
+  await sides[side].cluster.files.remove(toFolder(round, side), { recursive: true });
+}
+
+function toChains(wals: readonly RoundWal[]): SummarizedWal[][] {
+  const chains: SummarizedWal[][] = [];
+  const inOrder = wals.toSorted((a, b) => a.startedMs - b.startedMs);
+  for (const group of Map.groupBy(inOrder, toGroup).values()) {
+    let chainBytes = Number.POSITIVE_INFINITY;
+    for (const wal of group) {
+      if (chainBytes >= CHAIN_BYTES) {
+        chains.push([]);
+        chainBytes = 0;
+      }
+      chains.at(-1)?.push({ file: toFileName(wal), uri: wal.path ?? '', bytes: wal.bytes, startedMs: wal.startedMs });
+      chainBytes += wal.bytes;
+    }
+  }
+  return chains;
+}
+
+function toFileName({ name }: RoundWal): string {
+  return digestOf(name).slice(0, 32);
+}
+
+/** Both clusters may share a gateway, or a file system. */
+function toKeyPrefix({ run }: OpenRound, side: Side): string {
+  return `${run.runId}/sum-wals/${side}/`;
+}
+
+function toFolder({ sides }: OpenRound, side: Side): string {
+  return `${sides[side].record.folder}/wal-summaries-${side}`;
+}

@@ -1,0 +1,27 @@
+/** What a round asks of a WAL, whether a gateway or a mapper reads it. */
+import type { SumsQuestion } from '../../../hbase/backup-verbs.ts';
+import type { TouchedReading } from '../wals/read-touched.ts';
+import type { Counting } from '../counting.ts';
+import { type RoundWal, toGroup } from '../wals/round-wals.ts';
+import { SAMPLE_ONE_IN, WINDOW_MS } from './sum-rules.ts';
+
+export function toReading({ round, balance }: Counting, { side }: RoundWal): Omit<TouchedReading, 'take'> {
+  // Nothing can be read of a disabled table. `findReplaced` says whether it has stayed so.
+  const tables = [...round.tables].flatMap(([table, { isDisabled }]) => (isDisabled ? [] : [table]));
+  return { ctx: round.world.ctx, cluster: round.sides[side].cluster, tables, sinceMs: balance.sinceMs };
+}
+
+export function toSumsQuestion({ round, balance }: Counting, wal: RoundWal): SumsQuestion | undefined {
+  if (balance.summing === undefined) return undefined;
+  const { salt, skewMs, tails } = balance.summing;
+  const tables = Object.entries(balance.tables).flatMap(([table, { buckets, future }]) => {
+    const asked = round.tables.get(table);
+    if (!buckets || !future || !asked) return [];
+    // A table may have waited hours for its whole compare, which has read all that was written until then.
+    const listed = { listedFromMs: asked.sinceMs - WINDOW_MS, listedUntilMs: future.listedUntilMs };
+    return [{ table, leftOut: asked.comparison.table.leftOut ?? [], ...listed }];
+  });
+  const { startedMs, side, closed: isClosed } = wal;
+  const plain = { windowMs: WINDOW_MS, skewMs, startedMs, tail: tails[toGroup(wal)], sampleOneIn: SAMPLE_ONE_IN };
+  return { salt, tables, isClosed, ...(side === 'source' && { plain }) };
+}

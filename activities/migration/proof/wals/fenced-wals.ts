@@ -1,0 +1,38 @@
+/**
+ * The WALs of a way back begin before its cutover, with all that was replicated until the fence. The round inside the fence has
+ * proven those rows, so it names the WALs whose rows a rollback need not read (H65).
+ */
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import type { RunRecord } from '../../../run-record/run-record.ts';
+import type { ProvenWals } from '../checkpoint/checkpoint.ts';
+import { type RoundWal, toGroup } from './round-wals.ts';
+
+export interface FencedWals {
+  /** The tables that the round has proven. */
+  tables: TableName[];
+  provenWals: ProvenWals;
+}
+
+/** @param wals what the round has counted. Only the closed ones of the target can have gained no entry since. */
+export async function keepFencedWals(
+  record: RunRecord,
+  { epoch, tables, wals }: { epoch: number; tables: TableName[]; wals: readonly RoundWal[] },
+): Promise<void> {
+  const provenWals: ProvenWals = {};
+  for (const { side, name, startedMs, closed } of wals) {
+    if (side !== 'target') continue;
+    // The target of the cutover is the source of the way back.
+    const group = toGroup({ key: `source/${name}` });
+    provenWals[group] = Math.max(provenWals[group] ?? 0, closed ? startedMs + 1 : startedMs);
+  }
+  await record.keepFirst<FencedWals>(toName(epoch), () => Promise.resolve({ tables, provenWals }));
+}
+
+/** @returns undefined if all tables were compared whole inside the fence, or by an older release. */
+export async function readFencedWals(record: RunRecord, epoch: number): Promise<FencedWals | undefined> {
+  return (await record.readKept(toName(epoch)))?.value as FencedWals | undefined;
+}
+
+function toName(epoch: number): string {
+  return `fenced-wals-${epoch}`;
+}

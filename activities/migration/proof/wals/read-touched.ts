@@ -1,0 +1,94 @@
+import type { StepContext } from '../../../step/context.ts';
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import { digestOf } from '../../../digest.ts';
+import type { WalReader, WalRows, WalRowsPage } from '../../../hbase/backup-verbs.ts';
+import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import { inParallel } from '../../../in-parallel.ts';
+import { toUnreadable, type WindowWal } from './window-wals.ts';
+
+/** On each gateway. */
+const WALS_AT_ONCE = 4;
+/** A smaller WAL is not worth an agent on another gateway. */
+const DEALT_BYTES = 4 * 1024 ** 2;
+/** Most rows in one reply of the agent, which keeps it at some MB. */
+const PAGE_ROWS = 20_000;
+/** A DataNode that restarts, or a NameNode that fails over, is back after these pauses. */
+const RETRY_PAUSES_MS = [500, 2_000, 8_000];
+
+export interface TouchedReading extends Pick<
+  WalRowsPage,
+  'tables' | 'sinceMs' | 'markersUntilMs' | 'futureFromMs' | 'sums' | 'closedAtMs'
+> {
+  ctx: StepContext;
+  cluster: HBaseCluster;
+  /** What one page has of a table; the next page of the WAL waits for it. A row may come again. */
+  take(touched: WalRows['tables'][number]): Promise<void>;
+}
+
+/** Every row that the entries of these WALs touch, page by page, several WALs at once. */
+export async function readTouched({
+  wals,
+  ...reading
+}: TouchedReading & { wals: readonly WindowWal[] }): Promise<void> {
+  const limit = await countWalsAtOnce(reading.cluster, wals);
+  await inParallel({ items: wals, limit }, (wal) => readWal(reading, wal));
+}
+
+export async function countWalsAtOnce(cluster: HBaseCluster, wals: readonly WindowWal[]): Promise<number> {
+  const others = wals.some(({ bytes }) => bytes >= DEALT_BYTES) ? await cluster.listWalReaders() : [];
+  return WALS_AT_ONCE * (1 + others.length);
+}
+
+/** @returns the last page's `tail`. */
+export async function readWal(reading: TouchedReading, wal: WindowWal): Promise<string | undefined> {
+  const { tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs } = reading;
+  const { path: uri = '', bytes } = wal;
+  const question = { uri, bytes, tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs, limit: PAGE_ROWS };
+  let reader = await chooseReader(reading.cluster, wal);
+  for (let fromEntry = 0; ;) {
+    const asked = { ...question, fromEntry };
+    const dealt = reader && (await readDealtPage(reading, reader, asked));
+    if (!dealt) reader = undefined;
+    const page = dealt ?? (await readPage(reading, wal, asked));
+    for (const touched of page.tables) await reading.take(touched);
+    if (page.nextEntry === undefined) return page.tail;
+    fromEntry = page.nextEntry;
+  }
+}
+
+/** Deals the WALs over all gateways. @returns undefined for the one in use. */
+async function chooseReader(cluster: HBaseCluster, { name, bytes }: WindowWal): Promise<WalReader | undefined> {
+  const others = bytes < DEALT_BYTES ? [] : await cluster.listWalReaders();
+  return others[Number.parseInt(digestOf(name).slice(0, 8), 16) % (others.length + 1)];
+}
+
+/** @returns undefined after a failure. The gateway in use then continues at this page. */
+async function readDealtPage(
+  { ctx, cluster }: TouchedReading,
+  reader: WalReader,
+  page: WalRowsPage,
+): Promise<WalRows | undefined> {
+  try {
+    return await reader.readWalRows(page);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure)) throw error;
+    ctx.log(`${cluster.name}: the gateway ${reader.host} reads no WALs for now: ${error.message}`);
+    return undefined;
+  }
+}
+
+/** A connection that was lost says nothing about the WAL, and one failure of the file system says too little to give it up. */
+async function readPage({ ctx, cluster }: TouchedReading, wal: WindowWal, page: WalRowsPage): Promise<WalRows> {
+  for (let failures = 0; ; failures += 1) {
+    ctx.signal.throwIfAborted();
+    try {
+      return await cluster.readWalRows(page);
+    } catch (error) {
+      if (!(error instanceof Failure && ['hbase.failed', 'hdfs.failed'].includes(error.code))) throw error;
+      const pauseMs = RETRY_PAUSES_MS[failures];
+      if (pauseMs === undefined) throw toUnreadable(cluster, wal, error.message);
+      await ctx.sleep(pauseMs);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/** Which WALs a round counts. */
+import type { Side } from '../../../../workflows/contract/run.ts';
+import { isBefore } from '../../../hbase/versions.ts';
+import { waitUntil } from '../../../step/wait-until.ts';
+import { closeWindow } from './open-window.ts';
+import { listWindowWals, type ReadWindow, type WindowWal } from './window-wals.ts';
+import type { OpenRound } from '../round.ts';
+import { WINDOW_MS } from '../sums/sum-rules.ts';
+
+const POLL_MS = 200;
+const SHIPPED_LIMIT_MS = 600_000;
+/** An idle 1.x server releases a rolled WAL only at its next edit or roll (HB13). Each roll makes a file, so they get ever rarer. */
+const FIRST_ROLL_MS = 1_000;
+/** After this time the buckets of a window's last second are due. */
+const SETTLE_MS = WINDOW_MS + 1_000;
+
+export interface RoundWal extends WindowWal {
+  side: Side;
+  /** Its name in a balance. */
+  key: string;
+}
+
+export interface RoundWals {
+  wals: RoundWal[];
+  /** The source's clock. Every write before this time is in these WALs; if the round sums, on the target too. */
+  coveredUntilMs: number;
+  /** How long the round has waited for the slowest server to ship. The target's WALs have what the others shipped meanwhile. */
+  shippingMs: number;
+  /** The keys of those that are released after a renewal. */
+  ending: ReadonlySet<string>;
+}
+
+export async function listRoundWals(round: OpenRound, { isSumming }: { isSumming: boolean }): Promise<RoundWals> {
+  const { purpose, held } = round;
+  if (purpose.kind === 'fence') {
+    // The drain has rolled the source. The roll of the target syncs what someone else has written there.
+    const wals = await Promise.all([list(round, 'source', { held }), rollAndList(round, 'target')]);
+    return { wals: wals.flat(), coveredUntilMs: Number.POSITIVE_INFINITY, shippingMs: 0, ending: new Set() };
+  }
+  if (purpose.kind === 'follow') return { ...(await closeWals(round, isSumming)), ending: new Set() };
+  const window = { held, next: purpose.next };
+  const wals = (await Promise.all([list(round, 'source', window), list(round, 'target', window)])).flat();
+  const ending = new Set(wals.map(({ key }) => key));
+  if (!isSumming) return { wals, coveredUntilMs: purpose.heldFromMs, shippingMs: 0, ending };
+  // The last writes of the window arrive in the next one. So the round goes a little further, while both are still held.
+  await round.world.ctx.sleep(Math.max(0, round.startedMs + SETTLE_MS - round.world.ctx.nowMs()));
+  return { ...(await closeWals(round, isSumming)), ending };
+}
+
+/** A row that sums have listed may only be read when all its cells have arrived, or a late one could undo what was read (H67). */
+async function closeWals(round: OpenRound, isSumming: boolean): Promise<Omit<RoundWals, 'ending'>> {
+  const onSource = rollAndList(round, 'source');
+  const arrived = isSumming ? onSource.then((wals) => waitUntilShipped(round, wals)) : Promise.resolve(0);
+  const [source, target] = await Promise.all([onSource, arrived.then(() => rollAndList(round, 'target'))]);
+  const openedMs = source.filter(({ closed }) => !closed).map(({ startedMs }) => startedMs);
+  const wals = [...source, ...target].filter(({ closed }) => closed);
+  return { wals, coveredUntilMs: openedMs.length === 0 ? 0 : Math.min(...openedMs), shippingMs: await arrived };
+}
+
+async function rollAndList(round: OpenRound, side: Side): Promise<RoundWal[]> {
+  await closeWindow(round.sides[side], round);
+  return list(round, side, { held: round.held });
+}
+
+async function list({ sides, world }: OpenRound, side: Side, window: ReadWindow): Promise<RoundWal[]> {
+  const wals = await listWindowWals(sides[side], { window, world });
+  return wals.map((wal) => ({ ...wal, side, key: `${side}/${wal.name}` }));
+}
+
+/** @returns how long it has waited. */
+async function waitUntilShipped(
+  { sides, plan, peerIds, world: { ctx } }: OpenRound,
+  wals: RoundWal[],
+): Promise<number> {
+  const { cluster } = sides.source;
+  const startedMs = ctx.nowMs();
+  let rollAfterMs = isBefore(plan.source.version, '2.0.0') ? FIRST_ROLL_MS : Number.POSITIVE_INFINITY;
+  const names = new Set(wals.filter(({ closed }) => closed).map(({ name }) => name));
+  return waitUntil<number>({ ctx, everyMs: POLL_MS, limitMs: SHIPPED_LIMIT_MS }, async () => {
+    const peers = await Promise.all(peerIds.map((id) => cluster.readPeerQueues(id)));
+    const queued = peers.flatMap(({ queues }) => queues.flatMap((queue) => queue.wals));
+    const { length } = queued.filter(({ name }) => names.has(name));
+    const waitedMs = ctx.nowMs() - startedMs;
+    if (length === 0) return { found: waitedMs };
+    if (waitedMs >= rollAfterMs) {
+      rollAfterMs = 2 * waitedMs;
+      await cluster.rollWals();
+    }
+    return { missing: `${length} WALs are not replicated yet`, cluster: cluster.name };
+  });
+}
+
+/** The name of a WAL is that of its server and group, and then its time. */
+export function toGroup({ key }: Pick<RoundWal, 'key'>): string {
+  return key.replace(/\.\d+$/, '');
+}
+
+/** Under this key a balance notes that the rows of a dead server's WAL were read. */
+export function toCrashKey({ key }: RoundWal): string {
+  return `${key}/after-crash`;
+}
+
+export function sumBytes(wals: readonly RoundWal[]): number {
+  return wals.reduce((sum, { bytes }) => sum + bytes, 0);
+}

@@ -1,0 +1,75 @@
+import { OWN_PREFIX, type PeerId, type RunId } from '../../../../workflows/contract/names.ts';
+import { type RunRef, type Side, sidesOf } from '../../../../workflows/contract/run.ts';
+import { type StepWorld, openSide } from '../../../step/define-step.ts';
+import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import type { NoteValues } from '../../../run-record/note-values.ts';
+import type { RunRecord } from '../../../run-record/run-record.ts';
+import { removePeer } from '../../../replication/remove-peer.ts';
+
+/**
+ * The holders of one run on one cluster: peers that ship nothing and keep every WAL of the time since the last proof, so
+ * that the rows touched since can be read from them. The source's own peer lets go of a WAL once it is shipped, and on the
+ * target no one keeps any.
+ */
+export interface WindowSide {
+  side: Side;
+  cluster: HBaseCluster;
+  record: RunRecord;
+  /** Noted, oldest first. */
+  holders: { number: number; id: PeerId }[];
+}
+
+export async function openSides(run: RunRef, world: StepWorld): Promise<WindowSide[]> {
+  return Promise.all(sidesOf(run).map((side) => openWindowSide(run, world, side)));
+}
+
+export async function openWindowSide(run: RunRef, world: StepWorld, side: Side): Promise<WindowSide> {
+  const opened = await openSide(run, world, side);
+  return { side, ...opened, holders: await listHolders(opened.record) };
+}
+
+async function listHolders(record: RunRecord): Promise<WindowSide['holders']> {
+  const values = (await record.readNotes('wal-holder')).map(({ value }) => value as Partial<NoteValues['wal-holder']>);
+  return values
+    .flatMap(({ id, number }) => (id === undefined || number === undefined ? [] : [{ id, number }]))
+    .toSorted((a, b) => a.number - b.number);
+}
+
+/** Called only where a note is written; everything later reads the note. */
+export function mintHolderId(runId: RunId, number: number): PeerId {
+  return `${OWN_PREFIX}${runId}_w${number}`;
+}
+
+/** Compares only names. Good enough for a number in the status; proofs and removals use the notes of the run. */
+export function isHolderOf(runId: RunId, id: PeerId): boolean {
+  return id.startsWith(`${OWN_PREFIX}${runId}_w`);
+}
+
+/**
+ * The WALs that a holder held at first: a queue lets go of its oldest one first, so one that is gone tells of a holder
+ * that was enabled for a moment, or removed and made again (H51).
+ */
+export function keepFirstHeld(
+  { cluster, record }: Pick<WindowSide, 'cluster' | 'record'>,
+  { id, number }: { id: PeerId; number: number },
+): Promise<string[]> {
+  return record.keepFirst(toKeptName(number), async () =>
+    (await cluster.listHeldWals(id)).flatMap(({ wals }) => wals.map(({ name }) => name)),
+  );
+}
+
+const toKeptName = (number: number): string => `window-${number}`;
+
+export async function releaseWindowHolders(
+  { cluster, record, holders }: WindowSide,
+  { keep, world }: { keep: readonly number[]; world: StepWorld },
+): Promise<boolean> {
+  const released = holders.filter(({ number }) => !keep.includes(number));
+  for (const { id, number } of released) {
+    await removePeer({ cluster, world }, id);
+    // A standing replication opens a window each hour for years.
+    await cluster.files.remove(record.keptPath(toKeptName(number)));
+    await record.removeNote('wal-holder', id);
+  }
+  return released.length > 0;
+}

@@ -1,0 +1,140 @@
+import type { PeerId } from '../../../../workflows/contract/names.ts';
+import type { StepContext } from '../../../step/context.ts';
+import type { StepWorld } from '../../../step/define-step.ts';
+import { Failure } from '../../../../workflows/contract/failure.ts';
+import type { HeldQueue, HeldWal } from '../../../hbase/backup-verbs.ts';
+import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import type { RunRef } from '../../../../workflows/contract/run.ts';
+import { keepFirstHeld, openWindowSide, type WindowSide } from './window-holders.ts';
+import { waitUntil } from '../../../step/wait-until.ts';
+
+const POLL_MS = 1_000;
+/** A dead server's WAL is only closed once its lease was recovered. */
+const LIMIT_MS = 300_000;
+/** WALs that move from folder to folder are seen nowhere for a moment. */
+const LOOKS_FOR_LOST = 5;
+export interface WindowWal extends HeldWal {
+  server: string;
+  /** The server that wrote it has died or stopped. */
+  isLeft: boolean;
+}
+
+/** Numbers of holders. */
+export interface ReadWindow {
+  held: number;
+  next?: number;
+}
+
+interface HeldWindowWal extends WindowWal {
+  /** A live server writes to it. */
+  isWritten: boolean;
+}
+
+/**
+ * The WALs of a window: what its holder holds and the next one does not, all closed. Without a next one, inside the
+ * fence, also what is being written, as far as it was synced.
+ *
+ * @throws Failure `verify.unreadable` for a WAL that was let go: one that cannot be read is never an empty one.
+ */
+export function listWindowWals(
+  side: WindowSide,
+  { window, world: { ctx } }: { window: ReadWindow; world: StepWorld },
+): Promise<WindowWal[]> {
+  const mayBeOpen = window.next === undefined;
+  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, () => lookForWals(side, window));
+}
+
+/** The WALs that these disabled peers have not shipped completely, of live and of dead servers. */
+export function listUnshippedWals(
+  { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
+  peerIds: readonly PeerId[],
+): Promise<WindowWal[]> {
+  return waitForReadable({ cluster, ctx, mayBeOpen: true }, async () => {
+    // A queue that another server is claiming is seen nowhere for a moment, so the queues are read twice.
+    const queues = [];
+    for (const id of [...peerIds, ...peerIds]) queues.push(...(await cluster.listHeldWals(id)));
+    return [...new Map(queues.flatMap(toFound).map((wal) => [wal.name, wal])).values()];
+  });
+}
+
+function waitForReadable(
+  { cluster, ctx, mayBeOpen }: { cluster: HBaseCluster; ctx: StepContext; mayBeOpen: boolean },
+  list: () => Promise<HeldWindowWal[]>,
+): Promise<WindowWal[]> {
+  let waiting!: HeldWindowWal;
+  const late = (): never => {
+    throw toUnreadable(cluster, waiting, 'it is not closed yet');
+  };
+  return waitUntil<WindowWal[]>({ ctx, everyMs: POLL_MS, limitMs: LIMIT_MS, late }, async (look) => {
+    const wals = await list();
+    const lost = wals.find(({ path }) => path === undefined);
+    if (lost && look >= LOOKS_FOR_LOST) throw toUnreadable(cluster, lost, 'it was not found on the file system');
+    const open = wals.find(({ closed, isWritten }) => !closed && !(isWritten && mayBeOpen)) ?? lost;
+    if (open === undefined) return { found: wals };
+    waiting = open;
+    return { missing: `waiting for ${open.name} to be closed` };
+  });
+}
+
+/** The source's WALs since the last proof that may hold an entry that a server wrote at `fromMs` or later. */
+export async function listNewestWals(
+  run: RunRef,
+  { fromMs, world }: { fromMs: number; world: StepWorld },
+): Promise<WindowWal[]> {
+  const side = await openWindowSide(run, world, 'source');
+  const wals = await listWindowWals(side, { window: { held: side.holders.at(-1)?.number ?? 0 }, world });
+  return selectWalsFrom(wals, fromMs);
+}
+
+/** Leaves out each WAL whose successor began before that time. */
+export function selectWalsFrom(wals: readonly WindowWal[], fromMs: number): WindowWal[] {
+  return wals.filter(({ server, group, startedMs }) =>
+    wals.every(
+      (next) =>
+        next.server !== server || next.group !== group || next.startedMs <= startedMs || next.startedMs >= fromMs,
+    ),
+  );
+}
+
+/** Reads the older holder first, so that a WAL that begins between the two reads is only in the next window. */
+async function lookForWals(side: WindowSide, { held, next }: ReadWindow): Promise<HeldWindowWal[]> {
+  const { cluster, holders } = side;
+  const idOf = (number: number | undefined) => holders.find((holder) => holder.number === number)?.id;
+  const [heldId, nextId] = [idOf(held), idOf(next)];
+  if (heldId === undefined) throw missing(cluster, `the run record does not name the peer ${held} that kept them`);
+  // Writers may wait for this, so all three are asked at once. What has happened to the peer explains a failure of the others.
+  const reading = Promise.all([keepFirstHeld(side, { id: heldId, number: held }), cluster.listHeldWals(heldId)]);
+  const [peers] = await Promise.all([cluster.listPeers(), Promise.allSettled([reading])]);
+  const peer = peers.find(({ id }) => id === heldId);
+  if (!peer) throw missing(cluster, `someone removed the peer ${heldId}, which kept them`);
+  if (peer.enabled) throw missing(cluster, `someone enabled the peer ${heldId}, so they were released`);
+  const [first, queues] = await reading;
+  const names = new Set(queues.flatMap(namesOf));
+  const letGo = first.find((name) => !names.has(name));
+  if (letGo !== undefined) throw missing(cluster, `${letGo} was released`);
+  const later = new Set(nextId === undefined ? [] : (await cluster.listHeldWals(nextId)).flatMap(namesOf));
+  const wals = queues.flatMap(toFound).filter(({ name }) => !later.has(name));
+  // One that was claimed while the queues were read is in two of them.
+  return [...new Map(wals.map((wal) => [wal.name, wal])).values()];
+}
+
+function namesOf({ wals }: HeldQueue): string[] {
+  return wals.map(({ name }) => name);
+}
+
+function toFound({ server, live, recovered, wals }: HeldQueue): HeldWindowWal[] {
+  const isNewest = ({ group, startedMs }: HeldWal): boolean =>
+    wals.every((other) => other.group !== group || other.startedMs <= startedMs);
+  const isLeft = !live || recovered;
+  return wals.map((wal) => ({ ...wal, server, isLeft, isWritten: !isLeft && isNewest(wal) }));
+}
+
+function missing(cluster: HBaseCluster, why: string): Failure {
+  const message = `${cluster.name}: the WALs since the last compare are missing: ${why}.`;
+  return new Failure('verify.unreadable', message, { cluster: cluster.name });
+}
+
+export function toUnreadable(cluster: HBaseCluster, { name, server }: WindowWal, why: string): Failure {
+  const message = `${cluster.name}: the WAL ${name} of ${server} cannot be read, so it is unknown which rows were changed: ${why}.`;
+  return new Failure('verify.unreadable', message, { cluster: cluster.name, host: server });
+}
