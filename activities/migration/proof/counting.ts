@@ -2,7 +2,7 @@ import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import { toRates } from './predict-window.ts';
-import type { Balance } from './checkpoint/checkpoint.ts';
+import type { Checkpoint } from './checkpoint/checkpoint.ts';
 import { type Method, requireFitMethod } from './sums/sum-or-read.ts';
 import { ExpiringRows } from './rows/expiring-rows.ts';
 import { type FoundFuture, MANY_FUTURE_ROWS, MOST_FUTURE_ROWS } from './rows/future-rows.ts';
@@ -12,17 +12,17 @@ import { createPace, TouchedRows } from './rows/touched-rows.ts';
 
 interface CountingStart {
   round: OpenRound;
-  balance: Balance;
+  checkpoint: Checkpoint;
   listed: RoundWals;
   method: Method;
-  /** What this round has just scanned for. It enters the balance when the round is complete. */
+  /** What this round has just scanned for. It enters the checkpoint when the round is complete. */
   futures: ReadonlyMap<TableName, FoundFuture>;
 }
 
 /** The state of a round while it counts its WALs by one method. */
 export class Counting {
   readonly round: OpenRound;
-  readonly balance: Balance;
+  readonly checkpoint: Checkpoint;
   readonly listed: RoundWals;
   readonly rows: TouchedRows;
   readonly expiring: ExpiringRows;
@@ -38,28 +38,28 @@ export class Counting {
   readonly #readMs: Partial<Record<Side, number>> = {};
   readonly #futureCounts = new Map<TableName, number>();
 
-  constructor({ round, balance, listed, method, futures }: CountingStart) {
+  constructor({ round, checkpoint, listed, method, futures }: CountingStart) {
     const { ctx } = round.world;
     const limit = round.isAwaited ? undefined : (round.rowsPerSecond ?? round.plan.writeProof?.rowsPerSecond);
     const comparisons = [...round.tables.values()].map(({ comparison }) => comparison);
     this.round = round;
-    this.balance = balance;
+    this.checkpoint = checkpoint;
     this.listed = listed;
     this.rows = new TouchedRows(comparisons, createPace(ctx, limit));
-    this.expiring = new ExpiringRows(round, balance);
+    this.expiring = new ExpiringRows(round, checkpoint);
     this.#method = method;
     this.#futures = futures;
     this.#startedMs = ctx.nowMs();
-    this.#summedBefore = balance.summedCells;
+    this.#summedBefore = checkpoint.summedCells;
     this.#forgetReleasedWals();
     this.#listCarriedRows();
     this.#carriedRows = this.rows.takenRows;
-    this.#uncountedBytes = sumBytes(listed.wals.filter(({ key }) => !(key in balance.wals)));
+    this.#uncountedBytes = sumBytes(listed.wals.filter(({ key }) => !(key in checkpoint.wals)));
   }
 
   /** The row is read in every round, until the source's clocks have passed this time. */
   keepFutureRow(table: TableName, { row, untilMs }: { row: string; untilMs: number }): void {
-    const known = this.#futures.get(table) ?? this.balance.tables[table];
+    const known = this.#futures.get(table) ?? this.checkpoint.tables[table];
     if (known?.future === undefined || untilMs <= this.listed.coveredUntilMs) return;
     const rows = known.future.untilMs;
     const count = (this.#futureCounts.get(table) ?? 0) + (row in rows ? 0 : 1);
@@ -71,7 +71,7 @@ export class Counting {
   /** @throws ChangeOfMethod */
   checkMethod(): void {
     const listedRows = this.rows.takenRows - this.#carriedRows;
-    requireFitMethod(this.round, { balance: this.balance, method: this.#method, listedRows });
+    requireFitMethod(this.round, { checkpoint: this.checkpoint, method: this.#method, listedRows });
   }
 
   noteCounted(wal: RoundWal, { byJob }: { byJob: boolean }): void {
@@ -79,7 +79,7 @@ export class Counting {
     this.#counted.push(wal);
     if (byJob) this.#sidesOfJobs.add(wal.side);
     this.#readMs[wal.side] = ctx.nowMs() - this.#startedMs;
-    const phase = this.balance.summing ? 'summing the WALs' : 'reading which rows were touched';
+    const phase = this.checkpoint.summing ? 'summing the WALs' : 'reading which rows were touched';
     ctx.progress({ phase, done: sumBytes(this.#counted), total: this.#uncountedBytes, unit: 'bytes' });
   }
 
@@ -89,7 +89,7 @@ export class Counting {
     const sides = [...Map.groupBy(timed, ({ side }) => side)].map(([side, wals]) => ({ side: { side }, wals }));
     const lookMs = this.round.world.ctx.nowMs() - this.#startedMs;
     const walBytes = sumBytes(this.#counted);
-    const summed = `${this.balance.summedCells - this.#summedBefore} cells summed`;
+    const summed = `${this.checkpoint.summedCells - this.#summedBefore} cells summed`;
     const done = `${formatBytes(walBytes)} of WALs, ${summed}, ${this.rows.takenRows} rows read, in ${formatDuration(lookMs)}`;
     const { shippingMs } = this.listed;
     const waited = shippingMs === 0 ? '' : `, after a wait of ${formatDuration(shippingMs)} for replication`;
@@ -98,7 +98,7 @@ export class Counting {
   }
 
   #forgetReleasedWals(): void {
-    const { wals, tables, summing } = this.balance;
+    const { wals, tables, summing } = this.checkpoint;
     const held = new Set(this.listed.wals.flatMap((wal) => [wal.key, toCrashKey(wal), toGroup(wal)]));
     for (const byKey of [wals, summing?.tails ?? {}, ...Object.values(tables).map(({ fileEvents }) => fileEvents)])
       for (const key of Object.keys(byKey)) if (!held.has(key)) delete byKey[key];
@@ -106,7 +106,7 @@ export class Counting {
 
   /** A row with a future cell is read once more after its time. Without sums it is read whenever it is touched. */
   #listCarriedRows(): void {
-    for (const [table, { carried, future, buckets }] of Object.entries(this.balance.tables)) {
+    for (const [table, { carried, future, buckets }] of Object.entries(this.checkpoint.tables)) {
       const rows = Object.entries(future?.untilMs ?? {});
       this.rows.add(table, [...carried, ...(buckets ? rows.map(([row]) => row) : [])]);
       this.rows.add(table, this.expiring.takeKept(table));

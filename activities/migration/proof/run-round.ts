@@ -9,14 +9,14 @@ import type { FileEvent } from '../../hbase/backup-verbs.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { openWindowSide } from './wals/window-holders.ts';
-import type { Balance } from './checkpoint/checkpoint.ts';
+import type { Checkpoint } from './checkpoint/checkpoint.ts';
 import { explainBuckets } from './sums/buckets.ts';
 import { ChangeOfMethod, chooseMethod, endWindow, type Method } from './sums/sum-or-read.ts';
 import { countSlice, toSlices } from './sums/count-wals.ts';
 import { Counting } from './counting.ts';
 import { findFutureRows, type FoundFuture } from './rows/future-rows.ts';
-import { createKeeper, type KeepBalance } from './checkpoint/next-checkpoint.ts';
-import { openBalance } from './checkpoint/open-checkpoint.ts';
+import { createKeeper, type KeepCheckpoint } from './checkpoint/next-checkpoint.ts';
+import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { listRoundWals, type RoundWal } from './wals/round-wals.ts';
 import type { OpenRound, Round, RoundCost } from './round.ts';
 import { summarizeBacklog } from './sums/summarize-backlog.ts';
@@ -35,7 +35,7 @@ export interface RoundResult extends RoundCost {
   looks: RoundLook[];
   isSummed: boolean;
   wals: RoundWal[];
-  keep: KeepBalance;
+  keep: KeepCheckpoint;
 }
 
 export async function runRound(asked: Round, world: StepWorld): Promise<RoundResult> {
@@ -65,12 +65,12 @@ export async function followOnce(asked: Omit<Round, 'purpose'>, world: StepWorld
 
 async function countAll(round: OpenRound, method: Method): Promise<RoundResult> {
   const ends = [...round.tables].map(([table, { proof, sinceMs }]) => ({ table, proof, sinceMs }));
-  const opened = await openBalance(round.sides.source, ends);
-  const balance = await chooseMethod(round, { balance: opened.balance, ends, method });
-  const isSummed = balance.summing !== undefined;
-  const futures = await findUnknownFutures(round, balance);
+  const opened = await openCheckpoint(round.sides.source, ends);
+  const checkpoint = await chooseMethod(round, { checkpoint: opened.checkpoint, ends, method });
+  const isSummed = checkpoint.summing !== undefined;
+  const futures = await findUnknownFutures(round, checkpoint);
   const listed = await listRoundWals(round, { isSumming: isSummed });
-  const counting = new Counting({ round, balance, listed, method, futures });
+  const counting = new Counting({ round, checkpoint, listed, method, futures });
   const keep = createKeeper(counting, opened.number);
   const slices = toSlices(counting);
   const summaries = await summarizeBacklog(counting);
@@ -85,14 +85,14 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   counting.checkMethod();
   await counting.rows.readAll();
   const cost = counting.finish();
-  for (const [table, found] of futures) Object.assign(balance.tables[table] ?? {}, found);
-  if (round.purpose.kind === 'renewal') endWindow(round, balance);
+  for (const [table, found] of futures) Object.assign(checkpoint.tables[table] ?? {}, found);
+  if (round.purpose.kind === 'renewal') endWindow(round, checkpoint);
   const looks = [...round.tables.values()].map(({ comparison }) => toLook(counting, comparison));
   return { looks, isSummed, wals: listed.wals, ...cost, keep };
 }
 
 /** These tables have all their touched rows read in this round, and can be summed from the next one on. */
-async function findUnknownFutures(round: OpenRound, { tables }: Balance): Promise<Map<TableName, FoundFuture>> {
+async function findUnknownFutures(round: OpenRound, { tables }: Checkpoint): Promise<Map<TableName, FoundFuture>> {
   if (round.purpose.kind === 'fence') return new Map();
   const unknown = Object.entries(tables)
     .filter(([table, { future, whyNotSummed }]) => !future && !whyNotSummed && !round.tables.get(table)?.isDisabled)
@@ -101,12 +101,12 @@ async function findUnknownFutures(round: OpenRound, { tables }: Balance): Promis
   return new Map(await inParallel({ items: unknown, limit: TABLES_AT_ONCE }, find));
 }
 
-function toLook({ balance, listed, rows }: Counting, comparison: Comparison): RoundLook {
+function toLook({ checkpoint, listed, rows }: Counting, comparison: Comparison): RoundLook {
   const { table } = comparison.table;
   const listEvents = (side: Side): FileEvent[] =>
     listed.wals
       .filter((wal) => wal.side === side && listed.ending.has(wal.key))
-      .flatMap(({ key }) => balance.tables[table]?.fileEvents[key] ?? []);
+      .flatMap(({ key }) => checkpoint.tables[table]?.fileEvents[key] ?? []);
   const fileEvents = { source: listEvents('source'), target: listEvents('target') };
   return { comparison, outcome: rows.getOutcome(table), fileEvents };
 }

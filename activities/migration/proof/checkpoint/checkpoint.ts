@@ -4,7 +4,7 @@ import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { FileEvent } from '../../../hbase/backup-verbs.ts';
 import type { RunSide } from '../../../step/define-step.ts';
 
-export interface Balance {
+export interface Checkpoint {
   /** Server's clock. Entries that were written before do not count. */
   sinceMs: number;
   /** The WALs that are counted, each with a number that buckets name it by. */
@@ -14,7 +14,7 @@ export interface Balance {
   summedCells: number;
   /** Present while some table is summed. */
   summing?: Summing | undefined;
-  tables: Record<TableName, TableBalance>;
+  tables: Record<TableName, TableCheckpoint>;
 }
 
 export interface Summing {
@@ -25,7 +25,7 @@ export interface Summing {
   tails: Record<string, string>;
 }
 
-export interface TableBalance {
+export interface TableCheckpoint {
   /** The name of the whole compare that it continues. */
   proof?: string | undefined;
   /** The values of `provenUntilMs` that it continues. A renewal adds one, and its answer may be lost. */
@@ -65,35 +65,39 @@ export interface Bucket {
   wals: number[];
 }
 
-export interface KeptBalance {
+export interface KeptCheckpoint {
   /** 0 if there is none yet. */
   number: number;
-  balance?: Balance;
+  checkpoint?: Checkpoint;
 }
 
 /** The agent reads files of 16 MB at most. */
 const MOST_BYTES = 15 * 1024 ** 2;
-/** A later format gets other names, so that a worker never reads a balance that it does not understand. */
-const BALANCE_NAME = /^balance-(\d+)$/;
+/** WARNING: stored in run records. A later format gets other names, so that a worker never reads a checkpoint that it does not understand. */
+const CHECKPOINT_NAME = /^balance-(\d+)$/;
 
-export async function readBalance(source: RunSide): Promise<KeptBalance> {
+export async function readCheckpoint(source: RunSide): Promise<KeptCheckpoint> {
   for (;;) {
     const number = Math.max(0, ...(await listNumbers(source)));
     if (number === 0) return { number };
-    const balance = await readPacked<Balance>(source, `balance-${number}`);
+    const checkpoint = await readPacked<Checkpoint>(source, `balance-${number}`);
     // Otherwise another worker has replaced it since the listing.
-    if (balance !== undefined) return { number, balance };
+    if (checkpoint !== undefined) return { number, checkpoint };
   }
 }
 
 /**
- * Keeps the balance that follows number `after`, and removes the older ones. A balance that is too large is not kept, and the next
+ * Keeps the checkpoint that follows number `after`, and removes the older ones. A checkpoint that is too large is not kept, and the next
  * round then continues from the one before.
  *
- * @returns the newest number, or undefined if another worker has kept its balance first.
+ * @returns the newest number, or undefined if another worker has kept its checkpoint first.
  */
-export async function keepBalance(source: RunSide, balance: Balance, after: number): Promise<number | undefined> {
-  const content = pack(balance);
+export async function keepCheckpoint(
+  source: RunSide,
+  checkpoint: Checkpoint,
+  after: number,
+): Promise<number | undefined> {
+  const content = pack(checkpoint);
   if (content.length > MOST_BYTES) return after;
   const { files } = source.cluster;
   if (!(await files.create(toPath(source, `balance-${after + 1}`), content, { within: source.record.folder })))
@@ -121,7 +125,7 @@ function pack(value: object): string {
 
 async function listNumbers(source: RunSide): Promise<number[]> {
   const entries = await source.cluster.files.list(toFolder(source));
-  return entries.flatMap(({ name }) => BALANCE_NAME.exec(name)?.[1] ?? []).map(Number);
+  return entries.flatMap(({ name }) => CHECKPOINT_NAME.exec(name)?.[1] ?? []).map(Number);
 }
 
 function toPath(source: RunSide, name: string): string {

@@ -1,5 +1,5 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import { type Balance, keepBalance, readBalance, type TableBalance } from './checkpoint.ts';
+import { type Checkpoint, keepCheckpoint, readCheckpoint, type TableCheckpoint } from './checkpoint.ts';
 import type { Counting } from '../counting.ts';
 
 export interface CarriedRows {
@@ -8,22 +8,22 @@ export interface CarriedRows {
   provenUntilMs?: number;
 }
 
-/** Keeps the balance for the next round, for these tables alone. @default all, with the rows that differed at the first look */
-export type KeepBalance = (tables?: ReadonlyMap<TableName, CarriedRows>) => Promise<void>;
+/** Keeps the checkpoint for the next round, for these tables alone. @default all, with the rows that differed at the first look */
+export type KeepCheckpoint = (tables?: ReadonlyMap<TableName, CarriedRows>) => Promise<void>;
 
 /**
  * A round inside the fence keeps nothing, since it also counts WALs that are still open. Of two rounds that run at once the first
- * one keeps its balance. A renewal always does, since only its balance continues the proofs that the workflow will name.
+ * one keeps its checkpoint. A renewal always does, since only its checkpoint continues the proofs that the workflow will name.
  */
-export function createKeeper(counting: Counting, openedNumber: number): KeepBalance {
+export function createKeeper(counting: Counting, openedNumber: number): KeepCheckpoint {
   const { purpose, sides } = counting.round;
   let after: number | undefined = openedNumber;
   return async (tables = listSuspects(counting)) => {
     if (purpose.kind === 'fence' || tables === undefined || after === undefined) return;
-    const balance = toNextBalance(counting, tables);
-    after = await keepBalance(sides.source, balance, after);
+    const checkpoint = toNextCheckpoint(counting, tables);
+    after = await keepCheckpoint(sides.source, checkpoint, after);
     while (after === undefined && purpose.kind === 'renewal')
-      after = await keepBalance(sides.source, balance, (await readBalance(sides.source)).number);
+      after = await keepCheckpoint(sides.source, checkpoint, (await readCheckpoint(sides.source)).number);
   };
 }
 
@@ -38,8 +38,8 @@ function listSuspects({ round, rows }: Counting): Map<TableName, CarriedRows> | 
   return suspects;
 }
 
-function toNextBalance({ round, balance }: Counting, tables: ReadonlyMap<TableName, CarriedRows>): Balance {
-  const entries = Object.entries(balance.tables).flatMap(([table, entry]): [TableName, TableBalance][] => {
+function toNextCheckpoint({ round, checkpoint }: Counting, tables: ReadonlyMap<TableName, CarriedRows>): Checkpoint {
+  const entries = Object.entries(checkpoint.tables).flatMap(([table, entry]): [TableName, TableCheckpoint][] => {
     const next = tables.get(table);
     if (next === undefined) return [];
     const { sinceMs = 0 } = round.tables.get(table) ?? {};
@@ -49,5 +49,5 @@ function toNextBalance({ round, balance }: Counting, tables: ReadonlyMap<TableNa
     };
     return [[table, { ...entry, carried: next.carried, ...renewed }]];
   });
-  return { ...balance, tables: Object.fromEntries(entries) };
+  return { ...checkpoint, tables: Object.fromEntries(entries) };
 }

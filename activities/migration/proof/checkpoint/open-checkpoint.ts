@@ -1,10 +1,10 @@
-/** Finds what a round continues from: the last balance, or for a table that was compared whole since, what that compare has left. */
+/** Finds what a round continues from: the last checkpoint, or for a table that was compared whole since, what that compare has left. */
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { digestOf } from '../../../digest.ts';
 import { HELD_UP_MS } from '../../../facts/read-clocks.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { RunSide } from '../../../step/define-step.ts';
-import { type Balance, readBalance, readPacked, replacePacked, type TableBalance } from './checkpoint.ts';
+import { type Checkpoint, readCheckpoint, readPacked, replacePacked, type TableCheckpoint } from './checkpoint.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -15,36 +15,37 @@ export interface ProofEnd {
   sinceMs: number;
 }
 
-export type ProofStart = Pick<TableBalance, 'carried' | 'future' | 'whyNotSummed' | 'provenWals'>;
+export type ProofStart = Pick<TableCheckpoint, 'carried' | 'future' | 'whyNotSummed' | 'provenWals'>;
 
 /** Keeps what the first round after a whole compare starts from. */
 export function keepProofStart(source: RunSide, { table, proof, sinceMs }: ProofEnd, start: ProofStart): Promise<void> {
-  const kept: TableBalance = { ...start, proof, provenUntilMs: [sinceMs], fileEvents: {} };
+  const kept: TableCheckpoint = { ...start, proof, provenUntilMs: [sinceMs], fileEvents: {} };
   return replacePacked(source, toStartName(table), kept);
 }
 
 /**
- * A table without a balance has all its touched rows read. That includes the rows that a lost balance carried, since the source has
- * changed each of them after the last proof. So a worker of an older release, which keeps no balance, may take turns with this one.
+ * A table without a checkpoint has all its touched rows read. That includes the rows that a lost checkpoint carried, since the source has
+ * changed each of them after the last proof. So a worker of an older release, which keeps no checkpoint, may take turns with this one.
  */
-export async function openBalance(
+export async function openCheckpoint(
   source: RunSide,
   ends: readonly ProofEnd[],
-): Promise<{ number: number; balance: Balance }> {
-  const { number, balance: last } = await readBalance(source);
+): Promise<{ number: number; checkpoint: Checkpoint }> {
+  const { number, checkpoint: last } = await readCheckpoint(source);
   const opened = await inParallel({ items: ends, limit: TABLES_AT_ONCE }, async (end) => {
     const own = last?.tables[end.table];
     const entry = isContinuedBy(own, end) ? own : await readStart(source, end);
     return { table: end.table, entry, isCounted: entry === own };
   });
   const tables = Object.fromEntries(opened.map(({ table, entry }) => [table, entry]));
-  if (last !== undefined && opened.every(({ isCounted }) => isCounted)) return { number, balance: { ...last, tables } };
-  return { number, balance: toUncounted(tables, ends) };
+  if (last !== undefined && opened.every(({ isCounted }) => isCounted))
+    return { number, checkpoint: { ...last, tables } };
+  return { number, checkpoint: toUncounted(tables, ends) };
 }
 
 /** All tables share one list of counted WALs. So one table that starts again makes all count the held WALs again. */
-export function toUncounted(tables: Balance['tables'], ends: readonly ProofEnd[]): Balance {
-  const entries = Object.entries(tables).map(([table, entry]): [TableName, TableBalance] => [
+export function toUncounted(tables: Checkpoint['tables'], ends: readonly ProofEnd[]): Checkpoint {
+  const entries = Object.entries(tables).map(([table, entry]): [TableName, TableCheckpoint] => [
     table,
     { ...entry, fileEvents: {}, buckets: undefined },
   ]);
@@ -52,13 +53,13 @@ export function toUncounted(tables: Balance['tables'], ends: readonly ProofEnd[]
   return { sinceMs, wals: {}, nextWalNumber: 0, summedCells: 0, tables: Object.fromEntries(entries) };
 }
 
-async function readStart(source: RunSide, end: ProofEnd): Promise<TableBalance> {
-  const start = await readPacked<TableBalance>(source, toStartName(end.table));
+async function readStart(source: RunSide, end: ProofEnd): Promise<TableCheckpoint> {
+  const start = await readPacked<TableCheckpoint>(source, toStartName(end.table));
   if (isContinuedBy(start, end)) return start;
   return { proof: end.proof, provenUntilMs: [end.sinceMs], carried: [], fileEvents: {} };
 }
 
-function isContinuedBy(entry: TableBalance | undefined, { proof, sinceMs }: ProofEnd): entry is TableBalance {
+function isContinuedBy(entry: TableCheckpoint | undefined, { proof, sinceMs }: ProofEnd): entry is TableCheckpoint {
   return entry !== undefined && entry.proof === proof && entry.provenUntilMs.includes(sinceMs);
 }
 

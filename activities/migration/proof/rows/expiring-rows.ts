@@ -3,21 +3,21 @@
  * entry for that moment, so the rounds remember such rows, and read them when their time has come.
  */
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import type { Balance } from '../checkpoint/checkpoint.ts';
+import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import type { OpenRound } from '../round.ts';
 
-/** For all tables of a run, since they share one balance. */
+/** For all tables of a run, since they share one checkpoint. */
 const MOST_EXPIRING_ROWS = 50_000;
 
 type ExpiringRow = [row: string, firstMs: number, lastMs: number];
 
 export class ExpiringRows {
   readonly #round: OpenRound;
-  readonly #tables: Balance['tables'];
+  readonly #tables: Checkpoint['tables'];
   #keptRows = 0;
   #isFull = false;
 
-  constructor(round: OpenRound, { tables }: Balance) {
+  constructor(round: OpenRound, { tables }: Checkpoint) {
     this.#round = round;
     this.#tables = tables;
   }

@@ -9,11 +9,11 @@ import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import type { StepContext } from '../../../step/context.ts';
 import type { StepWorld } from '../../../step/define-step.ts';
-import type { TableBalance } from '../checkpoint/checkpoint.ts';
+import type { TableCheckpoint } from '../checkpoint/checkpoint.ts';
 import { WINDOW_MS } from '../sums/sum-rules.ts';
 
 export const MOST_FUTURE_ROWS = 20_000;
-/** WARNING: stored in balances, and recognised by its text. */
+/** WARNING: stored in checkpoints, and recognised by its text. */
 export const MANY_FUTURE_ROWS: string = `more than ${MOST_FUTURE_ROWS} rows have timestamps in the future`;
 /** A scan that takes longer than its lead also finds what is written meanwhile, and is then repeated with the next one. */
 const LEADS_MS = [3_000, 60_000];
@@ -22,7 +22,7 @@ const FAR_LEAD_MS = 600_000;
 const MOST_ATTEMPTS = 3;
 const FOREVER_MS = Number.MAX_SAFE_INTEGER;
 
-export type FoundFuture = Pick<TableBalance, 'future' | 'whyNotSummed'>;
+export type FoundFuture = Pick<TableCheckpoint, 'future' | 'whyNotSummed'>;
 
 /**
  * Scans both clusters, which opens only the store files that have such a cell. Later ones are found in the WALs.

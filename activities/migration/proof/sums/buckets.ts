@@ -48,15 +48,17 @@ export async function explainBuckets(counting: Counting): Promise<void> {
     if (batches.length > MOST_BATCHES) await listAllRows(counting, alike);
     else for (const batch of batches) await listUnbalancedRows(counting, batch);
   }
-  for (const { table, second } of open) delete counting.balance.tables[table]?.buckets?.[second];
+  for (const { table, second } of open) delete counting.checkpoint.tables[table]?.buckets?.[second];
 }
 
 function listDue(counting: Counting): OpenBucket[] {
-  const { balance, listed } = counting;
-  const staying = new Set(listed.wals.filter(({ key }) => !listed.ending.has(key)).map(({ key }) => balance.wals[key]));
+  const { checkpoint, listed } = counting;
+  const staying = new Set(
+    listed.wals.filter(({ key }) => !listed.ending.has(key)).map(({ key }) => checkpoint.wals[key]),
+  );
   const mayStillBalance = ({ second, wals }: OpenBucket): boolean =>
     toDistance(counting, second) === 'near' && wals.every((number) => staying.has(number));
-  return Object.entries(balance.tables)
+  return Object.entries(checkpoint.tables)
     .flatMap(([table, { buckets = {} }]) => Object.entries(buckets).map(([second, one]) => ({ ...one, table, second })))
     .filter((bucket) => !mayStillBalance(bucket));
 }
@@ -130,21 +132,21 @@ async function listRows(
 
 /** Reads exactly the cells that are in these buckets: of each WAL only the seconds that it has added to. */
 async function sumByRow(
-  { round, balance, listed }: Counting,
+  { round, checkpoint, listed }: Counting,
   buckets: readonly OpenBucket[],
   take: (wal: RoundWal, table: TableName, sums: CellSum[]) => Promise<void>,
 ): Promise<void> {
-  const salt = balance.summing?.salt ?? '';
+  const salt = checkpoint.summing?.salt ?? '';
   const limit = await countWalsAtOnce(round.sides.source.cluster, listed.wals);
   await inParallel({ items: listed.wals, limit }, async (wal) => {
-    const own = buckets.filter(({ wals }) => wals.includes(balance.wals[wal.key] ?? -1));
+    const own = buckets.filter(({ wals }) => wals.includes(checkpoint.wals[wal.key] ?? -1));
     const tables = [...Map.groupBy(own, ({ table }) => table)].map(([table, ofTable]) => ({
       table,
       leftOut: round.tables.get(table)?.comparison.table.leftOut ?? [],
       seconds: ofTable.map(({ second }) => second),
     }));
     if (tables.length === 0) return;
-    const place = { ctx: round.world.ctx, cluster: round.sides[wal.side].cluster, sinceMs: balance.sinceMs };
+    const place = { ctx: round.world.ctx, cluster: round.sides[wal.side].cluster, sinceMs: checkpoint.sinceMs };
     const question = { tables: tables.map(({ table }) => table), sums: { salt, tables } };
     await readWal({ ...place, ...question, take: ({ table, sums = [] }) => take(wal, table, sums) }, wal);
   });

@@ -1,4 +1,4 @@
-/** Takes WALs into a balance: their rows are listed, and their sums go into buckets. */
+/** Takes WALs into a checkpoint: their rows are listed, and their sums go into buckets. */
 import type { Side } from '../../../../workflows/contract/run.ts';
 import type { WalRows } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
@@ -10,7 +10,7 @@ import { WINDOW_MS } from './sum-rules.ts';
 import type { Summaries } from './summarize-backlog.ts';
 import { toReading, toSumsQuestion } from './wal-question.ts';
 
-/** The balance is kept after each slice, so a failure costs no more than this. */
+/** The checkpoint is kept after each slice, so a failure costs no more than this. */
 const SLICE_BYTES = 2 * 1024 ** 3;
 
 interface WalTask {
@@ -23,11 +23,11 @@ interface WalTask {
  * The WALs of both clusters in the order of their time, so that buckets balance as early as possible. The rows of a server that has
  * ended come last, since its last WAL says which regions it has closed.
  */
-export function toSlices({ balance, listed }: Counting): WalTask[][] {
+export function toSlices({ checkpoint, listed }: Counting): WalTask[][] {
   const wals = listed.wals.toSorted((a, b) => a.startedMs - b.startedMs);
-  const isCounted = ({ key }: RoundWal): boolean => key in balance.wals;
+  const isCounted = ({ key }: RoundWal): boolean => key in checkpoint.wals;
   const left = wals.filter(
-    (wal) => wal.isLeft && !(toCrashKey(wal) in balance.wals) && (isCounted(wal) || balance.summing),
+    (wal) => wal.isLeft && !(toCrashKey(wal) in checkpoint.wals) && (isCounted(wal) || checkpoint.summing),
   );
   return [
     ...divide(wals.filter((wal) => !isCounted(wal)).map((wal) => ({ wal }))),
@@ -50,9 +50,9 @@ function divide(tasks: readonly WalTask[]): WalTask[][] {
 }
 
 export async function countSlice(counting: Counting, slice: readonly WalTask[], summaries: Summaries): Promise<void> {
-  const { round, balance } = counting;
+  const { round, checkpoint } = counting;
   // The source's WALs of one group are summed in their order, since each needs the tail of the one before.
-  const isInOrder = ({ wal, isAfterCrash }: WalTask) => balance.summing && wal.side === 'source' && !isAfterCrash;
+  const isInOrder = ({ wal, isAfterCrash }: WalTask) => checkpoint.summing && wal.side === 'source' && !isAfterCrash;
   const countSide = async ([side, tasks]: [Side, WalTask[]]): Promise<void> => {
     const chains = [...Map.groupBy(tasks, (task) => (isInOrder(task) ? toGroup(task.wal) : task)).values()];
     const limit = await countWalsAtOnce(
@@ -66,21 +66,21 @@ export async function countSlice(counting: Counting, slice: readonly WalTask[], 
   };
   await inParallel({ items: [...Map.groupBy(slice, ({ wal }) => wal.side)], limit: 2 }, countSide);
   for (const { wal, isAfterCrash } of slice)
-    if (wal.isLeft && (isAfterCrash || !balance.summing)) balance.wals[toCrashKey(wal)] = -1;
-  for (const { buckets = {} } of Object.values(balance.tables)) removeBalanced(buckets);
+    if (wal.isLeft && (isAfterCrash || !checkpoint.summing)) checkpoint.wals[toCrashKey(wal)] = -1;
+  for (const { buckets = {} } of Object.values(checkpoint.tables)) removeBalanced(buckets);
 }
 
 async function countWal(counting: Counting, wal: RoundWal, summaries: Summaries): Promise<void> {
-  const { balance } = counting;
-  const number = balance.nextWalNumber;
-  balance.nextWalNumber += 1;
+  const { checkpoint } = counting;
+  const number = checkpoint.nextWalNumber;
+  checkpoint.nextWalNumber += 1;
   const take: TouchedReading['take'] = (touched) => takePage(counting, { wal, number, touched });
   const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, take };
   const summary = await summaries.read(wal);
   for (const touched of summary?.tables ?? []) await take(touched);
   const tail = summary ? summary.tail : await readWal({ ...toReading(counting, wal), ...question }, wal);
-  if (balance.summing && tail !== undefined) balance.summing.tails[toGroup(wal)] = tail;
-  balance.wals[wal.key] = number;
+  if (checkpoint.summing && tail !== undefined) checkpoint.summing.tails[toGroup(wal)] = tail;
+  checkpoint.wals[wal.key] = number;
   counting.noteCounted(wal, { byJob: summary !== undefined });
 }
 
@@ -93,8 +93,8 @@ async function listRowsAgain(counting: Counting, wal: RoundWal): Promise<void> {
 }
 
 /** A server logs the close of a region after its last flush, and not when it aborts. No recovery replays the earlier entries. */
-function findClosedRegions({ balance }: Counting, wal: RoundWal): Record<string, number> {
-  const closes = Object.values(balance.tables)
+function findClosedRegions({ checkpoint }: Counting, wal: RoundWal): Record<string, number> {
+  const closes = Object.values(checkpoint.tables)
     .flatMap(({ fileEvents }) => Object.entries(fileEvents))
     .flatMap(([key, events]) => (toGroup({ key }) === toGroup(wal) ? events : []))
     .filter(({ kind }) => kind === 'closed');
@@ -105,15 +105,15 @@ async function takePage(
   counting: Counting,
   { wal, number, touched }: { wal: RoundWal; number: number; touched: WalRows['tables'][number] },
 ): Promise<void> {
-  const { round, balance, rows } = counting;
+  const { round, checkpoint, rows } = counting;
   const { table, fileEvents, futureRows = [], expiringRows = [] } = touched;
-  const entry = balance.tables[table];
+  const entry = checkpoint.tables[table];
   const isProven = wal.startedMs < (entry?.provenWals?.[toGroup(wal)] ?? 0);
   const { rows: listed, sums = [] } = isProven ? { rows: [] } : touched;
   if (entry && fileEvents.length > 0) (entry.fileEvents[wal.key] ??= []).push(...fileEvents);
   if (entry?.buckets) addToBuckets(entry.buckets, { side: wal.side, wal: number, sums });
-  if (wal.side === 'source') for (const [, cells] of sums) balance.summedCells += cells;
-  // A future cell that only the target has keeps its bucket open.
+  if (wal.side === 'source') for (const [, cells] of sums) checkpoint.summedCells += cells;
+  // With sums, a future cell that only the target has unbalances its bucket, and `explainBuckets` keeps its row.
   if (wal.side === 'source' || !entry?.buckets)
     for (const [row, timeMs] of futureRows) counting.keepFutureRow(table, { row, untilMs: timeMs + WINDOW_MS });
   rows.add(table, listed);

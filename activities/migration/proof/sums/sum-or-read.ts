@@ -4,7 +4,7 @@ import { digestOf } from '../../../digest.ts';
 import { readClockBounds } from '../../../facts/read-clocks.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
-import type { Balance, TableBalance } from '../checkpoint/checkpoint.ts';
+import type { Checkpoint, TableCheckpoint } from '../checkpoint/checkpoint.ts';
 import { MANY_FUTURE_ROWS } from '../rows/future-rows.ts';
 import { type ProofEnd, toUncounted } from '../checkpoint/open-checkpoint.ts';
 import type { OpenRound, Round } from '../round.ts';
@@ -23,7 +23,7 @@ export interface Method {
   unsummed: ReadonlyMap<TableName, string>;
 }
 
-/** The round begins again from its last balance. */
+/** The round begins again from its last checkpoint. */
 export class ChangeOfMethod extends Error {
   readonly method: Method;
 
@@ -35,43 +35,44 @@ export class ChangeOfMethod extends Error {
 
 export async function chooseMethod(
   round: OpenRound,
-  { balance: opened, ends, method }: { balance: Balance; ends: readonly ProofEnd[]; method: Method },
-): Promise<Balance> {
+  { checkpoint: opened, ends, method }: { checkpoint: Checkpoint; ends: readonly ProofEnd[]; method: Method },
+): Promise<Checkpoint> {
   const wantsSums = method.wantsSums || opened.summing !== undefined || round.plan.writeProof?.by === 'sums';
   const hasLostSums = [...method.unsummed.keys()].some((table) => opened.tables[table]?.buckets !== undefined);
-  const balance = hasLostSums ? toUncounted(opened.tables, ends) : opened;
+  const checkpoint = hasLostSums ? toUncounted(opened.tables, ends) : opened;
   for (const [table, whyNotSummed] of method.unsummed)
-    Object.assign(balance.tables[table] ?? {}, { future: undefined, whyNotSummed });
-  if (wantsSums) await startSumming(round, balance);
-  return balance;
+    Object.assign(checkpoint.tables[table] ?? {}, { future: undefined, whyNotSummed });
+  if (wantsSums) await startSumming(round, checkpoint);
+  return checkpoint;
 }
 
 /** @throws ChangeOfMethod if too many rows would have to be read, or if a table that is summed cannot be. */
 export function requireFitMethod(
   round: Round,
-  { balance, method, listedRows }: { balance: Balance; method: Method; listedRows: number },
+  { checkpoint, method, listedRows }: { checkpoint: Checkpoint; method: Method; listedRows: number },
 ): void {
   const mostRows = toMostReadRows(round);
-  if (listedRows > mostRows && listSummable(balance).length > 0)
+  if (listedRows > mostRows && listSummable(checkpoint).length > 0)
     throw new ChangeOfMethod(`more than ${mostRows} rows were touched, so the WALs are summed`, {
       ...method,
       wantsSums: true,
     });
-  const [table, why] = findUnsummable(balance) ?? [];
+  const [table, why] = findUnsummable(checkpoint) ?? [];
   if (table === undefined || why === undefined) return;
   const unsummed = new Map([...method.unsummed, [table, why]]);
   throw new ChangeOfMethod(`${table}: all touched rows are read, since ${why}`, { wantsSums: true, unsummed });
 }
 
 /** A wave that has become quiet has all its touched rows read again. Sums can only be given up when no bucket is open. */
-export function endWindow(round: Round, balance: Balance): void {
-  const entries = Object.values(balance.tables);
-  const isQuiet = balance.summedCells <= toMostReadRows(round) && entries.every((entry) => countBuckets(entry) === 0);
-  balance.summedCells = 0;
+export function endWindow(round: Round, checkpoint: Checkpoint): void {
+  const entries = Object.values(checkpoint.tables);
+  const isQuiet =
+    checkpoint.summedCells <= toMostReadRows(round) && entries.every((entry) => countBuckets(entry) === 0);
+  checkpoint.summedCells = 0;
   // The time of those rows may have come, so the next round scans for them again.
   for (const entry of entries) if (entry.whyNotSummed === MANY_FUTURE_ROWS) entry.whyNotSummed = undefined;
   if (!isQuiet || round.plan.writeProof?.by === 'sums') return;
-  balance.summing = undefined;
+  checkpoint.summing = undefined;
   for (const entry of entries) entry.buckets = undefined;
 }
 
@@ -80,13 +81,13 @@ function toMostReadRows({ plan, rowsPerSecond = plan.writeProof?.rowsPerSecond }
 }
 
 /** The tables that are not summed, although nothing is known that forbids it. */
-function listSummable({ tables }: Balance): [TableName, TableBalance][] {
+function listSummable({ tables }: Checkpoint): [TableName, TableCheckpoint][] {
   return Object.entries(tables).filter(
     ([, { future, buckets, whyNotSummed }]) => future !== undefined && (buckets ?? whyNotSummed) === undefined,
   );
 }
 
-function findUnsummable({ tables }: Balance): [table: TableName, why: string] | undefined {
+function findUnsummable({ tables }: Checkpoint): [table: TableName, why: string] | undefined {
   const summed = Object.entries(tables).filter(([, { buckets }]) => buckets !== undefined);
   for (const [table, { whyNotSummed }] of summed) if (whyNotSummed !== undefined) return [table, whyNotSummed];
   const counts = summed.map(([table, entry]) => ({ table, count: countBuckets(entry) }));
@@ -95,13 +96,13 @@ function findUnsummable({ tables }: Balance): [table: TableName, why: string] | 
   return [table, 'its timestamps are not the times of its writes'];
 }
 
-function countBuckets({ buckets = {} }: TableBalance): number {
+function countBuckets({ buckets = {} }: TableCheckpoint): number {
   return Object.keys(buckets).length;
 }
 
-async function startSumming(round: OpenRound, balance: Balance): Promise<void> {
+async function startSumming(round: OpenRound, checkpoint: Checkpoint): Promise<void> {
   const { sides, plan, world } = round;
-  const candidates = listSummable(balance);
+  const candidates = listSummable(checkpoint);
   if (candidates.length === 0) return;
   const clusters = await Promise.all(
     [sides.source, sides.target].map(async ({ cluster }) => {
@@ -122,7 +123,7 @@ async function startSumming(round: OpenRound, balance: Balance): Promise<void> {
   if (!started.includes(true)) return;
   const { cluster } = sides.source;
   const { oldestMs, newestMs } = await readClockBounds(cluster, await toFreeMarker(cluster, plan.markerTable));
-  const salt = balance.summing?.salt ?? digestOf({ runId: plan.runId, by: world.ctx.operation }).slice(0, 16);
+  const salt = checkpoint.summing?.salt ?? digestOf({ runId: plan.runId, by: world.ctx.operation }).slice(0, 16);
   // The tails do not know the tables that join.
-  balance.summing = { salt, skewMs: newestMs - oldestMs, tails: {} };
+  checkpoint.summing = { salt, skewMs: newestMs - oldestMs, tails: {} };
 }

@@ -29,9 +29,9 @@ export interface Summaries {
 }
 
 export async function summarizeBacklog(counting: Counting): Promise<Summaries> {
-  const { round, balance, listed } = counting;
-  const mayUseJobs = balance.summing !== undefined && round.purpose.kind !== 'fence';
-  const uncounted = mayUseJobs ? listed.wals.filter(({ key, closed }) => closed && !(key in balance.wals)) : [];
+  const { round, checkpoint, listed } = counting;
+  const mayUseJobs = checkpoint.summing !== undefined && round.purpose.kind !== 'fence';
+  const uncounted = mayUseJobs ? listed.wals.filter(({ key, closed }) => closed && !(key in checkpoint.wals)) : [];
   const backlogs = [...Map.groupBy(uncounted, ({ side }) => side)].filter(
     ([, wals]) => sumBytes(wals) >= BACKLOG_BYTES,
   );

@@ -5,16 +5,16 @@ import type { Counting } from '../counting.ts';
 import { type RoundWal, toGroup } from '../wals/round-wals.ts';
 import { SAMPLE_ONE_IN, WINDOW_MS } from './sum-rules.ts';
 
-export function toReading({ round, balance }: Counting, { side }: RoundWal): Omit<TouchedReading, 'take'> {
+export function toReading({ round, checkpoint }: Counting, { side }: RoundWal): Omit<TouchedReading, 'take'> {
   // Nothing can be read of a disabled table. `findReplaced` says whether it has stayed so.
   const tables = [...round.tables].flatMap(([table, { isDisabled }]) => (isDisabled ? [] : [table]));
-  return { ctx: round.world.ctx, cluster: round.sides[side].cluster, tables, sinceMs: balance.sinceMs };
+  return { ctx: round.world.ctx, cluster: round.sides[side].cluster, tables, sinceMs: checkpoint.sinceMs };
 }
 
-export function toSumsQuestion({ round, balance }: Counting, wal: RoundWal): SumsQuestion | undefined {
-  if (balance.summing === undefined) return undefined;
-  const { salt, skewMs, tails } = balance.summing;
-  const tables = Object.entries(balance.tables).flatMap(([table, { buckets, future }]) => {
+export function toSumsQuestion({ round, checkpoint }: Counting, wal: RoundWal): SumsQuestion | undefined {
+  if (checkpoint.summing === undefined) return undefined;
+  const { salt, skewMs, tails } = checkpoint.summing;
+  const tables = Object.entries(checkpoint.tables).flatMap(([table, { buckets, future }]) => {
     const asked = round.tables.get(table);
     if (!buckets || !future || !asked) return [];
     // A table may have waited hours for its whole compare, which has read all that was written until then.

@@ -16,7 +16,7 @@ const SETTLE_MS = WINDOW_MS + 1_000;
 
 export interface RoundWal extends WindowWal {
   side: Side;
-  /** Its name in a balance. */
+  /** Its name in a checkpoint. */
   key: string;
 }
 
@@ -95,7 +95,7 @@ export function toGroup({ key }: Pick<RoundWal, 'key'>): string {
   return key.replace(/\.\d+$/, '');
 }
 
-/** Under this key a balance notes that the rows of a dead server's WAL were read. */
+/** Under this key a checkpoint notes that the rows of a dead server's WAL were read. */
 export function toCrashKey({ key }: RoundWal): string {
   return `${key}/after-crash`;
 }

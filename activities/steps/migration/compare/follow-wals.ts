@@ -1,5 +1,5 @@
 import { isComparedByWals, prepareRound } from '../../../migration/proof/compare-fenced-rows.ts';
-import { readBalance } from '../../../migration/proof/checkpoint/checkpoint.ts';
+import { readCheckpoint } from '../../../migration/proof/checkpoint/checkpoint.ts';
 import { followOnce } from '../../../migration/proof/run-round.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
@@ -21,7 +21,7 @@ export const followWals = defineActivity({
     // Sums have to wait until the named peers have shipped the WALs.
     if (tables.length === 0 || input.peerIds === undefined) return {};
     // Beside the drain they would only wait for its end, and then roll the target once more while writers wait.
-    if (input.isBesideDrain && (await readBalance(await openSide(input.run, world))).balance?.summing) return {};
+    if (input.isBesideDrain && (await readCheckpoint(await openSide(input.run, world))).checkpoint?.summing) return {};
     await followOnce(await prepareRound({ ...input, tables }, world), world);
     return {};
   },

@@ -1,6 +1,6 @@
 /** A busy table has to stay summed through what happens to a cluster every week. */
 import { expect, test } from 'vitest';
-import { readBalance, keepBalance } from '../../../../../activities/migration/proof/checkpoint/checkpoint.ts';
+import { readCheckpoint, keepCheckpoint } from '../../../../../activities/migration/proof/checkpoint/checkpoint.ts';
 import { MANY_FUTURE_ROWS } from '../../../../../activities/migration/proof/rows/future-rows.ts';
 import { openSide } from '../../../../../activities/step/define-step.ts';
 import { append } from '../../../../model/writes.ts';
@@ -38,9 +38,9 @@ test('a table that once had too many rows from the future is summed again', asyn
   const proof = await startProof();
   await proof.renew();
   const source = await proof.settle(openSide(proof.run, proof.stepWorld));
-  const { balance, number } = await proof.settle(readBalance(source));
-  Object.assign(balance.tables[TABLE], { future: undefined, buckets: undefined, whyNotSummed: MANY_FUTURE_ROWS });
-  await proof.settle(keepBalance(source, { ...balance, summing: undefined }, number));
+  const { checkpoint, number } = await proof.settle(readCheckpoint(source));
+  Object.assign(checkpoint.tables[TABLE], { future: undefined, buckets: undefined, whyNotSummed: MANY_FUTURE_ROWS });
+  await proof.settle(keepCheckpoint(source, { ...checkpoint, summing: undefined }, number));
   expect(await proof.renew()).not.toHaveProperty('isSummed');
   await proof.renew();
   expect(await proof.renew()).toMatchObject(SUMMED);

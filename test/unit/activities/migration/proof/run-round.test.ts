@@ -104,7 +104,7 @@ test('a window that takes longer to prove than to write is answered with both ra
   expect(behind.writtenPerSecond).toBeGreaterThan(2 * behind.provenPerSecond);
 });
 
-describe('the balance', () => {
+describe('the checkpoint', () => {
   test('writes that go on across renewals, rounds and the fence are not read', async () => {
     const proof = await startProof();
     let written = 0;
@@ -147,7 +147,7 @@ describe('the balance', () => {
     expect(second.walBytes).toBeLessThan(first.walBytes / 5);
   });
 
-  test('without a balance, as after a worker of an older release, every touched row is read once', async () => {
+  test('without a checkpoint, as after a worker of an older release, every touched row is read once', async () => {
     const proof = await startProof();
     await proof.renew();
     for (const path of listRoundFiles(proof)) proof.old.state.fileSystem.nodes.delete(path);

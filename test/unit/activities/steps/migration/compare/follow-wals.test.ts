@@ -19,7 +19,7 @@ async function openWindow(fullInsideFenceCells = 0) {
   return {
     ...fixture,
     follow: () => fixture.call(followWals, input),
-    listBalances: () => [...old.state.fileSystem.nodes.keys()].filter((path) => path.includes('/rounds/balance-')),
+    listCheckpoints: () => [...old.state.fileSystem.nodes.keys()].filter((path) => path.includes('/rounds/balance-')),
     // The drain has rolled the source when the compare begins.
     compare: async () => {
       await fixture.settle(old.cluster.rollWals());
@@ -66,16 +66,16 @@ test('a row that was equal, and that someone changes on the target afterwards, i
   expect(await compare()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
-test('a balance that was removed: every WAL is read', async () => {
-  const { old, spoilTarget, follow, listBalances, compare } = await openWindow();
+test('a checkpoint that was removed: every WAL is read', async () => {
+  const { old, spoilTarget, follow, listCheckpoints, compare } = await openWindow();
   spoilTarget();
   await follow();
-  expect(listBalances().map((path) => old.state.fileSystem.nodes.delete(path))).toEqual([true]);
+  expect(listCheckpoints().map((path) => old.state.fileSystem.nodes.delete(path))).toEqual([true]);
   expect(await compare()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
 test('a table that is compared whole inside the fence is not followed', async () => {
-  const { follow, listBalances } = await openWindow(1_000);
+  const { follow, listCheckpoints } = await openWindow(1_000);
   await follow();
-  expect(listBalances()).toEqual([]);
+  expect(listCheckpoints()).toEqual([]);
 });
