@@ -53,7 +53,7 @@ test.each(CONTINUED_RELEASES)(
   },
 );
 
-test.each(CONTINUED_RELEASES)('an upgrade from %s during a replay stops its WALPlayer first', async (release) => {
+test.each(CONTINUED_RELEASES)('an upgrade from %s during a replay never runs two WALPlayers', async (release) => {
   const { from, to } = await getBuilds(release);
   const { old, clock, run, workers, backUp } = await createBackupStory(1, from);
   await run('archiveWals', SET);
@@ -75,7 +75,11 @@ test.each(CONTINUED_RELEASES)('an upgrade from %s during a replay stops its WALP
       : clock.after(2, upgradeInReplay);
   upgradeInReplay();
   await restored;
-  expect(calls.slice(0, 3)).toEqual(['jobs.ensure all/1', 'jobs.stop all/1', 'jobs.ensure parts/1']);
+  // Later releases start the same job as today's code, which attaches to it.
+  const before = ['0.2.0', '0.3.0'].includes(release)
+    ? ['jobs.ensure all/1', 'jobs.stop all/1']
+    : ['jobs.ensure parts/1'];
+  expect(calls.slice(0, 3)).toEqual([...before, 'jobs.ensure parts/1']);
   expect(describeRows(old, TABLES, '_then')).toBe(describeRows(old, TABLES));
   clock.stop();
 });
