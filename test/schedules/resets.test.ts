@@ -46,10 +46,10 @@ test.each([
   expect(ending).toMatch(/(completed|cancelled).*, reset, run.ended: Run .* had ended before its workflow was reset/);
 });
 
-test('reset of a run that has cut over to before its plan: refused, since its tables are fenced', async () => {
+test('reset of a run that has cut over to before its plan: refused, since its tables have moved', async () => {
   const { broken, ending } = await tell({ unruly: { resetsEnded: { to: 0 } } });
   expect(broken).toEqual([]);
-  expect(ending).toMatch(/^completed, reset, preflight.failed: [^]*table.read-only/);
+  expect(ending).toMatch(/^completed, reset, preflight.failed: [^]*table.moved/);
 });
 
 test('reset to before a copy that continues, then cancelled: the copy is ended first, and nothing is left', async () => {
