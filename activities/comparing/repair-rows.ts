@@ -61,7 +61,8 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   // Whatever was compared before, these rows were written cell by cell.
   const comparison: Comparison = { ...options.comparison, level: 'cells' };
   const suspects = different.map(({ row }) => row);
-  const left = await judgeSuspects({ ...emptyTally(), suspects }, { ...options, comparison });
+  const ofCells = { ...options, comparison };
+  const left = await addHotRows(await judgeSuspects({ ...emptyTally(), suspects }, ofCells), ofCells);
   const repairedRows = different.length - left.different.length;
   return {
     different: left.different,

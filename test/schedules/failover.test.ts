@@ -80,6 +80,24 @@ test('a delete that never arrived hides the repair: the blocker says so, and ret
   expect([(await run.end()).phase, hasRow(run.old, '78')]).toEqual(['done', true]);
 });
 
+test('such a delete is also named if clients keep writing its row', async () => {
+  const run = await replicate();
+  run.clients.stop();
+  run.old.mutate('shop:orders', put('78'));
+  await run.clock.runFor(60_000);
+  loseSource(run);
+  run.old.mutate('shop:orders', { ...put('78'), type: 'delete-column' });
+  await failOver(run);
+  await bringSourceBack(run);
+  for (let afterMs = 0; afterMs < 120_000; afterMs += 300)
+    run.clock.after(afterMs, () => run.new.mutate('shop:orders', { ...put('78'), qualifier: '66' }));
+  await run.send('failBack', { cutover: CUTOVER });
+  const { blockers } = await run.until(({ phase }) => phase === 'awaiting-approval');
+  expect(blockers).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('a delete on old hides') }),
+  );
+});
+
 test('a bulk load just before a failback does not fail its cutover', async () => {
   const run = await replicate();
   loseSource(run);
