@@ -5,8 +5,8 @@ import { checkOutRelease } from '../../support/releases.ts';
 import { startProof } from '../activities/migration/proof/proof-fixture.ts';
 
 test('a round continues from the checkpoint of 0.4.0: it reads no WAL again, and finds the row that was carried', async () => {
-  const require = createRequire(path.join(checkOutRelease('0.4.0'), 'package.json'));
-  const { renewProofs: released } = require('./activities/steps/migration/compare/renew-proofs.ts');
+  const file = path.join(checkOutRelease('0.4.0'), 'activities/steps/migration/compare/renew-proofs.ts');
+  const { renewProofs: released } = createRequire(import.meta.url)(file);
   const proof = await startProof();
   await proof.writeMany(100);
   proof.putUnshipped('5a5a');
