@@ -5,6 +5,7 @@ import { formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { BUSY_PARTS, runBusyBench } from './busy/busy-bench.ts';
 import { formatBusyBench } from './busy/busy-figures.ts';
+import { CATCH_UP_PARTS, formatCatchUpBench, runCatchUpBench } from './busy/catch-up-bench.ts';
 import { ESTATE_PARTS, runEstateBench } from './estate/estate-bench.ts';
 import { formatEstateBench } from './estate/estate-figures.ts';
 import { formatResult } from './figures.ts';
@@ -78,6 +79,15 @@ const BENCHES = {
         gateSeconds,
         note,
         keep: (result) => keep({ result, table: formatBusyBench(result) }),
+      }),
+  },
+  'catch-up': {
+    parts: CATCH_UP_PARTS,
+    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+      runCatchUpBench({
+        parts: CATCH_UP_PARTS.filter(isAsked),
+        note,
+        keep: (result) => keep({ result, table: formatCatchUpBench(result) }),
       }),
   },
   backup: {

@@ -15,7 +15,7 @@ interface HandStage {
 const STEP_RATE = 2_500;
 const STEP_MS = 20_000;
 /** An idle source of replication looks again after a second. */
-const LEVEL_LAG_MS = 3_000;
+export const LEVEL_LAG_MS = 3_000;
 const TOOL = { timeoutMs: 900_000 };
 
 /** The highest rate that the writer reaches and at which a write still arrives within seconds. */
@@ -69,7 +69,7 @@ async function waitForSwitch(writer: BusyWriter): Promise<number> {
   return stallMs;
 }
 
-async function startReplication({ sandbox, writer }: HandStage): Promise<void> {
+export async function startReplication({ sandbox, writer }: HandStage): Promise<void> {
   const { old, new: target } = sandbox.clusters;
   await writer.ask(`add-peer ${target.clusterKey}`);
   await writer.ask('snapshot');

@@ -42,7 +42,8 @@ final class PlainAdmin {
         case "lag": return timeProbe();
         case "lose": lose(target); break;
         case "split": source.split(table, Bytes.toBytes(words[1])); break;
-        case "add-peer": addPeer(source, words[1]); break;
+        case "add-peer": addPeer(source, words); break;
+        case "roll": for (ServerName server : source.getRegionServers()) source.rollWALWriter(server); break;
         case "snapshot": source.snapshot(name, table); break;
         case "clone": ensureNamespace(target); target.cloneSnapshot(name, table); break;
         case "enable-peer": source.enableReplicationPeer(name); break;
@@ -75,8 +76,10 @@ final class PlainAdmin {
     if (!List.of(admin.listNamespaces()).contains(namespace)) admin.createNamespace(NamespaceDescriptor.create(namespace).build());
   }
 
-  private void addPeer(Admin source, String clusterKey) throws Exception {
-    var peer = ReplicationPeerConfig.newBuilder().setClusterKey(clusterKey).setReplicateAllUserTables(false);
+  /** The words after the cluster key are settings of the peer, each a name and a value. */
+  private void addPeer(Admin source, String[] words) throws Exception {
+    var peer = ReplicationPeerConfig.newBuilder().setClusterKey(words[1]).setReplicateAllUserTables(false);
+    for (int at = 2; at < words.length; at += 2) peer.putConfiguration(words[at], words[at + 1]);
     source.addReplicationPeer(table.getQualifierAsString(), peer.setTableCFsMap(Map.of(table, List.of("f"))).build(), false);
     var family = ColumnFamilyDescriptorBuilder.newBuilder(source.getDescriptor(table).getColumnFamily(Workload.FAMILY));
     source.modifyColumnFamily(table, family.setScope(HConstants.REPLICATION_SCOPE_GLOBAL).build());

@@ -73,15 +73,13 @@ final class Workload {
     Set<Integer> taken = new HashSet<>();
     int firstNewRow = nextRows[thread];
     while (batch.size() < size) {
-      if (kind.equals("zipfian") && random.nextInt(10) == 0) {
+      if ((kind.equals("zipfian") || kind.equals("mixed")) && random.nextInt(10) == 0) {
         batch.add(new Increment(toKey(-1 - random.nextInt(COUNTERS))).addColumn(FAMILY, COLUMN, 1));
       } else if (!kind.equals("rising")) {
         int row = choices.nextValue().intValue() * THREADS + thread;
-        if (taken.add(row)) batch.add(put(row, stamp(row)));
+        if (taken.add(row)) batch.add(kind.equals("mixed") && random.nextInt(20) == 0 ? delete(row) : put(row, stamp(row)));
       } else if (random.nextInt(20) == 0) {
-        int row = firstNewRow - THREADS * (1 + random.nextInt(10_000));
-        versions[row] = 0;
-        batch.add(new Delete(toKey(row)));
+        batch.add(delete(firstNewRow - THREADS * (1 + random.nextInt(10_000))));
       } else {
         batch.add(put(nextRows[thread], HConstants.LATEST_TIMESTAMP));
         nextRows[thread] += THREADS;
@@ -120,6 +118,7 @@ final class Workload {
   }
 
   private long stamp(int row) {
+    if (kind.equals("tied")) return System.currentTimeMillis() / 1_000 * 1_000;
     if (!kind.equals("client-clock") && !kind.equals("back-dated")) return HConstants.LATEST_TIMESTAMP;
     long agoMs = kind.equals("back-dated") ? HOUR_MS : ThreadLocalRandom.current().nextInt(200);
     return stampsMs[row] = Math.max(stampsMs[row] + 1, System.currentTimeMillis() - agoMs);
@@ -128,6 +127,11 @@ final class Workload {
   private Put put(int row, long stampMs) {
     versions[row] += 1;
     return new Put(toKey(row)).addColumn(FAMILY, COLUMN, stampMs, toValue(row));
+  }
+
+  private Delete delete(int row) {
+    versions[row] = 0;
+    return new Delete(toKey(row));
   }
 
   private byte[] toValue(int row) {

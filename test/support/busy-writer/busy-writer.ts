@@ -10,8 +10,10 @@ import { getJavaTools } from '../../../sandbox/hbase/java.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
 
-export const WORKLOADS = ['uniform', 'zipfian', 'rising', 'client-clock', 'back-dated'] as const;
-export type Workload = (typeof WORKLOADS)[number];
+/** `mixed` is `uniform` with 5 % deletes and hot counters. */
+export const WORKLOADS = ['uniform', 'mixed', 'zipfian', 'rising', 'client-clock', 'back-dated'] as const;
+/** `tied` stamps by whole seconds, so that its rows depend on the order of arrival. */
+export type Workload = (typeof WORKLOADS)[number] | 'tied';
 
 /** The command of the clusters file that switches the writer. */
 export const SWITCH_COMMAND = 'switch-busy-writer';
