@@ -41,6 +41,8 @@ export interface TableCheckpoint {
   /** By second. Present while the table is summed. */
   buckets?: Record<string, Bucket> | undefined;
   whyNotSummed?: string | undefined;
+  /** How many writes the table took during its whole compare. Only until the first renewal. */
+  comparedWrites?: number | undefined;
   /** Only until the first renewal of a way back. */
   provenWals?: ProvenWals | undefined;
 }

@@ -46,6 +46,7 @@ function toNextCheckpoint({ round, checkpoint }: Counting, tables: ReadonlyMap<T
     const renewed = next.provenUntilMs !== undefined && {
       provenUntilMs: [sinceMs, next.provenUntilMs],
       provenWals: undefined,
+      comparedWrites: undefined,
     };
     return [[table, { ...entry, carried: next.carried, ...renewed }]];
   });

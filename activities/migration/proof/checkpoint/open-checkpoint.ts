@@ -15,7 +15,7 @@ export interface ProofEnd {
   sinceMs: number;
 }
 
-export type ProofStart = Pick<TableCheckpoint, 'carried' | 'future' | 'whyNotSummed' | 'provenWals'>;
+export type ProofStart = Pick<TableCheckpoint, 'carried' | 'future' | 'whyNotSummed' | 'provenWals' | 'comparedWrites'>;
 
 /** Keeps what the first round after a whole compare starts from. */
 export function keepProofStart(source: RunSide, { table, proof, sinceMs }: ProofEnd, start: ProofStart): Promise<void> {

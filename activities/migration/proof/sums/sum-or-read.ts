@@ -37,7 +37,9 @@ export async function chooseMethod(
   round: OpenRound,
   { checkpoint: opened, ends, method }: { checkpoint: Checkpoint; ends: readonly ProofEnd[]; method: Method },
 ): Promise<Checkpoint> {
-  const wantsSums = method.wantsSums || opened.summing !== undefined || round.plan.writeProof?.by === 'sums';
+  const writes = Object.values(opened.tables).reduce((sum, { comparedWrites = 0 }) => sum + comparedWrites, 0);
+  const isBusy = opened.summing !== undefined || writes > toMostReadRows(round);
+  const wantsSums = method.wantsSums || isBusy || round.plan.writeProof?.by === 'sums';
   const hasLostSums = [...method.unsummed.keys()].some((table) => opened.tables[table]?.buckets !== undefined);
   const checkpoint = hasLostSums ? toUncounted(opened.tables, ends) : opened;
   for (const [table, whyNotSummed] of method.unsummed)

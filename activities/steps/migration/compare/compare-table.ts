@@ -60,8 +60,9 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...look, repair }, world.deps);
   const sinceMs = verdict.provenUntilMs;
   await keepFiles(sinceMs);
-  await keepProofStart(source, { table: table.table, proof, sinceMs }, { carried, ...future });
-  const writesPerSecond = (await measureWrites()).perSecond[table.table];
+  const { writes: comparedWrites, perSecond } = await measureWrites();
+  await keepProofStart(source, { table: table.table, proof, sinceMs }, { carried, comparedWrites, ...future });
+  const writesPerSecond = perSecond[table.table];
   // A delete on the target hides what a repair writes, and `retryTable` alone does not copy on a way back.
   const hasRepairFailed =
     plan.wayBack !== undefined && verdict.failsafe !== undefined && verdict.result === 'different';

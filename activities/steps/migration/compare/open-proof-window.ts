@@ -1,4 +1,5 @@
 import { openWindowOn } from '../../../migration/proof/wals/open-window.ts';
+import { closeOpenWals } from '../../../replication/close-wals.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { mintHolderId, openSides } from '../../../migration/proof/wals/window-holders.ts';
 
@@ -16,6 +17,10 @@ export const openProofWindow = defineActivity({
   }),
   run: async ({ run, window }, world) => {
     const sides = await openSides(run, world);
+    // A holder gets the open WALs whole. If both clusters began them at other times, the first round would read all rows in between.
+    const unheld = sides.filter(({ holders }) => holders.length === 0);
+    const holder = mintHolderId(run.runId, window.next);
+    await Promise.all(unheld.map(({ cluster }) => closeOpenWals({ cluster, ctx: world.ctx }, holder)));
     const beginningsMs = await Promise.all(sides.map((side) => openWindowOn(side, { run, window, world })));
     // Servers roll one after another. A failover names this time, so every earlier write must be in the window before.
     return { heldFromMs: Math.min(...beginningsMs.flat()) };

@@ -27,8 +27,6 @@ export async function startProof({
   await fixture.replicate(20);
   const writers = createWriters(fixture);
   await before({ ...fixture, ...writers });
-  // No held WAL has what was written so far.
-  await fixture.settle(Promise.all([fixture.old, fixture.new].map(({ cluster }) => cluster.rollWals())));
   await fixture.clock.runFor(1_000);
   const { run, table, clock } = fixture;
   await fixture.call(openProofWindow, { run, window: { next: 1 } });
