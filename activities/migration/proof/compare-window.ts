@@ -1,5 +1,6 @@
 import type { CompareTouchedInput, TouchedVerdicts } from '../../../workflows/contract/migration/proof-window.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
@@ -12,7 +13,7 @@ import { readPlan } from '../planning/read-plan.ts';
 import { findReplaced } from './outside-wals/replaced-tables.ts';
 import { openSides } from './wals/window-holders.ts';
 import type { CarriedRows } from './checkpoint/next-checkpoint.ts';
-import type { RoundCost, RoundTable } from './round.ts';
+import type { RoundTable } from './round.ts';
 import { type RoundLook, runRound } from './run-round.ts';
 import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import { startProof } from './start-proof.ts';
@@ -34,25 +35,38 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   const tables = await startProofs(input, world);
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
   const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
-  const [{ looks, keep, isSummed, ...cost }, replaced] = await Promise.all([
+  const [{ looks, keep, isSummed, walBytes, lookMs, rates, shippingMs }, replaced] = await Promise.all([
     runRound({ run, plan, held: window.held, purpose, tables, peerIds, rowsPerSecond, isAwaited }, world),
     findReplaced({ run, tables: input.tables.map(({ table, proof }) => ({ table: table.table, proof })) }, world),
   ]);
+  const readAtMs = world.ctx.nowMs();
   const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
     judge({ ...input, markerTable: plan.markerTable }, { look: withChange(look, replaced), files, world }),
   );
+  const recheckMs = world.ctx.nowMs() - readAtMs;
+  world.ctx.log(`round of proof (renewal): judged after a wait of ${formatDuration(recheckMs)} for rows in flight`);
   const verdicts = judged.filter((one) => 'verdict' in one);
   // Of a table that differs in very many rows not all keys are known.
   await keep(
     new Map(verdicts.filter(({ verdict, carried }) => carried.length >= verdict.differentRows).map(toCarried)),
   );
   return {
-    verdicts: verdicts.map(({ verdict }) => ({ ...verdict, lookMs: cost.lookMs })),
+    verdicts: verdicts.map(({ verdict }) => ({ ...verdict, lookMs })),
     failures: judged.flatMap((one) => ('failure' in one ? [one.failure] : [])),
-    ...cost,
+    walBytes,
+    lookMs,
+    rates,
+    ...findNotSummed(looks),
     ...(isSummed && { isSummed }),
-    ...findBehind(input, cost),
+    ...findBehind(input, { walBytes, lookMs, shippingMs, recheckMs }),
   };
+}
+
+function findNotSummed(looks: readonly RoundLook[]): Pick<TouchedVerdicts, 'notSummed'> {
+  const notSummed = [...Map.groupBy(looks, ({ whyNotSummed }) => whyNotSummed)].flatMap(([why, alike]) =>
+    why === undefined ? [] : { why, tables: alike.map(({ comparison }) => comparison.table.table) },
+  );
+  return notSummed.length === 0 ? {} : { notSummed };
 }
 
 /** A short round is mostly round trips, which say nothing of a rate. */
@@ -60,12 +74,13 @@ const LEAST_BEHIND_MS = 60_000;
 
 function findBehind(
   { window, tables }: CompareTouchedInput,
-  { walBytes, lookMs }: RoundCost,
+  { walBytes, lookMs, ...waits }: Record<'walBytes' | 'lookMs' | 'shippingMs' | 'recheckMs', number>,
 ): Pick<TouchedVerdicts, 'behind'> {
   const windowMs = Math.max(1, window.heldFromMs - Math.min(...tables.map(({ sinceMs }) => sinceMs)));
-  if (lookMs < Math.max(LEAST_BEHIND_MS, windowMs)) return {};
+  const roundMs = waits.shippingMs + lookMs + waits.recheckMs;
+  if (roundMs < Math.max(LEAST_BEHIND_MS, windowMs)) return {};
   const toRate = (ms: number): number => Math.round((1_000 * walBytes) / ms);
-  return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(lookMs) } };
+  return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(roundMs), ...waits } };
 }
 
 async function startProofs(

@@ -27,6 +27,7 @@ const TABLES_AT_ONCE = 8;
 export interface RoundLook {
   comparison: Comparison;
   outcome: TableOutcome;
+  whyNotSummed: string | undefined;
   /** The markers of the table in the window of a renewal. */
   fileEvents: Record<Side, FileEvent[]>;
 }
@@ -34,6 +35,7 @@ export interface RoundLook {
 export interface RoundResult extends RoundCost {
   looks: RoundLook[];
   isSummed: boolean;
+  shippingMs: number;
   wals: RoundWal[];
   keep: KeepCheckpoint;
 }
@@ -86,9 +88,9 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   await counting.rows.readAll();
   const cost = counting.finish();
   for (const [table, found] of futures) Object.assign(checkpoint.tables[table] ?? {}, found);
-  if (round.purpose.kind === 'renewal') endWindow(round, checkpoint);
   const looks = [...round.tables.values()].map(({ comparison }) => toLook(counting, comparison));
-  return { looks, isSummed, wals: listed.wals, ...cost, keep };
+  if (round.purpose.kind === 'renewal') endWindow(round, checkpoint);
+  return { looks, isSummed, wals: listed.wals, shippingMs: listed.shippingMs, ...cost, keep };
 }
 
 /** These tables have all their touched rows read in this round, and can be summed from the next one on. */
@@ -108,5 +110,10 @@ function toLook({ checkpoint, listed, rows }: Counting, comparison: Comparison):
       .filter((wal) => wal.side === side && listed.ending.has(wal.key))
       .flatMap(({ key }) => checkpoint.tables[table]?.fileEvents[key] ?? []);
   const fileEvents = { source: listEvents('source'), target: listEvents('target') };
-  return { comparison, outcome: rows.getOutcome(table), fileEvents };
+  return {
+    comparison,
+    outcome: rows.getOutcome(table),
+    whyNotSummed: checkpoint.tables[table]?.whyNotSummed,
+    fileEvents,
+  };
 }

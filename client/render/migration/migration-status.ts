@@ -147,7 +147,9 @@ function formatTable(table: TableStatus, nowMs: number): string[] {
 function formatVerdict(verdict: VerificationVerdict | undefined): string {
   if (verdict === undefined) return '';
   const healed = verdict.recomparedRows > 0 ? `, ${verdict.recomparedRows} rows compared again` : '';
-  if (verdict.result === 'equal') return `equal: ${verdict.rowsSource} rows, ${verdict.cells} cells${healed}`;
+  const unsummed = verdict.whyNotSummed === undefined ? '' : `; not summed, since ${verdict.whyNotSummed}`;
+  if (verdict.result === 'equal')
+    return `equal: ${verdict.rowsSource} rows, ${verdict.cells} cells${healed}${unsummed}`;
   return `DIFFERENT: ${verdict.differentRows} rows${verdict.examplesFile ? `, examples in ${verdict.examplesFile}` : ''}`;
 }
 

@@ -40,8 +40,20 @@ export interface TouchedVerdicts {
   rates?: Partial<Record<Side, number>>;
   /** Sums over the WALs have cleared the plain writes. */
   isSummed?: true | undefined;
-  /** Present if the window took longer to prove than to write. Both are bytes of WALs a second, of both clusters. */
-  behind?: { writtenPerSecond: number; provenPerSecond: number };
+  /** The tables whose touched rows are all read, however many they are. */
+  notSummed?: { why: string; tables: TableName[] }[];
+  /** Present if the window took longer to prove than to write. */
+  behind?: ProofBehind;
+}
+
+/** The rates are bytes of WALs, of both clusters. A worker of 0.4.0 reports no waits. */
+export interface ProofBehind {
+  writtenPerSecond: number;
+  provenPerSecond: number;
+  /** The wait until the slowest server had shipped its WALs. */
+  shippingMs?: number;
+  /** The wait for the rows that were in flight when they were read. */
+  recheckMs?: number;
 }
 
 /** The input of `renewProofs`, which reads the tables' schemas and the settings from the plan in the run record. */
@@ -50,7 +62,8 @@ export interface RenewProofsInput extends Pick<CompareTouchedInput, 'run' | 'win
 }
 
 export interface FollowWritesInput extends Pick<RenewProofsInput, 'run' | 'tables' | 'rowsPerSecond'> {
-  window: { held: number };
+  /** Holder `next` does not exist yet. Its start ends the step. */
+  window: { held: number; next?: number | undefined };
 }
 
 export interface RenewedProofs extends Omit<TouchedVerdicts, 'verdicts'> {

@@ -87,6 +87,8 @@ export interface VerificationVerdict extends ComparedRows {
   proof?: string;
   /** How many writes a second the source's table took during its whole compare. Absent for none. */
   writesPerSecond?: number;
+  /** Why the proof reads every row that is written, also if they are many. */
+  whyNotSummed?: string | undefined;
   /** How many of the different rows exist only on the target. A repair or a new copy deletes them. Absent for none. */
   onlyOnTarget?: number;
   /** A repair cannot make the table equal, so the run copies it again. */

@@ -1,7 +1,7 @@
 /** What a run does for a wave whose writers are busy. */
 import { patched } from '@temporalio/workflow';
 import { BUSY_WRITES_PER_SECOND, type RenewedProofs } from '../../../contract/migration/proof-window.ts';
-import { formatBytes } from '../../../contract/quantities.ts';
+import { formatBytes, formatDuration } from '../../../contract/quantities.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
@@ -32,16 +32,22 @@ export async function followWritesDuring(run: Run, wait: () => Promise<unknown>)
 }
 
 /** The blocker forbids nothing. The forecast decides whether a cutover fits. */
-export function showWhetherBehind({ tracker }: Run, { behind }: RenewedProofs): void {
+export function showWhetherBehind({ tracker }: Run, { behind, lookMs }: RenewedProofs): void {
   if (behind === undefined || !hasBusyProofs()) {
     tracker.unblock(BEHIND);
     return;
   }
   const [written, proven] = [behind.writtenPerSecond, behind.provenPerSecond].map((bytes) => formatBytes(bytes));
+  const { shippingMs = 0, recheckMs = 0 } = behind;
+  const waited = `; the last round waited ${formatDuration(shippingMs)} for replication and ${formatDuration(recheckMs)} for rows in flight`;
+  const cure =
+    shippingMs + recheckMs > lookMs
+      ? 'find out why replication lags'
+      : 'raise compareRowsPerSecond with changeCopyLimits';
   tracker.block({
     code: BEHIND,
-    message: `the proof falls behind: the clusters write ${written} of WALs a second, and ${proven} a second are proven`,
-    fix: 'raise compareRowsPerSecond with changeCopyLimits, or cut over when less is written',
+    message: `the proof falls behind: the clusters write ${written} of WALs a second, and ${proven} a second are proven${shippingMs + recheckMs > 0 ? waited : ''}`,
+    fix: `${cure}, or cut over when less is written`,
   });
 }
 

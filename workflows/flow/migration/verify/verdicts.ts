@@ -32,13 +32,14 @@ export function recordVerdict(tracker: MigrationStatusTracker, verdict: Verifica
 /** Extends the proofs of the tables that are still equal, in one change of the status. */
 export function extendProofs(
   tracker: MigrationStatusTracker,
-  { equal, finishedAt }: Pick<RenewedProofs, 'equal' | 'finishedAt'>,
+  { equal, finishedAt, notSummed = [] }: Pick<RenewedProofs, 'equal' | 'finishedAt' | 'notSummed'>,
 ): void {
   const ends = new Map(equal.flatMap(({ tables, provenUntilMs }) => tables.map((table) => [table, provenUntilMs])));
   const tables = tracker.status.tables.map((row) => {
     const provenUntilMs = ends.get(row.table);
     if (provenUntilMs === undefined || row.verification?.result !== 'equal') return row;
-    return { ...row, verification: { ...row.verification, finishedAt, provenUntilMs } };
+    const whyNotSummed = notSummed.find((group) => group.tables.includes(row.table))?.why;
+    return { ...row, verification: { ...row.verification, finishedAt, provenUntilMs, whyNotSummed } };
   });
   tracker.update({ tables });
 }
