@@ -22,6 +22,8 @@ export interface RecheckRules {
   timeLimitMs: number;
   /** Looks no more at a row once the source has changed it. */
   leavesMovingRows?: true;
+  /** So many first looks at a few rows do not wait for replication, since most rows arrive or change in that time. */
+  quickLooks?: number;
 }
 
 /** While writers run a difference is mostly a row on its way (HB67). */
@@ -31,6 +33,7 @@ export const LIVE_RULES: RecheckRules = {
   longestPauseMs: 5_000,
   timeLimitMs: 600_000,
   leavesMovingRows: true,
+  quickLooks: 5,
 };
 /** After the drain nothing is on its way, but a sink may acknowledge before it has written (HB20). */
 export const EXACT_RULES: RecheckRules = { looks: 2, firstPauseMs: 50, longestPauseMs: 200, timeLimitMs: 10_000 };
@@ -71,6 +74,7 @@ interface Suspect {
 }
 
 const ROWS_AT_ONCE = 500;
+const QUICK_PAUSE_MS = 250;
 
 /** @throws Failure `step.not-converged` when replication never caught up, so that nothing can be said. */
 async function recheckRows(options: RecheckOptions): Promise<Recheck> {
@@ -79,14 +83,18 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
   const different: DifferentRow[] = [];
   const moving: string[] = [];
   const deadlineMs = comparison.ctx.nowMs() + rules.timeLimitMs;
-  for (let pauseMs = rules.firstPauseMs; suspects.size > 0; pauseMs = Math.min(pauseMs * 2, rules.longestPauseMs)) {
+  const quickLooks = suspects.size <= ROWS_AT_ONCE ? (rules.quickLooks ?? 0) : 0;
+  for (let slowLooks = -quickLooks; suspects.size > 0; slowLooks += 1) {
     if (comparison.ctx.nowMs() > deadlineMs) {
       different.push(...judgeAtDeadline(options, suspects));
       for (const [row, { moved }] of suspects) if (moved) moving.push(row);
       break;
     }
-    await comparison.ctx.sleep(pauseMs);
-    const caughtUp = await options.isCaughtUp();
+    const isQuick = slowLooks < 0;
+    await comparison.ctx.sleep(
+      isQuick ? QUICK_PAUSE_MS : Math.min(rules.firstPauseMs * 2 ** slowLooks, rules.longestPauseMs),
+    );
+    const caughtUp = !isQuick && (await options.isCaughtUp());
     const looks = await lookAtRows(comparison, [...suspects.keys()]);
     for (const look of looks) {
       const verdict = judgeLook({ look, suspect: suspects.get(look.row), caughtUp }, options);
