@@ -11,13 +11,14 @@ import {
   liftBandwidthLimit,
   preparePause,
   proveAgain,
+  proveAndRehearse,
 } from '../flow/migration/cutover/prepare-pause.ts';
 import { prepareTarget } from '../flow/migration/cutover/prepare-target.ts';
 import { waitUntilProven } from '../flow/migration/cutover/wait-until-proven.ts';
 import { definePhase, type Phase } from '../flow/migration/define-phase.ts';
 import { retryOnResume } from '../flow/migration/retry-on-resume.ts';
 import { getLiveWave, type Run } from '../flow/migration/run.ts';
-import { BEHIND } from '../flow/migration/verify/follow-writes.ts';
+import { BEHIND, keepsProofCurrent } from '../flow/migration/verify/follow-writes.ts';
 import { releaseComparedWals } from '../flow/migration/verify/proof-windows.ts';
 import { dropUnusedWayBack } from '../flow/migration/way-back/prepare-way-back.ts';
 import { failWith, isCancelled } from '../flow/workflow-failure.ts';
@@ -33,6 +34,7 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
       const approval = await waitForApproval(run, evidence.digest);
       if (approval !== undefined && (await tryCutover(run, { evidence, approval }))) return;
       dropApproval(run, { isSilent: approval !== undefined });
+      if (run.background.has('follow-writes')) await run.background.stop('follow-writes');
     }
   } catch (error) {
     // A new run of the workflow keeps the approval, but an attempt that ended by a defect of ours has used it.
@@ -43,6 +45,7 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
     await run.recorder.stop();
     throw error;
   } finally {
+    if (run.background.has('follow-writes')) await run.background.stop('follow-writes');
     await run.background.stop('warm-guard');
   }
 });
@@ -61,9 +64,11 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
     getLiveWave(run).map(({ table }) => table),
   );
   const compares = { wasWhole: false };
-  await proveAgain(run, compares);
+  let rehearsal: ApprovalChecks['rehearsal'];
+  if (keepsProofCurrent(run)) rehearsal = await proveAndRehearse(run, compares);
+  else await proveAgain(run, compares);
   await run.background.stop('warm-guard');
-  const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run, compares) };
+  const checks = { findLapse: () => findLapse(run, approved), proveAgain: () => proveAgain(run, compares), rehearsal };
   const lapse = checks.findLapse();
   if (lapse !== undefined)
     tracker.notice(`the approval by ${approved.approval.by} is no longer valid: ${lapse}; approve again`);

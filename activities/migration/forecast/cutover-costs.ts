@@ -1,4 +1,5 @@
 import { isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
+import type { RecentRehearsal, Rehearsed } from '../../../workflows/contract/migration/fencing.ts';
 import { isRenamed, type MigrationRequest, type PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { countWithReplicas } from '../../../workflows/contract/reopen-turns.ts';
@@ -32,14 +33,7 @@ export interface ForecastInput {
   windowCompareMs?: number;
   /** For a wave that is summed: the time of a round, divided by the time in which its WALs were written. */
   proofShare?: number | undefined;
-}
-
-/** What a rehearsal has measured just now. */
-export interface Rehearsed {
-  /** The change of the marker table, which has one empty region on each server. No fence is faster. */
-  reopenMs: number;
-  drainMs: number;
-  clocksMs: number;
+  recent?: RecentRehearsal | undefined;
 }
 
 /** A plan has no rehearsal. It assumes that replication keeps up, and HBase then ships the last write up to a second late. */
@@ -101,16 +95,17 @@ export function predictRenameMs(table: Pick<PlannedTable, 'regions' | 'replicas'
 }
 
 /**
- * One more round runs before the fence. It leaves only what is written during its wait for replication, during its own work,
+ * The last round before the fence leaves only what is written during its wait for replication, during its own work,
  * and until the guard is armed and the average region is fenced.
  */
 function predictLastRoundMs(
-  { windowCompareMs = 0, proofShare }: ForecastInput,
+  { windowCompareMs = 0, proofShare, recent }: ForecastInput,
   { fenceMs, drainMs }: Pick<CutoverCosts, 'fenceMs' | 'drainMs'>,
 ): number {
   if (proofShare === undefined) return windowCompareMs;
-  const writtenMs = drainMs + windowCompareMs + ARM_GUARD_MS + fenceMs / 2;
-  return Math.min(windowCompareMs, Math.round(WINDOW_COMPARE_MS + proofShare * writtenMs));
+  const writtenMs = drainMs + (recent?.unprovenMs ?? windowCompareMs) + ARM_GUARD_MS + fenceMs / 2;
+  const leftMs = Math.round(WINDOW_COMPARE_MS + proofShare * writtenMs);
+  return recent ? leftMs : Math.min(windowCompareMs, leftMs);
 }
 
 function predictCompareMs(input: ForecastInput, lastRoundMs: number): number {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import { createStubSteps, equalVerdict, failAs, untilCancelled, watchSeeing } from '../stub-steps.ts';
@@ -20,11 +21,36 @@ const toForecast = (fits, predictedPauseMs) => ({
   reason: 'too long',
 });
 
+const toRenewed = (more) => ({
+  equal: [{ provenUntilMs: Date.now(), tables: [TABLE] }],
+  different: [],
+  failures: [],
+  finishedAt: new Date().toISOString(),
+  walBytes: 0,
+  lookMs: 1,
+  ...more,
+});
+
+/** As the real one, `followWrites` ends when its next window has begun. */
+function createBusySteps(more, endRound = async () => {}) {
+  let newest = 0;
+  return createStubSteps([TABLE], {
+    compareTable: writing(5_000),
+    openProofWindow: async ({ window }) => ((newest = window.next), { heldFromMs: Date.now() }),
+    followWrites: ({ window }) => waitUntil('the next window', () => newest >= window.next).then(endRound),
+    renewProofs: async () => toRenewed({}),
+    predictCutover: async () => ({ ...toForecast(true, 1_000), rehearsed: { reopenMs: 1, drainMs: 2, clocksMs: 0 } }),
+    ...more,
+  });
+}
+
+const countCalls = (stubs, step) => stubs.names().filter((name) => name === step).length;
+
 test.each([
   [99, 0],
   [100, 1],
 ])('at %i writes a second the writes are followed %i times while the gate is open', async (rate, times) => {
-  const stubs = createStubSteps([TABLE], { compareTable: writing(rate), followWrites: untilCancelled });
+  const stubs = createBusySteps({ compareTable: writing(rate) });
   const count = () => stubs.names().filter((name) => name === 'followWrites').length;
   await env.withMigration(stubs, async (handle) => {
     await until(handle, ({ canCutOver }) => canCutOver);
@@ -47,22 +73,17 @@ test('following the writes fails: a notice says so, and the cutover is not held'
 
 test('a proof that falls behind is a blocker with both rates, until one keeps up', async () => {
   let isBehind = true;
+  const behind = { writtenPerSecond: 8 * 2 ** 20, provenPerSecond: 2 * 2 ** 20, shippingMs: 120_000, recheckMs: 0 };
   const stubs = createStubSteps([TABLE], {
-    renewProofs: async () => ({
-      equal: [{ provenUntilMs: Date.now(), tables: [TABLE] }],
-      different: [],
-      failures: [],
-      finishedAt: new Date().toISOString(),
-      walBytes: 0,
-      lookMs: 0,
-      ...(isBehind && { behind: { writtenPerSecond: 8 * 2 ** 20, provenPerSecond: 2 * 2 ** 20 } }),
-    }),
+    renewProofs: async () => toRenewed(isBehind && { behind }),
     predictCutover: async () => toForecast(!isBehind, 1_000),
   });
   await env.withMigration(stubs, async (handle) => {
     await approve(handle);
     const { blockers } = await until(handle, ({ cutovers, canCutOver }) => cutovers.length === 1 && canCutOver);
-    const message = expect.stringMatching(/write 8\.0 MiB of WALs a second, and 2\.0 MiB/);
+    const message = expect.stringMatching(
+      /write 8\.0 MiB of WALs a second, and 2\.0 MiB.* waited 2 min.* for replication/,
+    );
     expect(blockers).toContainEqual(expect.objectContaining({ code: 'proof-behind', message }));
     isBehind = false;
     await approve(handle);
@@ -81,4 +102,68 @@ test('writes without WAL that never stop cost one whole compare for an approval,
   await env.withMigration(stubs, (handle) => handle.result());
   const compares = stubs.names().filter((name) => name === 'compareTable' || name === 'renewProofs');
   expect(compares).toEqual(['compareTable', 'compareTable', 'renewProofs', 'renewProofs']);
+});
+
+test.each([
+  ['until one is short', [400_000, 100_000, 20_000]],
+  ['until they gain no more', [400_000, 390_000]],
+])('the gate of a busy wave opens after renewals %s', async (_what, times) => {
+  const left = [...times];
+  const stubs = createBusySteps({ renewProofs: async () => toRenewed({ lookMs: left.shift() ?? 1 }) });
+  await env.withMigration(stubs, async (handle) => {
+    await until(handle, ({ canCutOver }) => canCutOver);
+    expect(countCalls(stubs, 'renewProofs')).toBe(times.length);
+    await approve(handle);
+    await handle.result();
+  });
+});
+
+test('the renewal after an approval waits for the running round, and the rehearsal does not', async () => {
+  const round = Promise.withResolvers();
+  const stubs = createBusySteps({}, () => round.promise);
+  await env.withMigration(stubs, async (handle) => {
+    await waitUntil('the writes are followed', () => countCalls(stubs, 'followWrites') > 0);
+    await approve(handle);
+    await waitUntil('the rehearsal', () => countCalls(stubs, 'predictCutover') === 2);
+    await waitUntil('the window', () => countCalls(stubs, 'openProofWindow') === 3);
+    await sleep(1_000);
+    expect(countCalls(stubs, 'renewProofs')).toBe(1);
+    round.resolve();
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+  });
+});
+
+test.each([
+  [1, 0],
+  [20_000, 1],
+])('after a renewal of %i ms, %i further rounds run before the fence', async (lookMs, rounds) => {
+  const stubs = createBusySteps({ renewProofs: async () => toRenewed({ lookMs }) });
+  await env.withMigration(stubs, async (handle) => {
+    await approve(handle);
+    await handle.result();
+  });
+  const before = stubs.names().slice(0, stubs.names().indexOf('fenceTables'));
+  expect(before.filter((name) => name === 'followWals')).toHaveLength(rounds);
+});
+
+test('a lag beyond the bound refuses the approval without waiting for the renewal, and fences nothing', async () => {
+  let isLate = false;
+  const stubs = createBusySteps({
+    renewProofs: async () => (isLate ? untilCancelled() : toRenewed({})),
+    async predictCutover() {
+      if (isLate) await waitUntil('the renewal', () => countCalls(stubs, 'renewProofs') === 2);
+      return toForecast(!isLate, 1_000);
+    },
+  });
+  await env.withMigration(stubs, async (handle) => {
+    await until(handle, ({ canCutOver }) => canCutOver);
+    isLate = true;
+    await approve(handle);
+    const { cutovers } = await until(handle, (status) => status.cutovers.length === 1 && status.canCutOver);
+    expect(cutovers).toMatchObject([{ failure: { code: 'cutover.too-slow' } }]);
+    expect(stubs.names()).not.toContain('fenceTables');
+    isLate = false;
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+  });
 });

@@ -37,6 +37,22 @@ export interface CutoverForecast {
   /** A `maxWritePause` that would fit. Absent if the forecast fits, and if replication is too far behind to tell. */
   neededBoundMs?: number;
   reason: string;
+  /** Absent if replication is too far behind, and from a worker of 0.4.0. */
+  rehearsed?: Rehearsed;
+}
+
+/** What a rehearsal has measured just now. */
+export interface Rehearsed {
+  /** The change of the marker table, which has one empty region on each server. No fence is faster. */
+  reopenMs: number;
+  drainMs: number;
+  clocksMs: number;
+}
+
+/** A rehearsal that ran beside the last renewal. */
+export interface RecentRehearsal extends Rehearsed {
+  /** The time since that renewal began to read its WALs. */
+  unprovenMs: number;
 }
 
 export interface FenceInput {

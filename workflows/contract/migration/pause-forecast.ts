@@ -24,7 +24,7 @@ export interface PredictedWave extends Pick<PauseForecast, 'tables' | 'isMeasure
 }
 
 export function toPauseForecast(forecast: CutoverForecast, { cutover, ...wave }: PredictedWave): PauseForecast {
-  const { predictedUnfenceMs: _unfenceMs, guardDeadlineMs: _deadlineMs, ...shown } = forecast;
+  const { predictedUnfenceMs: _unfenceMs, guardDeadlineMs: _deadlineMs, rehearsed: _rehearsed, ...shown } = forecast;
   return { ...shown, fence: cutover.fence, maxWritePauseMs: cutover.maxWritePauseMs, ...wave };
 }
 

@@ -17,6 +17,7 @@ import type { Estate, MoveCounts } from './estate.ts';
 import type {
   RunMarks,
   CutoverForecast,
+  RecentRehearsal,
   FenceInput,
   FenceResult,
   ArmedGuard,
@@ -165,6 +166,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     window: WindowCost;
     /** No fence follows. Nothing is flushed, and the WALs do not count, since an approval renews the proofs first. */
     isPreview?: true;
+    /** Nothing is flushed or rehearsed again, and no further round runs before the fence. */
+    recent?: RecentRehearsal | undefined;
   }): Promise<CutoverForecast>;
   checkClientSwitch(input: { run: RunRef; command: string; tables?: TableName[] }): Promise<StepResult>;
   /** Loaded and connected on the source's gateways, bound to nothing; called again, it is kept or replaced. */
@@ -208,8 +211,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
   closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
   /** Compares the rows of the WALs so far, and keeps that in the run record. A worker of 0.3.0 reads a field of its answer. */
   followWals(input: CompareInsideFenceInput): Promise<Record<string, never>>;
-  /** Does that again and again while the gate is open, until it is cancelled. */
-  followWrites(input: FollowWritesInput): Promise<never>;
+  /** Does that again and again while the gate is open, until it is cancelled or the next window has begun. */
+  followWrites(input: FollowWritesInput): Promise<void>;
   /** All tables, inside the fence: small ones whole, others by the rows touched since their last proof. */
   compareInsideFence(input: CompareInsideFenceInput): Promise<VerificationVerdict[]>;
   /** POINT OF NO RETURN: create-if-absent; the answer is the winner, which the workflow obeys. */

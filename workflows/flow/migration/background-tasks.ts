@@ -1,4 +1,4 @@
-import { CancellationScope } from '@temporalio/workflow';
+import { CancellationScope, condition } from '@temporalio/workflow';
 import { isDryRun } from '../dry-run.ts';
 import { waitForOtherCommands } from '../other-commands.ts';
 import { ignoreEndOfRun } from '../workflow-failure.ts';
@@ -35,6 +35,18 @@ export class BackgroundTasks {
     task.scope.cancel();
     await task.ended;
     if (this.#running.get(name) === task) this.#running.delete(name);
+  }
+
+  /** Gives a task that ends by itself this much time, and then stops it. */
+  async finish(name: TaskName, withinMs: number): Promise<void> {
+    let hasEnded = false;
+    void this.#running.get(name)?.ended.then(() => (hasEnded = true));
+    await condition(() => hasEnded || !this.has(name), withinMs, { summary: `until ${name} has ended` });
+    await this.stop(name);
+  }
+
+  has(name: TaskName): boolean {
+    return this.#running.has(name);
   }
 
   cancelAll(): void {

@@ -4,36 +4,50 @@ import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { startProof } from '../../../migration/proof/start-proof.ts';
 import { followOnce } from '../../../migration/proof/run-round.ts';
+import { openWindowSide } from '../../../migration/proof/wals/window-holders.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 
 const TABLES_AT_ONCE = 8;
-const LOOK_EVERY_MS = 15_000;
+/** An approval waits for the end of this step. */
+const POLL_MS = 1_000;
+const POLLS_PER_COUNT = 5;
 /** Each round rolls all WALs, and a server with many small WALs flushes early (`maxlogs`). So a round needs this much to do. */
-const WRITES_OF_A_SERVER = 200_000;
+const WRITES_OF_A_ROUND = 100_000;
+/** Before this time has passed, it needs that much from each server. */
+const USUAL_PAUSE_MS = 60_000;
 const LONGEST_PAUSE_MS = 300_000;
 
-/** Runs rounds of the proof while the gate is open, so that an approval finds only the writes of the last minutes to prove. */
+/** Runs rounds of the proof while the gate is open, so that an approval finds only the last writes to prove. */
 export const followWrites = defineActivity({
   name: 'followWrites',
   on: ({ run }) => run.source,
-  run: async (input, world): Promise<never> => {
+  run: async (input, world) => {
     const { run, tables } = input;
-    const source = await world.deps.cluster(run.source);
-    const { regionServers } = (await readPlan(run, world.deps)).source;
+    const { ctx, deps } = world;
+    const source = await deps.cluster(run.source);
+    const { regionServers } = (await readPlan(run, deps)).source;
     const names = tables.map(({ table }) => table);
-    for (;;) {
-      const measureWrites = await startCountingWrites(source, names, world.ctx);
-      await world.ctx.confirmWanted?.();
+    while (!(await hasNextWindow(input, world))) {
+      const measureWrites = await startCountingWrites(source, names, ctx);
+      const startedMs = ctx.nowMs();
       await follow(input, world);
-      const waiting = { ctx: world.ctx, everyMs: LOOK_EVERY_MS, limitMs: LONGEST_PAUSE_MS, late: () => undefined };
-      await waitUntil(waiting, async (look) => {
-        const isDue = look > 1 && (await measureWrites()).writes >= WRITES_OF_A_SERVER * regionServers;
-        return isDue ? { found: undefined } : { missing: 'waiting for the next round of the proof' };
+      await waitUntil({ ctx, everyMs: POLL_MS, limitMs: LONGEST_PAUSE_MS, late: () => undefined }, async (poll) => {
+        const dueWrites = WRITES_OF_A_ROUND * (ctx.nowMs() - startedMs < USUAL_PAUSE_MS ? regionServers : 1);
+        const isDue = poll % POLLS_PER_COUNT === 0 && (await measureWrites()).writes >= dueWrites;
+        const isOver = isDue || (await hasNextWindow(input, world));
+        return isOver ? { found: undefined } : { missing: 'waiting for the next round of the proof' };
       });
+      if (!(await hasNextWindow(input, world))) await ctx.confirmWanted?.();
     }
   },
 });
+
+/** A cancel would take up to a minute to arrive, and would throw the running round away. */
+async function hasNextWindow({ run, window: { next } }: FollowWritesInput, world: StepWorld): Promise<boolean> {
+  if (next === undefined) return false;
+  return (await openWindowSide(run, world, 'source')).holders.some(({ number }) => number >= next);
+}
 
 async function follow(
   { run, tables: asked, window, rowsPerSecond }: FollowWritesInput,

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { Steps } from '../../../../workflows/contract/both/steps.ts';
-import type { CutoverForecast } from '../../../../workflows/contract/migration/fencing.ts';
+import type { CutoverForecast, Rehearsed } from '../../../../workflows/contract/migration/fencing.ts';
 import { isRenamed } from '../../../../workflows/contract/migration/plan.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -11,7 +11,7 @@ import { measureProofShare, predictWindowMs } from '../../../migration/proof/pre
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
-import { predictCosts, type Rehearsed } from '../../../migration/forecast/cutover-costs.ts';
+import { predictCosts } from '../../../migration/forecast/cutover-costs.ts';
 import { toForecast } from '../../../migration/forecast/forecast.ts';
 import { NO_REOPENING, readReopening } from '../../../migration/forecast/read-reopening.ts';
 import { readReopenTimes } from '../../../migration/forecast/reopen-times.ts';
@@ -37,18 +37,19 @@ export const predictCutover = defineActivity({
     doneWhen: 'fence, drain, compare and unfence fit the bound',
   }),
   run: async (input, world) => {
-    const { run, tables, request, isPreview } = input;
+    const { run, tables, request, isPreview, recent } = input;
     const { maxWritePauseMs, fence } = request.cutover;
     const { cluster: source, record } = await openSide(run, world);
     const clonedMs = await readClones(input, world);
     const reopening = fence === 'command' ? NO_REOPENING : await readReopening(source, { tables, record });
-    if (!isPreview && fence !== 'command') await flushBeforeReopening(source, listWritable(input), world.ctx);
-    const rehearsed = await rehearse(input, world);
+    if (!isPreview && !recent && fence !== 'command')
+      await flushBeforeReopening(source, listWritable(input), world.ctx);
+    const rehearsed = recent ?? (await rehearse(input, world));
     if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
     const windowCompareMs = isPreview ? 0 : Math.max(input.windowCompareMs, await predictWindowMs(input, world));
     const proofShare = isPreview ? undefined : await measureProofShare(input, world);
     const costs = predictCosts({ ...input, reopening, clonedMs, windowCompareMs, proofShare }, rehearsed);
-    return toForecast(costs, maxWritePauseMs);
+    return { ...toForecast(costs, maxWritePauseMs), rehearsed };
   },
 });
 

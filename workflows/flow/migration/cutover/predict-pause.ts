@@ -1,6 +1,6 @@
 /** The forecast of the write pause. The gate shows it before anyone approves, and each attempt predicts it again. */
 import { patched } from '@temporalio/workflow';
-import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
+import type { CutoverForecast, RecentRehearsal } from '../../../contract/migration/fencing.ts';
 import { isForecastOf, type PredictedWave, toPauseForecast } from '../../../contract/migration/pause-forecast.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
@@ -11,24 +11,16 @@ import { getPeerIds } from '../peers/peers.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven, provenTables } from '../status/readiness.ts';
 
+interface Purpose {
+  isPreview?: true;
+  recent?: RecentRehearsal | undefined;
+}
+
 /** Rehearses the cutover without a fence, and shows the result in the status. */
-export async function predictPause(run: Run, purpose: { isPreview?: true } = {}): Promise<CutoverForecast> {
+export async function predictPause(run: Run, purpose: Purpose = {}): Promise<CutoverForecast> {
   const { tracker } = run;
-  const { request } = run.plan;
   const wave = toMeasuredWave(run);
-  const forecast = await step(
-    'predictCutover',
-    {
-      run: run.ref,
-      tables: getLiveWave(run),
-      cells: countCells(run),
-      request,
-      peerIds: getPeerIds(run),
-      ...run.proofs.getCost(provenTables(tracker.status)),
-      ...purpose,
-    },
-    { summary: `predict the write pause; its limit is ${formatDuration(request.cutover.maxWritePauseMs)}` },
-  );
+  const forecast = await rehearsePause(run, purpose);
   const pauseForecast = toPauseForecast(forecast, wave);
   // An attempt that does not fit reports that itself.
   if (purpose.isPreview) tracker.showForecast(pauseForecast);
@@ -37,6 +29,23 @@ export async function predictPause(run: Run, purpose: { isPreview?: true } = {})
   if (requested?.predictedPauseMs !== undefined)
     tracker.update({ requested: { ...requested, predictedPauseMs: forecast.predictedPauseMs } });
   return forecast;
+}
+
+export function rehearsePause(run: Run, purpose: Purpose = {}): Promise<CutoverForecast> {
+  const { request } = run.plan;
+  return step(
+    'predictCutover',
+    {
+      run: run.ref,
+      tables: getLiveWave(run),
+      cells: countCells(run),
+      request,
+      peerIds: getPeerIds(run),
+      ...run.proofs.getCost(provenTables(run.tracker.status)),
+      ...purpose,
+    },
+    { summary: `predict the write pause; its limit is ${formatDuration(request.cutover.maxWritePauseMs)}` },
+  );
 }
 
 /** An approver sees the forecast for the wave and the settings that the approval is about. */

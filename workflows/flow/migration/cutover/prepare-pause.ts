@@ -2,18 +2,22 @@
 import type { CutoverForecast } from '../../../contract/migration/fencing.ts';
 import { runSideBySide } from '../../bounded.ts';
 import { step } from '../../step-proxies.ts';
-import { failWith } from '../../workflow-failure.ts';
+import { failWith, isStopped, toCause } from '../../workflow-failure.ts';
 import { checkClustersNow } from '../monitor/watch.ts';
 import { needsBandwidthChange, setPeerBandwidth } from '../peers/peer-bandwidth.ts';
 import { catchUp } from '../peers/peers.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run } from '../run.ts';
+import { unless } from '../unless.ts';
 import { hasBusyProofs } from '../verify/follow-writes.ts';
-import { renewProofs } from '../verify/renew-proofs.ts';
+import { listOutdatedTables, renewProofs } from '../verify/renew-proofs.ts';
 import type { Attempt } from './cutover-attempt.ts';
 import { followWals } from './fence-and-prove.ts';
 import { getBoundMs } from './guarded-pause.ts';
-import { predictPause } from './predict-pause.ts';
+import { predictPause, rehearsePause } from './predict-pause.ts';
+
+/** A further round would leave the fence nearly as many writes as were made in this time. */
+const RECENT_MS = 10_000;
 
 /** A region server that sleeps for its limit finishes that sleep (HB90), so the peers catch up before the fence (H15). */
 export async function liftBandwidthLimit(run: Run): Promise<void> {
@@ -41,20 +45,53 @@ export async function proveAgain(run: Run, compares: { wasWhole: boolean }): Pro
   await checkClustersNow(run);
 }
 
+/**
+ * A renewal of a busy wave waits for replication, and so does a rehearsal. So they run side by side. A lag that cannot fit the
+ * bound ends the renewal, which would wait for minutes.
+ *
+ * @returns the rehearsal. After a failure the attempt makes its own.
+ */
+export async function proveAndRehearse(
+  run: Run,
+  compares: { wasWhole: boolean },
+): Promise<CutoverForecast | undefined> {
+  let rehearsal: CutoverForecast | undefined;
+  const rehearse = async (): Promise<void> => {
+    try {
+      rehearsal = await rehearsePause(run);
+    } catch (error) {
+      if (isStopped(error)) throw error;
+      run.tracker.notice(`the rehearsal of the cutover has failed, and is repeated: ${toCause(error).message}`);
+    }
+  };
+  const prove = (): Promise<void> => proveAgain(run, compares);
+  // A whole compare can take hours, after which a rehearsal says nothing.
+  if (run.proofs.areAllOutdated || listOutdatedTables(run).length > 0) await prove();
+  else await runSideBySide(() => unless(() => isTooFarBehind(rehearsal), prove), rehearse);
+  return rehearsal;
+}
+
+function isTooFarBehind(rehearsal: CutoverForecast | undefined): boolean {
+  return rehearsal?.fits === false && rehearsal.neededBoundMs === undefined;
+}
+
 export interface ApprovalChecks {
   findLapse: () => string | undefined;
   proveAgain: () => Promise<void>;
+  rehearsal: CutoverForecast | undefined;
 }
 
 /** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
 export async function preparePause(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
-  const forecast = await attempt.time('predict', () => predictShortest(run, checks));
+  const { forecast, isRecent } = await attempt.time('predict', () => predictShortest(run, checks));
   run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
   if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
-  await runSideBySide(
-    () => checkSwitch(run, attempt),
-    () => attempt.time('follow', () => followWals(run)),
-  );
+  if (isRecent) await checkSwitch(run, attempt);
+  else
+    await runSideBySide(
+      () => checkSwitch(run, attempt),
+      () => attempt.time('follow', () => followWals(run)),
+    );
   return forecast;
 }
 
@@ -71,11 +108,21 @@ async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
  * Rows written since the last compare are compared while writes are stopped. If that would take too long, this compares
  * once more and predicts again. It stops when that has made the prediction less than 10 % shorter.
  */
-async function predictShortest(run: Run, checks: ApprovalChecks): Promise<CutoverForecast> {
+async function predictShortest(
+  run: Run,
+  checks: ApprovalChecks,
+): Promise<{ forecast: CutoverForecast; isRecent?: true }> {
+  const { rehearsal } = checks;
+  const { unprovenMs } = run.proofs;
+  if (rehearsal && isTooFarBehind(rehearsal)) return { forecast: rehearsal };
+  if (rehearsal?.rehearsed && unprovenMs <= RECENT_MS) {
+    const forecast = await predictPause(run, { recent: { ...rehearsal.rehearsed, unprovenMs } });
+    if (forecast.fits) return { forecast, isRecent: true };
+  }
   for (let beforeMs = Number.POSITIVE_INFINITY; ;) {
     const forecast = await predictPause(run);
     const { fits, predictedPauseMs } = forecast;
-    if (fits || predictedPauseMs > 0.9 * beforeMs || checks.findLapse() !== undefined) return forecast;
+    if (fits || predictedPauseMs > 0.9 * beforeMs || checks.findLapse() !== undefined) return { forecast };
     beforeMs = predictedPauseMs;
     await checks.proveAgain();
     run.tracker.enter('cutting-over');

@@ -3,7 +3,8 @@ import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../reques
 import { retryOnResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
-import { waitAndRenew } from '../verify/renew-proofs.ts';
+import { keepsProofCurrent } from '../verify/follow-writes.ts';
+import { renewUntilCurrent, waitAndRenew } from '../verify/renew-proofs.ts';
 import { dropApproval } from './approval.ts';
 import { EXPIRED, type Evidence, sealEvidence } from './gate.ts';
 import { requireNotCutOver } from '../reset/recover.ts';
@@ -27,6 +28,10 @@ export async function waitUntilProven(run: Run): Promise<Evidence> {
       tracker.enter('awaiting-approval');
       await waitAndRenew(run, () => hasRequestedWork(run) || isReady());
       continue;
+    }
+    if (!tracker.status.canCutOver && keepsProofCurrent(run)) {
+      await renewUntilCurrent(run, () => hasRequestedWork(run));
+      if (hasRequestedWork(run)) continue;
     }
     await checkClustersNow(run);
     await predictPauseForGate(run);

@@ -17,9 +17,20 @@ export function hasBusyProofs(): boolean {
   return isDryRun() || patched('busy-proofs');
 }
 
-/** Keeps the proof of a busy wave up with its writers during this wait. A quiet wave needs only its hourly renewals. */
+/** Whether the wave is busy, so that its gate opens on a current proof, and an approval continues from the running round. */
+export function keepsProofCurrent(run: Run): boolean {
+  const isBusy = run.proofs.wasSummed === true || wasBusyWhenCompared(run);
+  // WARNING: this name is in recorded histories; never rename it.
+  return isBusy && (isDryRun() || patched('current-proofs'));
+}
+
+/**
+ * Keeps the proof of a busy wave up with its writers during this wait. A quiet wave needs only its hourly renewals. After an
+ * approval the rounds continue until the next window ends them.
+ */
 export async function followWritesDuring(run: Run, wait: () => Promise<unknown>): Promise<void> {
-  if (!hasBusyProofs() || !isBusy(run) || isQuiet(run)) {
+  const isFollowed = hasBusyProofs() && (keepsProofCurrent(run) || (run.proofs.wasSummed ?? wasBusyWhenCompared(run)));
+  if (!isFollowed || isQuiet(run)) {
     await wait();
     return;
   }
@@ -27,7 +38,7 @@ export async function followWritesDuring(run: Run, wait: () => Promise<unknown>)
   try {
     await wait();
   } finally {
-    await run.background.stop('follow-writes');
+    if (run.requests.approval === undefined || !keepsProofCurrent(run)) await run.background.stop('follow-writes');
   }
 }
 
@@ -51,9 +62,9 @@ export function showWhetherBehind({ tracker }: Run, { behind, lookMs }: RenewedP
   });
 }
 
-function isBusy({ tracker, proofs }: Run): boolean {
+function wasBusyWhenCompared({ tracker }: Run): boolean {
   const perSecond = tracker.status.tables.reduce((sum, row) => sum + (row.verification?.writesPerSecond ?? 0), 0);
-  return proofs.wasSummed ?? perSecond >= BUSY_WRITES_PER_SECOND;
+  return perSecond >= BUSY_WRITES_PER_SECOND;
 }
 
 /** After a failure the next renewal does the work. */
@@ -63,7 +74,7 @@ async function followWrites(run: Run): Promise<void> {
   if (proven.length === 0) return;
   const input = {
     run: ref,
-    window: { held: getOldestNeededHolder(run) },
+    window: { held: getOldestNeededHolder(run), next: proofs.nextHolder },
     tables: proven.map((table) => toProofEnd(run, table)),
     rowsPerSecond: requests.copyLimits.compareRowsPerSecond,
   };

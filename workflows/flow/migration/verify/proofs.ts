@@ -57,6 +57,16 @@ export class Proofs {
     return this.#state.newestHolder;
   }
 
+  get nextHolder(): number {
+    return this.#state.lastHolder + 1;
+  }
+
+  /** The time since the last renewal began to read its WALs. Infinite after a whole compare, which may have taken days. */
+  get unprovenMs(): number {
+    const { windowCompareMs, renewedAtMs } = this.#state;
+    return windowCompareMs === 0 ? Number.POSITIVE_INFINITY : windowCompareMs + Date.now() - renewedAtMs;
+  }
+
   /** Call it when all holders are removed. */
   startAgain(tables: readonly TableName[]): void {
     Object.assign(this.#state, { newestHolder: 0, lastHolder: 0 });

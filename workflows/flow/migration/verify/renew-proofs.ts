@@ -9,7 +9,8 @@ import { mayStartWork } from '../monitor/quiet-hours.ts';
 import { checkClustersNow, forgetUnloggedWrites } from '../monitor/watch.ts';
 import { kindOf } from '../run-kind.ts';
 import { getPlannedTable, type Run } from '../run.ts';
-import { provenTables } from '../status/readiness.ts';
+import { isProven, provenTables } from '../status/readiness.ts';
+import { unless } from '../unless.ts';
 import { showWhetherBehind } from './follow-writes.ts';
 import { openNextWindow, releaseComparedWals, toProofEnd } from './proof-windows.ts';
 import { STANDING_WHOLE_EVERY_MS } from './proofs.ts';
@@ -21,6 +22,10 @@ const HOUR_MS = 3_600_000;
 const MOST_COMPARES = 1_000;
 /** The rest after a whole compare of all tables lasts this many times as long as that compare. */
 const REST_FACTOR = 3;
+/** A renewal waits this long for a round of the open gate, whose worker may have died. */
+const RUNNING_ROUND_MS = 60_000;
+/** A proof is current if only the writes of this time are left. */
+const CURRENT_MS = 30_000;
 
 /**
  * An old proof makes both clusters retain many WALs, and an approval wait until these are read. So proofs are renewed every
@@ -39,6 +44,17 @@ export async function waitAndRenew(run: Run, isOver: () => boolean): Promise<voi
   while (!isOver()) {
     run.history.stopIfLong();
     if (!(await condition(isOver, getMsUntilRenewal(run), { summary: 'renews the proofs' }))) await renewProofs(run);
+  }
+}
+
+/** Each renewal leaves what was written meanwhile. If they stop getting shorter, the forecast decides whether a cutover fits. */
+export async function renewUntilCurrent(run: Run, givesWay: () => boolean): Promise<void> {
+  const { proofs } = run;
+  for (let beforeMs = Number.POSITIVE_INFINITY; proofs.unprovenMs > CURRENT_MS && mayStartWork(run);) {
+    run.tracker.enter('verifying');
+    await unless(givesWay, () => renewProofs(run));
+    if (givesWay() || !isProven(run.tracker.status) || proofs.unprovenMs >= 0.9 * beforeMs) return;
+    beforeMs = proofs.unprovenMs;
   }
 }
 
@@ -83,6 +99,7 @@ async function compareSinceProofs(
   const byWals = tables.filter((table) => !whole.includes(table));
   try {
     const window = await openNextWindow(run);
+    if (run.background.has('follow-writes')) await run.background.finish('follow-writes', RUNNING_ROUND_MS);
     // During a pause the outdated tables wait, and the WALs of the others can still be released.
     if (areAllWhole || !tracker.status.paused) await compareWholeAgain(run, whole);
     const renewed = byWals.length === 0 ? undefined : await compareTouchedRows(run, window, byWals);

@@ -1,0 +1,67 @@
+/** A round repeats no work of the step before it, and says what it has waited for. */
+import { expect, test } from 'vitest';
+import { followWrites } from '../../../../../activities/steps/migration/compare/follow-writes.ts';
+import { PEER_ID, replaceVerbs, TABLE } from '../../steps/steps-fixture.ts';
+import { startProof, toKey } from './proof-fixture.ts';
+
+const WRITES = 1_000;
+
+test('the first round reads no row from before the compare, although the open WALs began at different times', async () => {
+  const { renew, read } = await startProof({
+    async before({ writeMany, rollSource, clock }) {
+      await writeMany(WRITES);
+      await rollSource();
+      await clock.runFor(10_000);
+    },
+  });
+  expect(await renew()).toMatchObject({ isSummed: true, equal: [{ tables: [TABLE] }] });
+  expect(read).toEqual([]);
+});
+
+test('after many writes during the compare, the first round sums at once', async () => {
+  const proof = await startProof({
+    writeProof: { by: 'auto', rowsPerSecond: 100 },
+    async whileHeld({ old, put }) {
+      const { digestRange } = old.cluster;
+      let written = 0;
+      old.cluster.digestRange = (range) => {
+        for (; written < WRITES; written += 1) put(toKey(written));
+        return digestRange(range);
+      };
+    },
+  });
+  const { cluster } = proof.old;
+  const asked = [];
+  replaceVerbs(proof, { readWalRows: (page) => (asked.push(page.sums !== undefined), cluster.readWalRows(page)) });
+  await proof.renew();
+  expect(new Set(asked)).toEqual(new Set([true]));
+});
+
+test('the next window ends the rounds at the gate, and the renewal continues from the one that was running', async () => {
+  const proof = await startProof();
+  const { run, state, stepWorld } = proof;
+  await proof.writeMany(WRITES);
+  const tables = [{ table: TABLE, sinceMs: state.sinceMs, proof: state.proof, peerId: PEER_ID }];
+  const following = followWrites.run({ run, window: { held: 1, next: 2 }, tables }, stepWorld);
+  await proof.clock.runFor(50);
+  const input = await proof.openNext();
+  await proof.settle(following);
+  expect((await proof.endRenewal(input)).walBytes).toBeLessThan(1_000);
+});
+
+test('a renewal that waits longer for replication than its window took is behind, and names the wait', async () => {
+  const proof = await startProof();
+  await proof.settle(proof.old.cluster.disablePeer(PEER_ID));
+  await proof.writeMany(20);
+  proof.clock.after(210_000, () => void proof.old.cluster.enablePeer(PEER_ID));
+  const { behind } = await proof.renew();
+  expect(behind.shippingMs).toBeGreaterThan(200_000);
+  expect(behind.recheckMs).toBeLessThan(10_000);
+});
+
+test('a renewal says why a table is not summed', async () => {
+  const proof = await startProof();
+  replaceVerbs(proof, { listServerCoprocessors: async () => ['Indexer'] }, 'new');
+  const why = 'on new the servers load the coprocessor Indexer';
+  expect(await proof.renew()).toMatchObject({ notSummed: [{ why, tables: [TABLE] }] });
+});
