@@ -38,6 +38,7 @@ export async function compareDigests(
   const secondLook = createSecondLook(comparison);
   const withSketches = pLimit(SKETCHES_AT_ONCE);
   let sketchedRows = 0;
+  let done = 0;
   const compared = await inParallel({ items: ranges, limit: RANGES_AT_ONCE }, async (range) => {
     const [onSource, onTarget] = await Promise.all([
       readChunks(places.source, range.name),
@@ -47,7 +48,9 @@ export async function compareDigests(
     const rows = different.length > 0 && (await withSketches(() => findRows(comparison, places, range.name)));
     if (rows) await takeRows(secondLook, rows);
     sketchedRows += rows ? rows.length : 0;
-    ctx.progress({ table: table.table, phase: 'comparing the digests of the jobs', unit: 'rows' });
+    done += 1;
+    const regions = { done, total: ranges.length, unit: 'regions' } as const;
+    ctx.progress({ table: table.table, phase: 'comparing the digests of the jobs', ...regions });
     return rows ? toCompared(sumChunks(onSource), sumChunks(onTarget), []) : toCompared(equal, equal, different);
   });
   const unexplained = compared.flatMap(({ different }) => different);

@@ -2,6 +2,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { RangeDigest, RowDigest } from '../hbase/cluster.ts';
 import { type Comparison, emptyTally, findDifferentRows, listRanges, sumTallies, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
+import type { ProgressReport } from '../step/context.ts';
 import { createSecondLook } from './second-look.ts';
 import { joinRanges, type KeyRange, nextKey } from './key-ranges.ts';
 
@@ -22,22 +23,32 @@ export async function compareRanges(
   atOnce: number = RANGES_AT_ONCE,
 ): Promise<Tally> {
   const { ctx, table } = comparison;
-  const startedMs = ctx.nowMs();
-  const seen = { rows: 0, ranges: 0 };
+  const counts = ranges.map((range) => ({ range, rows: 0, isDone: false }));
   const secondLook = createSecondLook(comparison);
-  const take = (chunk: Tally): Promise<Tally> => {
-    seen.rows += chunk.rowsSource;
-    const leftMs = seen.ranges > 0 && ((ctx.nowMs() - startedMs) * (ranges.length - seen.ranges)) / seen.ranges;
-    const left = leftMs === false ? {} : { leftMs: Math.round(leftMs) };
-    ctx.progress({ table: table.table, phase: 'comparing', done: seen.rows, unit: 'rows', ...left });
-    return comparison.isFenced ? Promise.resolve(chunk) : secondLook.take(chunk);
-  };
-  const tallies = await inParallel({ items: ranges, limit: atOnce }, async (range) => {
-    const tally = await compareOnce({ comparison, range, take });
-    seen.ranges += 1;
+  const tallies = await inParallel({ items: counts, limit: atOnce }, async (count) => {
+    const take = (chunk: Tally): Promise<Tally> => {
+      count.rows += chunk.rowsSource;
+      ctx.progress({ table: table.table, phase: 'comparing', unit: 'rows', ...estimateRows(counts) });
+      return comparison.isFenced ? Promise.resolve(chunk) : secondLook.take(chunk);
+    };
+    const tally = await compareOnce({ comparison, range: count.range, take });
+    count.isDone = true;
     return tally;
   });
   return sumTallies([...tallies, secondLook.end()]);
+}
+
+/** HBase does not know how many rows a region has. So each one that is left counts as the average of those that have ended. */
+function estimateRows(
+  counts: readonly { rows: number; isDone: boolean }[],
+): Pick<ProgressReport, 'done' | 'total' | 'isTotalRough'> {
+  const sumRows = (some: typeof counts): number => some.reduce((sum, { rows }) => sum + rows, 0);
+  const ended = counts.filter(({ isDone }) => isDone);
+  const done = sumRows(counts);
+  if (sumRows(ended) === 0) return { done };
+  const average = Math.round(sumRows(ended) / ended.length);
+  const total = counts.reduce((sum, { rows, isDone }) => sum + (isDone ? rows : Math.max(rows, average)), 0);
+  return { done, total, isTotalRough: true };
 }
 
 interface RangeCompare {

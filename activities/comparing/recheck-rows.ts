@@ -103,7 +103,7 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
       if (verdict === 'different') different.push({ row: look.row, kind: toKind(look) });
       if (verdict === 'moving') moving.push(look.row);
     }
-    reportLeft(comparison, suspects.size);
+    reportJudged(options, options.rows.length - suspects.size);
   }
   return { different, healed: options.rows.length - different.length, moving };
 }
@@ -177,6 +177,12 @@ function byRow(rows: RowDigest[]): Map<string, RowDigest> {
   return new Map(rows.map((row) => [row.row, row]));
 }
 
-function reportLeft({ ctx, table }: Comparison, left: number): void {
-  ctx.progress({ table: table.table, phase: 'looking again at rows that differed', done: left, unit: 'rows' });
+function reportJudged({ comparison: { ctx, table }, rows }: RecheckOptions, done: number): void {
+  ctx.progress({
+    table: table.table,
+    phase: 'looking again at rows that differed',
+    done,
+    total: rows.length,
+    unit: 'rows',
+  });
 }

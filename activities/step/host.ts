@@ -1,4 +1,4 @@
-import type { StepProgress } from '../../workflows/contract/progress.ts';
+import { describeFigures, type StepProgress } from '../../workflows/contract/progress.ts';
 import type { StepName } from '../../workflows/contract/both/steps.ts';
 import { REQUEST_VALIDITY_MS, type RunRef } from '../../workflows/contract/run.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
@@ -9,7 +9,7 @@ import type { Activity, StepInput, StepOutput, StepWorld } from './define-step.t
 import type { StepDeps } from './deps.ts';
 import { type Frame, withHeartbeat } from './heartbeat.ts';
 import { withSameInventory } from './same-inventory.ts';
-import { createTimeLeft } from './time-left.ts';
+import { createForecast } from './forecast-progress.ts';
 
 /** Who runs steps: Temporal in a worker (`temporal-host.ts`), a plain loop in tests. */
 export interface StepHost {
@@ -49,7 +49,7 @@ function runAttempt<N extends StepName>(
   const over = new AbortController();
   return withRequestScope({ ...toScope(activity, frame), over: over.signal }, async (): Promise<StepOutput<N>> => {
     try {
-      return await runUnlessEnded(activity, input, { ctx: withEnd(frame.ctx, over.signal), deps });
+      return await runUnlessEnded(activity, input, { ctx: withEnd(forecasting(frame.ctx), over.signal), deps });
     } finally {
       over.abort(new Failure('internal', `This attempt of ${activity.name} has ended.`));
       await untilNoneBegins(frame);
@@ -112,15 +112,20 @@ function rethrowNaming(error: unknown, { cluster }: About): never {
   throw error;
 }
 
-/** Every report carries the time, what the step is about, and how long it still needs. */
+/** Every report carries the time, and what the step is about. */
 function stamping(ctx: StepContext, about: About): StepContext {
-  const toLeftMs = createTimeLeft();
   return withProgress(ctx, (report) => {
-    const nowMs = ctx.nowMs();
-    const leftMs = toLeftMs({ ...about, ...report }, nowMs);
-    const full: StepProgress = { ...about, ...report, at: new Date(nowMs).toISOString() };
-    ctx.progress(leftMs === undefined ? full : { ...full, leftMs });
+    const figures = describeFigures(report);
+    const words = figures === '' ? {} : { summary: `${report.phase}, ${figures}` };
+    const full: StepProgress = { ...words, ...about, ...report, at: new Date(ctx.nowMs()).toISOString() };
+    ctx.progress(full);
   });
+}
+
+/** The forecast has to see every report, also those that no heartbeat carries. */
+function forecasting(ctx: StepContext): StepContext {
+  const forecast = createForecast();
+  return withProgress(ctx, (report) => ctx.progress({ ...report, ...forecast(report, ctx.nowMs()) }));
 }
 
 /** The table a step is about, when its input names one. */

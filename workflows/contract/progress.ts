@@ -1,7 +1,10 @@
 import type { ClusterName, TableName } from './names.ts';
+import { formatBytes, formatDuration } from './quantities.ts';
 
 /** What `watchClusters` and the long copies heartbeat; the command line reads it from pending activities. */
 export interface StepProgress {
+  /** Phase and figures in words, for the Web UI, which shows a heartbeat as JSON. */
+  summary?: string;
   step: string;
   /** Cluster that the step speaks to; absent if there are several. */
   cluster?: ClusterName;
@@ -9,9 +12,15 @@ export interface StepProgress {
   phase: string;
   done?: number;
   total?: number;
+  /** `total` is an estimate, which gets better as the work continues. */
+  isTotalRough?: true;
   unit?: 'bytes' | 'rows' | 'cells' | 'wals' | 'files' | 'regions';
-  /** Time that this phase still needs at its speed so far, in ms. */
+  /** Units a second, over the last minutes. */
+  perSecond?: number;
+  /** Time that this phase still needs at that speed, in ms. */
   leftMs?: number;
+  /** False if the work that is left has not become less in that time. */
+  isGaining?: false;
   heldWals?: HeldWals;
   backlog?: ReplicationBacklog;
   locality?: Locality;
@@ -28,6 +37,8 @@ export interface StepProgress {
 export interface ReplicationBacklog {
   wals: number;
   bytes: number;
+  /** The part of `bytes` that is not shipped. Without it, `bytes` lacks most of the open WALs. */
+  unshippedBytes?: number;
   /** Age of the oldest WAL that waits, in ms. */
   oldestMs: number;
   /** Time from the write of a test row on the source until it was read on the target, in ms. */
@@ -62,4 +73,18 @@ const CURRENT_MS = 150_000;
 /** A figure that is not current is not shown. */
 export function isCurrent<T extends { asOf: string }>(figure: T | undefined, nowMs: number): figure is T {
   return figure !== undefined && nowMs - Date.parse(figure.asOf) <= CURRENT_MS;
+}
+
+/** e.g. `1.0 GiB of 4.0 GiB (25 %), 17.1 MiB/s, about 3 min left`; empty for work that counts nothing. */
+export function describeFigures(progress: Omit<StepProgress, 'step' | 'at'>): string {
+  const { done, total, isTotalRough, unit, perSecond, leftMs, isGaining } = progress;
+  if (done === undefined || (!total && perSecond === undefined)) return '';
+  const toText = (count: number): string =>
+    unit === 'bytes' ? formatBytes(Math.round(count)) : `${count} ${unit ?? ''}`.trimEnd();
+  const amount = total
+    ? `${unit === 'bytes' ? toText(done) : done} of ${isTotalRough ? 'about ' : ''}${toText(total)} (${Math.floor((100 * done) / total)} %)`
+    : toText(done);
+  const rate = perSecond === undefined ? '' : `, ${toText(perSecond)}/s`;
+  const left = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
+  return `${amount}${rate}${isGaining === false ? ', not gaining' : left}`;
 }

@@ -8,7 +8,7 @@ import { ExpiringRows } from './rows/expiring-rows.ts';
 import { type FoundFuture, MANY_FUTURE_ROWS, MOST_FUTURE_ROWS } from './rows/future-rows.ts';
 import { type RoundWal, type RoundWals, sumBytes, toCrashKey, toGroup } from './wals/round-wals.ts';
 import type { OpenRound, RoundCost } from './round.ts';
-import { createPace, TouchedRows } from './rows/touched-rows.ts';
+import { TouchedRows } from './rows/touched-rows.ts';
 
 interface CountingStart {
   round: OpenRound;
@@ -45,7 +45,7 @@ export class Counting {
     this.round = round;
     this.checkpoint = checkpoint;
     this.listed = listed;
-    this.rows = new TouchedRows(comparisons, createPace(ctx, limit));
+    this.rows = new TouchedRows(comparisons, ctx, limit);
     this.expiring = new ExpiringRows(round, checkpoint);
     this.#method = method;
     this.#futures = futures;
@@ -55,6 +55,7 @@ export class Counting {
     this.#listCarriedRows();
     this.#carriedRows = this.rows.takenRows;
     this.#uncountedBytes = sumBytes(listed.wals.filter(({ key }) => !(key in checkpoint.wals)));
+    this.#report();
   }
 
   /** The row is read in every round, until the source's clocks have passed this time. */
@@ -79,8 +80,12 @@ export class Counting {
     this.#counted.push(wal);
     if (byJob) this.#sidesOfJobs.add(wal.side);
     this.#readMs[wal.side] = ctx.nowMs() - this.#startedMs;
+    this.#report();
+  }
+
+  #report(): void {
     const phase = this.checkpoint.summing ? 'summing the WALs' : 'reading which rows were touched';
-    ctx.progress({ phase, done: sumBytes(this.#counted), total: this.#uncountedBytes, unit: 'bytes' });
+    this.round.world.ctx.progress({ phase, done: sumBytes(this.#counted), total: this.#uncountedBytes, unit: 'bytes' });
   }
 
   /** Logs what the round has done. */

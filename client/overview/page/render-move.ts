@@ -3,7 +3,7 @@ import { needsPerson } from '../../../workflows/contract/findings.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
 import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { MigrationPhase, MigrationStatus, TableStatus } from '../../../workflows/contract/migration/status.ts';
-import type { HeldWals } from '../../../workflows/contract/progress.ts';
+import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
 import {
   formatBytes,
   formatDuration,
@@ -16,7 +16,7 @@ import { forecastCopy, sumBytes } from '../../render/migration/forecast-copy.ts'
 import { formatStatus, type StatusView } from '../../render/migration/migration-status.ts';
 import { formatPause } from '../../render/migration/pause-forecast.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
-import { describePhase } from '../../render/progress.ts';
+import { describePhase, describeWork } from '../../render/progress.ts';
 import type { JudgedRun } from '../judge-runs.ts';
 import { renderLagCurve } from './lag-curve.ts';
 import { renderBadge, renderFacts, renderLink, renderTrouble, toId, type ToTyped } from './parts.ts';
@@ -48,6 +48,7 @@ const RECIPES: Record<'migration' | 'replication', readonly Recipe[]> = {
 
 const SHIPPING: ReadonlySet<MigrationPhase> = new Set(['catching-up', 'verifying', 'awaiting-approval', 'replicating']);
 const MOST_TROUBLES = 5;
+const MOST_STEPS = 4;
 
 export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; toTyped: ToTyped }): string {
   const view = run.answer?.of === 'migration' ? run.answer.view : undefined;
@@ -114,6 +115,7 @@ function renderFigures(view: StatusView, { run, toTyped }: { run: JudgedRun; toT
     ...[describeWayBack(status) ?? [], passing].flat().map((text) => `<p>${escapeHtml(text)}</p>`),
     renderFacts([
       ['Progress', renderProgress(view)],
+      ['Now', renderWork(view.progress)],
       ['Lag', hasLag ? renderLag(status, nowMs) + renderLagCurve(run.lags) : undefined],
       ['Predicted write pause', pauseForecast && renderPause(pauseForecast)],
       ['Held WALs', heldWals === undefined ? 'not known' : renderHeldWals(heldWals)],
@@ -150,6 +152,16 @@ function renderProgress({ status, progress }: StatusView): string {
       ? 'time left not known yet'
       : `about ${formatDuration(copy.leftMs)} left, ${formatBytes(copy.bytesPerSecond)}/s`;
   return `${formatBytes(bytes.copiedBytes)} of ${formatBytes(bytes.sizeBytes)}${toBar(bytes.copiedBytes, bytes.sizeBytes)}<small>${left}</small>`;
+}
+
+function renderWork(progress: readonly StepProgress[]): string | undefined {
+  const counted = progress.filter((step) => describeFigures(step) !== '');
+  const shown = counted.slice(0, MOST_STEPS).map((step) => {
+    const bar = step.total ? toBar(step.done ?? 0, step.total) : '';
+    return `${escapeHtml(describeWork(step))}${bar}<small>${escapeHtml(describeFigures(step))}</small>`;
+  });
+  const more = counted.length > MOST_STEPS ? `<small>and ${counted.length - MOST_STEPS} more</small>` : '';
+  return shown.length === 0 ? undefined : shown.join('') + more;
 }
 
 function toBar(done: number, total: number): string {

@@ -4,7 +4,7 @@ import { describeLocality } from '../../../workflows/contract/migration/describe
 import { describeSwitch, warnOfOutage } from '../../../workflows/contract/migration/describe-switch.ts';
 import { describeWayBack, describeWayBackAhead } from '../../../workflows/contract/migration/describe-way-back.ts';
 import { formatFailed } from '../failed.ts';
-import type { HeldWals, StepProgress } from '../../../workflows/contract/progress.ts';
+import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
 import type {
   MigrationStatus,
   TableStatus,
@@ -154,13 +154,7 @@ function formatVerdict(verdict: VerificationVerdict | undefined): string {
 }
 
 function formatProgress(progress: StepProgress): string {
-  const { done, total, unit, leftMs } = progress;
-  if (done === undefined || total === undefined || total === 0) return describeWork(progress);
-  const percent = Math.floor((100 * done) / total);
-  const amount =
-    unit === 'bytes' ? `${formatBytes(done)} of ${formatBytes(total)}` : `${done} of ${total} ${unit ?? ''}`.trimEnd();
-  const left = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
-  return `${describeWork(progress)}, ${amount} (${percent} %)${left}`;
+  return [describeWork(progress), describeFigures(progress)].filter(Boolean).join(', ');
 }
 
 function formatReplication({ backlog, heldWals, arrivedUntil, phase, source }: MigrationStatus): string[] {

@@ -48,7 +48,7 @@ async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): 
   const [startRow, lastRow] = [rows[0], rows.at(-1)];
   if (startRow === undefined || lastRow === undefined || spans.tooWide >= MOST_WIDE_SPANS) return undefined;
   if (comparison.isFenced && rows.length < FEWEST_FENCED_SPAN_ROWS) return undefined;
-  const { source, target, table, level, ctx } = comparison;
+  const { source, target, table, level } = comparison;
   const bounds = comparison.bounds();
   const span = { table: table.table, startRow, stopRow: nextKey(lastRow) };
   const limit = rows.length * SPAN_ROWS_PER_ROW + 1;
@@ -61,14 +61,12 @@ async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): 
     return undefined;
   }
   const onTarget = atOnce ?? (await target.digestRange({ ...span, ...bounds.target, limit: onSource.rows + 1 }));
-  ctx.progress({ table: table.table, phase: 'comparing the rows touched', unit: 'rows' });
   if (!onTarget.done || !isSameRange({ onSource, onTarget }, level)) return undefined;
   return { ...emptyTally(), rowsSource: onSource.rows, rowsTarget: onTarget.rows, cells: onSource.cells };
 }
 
 async function compareBatch(comparison: Comparison, rows: string[]): Promise<Tally> {
   const looks = await lookAtBatch(comparison, rows);
-  comparison.ctx.progress({ table: comparison.table.table, phase: 'comparing the rows touched', unit: 'rows' });
   return {
     rowsSource: looks.filter(({ onSource }) => onSource).length,
     rowsTarget: looks.filter(({ onTarget }) => onTarget).length,

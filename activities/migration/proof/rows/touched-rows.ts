@@ -43,8 +43,21 @@ export class TouchedRows {
   #takenRows = 0;
   #waitingRows = 0;
 
-  constructor(comparisons: readonly Comparison[], pace: (rows: number) => Promise<void>) {
-    this.#pace = pace;
+  constructor(comparisons: readonly Comparison[], ctx: StepContext, rowsPerSecond: number | undefined) {
+    const pace = createPace(ctx, rowsPerSecond);
+    let done = 0;
+    this.#pace = async (rows) => {
+      await pace(rows);
+      // The WALs that are left may list more rows.
+      ctx.progress({
+        phase: 'comparing the rows touched',
+        done,
+        total: this.#takenRows,
+        isTotalRough: true,
+        unit: 'rows',
+      });
+      done += rows;
+    };
     for (const comparison of comparisons) {
       const sets = { waiting: new Set<string>(), read: new Set<string>(), loadedRegions: new Set<string>() };
       const outcome = { tally: emptyTally() };
@@ -160,7 +173,7 @@ async function compareLoaded(
 }
 
 /** Spaces the batches of all tables, so that so many rows a second are read on average. The first second is free. */
-export function createPace(ctx: StepContext, rowsPerSecond: number | undefined): (rows: number) => Promise<void> {
+function createPace(ctx: StepContext, rowsPerSecond: number | undefined): (rows: number) => Promise<void> {
   let freeAtMs = Number.NEGATIVE_INFINITY;
   return async (rows) => {
     if (rowsPerSecond === undefined) return;

@@ -160,8 +160,10 @@ const WATCHED: ReadonlySet<string> = new Set([
 
 /** These details change only with the history, so a figure in them would be hours old. */
 function backlog({ phase }: MigrationStatus): string {
+  if (phase === 'copying')
+    return "**Progress** is in the heartbeat of each table's child workflow, under _Pending Activities_.";
   return WATCHED.has(phase)
-    ? '**Lag and held WALs** are in the last heartbeat of the watch, under _Pending Activities_.'
+    ? '**Progress, lag and held WALs** are in the last heartbeats, under _Pending Activities_.'
     : '';
 }
 

@@ -1,0 +1,42 @@
+import type { StepProgress } from '../../workflows/contract/progress.ts';
+import type { ProgressReport } from './context.ts';
+
+const SAMPLE_EVERY_MS = 5_000;
+/** Before, a few steps forward say nothing of the rest. */
+const LEAST_MS = 30_000;
+/** Older progress would hide a stall. A job reports whole percents, so a shorter time would take a long job for stalled. */
+const REMEMBERED_MS = 900_000;
+
+interface Sample {
+  atMs: number;
+  done: number;
+  left: number;
+}
+
+type Forecast = Pick<StepProgress, 'perSecond' | 'leftMs' | 'isGaining'>;
+
+/** @returns a function that gets every report of one attempt, and answers the rate of its phase and the time that it still needs. */
+export function createForecast(): (report: ProgressReport, nowMs: number) => Forecast {
+  const phases = new Map<string, { samples: Sample[]; done: number }>();
+  return ({ table, phase, done, total, isTotalRough }, nowMs) => {
+    if (done === undefined) return {};
+    const key = `${table} ${phase}`;
+    const known = phases.get(key);
+    const now = { atMs: nowMs, done, left: Math.max(0, (total ?? 0) - done) };
+    // Less than before is the next round of the same work.
+    const samples =
+      known && known.done <= done ? known.samples.filter(({ atMs }) => nowMs - atMs <= REMEMBERED_MS) : [];
+    if (nowMs - (samples.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY) >= SAMPLE_EVERY_MS) samples.push(now);
+    phases.set(key, { samples, done });
+    const [first = now] = samples;
+    const tookMs = nowMs - first.atMs;
+    if (tookMs < SAMPLE_EVERY_MS) return {};
+    const perSecond = Number(((1_000 * (done - first.done)) / tookMs).toPrecision(3));
+    if (tookMs < LEAST_MS || total === undefined || now.left === 0) return { perSecond };
+    // A backlog grows while it is shipped, so only the difference counts. A rough total changes without new work.
+    const gained = isTotalRough ? done - first.done : first.left - now.left;
+    return gained > 0
+      ? { perSecond, leftMs: Math.round((tookMs * now.left) / gained) }
+      : { perSecond, isGaining: false };
+  };
+}
