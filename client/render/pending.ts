@@ -2,14 +2,29 @@ import type { PendingStep } from '../temporal/read-pending.ts';
 import { isInterruption } from '../../workflows/contract/interruptions.ts';
 import { formatSince } from '../../workflows/contract/quantities.ts';
 import { shorten } from '../../workflows/contract/plain-text.ts';
+import { hasOwnWords } from './progress.ts';
 
 const MOST_CHARACTERS = 300;
+/** An attempt that still had the same trouble would have failed again by then. */
+const LONGEST_WAIT_MS = 900_000;
 
 /** It was tried more than once, or failed, or is held by someone: a person must see that. */
 export function isTryingAgain(pending: PendingStep): boolean {
   const { attempt, lastFailure, state } = pending;
   if (isWaiting(pending)) return false;
-  return (attempt > 1 || lastFailure !== undefined || state === 'paused') && !wasTakenOver(pending);
+  return (
+    (attempt > 1 || lastFailure !== undefined || state === 'paused') && !wasTakenOver(pending) && !hasHealed(pending)
+  );
+}
+
+/** A heartbeat alone shows only that the worker lives, so the attempt must have got something done since the failure. */
+function hasHealed({ state, lastFailure, progress }: PendingStep): boolean {
+  if (state !== 'started' || lastFailure?.at === undefined || progress === undefined) return false;
+  if (progress.phase.includes('has not answered') || progress.isGaining === false) return false;
+  const failedMs = Date.parse(lastFailure.at);
+  if (progress.heldWals !== undefined) return Date.parse(progress.heldWals.asOf) > failedMs;
+  const ranMs = Date.parse(progress.at) - failedMs;
+  return progress.leftMs === undefined ? hasOwnWords(progress) && ranMs > LONGEST_WAIT_MS : ranMs > 0;
 }
 
 /** It waits for another run: its attempts are looks, and its progress says for which run. */

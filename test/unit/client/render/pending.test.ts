@@ -22,3 +22,19 @@ test('a step that waits for another run: says for which one, and not how often i
   const step: PendingStep = { step: 'leaseRoot', workflowId: 'w', attempt: 57, state: 'scheduled', lastFailure: BUSY };
   expect(formatTrying(step, 0)).toBe(BUSY.message);
 });
+
+test.each([
+  ['a watch that has read its figures again', { heldWals: { asOf: '2030-01-01T10:00:30Z' } }, false],
+  ['a copy that gains', { leftMs: 5_000 }, false],
+  ['a step that has worked for twenty minutes', { at: '2030-01-01T10:20:00Z' }, false],
+  ['a watch with the figures of the failed attempt', { heldWals: { asOf: '2030-01-01T09:59:00Z' } }, true],
+  ['a copy with the heartbeat of the failed attempt', { leftMs: 5_000, at: '2030-01-01T09:59:00Z' }, true],
+  ['a step that only lives', {}, true],
+  ['a step that waits for a silent cluster', { leftMs: 5_000, phase: 'export; old has not answered x' }, true],
+])('the last failure of %s', (_what, figures, isShown) => {
+  const lastFailure = { code: 'agent.unavailable', message: 'no answer', at: '2030-01-01T10:00:00Z' };
+  const progress = { step: 'a', phase: 'working', at: '2030-01-01T10:01:00Z', ...figures };
+  expect(isTryingAgain({ step: 'a', workflowId: 'w', attempt: 4, state: 'started', lastFailure, progress })).toBe(
+    isShown,
+  );
+});
