@@ -156,6 +156,8 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     setPeerTables: (id, tables) => call('setPeerTables', { id, tables }),
     setPeerBandwidth: (id, bytesPerSecond) => call('setPeerBandwidth', { id, bytesPerSecond }),
     readPeerQueues: (id) => call('readPeerQueues', { id }),
+    measureQueuedWals: (id) => call('measureQueuedWals', { id }),
+    countRefusedBatches: () => call('countRefusedBatches'),
     readWalRoot: () => call('readWalRoot'),
     rollWals: () => call('rollWals'),
     listLiveWals: () => call('listLiveWals'),

@@ -14,6 +14,10 @@ export interface ReplicationVerbs {
   setPeerBandwidth(id: PeerId, bytesPerSecond: number): Promise<void>;
   /** The queues of a peer as the queue store has them now. Any read error throws: never an empty answer. */
   readPeerQueues(id: PeerId): Promise<PeerQueues>;
+  /** The WALs in those queues with their true lengths, which costs a call to a DataNode for each open one. Only for display. */
+  measureQueuedWals(id: PeerId): Promise<QueuedWal[]>;
+  /** How many replicated batches the live servers have refused since they started, as far as their metrics say (HB172). */
+  countRefusedBatches(): Promise<number>;
   /** Where the gateway looks for WALs, and what is there. */
   readWalRoot(): Promise<WalRoot>;
   /** Starts a roll of every live server's WALs. The call returns BEFORE the roll has happened (H2). */
@@ -72,6 +76,10 @@ export type PeerInfo = z.output<typeof peer>;
 
 /** `startedMs` is in the name, as is the group (multiwal). */
 export const wal = z.object({ name: text, group: text, startedMs: count });
+
+/** `isNext`: it is the oldest of its group, so the peer ships it now. */
+export const queuedWal = z.object({ name: text, bytes: count, shippedBytes: count, isNext: z.boolean() });
+export type QueuedWal = z.output<typeof queuedWal>;
 
 /** WALs of user tables in the folder of a server that is gone: its recovery goes on, or ended half way. */
 const leftWals = z.object({

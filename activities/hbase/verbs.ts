@@ -17,7 +17,7 @@ import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
 import { fenceProbe, tableLocks } from './fence-verbs.ts';
 import { fileEntry, fileGroups, folderRights, measure, subfolder } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
-import { bulkLoads, liveWals, peer, queues, walRoot, loadedFile } from './replication-verbs.ts';
+import { bulkLoads, liveWals, peer, queuedWal, queues, walRoot, loadedFile } from './replication-verbs.ts';
 import { cell, deleteMarker, rangeDigest, rowPage, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot } from './snapshot-verbs.ts';
 import {
@@ -137,6 +137,8 @@ export const VERBS = {
   setPeerTables: change,
   setPeerBandwidth: change,
   readPeerQueues: read(queues),
+  measureQueuedWals: read(z.array(queuedWal)),
+  countRefusedBatches: read(count),
   readWalRoot: read(walRoot),
   rollWals: change,
   listLiveWals: read(z.array(liveWals)),

@@ -15,6 +15,7 @@ import {
   addPeer,
   findBulkLoads,
   heldWalBytes,
+  measureQueuedWals,
   readPeerQueues,
   readWalRoot,
   removePeer,
@@ -191,6 +192,8 @@ function createReplicationVerbs(state: ClusterState) {
     setPeerBandwidth: (id, bytesPerSecond) => setPeerBandwidth(state, id, bytesPerSecond),
     readWalRoot: async () => readWalRoot(state),
     readPeerQueues: async (id) => readPeerQueues(state, id),
+    measureQueuedWals: async (id) => measureQueuedWals(state, id),
+    countRefusedBatches: async () => 0,
     rollWals: async () => requestRoll(state),
     listLiveWals: async () =>
       state.servers

@@ -103,6 +103,17 @@ module TemporalHBase
       end
     end
 
+    def count_refused_batches(_request)
+      counts = @cluster.fan_out.map(info_ports.select { |_, port| port > 0 }) do |server, port|
+        query = "#{info_scheme}://#{server.getHostname}:#{port}/jmx?qry=Hadoop:service=HBase,name=RegionServer,sub=Replication"
+        beans = read_json(query)['beans']
+        # A sum without this server would look like a rise at the next reading.
+        raise Refusal.new('failed', "#{server} has no metrics at the moment") if beans.empty?
+        beans.first['sink.failedBatches'].to_i
+      end
+      counts.inject(0) { |sum, count| sum + count }
+    end
+
     private
 
     # [[server, port], ...] of all live servers. A port comes only with the load of every region, so it is asked once for

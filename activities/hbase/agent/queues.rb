@@ -25,6 +25,25 @@ module TemporalHBase
         'bytes' => bytes(found, listings.flatten) }
     end
 
+    def measure_queued_wals(request)
+      queues = store
+      found = queues.read(request.fetch('id'))
+      files = @cluster.fan_out.map(@wals.server_folders) { |folder| @wals.children(folder.getPath) }.flatten
+      sizes = sizes_of(found, files)
+      paths = files.inject({}) { |map, status| map.update(status.getPath.getName => status.getPath) }
+      groups = found.map { |queue| queue['wals'].group_by { |wal| wal['group'] }.values.map { |wals| [queue, wals] } }.flatten(1)
+      @cluster.fan_out.map(groups) do |queue, wals|
+        names = wals.sort_by { |wal| wal['startedMs'] }.map { |wal| wal['name'] }
+        position = queues.position(queue, names.first)
+        open_bytes = paths.key?(names.last) ? @wals.written_bytes(paths[names.last]) : 0
+        names.map do |name|
+          shipped = name == names.first ? position : 0
+          { 'name' => name, 'isNext' => name == names.first, 'shippedBytes' => shipped,
+            'bytes' => [sizes[name], shipped, name == names.last ? open_bytes : 0].max }
+        end
+      end.flatten
+    end
+
     def queues_of(peer)
       store.read(peer)
     end
@@ -74,10 +93,14 @@ module TemporalHBase
 
     # Each WAL is held once, however many queues name it.
     def bytes(queues, open_files)
+      sizes_of(queues, open_files).values.inject(0) { |sum, size| sum + size }
+    end
+
+    def sizes_of(queues, open_files)
       sizes = open_files.inject({}) { |map, s| map.update(s.getPath.getName => s.getLen) }
       names = queues.map { |q| q['wals'].map { |w| w['name'] } }.flatten.uniq
       sizes.update(old_sizes(names.reject { |name| sizes.key?(name) }))
-      names.inject(0) { |sum, name| sum + (sizes[name] || 0) }
+      names.inject({}) { |map, name| map.update(name => sizes[name] || 0) }
     end
 
     # The watch asks every few seconds, and a way back holds days of WALs. A WAL in oldWALs keeps its size.
@@ -109,6 +132,14 @@ module TemporalHBase
         return found if found && before == versions
       end
       raise Refusal.new('failed', "the replication queues changed during each of #{ATTEMPTS} readings")
+    end
+
+    # How many bytes of a WAL are shipped; 0 for one that has left the queue meanwhile.
+    def position(queue, wal)
+      data = with_session { |session| session.getData("#{root}/#{queue['server']}/#{queue['queue']}/#{wal}", false, nil) }
+      data ? Java::OrgApacheHadoopHbaseZookeeper::ZKUtil.parseWALPositionFrom(data) : 0
+    rescue Java::OrgApacheZookeeper::KeeperException::NoNodeException
+      0
     end
 
     def hfile_refs(peer)

@@ -7,10 +7,16 @@ module TemporalHBase
       @storage = storage
       @wals = wals
       @live_servers = live_servers
+      @positions = {}
+    end
+
+    # As `read` has found it.
+    def position(_queue, wal)
+      [@positions.fetch(wal, 0), 0].max
     end
 
     def hfile_refs(peer)
-      @storage.getReplicableHFiles(peer).size
+      @storage.hasData ? @storage.getReplicableHFiles(peer).size : 0
     end
 
     # The table has no such time, and a gateway of this line need not know ZooKeeper.
@@ -20,7 +26,8 @@ module TemporalHBase
 
     # An offset only moves forward, so one that is read before the files can only make a queue look longer.
     def read(peer)
-      stored = @storage.listAllQueues.select { |data| data.getId.getPeerId == peer }
+      # HBase makes the table with the first peer.
+      stored = @storage.hasData ? @storage.listAllQueues.select { |data| data.getId.getPeerId == peer } : []
       live = @live_servers.call.map { |server| server.to_s }
       wals = list_wals
       with_own_queue = stored.map { |data| data.getId }.reject { |id| id.isRecovered }.map { |id| id.getServerName.to_s }
@@ -41,6 +48,7 @@ module TemporalHBase
       owner = (id.isRecovered ? id.getSourceServerName.get : id.getServerName).to_s
       offsets = {}
       data.getOffsets.each { |group, offset| offsets[group] = offset }
+      offsets.each_value { |offset| @positions[offset.getWal] = offset.getOffset }
       describe(peer, id.getServerName.to_s, owner, held(wals, owner, offsets))
     end
 

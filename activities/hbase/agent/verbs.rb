@@ -81,6 +81,8 @@ module TemporalHBase
     'setPeerTables' => [:peers, :change_peer_tables, :change],
     'setPeerBandwidth' => [:peers, :change_peer_bandwidth, :change],
     'readPeerQueues' => [:queues, :read_peer_queues, :read],
+    'measureQueuedWals' => [:queues, :measure_queued_wals, :read],
+    'countRefusedBatches' => [:facts, :count_refused_batches, :read],
     'readWalRoot' => [:wals, :read_wal_root, :read],
     'rollWals' => [:wals, :roll_wals, :change],
     'listLiveWals' => [:wals, :list_live_wals, :read],

@@ -109,6 +109,16 @@ module TemporalHBase
       []
     end
 
+    # A listing of HDFS lacks the block that is being written. 0 for a WAL that has moved meanwhile.
+    def written_bytes(path)
+      stream = files.open(path)
+      stream.respond_to?(:getVisibleLength) ? stream.getVisibleLength : 0
+    rescue Java::JavaIo::FileNotFoundException
+      0
+    ensure
+      stream.close if stream
+    end
+
     def old_wals
       children(HadoopFs::Path.new(root, 'oldWALs')).map { |s| s.isDirectory ? children(s.getPath) : [s] }.flatten
     end

@@ -5,7 +5,6 @@ import type { Side } from '../../../workflows/contract/run.ts';
 import { namePorts } from '../../facts/closed-ports.ts';
 import { parseQuorum } from '../../facts/endpoints.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import type { PeerQueues } from '../../hbase/replication-verbs.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 
 /** A link is reported when it is broken at two checks in a row. */
@@ -36,12 +35,12 @@ export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
 export function watchServers(
   { input, world, withoutServersSinceMs: since }: ServersWatch,
   { side, cluster }: { side: Side; cluster: ClusterName },
-  queues: PeerQueues | undefined,
+  liveServers: number,
 ): WatchEvent[] {
   const [key, nowMs] = [`no-servers:${side}`, world.ctx.nowMs()];
   const sinceMs = since.get(side) ?? nowMs;
   since.delete(side);
-  if (input.links === undefined || queues?.liveServers.length !== 0) return [];
+  if (input.links === undefined || liveServers > 0) return [];
   since.set(side, sinceMs);
   const isLasting = nowMs - sinceMs >= LINKS_EVERY_MS || input.seen.includes(key);
   return isLasting ? [{ key, kind: 'link', message: `No region server of ${cluster} is running.` }] : [];

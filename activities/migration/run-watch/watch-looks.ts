@@ -1,7 +1,11 @@
 import type { PeerId } from '../../../workflows/contract/names.ts';
 import type { HeldWals, Locality, ReplicationBacklog } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
-import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
+import {
+  REFUSED_BATCHES,
+  type WatchEvent,
+  type WatchRunInput,
+} from '../../../workflows/contract/migration/run-watch.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster, PeerInfo, PeerQueues } from '../../hbase/cluster.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
@@ -25,6 +29,7 @@ import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
 import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
+import { judgeRefused, type Shipping } from './watch-shipping.ts';
 import type { LookKind } from './watch-sight.ts';
 import { watchTwins } from './watch-twins.ts';
 import { startWritesWatch, watchWrites, type WritesWatch } from './watch-writes.ts';
@@ -47,6 +52,7 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
   /** Bulk-loaded files in the queue of each peer, and since when there are any. */
   refs: Map<PeerId, { count: number; sinceMs: number }>;
   nextWals: readonly NextWal[];
+  shipping: Shipping;
   heldWals?: HeldWals;
   /** WALs held on the target, which may be looked at first. */
   targetWals?: HeldWals;
@@ -96,6 +102,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     samples: { source: [], target: [] },
     refs: new Map(),
     nextWals: [],
+    shipping: { isRefused: seen.includes(REFUSED_BATCHES) },
     rootDirs: {},
     provenTables: { source: new Map(), target: new Map() },
     clearAtMs: {},
@@ -143,10 +150,10 @@ async function lookAtSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   trackRefs(watch, shipped);
   const enabled = shipped.filter(([id]) => listShippingPeers(watch).some((peer) => peer.id === id));
   const waiting = enabled.map(([, ofPeer]) => ofPeer);
-  watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs);
+  watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs, watch.shipping.wals);
   watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs });
   const stuck = judgeStuck(watch.nextWals, { nowMs, target: run.target });
-  return [...events, ...judgeStuckRefs(watch.refs, nowMs), ...stuck];
+  return [...events, ...judgeStuckRefs(watch.refs, nowMs), ...stuck, ...judgeRefused(watch.shipping, run.target)];
 }
 
 /** The target holds WALs for the window of the proofs; the copies fill it as well. */
@@ -170,7 +177,9 @@ async function lookAtSide(watch: RunWatch, side: Side) {
   const limitPercent = side === 'source' ? input.diskLimitPercent : undefined;
   const place = { side, cluster: run[side] };
   const ofDisk = judgeDisk({ place, heldWals, waveBytes, seen: input.seen, limitPercent });
-  return { queues, heldWals, events: [...ofDisk, ...watchServers(watch, place, queues[0]?.[1])] };
+  // Before the first compare the run has no queue on the target.
+  const servers = queues[0]?.[1].liveServers ?? (await cluster.listLiveWals());
+  return { queues, heldWals, events: [...ofDisk, ...watchServers(watch, place, servers.length)] };
 }
 
 /** A removed peer is for `judgePeerChanges` to see. */

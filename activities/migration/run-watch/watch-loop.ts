@@ -9,7 +9,8 @@ import { keepProbingLag } from './probe-lag.ts';
 import { showFigures, withdrawFigures } from './show-figures.ts';
 import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { keepReadingLocality, readLocality } from './watch-locality.ts';
-import { LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
+import { keepReadingShipping } from './watch-shipping.ts';
+import { listShippingPeers, LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
 import { findResolved, judgeSight, LOOK_KINDS, type Sight, startSight, toBlind } from './watch-sight.ts';
 
 const POLL_MS = 3_000;
@@ -70,7 +71,12 @@ async function watchOn(state: WatchLoop): Promise<WatchEvent> {
   const { input, watch } = state;
   const pause = (ms: number): Promise<void> => sleepOn(state, ms);
   const loops = [...sights.map((sight) => keepLooking(state, sight)), watchSights(state, sights)];
-  loops.push(keepProbingLag(watch, pause), keepReadingLocality(watch, pause));
+  const listPeerIds = (): string[] => listShippingPeers(watch).map(({ id }) => id);
+  loops.push(
+    keepProbingLag(watch, pause),
+    keepReadingLocality(watch, pause),
+    keepReadingShipping(watch, { listPeerIds, pause }),
+  );
   if (input.arrival) loops.push(keepProvingArrivals(watch, pause));
   try {
     return await Promise.race(loops);

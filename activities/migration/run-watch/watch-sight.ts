@@ -1,6 +1,6 @@
 import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
-import type { WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import { REFUSED_BATCHES, type WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 
 /**
  * What the watch looks at, each in its own time: one that fails or takes long hides nothing of the others. A target that is
@@ -78,7 +78,7 @@ export function toBlind({ kind, seenAtMs, why }: Sight): WatchEvent {
  * dropped table its rows, a bulk load stays in no queue: these stand until a person has acted.
  */
 const LIFTED: Record<LookKind, RegExp> = {
-  disk: new RegExp(`^(disk-(?!.*:target)|no-servers:source|hfile-refs:|peer-lags:${OWN_PREFIX})`),
+  disk: new RegExp(`^(disk-(?!.*:target)|no-servers:source|hfile-refs:|peer-lags:${OWN_PREFIX}|${REFUSED_BATCHES})`),
   'target-disk': /^(disk-.*|no-servers):target/,
   peers: /^(peer-changed:.*:(widened|moved|disabled)|(marker|tables)-taken:.*|unguarded(:second)?)$/,
   schemas: /^(schema-changed|table-rewritten|not-replicated):/,

@@ -161,7 +161,11 @@ function formatReplication({ backlog, heldWals, arrivedUntil, phase, source }: M
   const lines: string[] = [];
   if (backlog !== undefined) {
     const lag = backlog.probeLagMs === undefined ? '' : `, lag ${formatDuration(backlog.probeLagMs)}`;
-    lines.push(`  replication: ${backlog.wals} WALs, ${formatBytes(backlog.bytes)}${lag} (as of ${backlog.asOf})`);
+    const unshipped =
+      backlog.unshippedBytes === undefined ? '' : `, ${formatBytes(backlog.unshippedBytes)} not shipped`;
+    lines.push(
+      `  replication: ${backlog.wals} WALs, ${formatBytes(backlog.bytes)}${unshipped}${lag} (as of ${backlog.asOf})`,
+    );
   }
   if (arrivedUntil !== undefined) lines.push(`  a failover would keep every write before ${arrivedUntil}`);
   if (phase === 'way-back') return heldWals ? [`  held WALs on ${source}: ${formatHeld(heldWals)}`] : [];

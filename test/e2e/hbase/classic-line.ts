@@ -57,6 +57,8 @@ export function defineClassicLineTests(line: HBaseLineName): void {
         describe: async () => JSON.stringify(await cluster.readPeerQueues('p1')),
       });
       expect(queues.map(({ server }) => server).toSorted()).toEqual(liveServers.toSorted());
+      const measured = await cluster.measureQueuedWals('p1');
+      expect(measured.filter(({ isNext }) => isNext)).toHaveLength(newestWals.length);
       for (const server of liveServers) {
         expect(newestWals.filter((wal) => wal.server === server).length).toBeGreaterThan(1);
       }

@@ -78,6 +78,9 @@ describe('replication', () => {
               value: '01',
             });
           }
+          const countUnshipped = async () =>
+            (await source.measureQueuedWals(id)).reduce((sum, wal) => sum + wal.bytes - wal.shippedBytes, 0);
+          expect(await countUnshipped()).toBeGreaterThan(50 * 50);
           await source.rollWals();
           // HDFS knows the length of a WAL only when the server has closed it, which comes after the roll.
           await waitForQueues(
@@ -96,6 +99,10 @@ describe('replication', () => {
           const drained = await waitForQueues(source, id, isDrained);
           expect(drained).toMatchObject({ crashingServers: [], hfileRefs: 0 });
           expect(await digestWhole(target, table)).toEqual(await digestWhole(source, table));
+          await source.putRow(table, { row: '01', family: 'a', qualifier: 'q', value: 'ab'.repeat(10_000) });
+          const readPosition = async () =>
+            Math.max(...(await source.measureQueuedWals(id)).map((wal) => wal.shippedBytes));
+          await expect.poll(readPosition, { timeout: 30_000 }).toBeGreaterThan(10_000);
           expect(await source.findBulkLoads([table], Date.now() - 600_000)).toEqual([]);
           await source.setPeerBandwidth(id, 0);
           expect(await readPeer(source, id)).toEqual({ ...peer, enabled: true });

@@ -142,3 +142,6 @@ export type SeenEvent = WatchEvent & {
   /** The files of this bulk load could not be carried to the target. */
   isRefused?: true;
 };
+
+/** The key of the event that the target refuses what the run's peers ship. */
+export const REFUSED_BATCHES = 'peer-lags:refused-batches';

@@ -1,19 +1,23 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { PeerId, TableName } from '../../../../workflows/contract/names.ts';
 import type { ReplicationBacklog } from '../../../../workflows/contract/progress.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { HBaseCluster, PeerQueues } from '../../../hbase/cluster.ts';
+import type { QueuedWal } from '../../../hbase/replication-verbs.ts';
 import { measureDrain } from '../../../migration/draining/measure-drain.ts';
 import { watchClosedTargets } from '../../../migration/draining/closed-targets.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../../../migration/draining/sentinels.ts';
 import { recordForPair } from '../../../migration/run-watch/show-figures.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
-import { measureBacklog } from '../../../replication/measure-backlog.ts';
+import { measureBacklog, measureQueuedWals, sumShipped } from '../../../replication/measure-backlog.ts';
 import { requirePeer } from '../../../replication/peers.ts';
 import { createShippedCheck } from '../../../replication/shipped.ts';
-import { type MissingPart, waitUntil } from '../../../step/wait-until.ts';
+import { type StepContext, withProgress } from '../../../step/context.ts';
+import { atMostEach, type MissingPart, waitUntil } from '../../../step/wait-until.ts';
 
 const POLL_MS = 500;
+const MEASURE_EVERY_MS = 2_000;
 const PROBE_POLL_MS = 50;
 /** A probe that takes longer is behind a backlog: look at the queues again. */
 const PROBE_LIMIT_MS = 5_000;
@@ -46,16 +50,16 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
   const areClosedWalsShipped = createShippedCheck(ctx);
   const describeClosedTarget = watchClosedTargets({ source, target }, ctx);
-  let mostWals = 0;
+  const measureShipped = startMeasuring({ source, peerIds }, ctx);
   return waitUntil<ReplicationBacklog>({ ctx, everyMs: POLL_MS }, async () => {
     const peers = await Promise.all(peerIds.map((id) => requirePeer(source, id)));
     const disabled = peers.find(({ enabled }) => !enabled);
     // By someone else, who may enable it again. The watch reports it.
     if (disabled) return { missing: `peer ${disabled.id} of ${source.name} is disabled and ships nothing` };
     const queues = await Promise.all(peerIds.map((id) => source.readPeerQueues(id)));
-    const backlog = measureBacklog(queues, ctx.nowMs());
-    mostWals = Math.max(mostWals, backlog.wals);
-    const shipped = { done: mostWals - backlog.wals, total: mostWals, unit: 'wals' } as const;
+    const { wals, done } = await measureShipped();
+    const backlog = measureBacklog(queues, ctx.nowMs(), wals);
+    const shipped = wals && ({ done, total: done + (backlog.unshippedBytes ?? 0), unit: 'bytes' } as const);
     const missing = (await describeClosedTarget(peers)) ?? describePhase(queues);
     const left: MissingPart = { missing, ...shipped, backlog };
     recordForPair({ run, world }, backlog);
@@ -63,14 +67,43 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
     const markerTable = await toFreeMarker(source, planned);
     const carriesMarker = peers.some(({ tables }) => tables.some(({ table }) => table === markerTable));
     if (markerTable !== undefined && !carriesMarker) return { found: backlog };
+    // A backlog in the open WALs shows only as a late probe, so its figures stay in the progress.
+    const probing = withProgress(ctx, () => ctx.progress({ phase: missing, ...shipped, backlog }));
     const probeLagMs =
       markerTable === undefined
-        ? await measureDrain({ ctx, source, target, peerIds, timeLimitMs: DRAIN_LIMIT_MS })
-        : await probe({ source, target, markerTable }, world);
+        ? await measureDrain({ ctx: probing, source, target, peerIds, timeLimitMs: DRAIN_LIMIT_MS })
+        : await probe({ source, target, markerTable }, probing);
     if (probeLagMs === undefined) return left;
     recordForPair({ run, world }, { ...backlog, probeLagMs });
     return { found: { ...backlog, probeLagMs, asOf: new Date(ctx.nowMs()).toISOString() } };
   });
+}
+
+interface Shipped {
+  /** Absent until the first measurement. */
+  wals?: QueuedWal[];
+  /** Bytes since then. */
+  done: number;
+}
+
+/** The figures are only shown, so the catch-up continues without them. */
+function startMeasuring(
+  { source, peerIds }: { source: HBaseCluster; peerIds: PeerId[] },
+  ctx: StepContext,
+): () => Promise<Shipped> {
+  let shipped: Shipped = { done: 0 };
+  const measure = atMostEach({ ctx, everyMs: MEASURE_EVERY_MS }, async () => {
+    try {
+      const wals = await measureQueuedWals(source, peerIds);
+      shipped = { wals, done: shipped.done + sumShipped(shipped.wals ?? wals, wals) };
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof Failure)) throw error;
+      shipped = { done: 0 };
+      ctx.log(`the backlog of ${source.name} was not measured: ${error.message}`);
+    }
+  });
+  return () => measure().then(() => shipped);
 }
 
 interface Probe {
@@ -80,7 +113,7 @@ interface Probe {
 }
 
 /** The true lag: from a put on every source server to its sight on the target. undefined when it took too long. */
-async function probe({ source, target, markerTable }: Probe, { ctx }: StepWorld): Promise<number | undefined> {
+async function probe({ source, target, markerTable }: Probe, ctx: StepContext): Promise<number | undefined> {
   const startedMs = ctx.nowMs();
   const sentinels: Sentinels = new Map();
   await putSentinels({ source, markerTable }, { sentinels, value: `catch-up ${startedMs}` });
@@ -89,7 +122,7 @@ async function probe({ source, target, markerTable }: Probe, { ctx }: StepWorld)
     async () => {
       const missing = await listMissingSentinels({ target, markerTable }, sentinels);
       if (missing.length === 0) return { found: ctx.nowMs() - startedMs };
-      return { missing: 'probe on its way', done: sentinels.size - missing.length, total: sentinels.size };
+      return { missing: 'probe on its way' };
     },
   );
 }

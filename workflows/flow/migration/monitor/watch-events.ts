@@ -7,6 +7,7 @@ import { kindOf } from '../run-kind.ts';
 import { getWave, type Run } from '../run.ts';
 import { STANDING_WHOLE_EVERY_MS } from '../verify/proofs.ts';
 import { getAdvice } from './open-events.ts';
+import { explainLag } from './lag-blocker.ts';
 import { showMissingTwins } from './other-peers.ts';
 
 /** HBase keeps shipped WALs for ten minutes by default. After a longer blind time, a bulk load may have gone with them. */
@@ -29,6 +30,7 @@ export function applyWatchAnswer(run: Run, answer: WatchEvent): void {
       raiseProblem(run, problem);
     }
   }
+  explainLag(run);
   run.tracker.recordMilestone('watch');
 }
 

@@ -2,6 +2,7 @@ import type { PeerRef } from '../../../contract/migration/plan.ts';
 import type { Peer } from '../../../contract/migration/run-state.ts';
 import type { PeerId, TableName } from '../../../contract/names.ts';
 import type { ReplicationBacklog } from '../../../contract/progress.ts';
+import { explainLag } from '../monitor/lag-blocker.ts';
 import { step } from '../../step-proxies.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { type Run, getLiveWave } from '../run.ts';
@@ -111,6 +112,7 @@ export async function removeIdlePeers({ ref, state }: Run): Promise<void> {
 /** Shows the blocker `lag` until the peers have caught up. */
 export async function catchUp(run: Run, what: string): Promise<void> {
   run.tracker.block({ code: 'lag', message: `${what} has not caught up yet` });
+  explainLag(run);
   const backlog = await waitForCatchUp(run, what);
   run.tracker.unblock('lag');
   run.tracker.update({ backlog });

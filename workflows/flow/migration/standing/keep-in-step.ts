@@ -7,6 +7,7 @@ import { isDryRun, noteWait } from '../../dry-run.ts';
 import { isCancelled } from '../../workflow-failure.ts';
 import { waitForOtherCommands } from '../../other-commands.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
+import { explainLag } from '../monitor/lag-blocker.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import { forgetRemovedPeers } from '../monitor/watch.ts';
 import { addPeer, enablePeer, waitForCatchUp } from '../peers/peers.ts';
@@ -127,6 +128,7 @@ async function measureLag(run: Run, givesWay: () => boolean): Promise<void> {
   if (!(await condition(isOver, LATE_MS, { summary: 'shows a target that is behind' }))) {
     const fix = `find out what stops it: the logs of the region servers of ${ref.source} say what ${ref.target} refuses`;
     tracker.block({ code: BEHIND, message: `${ref.target} is behind: what was written last has not arrived`, fix });
+    explainLag(run);
     tracker.recordMilestone('wait');
     // A new run of the workflow keeps the blocker, and measures again.
     await condition(() => isOver() || history.isLong);

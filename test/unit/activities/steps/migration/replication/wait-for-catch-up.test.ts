@@ -2,18 +2,19 @@ import { expect, test } from 'vitest';
 import { waitForCatchUp } from '../../../../../../activities/steps/migration/replication/wait-for-catch-up.ts';
 import { createStepsFixture, MARKER, PEER_ID, TABLE } from '../../steps-fixture.ts';
 
-test('a backlog that shrinks: is told as WALs done of a total, from which the time left follows', async () => {
+test('a backlog that is only in the open WALs is shown in bytes, until it is shipped', async () => {
   const fixture = await createStepsFixture({ traits: { shipDelayMs: 20_000 } });
-  const { old, run, settle } = fixture;
+  const { old, run, clock } = fixture;
   await fixture.replicate(20);
-  await settle(old.cluster.disablePeer(PEER_ID));
-  for (let number = 0; number < 5; number += 1) await settle(old.cluster.rollWals());
-  await settle(old.cluster.enablePeer(PEER_ID));
+  old.state.isCutOff = true;
+  for (let row = 0x10; row < 0xd8; row += 1) fixture.write(row.toString(16), '01');
+  clock.after(20_000, () => void (old.state.isCutOff = false));
   await fixture.call(waitForCatchUp, { run, peerIds: [PEER_ID], markerTable: MARKER });
-  const seen = fixture.progress.filter(({ unit }) => unit === 'wals');
-  expect(seen[0]).toMatchObject({ done: 0 });
-  expect(Math.max(...seen.map(({ done = 0 }) => done))).toBeGreaterThan(0);
-  expect(seen.every(({ done = 0, total = 0 }) => done < total)).toBe(true);
+  const seen = fixture.progress.filter(({ phase, unit }) => phase === 'catching up' && unit === 'bytes');
+  expect(seen[0].done).toBe(0);
+  expect(seen[0].total).toBeGreaterThanOrEqual(20_000);
+  expect(seen[0].backlog.unshippedBytes).toBe(seen[0].total);
+  expect(seen.at(-1).done).toBeGreaterThan(0);
 });
 
 test('a table that is disabled on the target: is named as the reason, until it is enabled', async () => {

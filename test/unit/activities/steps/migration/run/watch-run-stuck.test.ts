@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
-import { createStepsFixture, PEER_ID } from '../../steps-fixture.ts';
+import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps-fixture.ts';
 
 test('a cell that the target refuses: the WAL at which replication has stopped is said, and since when', async () => {
   const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
@@ -19,4 +19,41 @@ test('a cell that the target refuses: the WAL at which replication has stopped i
   expect(event.message).toContain(`has not gone on since ${new Date(sinceMs + 20_000).toISOString().slice(0, 15)}`);
   expect(event.message).toMatch(/is at the WAL \S+ of \S+, with 1 behind it/);
   expect(clock.nowMs() - sinceMs).toBeGreaterThan(600_000);
+});
+
+const toWatch = ({ run, table, clock }, seen = []) => ({
+  run,
+  peerIds: [PEER_ID],
+  tables: [table],
+  sinceMs: clock.nowMs(),
+  accepted: [],
+  links: [],
+  seen,
+});
+
+test('batches that the target refuses are reported only while a queue of the run does not advance', async () => {
+  const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
+  await fixture.replicate();
+  const { clock } = fixture;
+  replaceVerbs(fixture, { countRefusedBatches: async () => clock.nowMs() }, 'new');
+  const stopsAtMs = clock.nowMs() + 120_000;
+  for (let row = 0; row < 5; row += 1) clock.after(120_000, () => fixture.write(`0${row}`, 'ab'.repeat(1_001)));
+  const { key, message } = await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
+  expect(message).toContain('new refuses replicated batches');
+  expect(clock.nowMs() - stopsAtMs).toSatisfy((ms) => ms > 0 && ms < 60_000);
+  clock.after(120_000, () => void (fixture.new.state.traits.largestCellBytes = Infinity));
+  expect(await fixture.settle(watchRun.run(toWatch(fixture, [key]), fixture.stepWorld))).toMatchObject({
+    key,
+    gone: true,
+  });
+  expect(clock.nowMs() - stopsAtMs).toBeGreaterThan(120_000);
+});
+
+test('a target without a server is reported before the first compare too', async () => {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  for (const server of fixture.new.state.servers) server.live = false;
+  expect(await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld))).toMatchObject({
+    key: 'no-servers:target',
+  });
 });

@@ -1,0 +1,71 @@
+/** Reads how far the peers have shipped, beside the watch: the length of an open WAL is known only to its DataNodes, which may hang. */
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { REFUSED_BATCHES, type WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { ClusterName, PeerId } from '../../../workflows/contract/names.ts';
+import type { RunRef } from '../../../workflows/contract/run.ts';
+import type { QueuedWal } from '../../hbase/replication-verbs.ts';
+import { measureQueuedWals } from '../../replication/measure-backlog.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+
+const EVERY_MS = 15_000;
+/** The position in a WAL without an entry stays 0. */
+const HEADER_BYTES = 256;
+
+export interface Shipping {
+  wals?: QueuedWal[] | undefined;
+  /** The target's count. It is read only while a queue does not advance, since it includes the batches of other sources. */
+  refusedBatches?: number | undefined;
+  isRefused: boolean;
+}
+
+interface ShippingWatch {
+  run: RunRef;
+  world: StepWorld;
+  shipping: Shipping;
+}
+
+export async function keepReadingShipping(
+  watch: ShippingWatch,
+  { listPeerIds, pause }: { listPeerIds: () => PeerId[]; pause: (ms: number) => Promise<void> },
+): Promise<never> {
+  const { ctx } = watch.world;
+  for (;;) {
+    await pause(EVERY_MS);
+    try {
+      watch.shipping = await readShipping(watch, listPeerIds());
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof Failure)) throw error;
+      watch.shipping = { isRefused: watch.shipping.isRefused };
+      ctx.log(`the backlog of ${watch.run.source} was not measured: ${error.message}`);
+    }
+  }
+}
+
+export function judgeRefused({ isRefused }: Shipping, target: ClusterName): WatchEvent[] {
+  const message = `${target} refuses replicated batches, which are sent again. The logs of its region servers say why, after "Unable to accept edit".`;
+  return isRefused ? [{ key: REFUSED_BATCHES, kind: 'peer-lags', message }] : [];
+}
+
+async function readShipping(
+  { run, world: { deps }, shipping: before }: ShippingWatch,
+  peerIds: PeerId[],
+): Promise<Shipping> {
+  if (peerIds.length === 0) return { isRefused: false };
+  const wals = await measureQueuedWals(await deps.cluster(run.source), peerIds);
+  if (before.wals === undefined) return { wals, isRefused: before.isRefused };
+  if (!isAnyStalled(before.wals, wals)) return { wals, isRefused: false };
+  const refusedBatches = await (await deps.cluster(run.target)).countRefusedBatches();
+  // A source waits up to five minutes before it sends a batch again.
+  return {
+    wals,
+    refusedBatches,
+    isRefused: before.isRefused || refusedBatches > (before.refusedBatches ?? refusedBatches),
+  };
+}
+
+function isAnyStalled(before: readonly QueuedWal[], now: readonly QueuedWal[]): boolean {
+  const waiting = before.filter(({ isNext, bytes, shippedBytes }) => isNext && bytes - shippedBytes > HEADER_BYTES);
+  const shipped = new Map(now.map(({ name, shippedBytes }) => [name, shippedBytes]));
+  return waiting.some(({ name, shippedBytes }) => shipped.get(name) === shippedBytes);
+}

@@ -1,0 +1,14 @@
+import { REFUSED_BATCHES } from '../../../contract/migration/run-watch.ts';
+import type { Run } from '../run.ts';
+
+const CAUSE = '. Cause: ';
+
+/** Adds to the blockers of a target that is behind what the watch knows of the cause, and removes what is over. */
+export function explainLag({ tracker, state }: Run): void {
+  const cause = state.watched.seen.findLast(({ key }) => key === REFUSED_BATCHES || key.startsWith('no-servers:'));
+  for (const blocker of tracker.status.blockers.filter(({ code }) => code === 'lag' || code === 'replication-lag')) {
+    const [behind = ''] = blocker.message.split(CAUSE);
+    const message = cause ? `${behind}${CAUSE}${cause.message}` : behind;
+    if (message !== blocker.message) tracker.block({ ...blocker, message });
+  }
+}
