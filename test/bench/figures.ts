@@ -99,9 +99,10 @@ export function formatTable(all: Row[]): string {
 function toRows(figures: Figures): Row[] {
   const { oneTableRatio, twentyTablesRatio, writePauseMs, agentCallMsMedian, startRatios, takeoverMs, walRowsRatio } =
     figures;
-  const all: [string, number | null, number, Row['unit']][] = [
-    ['one table, by us ÷ by hand', oneTableRatio, 0.2, ''],
-    ['twenty tables, by us ÷ by hand (two tables × 10)', twentyTablesRatio, 0.02, ''],
+  const all: [string, number | null, number | undefined, Row['unit']][] = [
+    // These two mostly time the starts of JVMs, so they have no target.
+    ['one table, by us ÷ by hand', oneTableRatio, undefined, ''],
+    ['twenty tables, by us ÷ by hand (two tables × 10)', twentyTablesRatio, undefined, ''],
     ['memory of the worker, 300 tables', figures.workerRssMb, 300, ' MB'],
     ['write pause, median', writePauseMs && median(writePauseMs), 2_000, ' ms'],
     ['write pause, worst', writePauseMs && Math.max(...writePauseMs), 5_000, ' ms'],

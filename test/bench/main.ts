@@ -29,6 +29,7 @@ interface Asked {
   rate: number | undefined;
   gateSeconds: number | undefined;
   percent: number | undefined;
+  runs: number | undefined;
   note(text: string): void;
   /** The last answer that it gets is printed, also if a later part fails. */
   keep(answer: Answer): void;
@@ -72,11 +73,12 @@ const BENCHES = {
   },
   busy: {
     parts: BUSY_PARTS,
-    run: ({ isAsked, rate, gateSeconds, note, keep }: Asked): Promise<void> =>
+    run: ({ isAsked, rate, gateSeconds, runs, note, keep }: Asked): Promise<void> =>
       runBusyBench({
         parts: BUSY_PARTS.filter(isAsked),
         rate,
         gateSeconds,
+        runs,
         note,
         keep: (result) => keep({ result, table: formatBusyBench(result) }),
       }),
@@ -171,6 +173,7 @@ function parse(args: string[]) {
       only: { type: 'string', multiple: true },
       cutovers: { type: 'string' },
       rate: { type: 'string' },
+      runs: { type: 'string' },
       percent: { type: 'string' },
       'gate-seconds': { type: 'string' },
     },
@@ -182,15 +185,15 @@ function parse(args: string[]) {
   const names: readonly string[] = bench.parts;
   const parts = (values.only ?? []).filter((each) => each !== name);
   const only = parts.length === 0 ? names : parts;
-  const counts = [values.cutovers, values.rate, values['gate-seconds'], values.percent].map(
+  const counts = [values.cutovers, values.rate, values['gate-seconds'], values.percent, values.runs].map(
     (text) => text && Number(text),
   );
   const isKnown = only.every((part) => names.includes(part));
   if (!isKnown || !counts.every((count = 1) => Number.isSafeInteger(count) && count >= 1))
     throw new TypeError('no such part or count');
-  const [cutovers, rate, gateSeconds, percent] = counts;
+  const [cutovers, rate, gateSeconds, percent, runs] = counts;
   const isAsked = (part: string) => only.includes(part);
-  return { bench, json: values.json ?? false, isAsked, cutovers, rate, gateSeconds, percent };
+  return { bench, json: values.json ?? false, isAsked, cutovers, rate, gateSeconds, percent, runs };
 }
 
 function refuse(error: unknown): never {

@@ -3,7 +3,7 @@ import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { startSandbox, startWorkerProcess } from '../../../sandbox/index.ts';
 import { installBusyWriter, type Workload, WORKLOADS } from '../../support/busy-writer/busy-writer.ts';
 import type { PartsOptions } from '../figures.ts';
-import { type BusyBenchResult, type BusyFigures, toBusyBenchResult } from './busy-figures.ts';
+import { type BusyBenchResult, type BusyFigures, toBusyBenchResult, toMedians } from './busy-figures.ts';
 import { findReplicationLimit, moveByHand } from './by-hand.ts';
 import { LARGE, moveLargeTable } from './large-table.ts';
 import { findHighestRate, measureMigration } from './measure-migration.ts';
@@ -12,6 +12,8 @@ export const BUSY_PARTS = [
   'hand',
   'idle',
   ...WORKLOADS,
+  'at-once-uniform',
+  'at-once-mixed',
   ...WORKLOADS.map((name) => `highest-${name}` as const),
   'large',
 ] as const;
@@ -19,36 +21,49 @@ type BusyPart = (typeof BUSY_PARTS)[number];
 
 const ROWS = 1_000_000;
 const GATE_SECONDS = 600;
+const RUNS = 3;
 
 interface BusyOptions extends PartsOptions<BusyPart, BusyBenchResult> {
   /** @default half of `replicationLimit`, which is measured first */
   rate?: number | undefined;
   /** How long a migration waits at its gate before the approval. */
   gateSeconds?: number | undefined;
+  /** The figures of a timed part are the medians of so many runs. */
+  runs?: number | undefined;
 }
 
-/** Each part has a new pair of clusters with HBase's default timings, so that none pays for the tables of another. */
+/** Each run has a new pair of clusters with HBase's default timings, so that none pays for the tables of another. */
 export async function runBusyBench({ parts, note, keep, ...asked }: BusyOptions): Promise<void> {
-  const figures: BusyFigures = { replicationLimit: null, rate: asked.rate ?? 0, workloads: {}, highest: {} };
+  const figures: BusyFigures = {
+    replicationLimit: null,
+    rate: asked.rate ?? 0,
+    workloads: {},
+    atOnce: {},
+    highest: {},
+  };
   if (asked.rate === undefined && parts.some((part) => part !== 'large')) {
     await using stage = await openStage('uniform', note);
     figures.replicationLimit = await findReplicationLimit(stage);
     figures.rate = figures.replicationLimit / 2;
   }
   const gateSeconds = asked.gateSeconds ?? GATE_SECONDS;
+  const { rate } = figures;
   for (const part of parts) {
     const workload = WORKLOADS.find((name) => part.endsWith(name)) ?? 'uniform';
-    await using stage = await openStage(workload, note, part === 'large' ? LARGE : undefined);
-    const { rate } = figures;
-    if (part === 'hand') figures.hand = await moveByHand(stage, rate);
-    else {
-      await using served = await serve(stage);
-      if (part === 'idle') figures.idle = await measureMigration(served, { rate: 0, gateSeconds: 30 });
+    const runs = part === 'large' || part.startsWith('highest') ? 1 : (asked.runs ?? RUNS);
+    const measured = [];
+    const add = (one) => (measured.push(one), toMedians(measured));
+    for (let run = 1; run <= runs; run += 1) {
+      await using stage = await openStage(workload, note, part === 'large' ? LARGE : undefined);
+      await using served = part === 'hand' ? undefined : await serve(stage);
+      if (part === 'hand') figures.hand = add(await moveByHand(stage, rate));
+      else if (part === 'idle') figures.idle = add(await measureMigration(served, { rate: 0, gateSeconds: 30 }));
       else if (part === 'large') figures.large = await moveLargeTable(served, gateSeconds);
-      else if (part === workload) figures.workloads[part] = await measureMigration(served, { rate, gateSeconds });
+      else if (part === workload) figures.workloads[part] = add(await measureMigration(served, { rate, gateSeconds }));
+      else if (part.startsWith('at-once')) figures.atOnce[workload] = add(await measureMigration(served, { rate }));
       else figures.highest[workload] = await findHighestRate(served, 2 * rate);
+      keep(toBusyBenchResult(figures, stage.sandbox.pair));
     }
-    keep(toBusyBenchResult(figures, stage.sandbox.pair));
   }
 }
 

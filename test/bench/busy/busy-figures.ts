@@ -1,6 +1,6 @@
 import type { HBasePair } from '../../../sandbox/index.ts';
 import type { Workload } from '../../support/busy-writer/busy-writer.ts';
-import { describeMachine, formatRows, isMet, type Machine, type Row } from '../figures.ts';
+import { describeMachine, formatRows, isMet, type Machine, median, type Row } from '../figures.ts';
 
 export interface MovedByHand {
   /** From the request to the switch. */
@@ -46,6 +46,8 @@ export interface BusyFigures {
   hand?: MovedByHand;
   idle?: BusyMigration;
   workloads: Partial<Record<Workload, BusyMigration>>;
+  /** Approved as soon as the gate opened, so they have no figures of the gate. */
+  atOnce: Partial<Record<Workload, Partial<BusyMigration>>>;
   highest: Partial<Record<Workload, HighestRate>>;
   large?: LargeMove;
 }
@@ -61,12 +63,31 @@ const TARGETS = {
   cutOver: { target: 1, atLeast: true },
   wrongRows: { target: 0 },
   proofOverWrites: { target: 5, atLeast: true },
-  readsPerWrite: { target: 0.1 },
+  readsPerWrite: { target: 0.05 },
   firstCompareOverScan: { target: 3 },
   stallOverHand: { target: 1.25 },
-  approvalToSwitchOverIdle: { target: 2 },
+  approvalToSwitchOverIdle: { target: 1.5 },
   wholeOverHand: { target: 1 },
+  workerPeakMb: { target: 300 },
 } as const;
+
+/** A wrong row or a failed cutover of any run counts. */
+export function toMedians(runs) {
+  const combine = (key, values) => {
+    if (key === 'wrongRows') return Math.max(...values);
+    if (key === 'cutOver') return values.every(Boolean);
+    return values.every((value) => typeof value === 'number') ? median(values) : values.at(-1);
+  };
+  return Object.fromEntries(
+    Object.keys(runs[0]).map((key) => [
+      key,
+      combine(
+        key,
+        runs.map((run) => run[key]),
+      ),
+    ]),
+  );
+}
 
 export function toBusyBenchResult(figures: BusyFigures, hbase: HBasePair): BusyBenchResult {
   const { hand, idle } = figures;
@@ -75,13 +96,17 @@ export function toBusyBenchResult(figures: BusyFigures, hbase: HBasePair): BusyB
     cutOver: Number(moved.cutOver),
     wrongRows: moved.wrongRows,
     proofOverWrites: divide(moved.provenWritesPerSecond, moved.reachedRate),
-    readsPerWrite: moved.readsPerWrite,
-    firstCompareOverScan: moved.firstCompareMs / moved.scanMs,
+    readsPerWrite: moved.readsPerWrite ?? null,
+    firstCompareOverScan: divide(moved.firstCompareMs, moved.scanMs),
     stallOverHand: divide(moved.stallMs, hand?.stallMs),
     approvalToSwitchOverIdle: divide(moved.approvalToSwitchMs, idle?.approvalToSwitchMs),
     wholeOverHand: divide(moved.wholeMs, hand?.wholeMs),
+    workerPeakMb: moved.workerPeakMb,
   });
-  const ratios = Object.fromEntries(Object.entries(figures.workloads).map(([name, moved]) => [name, toRatios(moved)]));
+  const ratios = Object.fromEntries([
+    ...Object.entries(figures.workloads).map(([name, moved]) => [name, toRatios(moved)]),
+    ...Object.entries(figures.atOnce).map(([name, moved]) => [`at-once-${name}`, toRatios(moved)]),
+  ]);
   return {
     ...figures,
     ratios,

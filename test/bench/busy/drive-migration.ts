@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { MigrationClient } from '../../../client/migration/migration-client.ts';
+import { describeRun, progressOf } from '../../../client/temporal/read-pending.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { type BusyWriter, SWITCH_COMMAND } from '../../support/busy-writer/busy-writer.ts';
 import { ACCEPTED } from '../migration.ts';
@@ -52,12 +53,12 @@ export async function approve(stage: MigrationStage, gate: MigrationStatus, with
 }
 
 export async function follow(
-  { hbase, note }: MigrationStage,
+  { client, hbase, note }: MigrationStage,
   workflowId: string,
   isThere: (status: MigrationStatus) => boolean,
 ): Promise<MigrationStatus> {
   const deadlineMs = Date.now() + LIMIT_MS;
-  for (let shown = ''; ; await sleep(1_000)) {
+  for (let shown = '', poll = 1; ; poll += 1, await sleep(1_000)) {
     // A worker that has just started on a full machine may not answer in time.
     const status = await hbase.readStatus(workflowId).catch((error) => {
       if (Date.now() > deadlineMs) throw error;
@@ -67,6 +68,8 @@ export async function follow(
     const now = [status.phase, ...status.blockers.map(({ code }) => code)].join(' ');
     if (now !== shown) note((shown = now));
     if (isThere(status)) return status;
+    const { pending = [] } = poll % 8 === 0 ? await describeRun(client, workflowId) : {};
+    for (const { summary } of progressOf(pending)) if (summary) note(`  ${summary}`);
     if (status.phase === 'failed' || Date.now() > deadlineMs)
       throw new Error(`The migration is stuck: ${JSON.stringify(status)}`);
   }

@@ -12,19 +12,22 @@ import {
 
 const UNIT_MS = { ms: 1, s: 1_000, min: 60_000 };
 
-/** With all defaults of the product, and one approval. */
+/** With all defaults of the product, and one approval: after `gateSeconds`, or at once. */
 export async function measureMigration(
   stage: MigrationStage,
-  { rate, gateSeconds }: { rate: number; gateSeconds: number },
+  { rate, gateSeconds }: { rate: number; gateSeconds?: number },
 ): Promise<BusyMigration> {
   const { writer, worker, note } = stage;
   await writer.setRate(rate);
   const startedMs = Date.now();
   const workflowId = await startMigration(stage);
+  const compared = await follow(stage, workflowId, ({ tables }) => tables[0]?.verification !== undefined);
+  const beforeRounds = await readCounts(stage);
   const gate = await follow(stage, workflowId, ({ canCutOver }) => canCutOver);
   const toGateMs = Date.now() - startedMs;
-  const { startedAt, finishedAt } = gate.tables[0].verification;
-  const atGate = await waitAtGate(stage, gateSeconds);
+  const { startedAt, finishedAt } = compared.tables[0].verification;
+  const atGate = gateSeconds && (await waitAtGate(stage, { seconds: gateSeconds, before: beforeRounds }));
+  await writer.readCounts();
 
   const approvedMs = Date.now();
   const cutOver = await approve(stage, gate);
@@ -40,6 +43,7 @@ export async function measureMigration(
     stallMs: (await writer.readCounts()).longestStallMs,
     workerPeakMb: await readWorkerMb(worker, 'VmHWM'),
   };
+  for (const [line] of await readRounds(stage)) note(line);
   await noteSlowSteps(stage, workflowId, approvedMs);
   note(JSON.stringify(measured));
   return measured;
@@ -49,19 +53,16 @@ export async function measureMigration(
  * Reads are counted by the region servers of both clusters. The plain scans come last, since they would count too. They also slow
  * replication and proof down, so both get time to recover.
  */
-async function waitAtGate(stage: MigrationStage, seconds: number) {
+async function waitAtGate(stage: MigrationStage, { seconds, before }) {
   const { writer } = stage;
-  const readCounts = async () => ({ reads: Number(await writer.ask('reads')), ...(await writer.readCounts()) });
-  const before = await readCounts();
   const workerMb = await watchWorkerMb(stage.worker, seconds);
-  const after = await readCounts();
+  const after = await readCounts(stage);
   const provenWritesPerSecond = await readProvenRate(stage);
   const scanMs = Number(await writer.ask('scan'));
   await sleep(scanMs / 2);
-  await writer.readCounts();
   const written = after.written - before.written;
   return {
-    reachedRate: Math.round(written / seconds),
+    reachedRate: Math.round((1_000 * written) / (after.atMs - before.atMs)),
     readsPerWrite: (after.reads - before.reads) / written,
     scanMs,
     workerMb,
@@ -69,25 +70,31 @@ async function waitAtGate(stage: MigrationStage, seconds: number) {
   };
 }
 
-async function noteSlowSteps({ client, note }: MigrationStage, workflowId: string, sinceMs: number): Promise<void> {
+async function readCounts({ writer }: MigrationStage) {
+  return { reads: Number(await writer.ask('reads')), ...(await writer.readCounts()), atMs: Date.now() };
+}
+
+async function noteSlowSteps({ client, note }: MigrationStage, workflowId: string, approvedMs: number): Promise<void> {
   const { events } = await client.workflow.getHandle(workflowId).fetchHistory();
   const toMs = ({ eventTime }) => Number(eventTime.seconds) * 1_000 + Math.round(eventTime.nanos / 1e6);
   const steps = events.flatMap((event) => {
     const ended = event.activityTaskCompletedEventAttributes;
     const begun = ended && events[Number(ended.scheduledEventId) - 1];
-    if (!begun || toMs(begun) < sinceMs || toMs(event) - toMs(begun) < 1_000) return [];
-    return `${begun.activityTaskScheduledEventAttributes.activityType.name} ${toMs(event) - toMs(begun)}`;
+    if (!begun || toMs(event) - toMs(begun) < 500) return [];
+    return `${begun.activityTaskScheduledEventAttributes.activityType.name} ${toMs(event) - toMs(begun)} at ${toMs(begun) - approvedMs}`;
   });
-  note(`steps of more than a second after the approval: ${steps.join(', ')}`);
+  note(`slow steps, in ms, counted from the approval: ${steps.join(', ')}`);
+}
+
+async function readRounds({ worker }: MigrationStage) {
+  const log = await readFile(worker.logFile, 'utf8');
+  return [...log.matchAll(/round of proof(?:[^"]*? (\d+) cells summed[^"]*?, in ([^",]+))?[^"]*/g)];
 }
 
 /** By the lines that each round logs. Null if no round has summed. */
-async function readProvenRate({ worker, note }: MigrationStage): Promise<number | null> {
-  const log = await readFile(worker.logFile, 'utf8');
-  const rounds = [...log.matchAll(/round of proof[^"]*? (\d+) cells summed[^"]*?, in ([^"]+)/g)];
+async function readProvenRate(stage: MigrationStage): Promise<number | null> {
   let [cells, ms] = [0, 0];
-  for (const [line, summed, took] of rounds) {
-    note(line);
+  for (const [, summed = '0', took = ''] of await readRounds(stage)) {
     cells += Number(summed);
     for (const [, count, unit] of took.matchAll(/([\d.]+) (\w+)/g)) ms += Number(count) * UNIT_MS[unit];
   }

@@ -14,13 +14,11 @@ import { NO_PROOF_FIGURES, type ProofBenchResult, type ProofFigures, toProofBenc
 
 const VERIFY = 'org.apache.hadoop.hbase.mapreduce.replication.VerifyReplication';
 const TIMEOUT_MS = 15 * 60_000;
-/** The last one counts; the others tell from which size on the start of the jobs matters no more. */
-const LARGE_MB = [100, 1_000];
 const SMALL = { regions: 1, rows: 200, bytesPerRow: 100 };
 const TWENTY = 20;
 const BY_HAND = 2;
 
-export const PROOF_PARTS = ['large', 'small'] as const;
+export const PROOF_PARTS = ['large', 'larger', 'small'] as const;
 export type ProofPart = (typeof PROOF_PARTS)[number];
 
 interface ProofBench {
@@ -48,7 +46,10 @@ export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPar
       keep(toProofBenchResult(figures, sandbox.pair));
     };
     if (parts.includes('small')) add({ smallTablesProofRatio: await measureSmall(bench) });
-    for (const megabytes of parts.includes('large') ? LARGE_MB : []) add(await measureLarge(bench, megabytes));
+    // The first jobs of a cluster are slow for both tools, so a small table comes first.
+    if (parts.some((part) => part !== 'small')) await measureLarge(bench, 100);
+    if (parts.includes('large')) add(await measureLarge(bench, 1_000));
+    if (parts.includes('larger')) add({ largerProofRatio: (await measureLarge(bench, 5_000)).proofRatio });
   } finally {
     await connection.close();
   }
