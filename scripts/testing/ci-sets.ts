@@ -97,7 +97,13 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('workflows', ['contract/comparing/', 'flow/migration/verify/']),
     ],
     first: [SEEDS, 'migrate/touched-rows'],
-    more: ['busy/summed-table', 'busy/everyday-events', 'busy/beyond-one-gateway', 'migrate/changed-files'],
+    more: [
+      'busy/summed-table',
+      'busy/everyday-events',
+      'busy/late-server',
+      'busy/beyond-one-gateway',
+      'migrate/changed-files',
+    ],
   },
   {
     name: 'replication',
