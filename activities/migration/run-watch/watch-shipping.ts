@@ -19,7 +19,7 @@ export interface Shipping {
 }
 
 interface ShippingWatch {
-  run: RunRef;
+  run: Pick<RunRef, 'source' | 'target'>;
   world: StepWorld;
   shipping: Shipping;
 }
