@@ -20,7 +20,8 @@ if (!compiler.startsWith(`javac ${JAVAC_VERSION}`))
   throw new Error(
     `mappers.jar is built with javac ${JAVAC_VERSION}, but ${java.javac} is ${compiler}. Set JAVA_HOME to a JDK ${JAVAC_VERSION}.`,
   );
-const sources = (await readdir(join(agent, 'mappers'))).toSorted().map((name) => join(agent, 'mappers', name));
+const names = (await readdir(join(agent, 'mappers'), { recursive: true })).filter((name) => name.endsWith('.java'));
+const sources = names.toSorted().map((name) => join(agent, 'mappers', name));
 const classes = await mkdtemp(join(tmpdir(), 'mappers-'));
 const flags = ['-nowarn', '--release', '8', '-Xlint:-options', '-proc:none', '-cp', join(folder, 'lib', '*')];
 await runProgramOrFail([java.javac, ...flags, '-d', classes, ...sources], { timeoutMs: 120_000 });

@@ -122,23 +122,23 @@ export interface SumsQuestion {
   tables: SummedTable[];
   /** A closed WAL without a trailer was cut off by a failure, and all of its rows are listed. */
   isClosed?: boolean;
-  /** Lists the rows of the cells that are not plain. Only the source's WALs tell that. */
-  plain?: PlainRules | undefined;
+  /** Lists the rows of the cells that are not order-independent. Only the source's WALs tell that. */
+  order?: OrderRules | undefined;
 }
 
 export interface SummedTable {
   table: TableName;
   /** Families whose cells do not count. */
   leftOut: readonly string[];
-  /** With `plain`: every row that was written between these two times is listed. */
+  /** With `order`: every row that was written between these two times is listed. */
   listedFromMs?: number;
   listedUntilMs?: number;
   /** Sums only the cells whose timestamps are in these seconds, and by row. */
   seconds?: string[];
 }
 
-export interface PlainRules {
-  /** How far the timestamp of a plain cell may be from the time of its write. */
+export interface OrderRules {
+  /** How far the timestamp of an order-independent cell may be from the time of its write. */
   windowMs: number;
   /** How far the clocks of the cluster's servers differ. */
   skewMs: number;
@@ -146,7 +146,7 @@ export interface PlainRules {
   startedMs: number;
   /** What the reading of the WAL before this one has answered. */
   tail?: string | undefined;
-  /** The row of one plain cell in so many is listed too; 0 for none. */
+  /** The row of one order-independent cell in so many is listed too; 0 for none. */
   sampleOneIn: number;
 }
 
@@ -184,7 +184,7 @@ export const walRows = z.object({
   entries: count,
   /** Number of the entry at which the next page starts; undefined after the last. */
   nextEntry: count.optional(),
-  /** With `plain`, on the last page: what the next WAL of the group has to know of this one. */
+  /** With `order`, on the last page: what the next WAL of the group has to know of this one. */
   tail: text.optional(),
 });
 export type WalRows = z.output<typeof walRows>;

@@ -25,9 +25,9 @@ export function toSummaryWork(
   const summed = sums.tables.map(({ table, listedFromMs = 0, listedUntilMs = 0, leftOut }) =>
     [table, listedFromMs, listedUntilMs, ...leftOut.map((family) => Buffer.from(family).toString('hex'))].join(' '),
   );
-  const { plain } = sums;
+  const { order } = sums;
   return {
-    mapper: 'WalSummaries',
+    mapper: 'proof.WalSummaries',
     folder,
     own: {
       tables: tables.join(','),
@@ -35,7 +35,7 @@ export function toSummaryWork(
       future: String(futureFromMs),
       salt: sums.salt,
       summed: summed.join(','),
-      ...(plain && { plain: `${plain.windowMs} ${plain.skewMs} ${plain.sampleOneIn}` }),
+      ...(order && { order: `${order.windowMs} ${order.skewMs} ${order.sampleOneIn}` }),
     },
     tasks: chains.map((chain, at) => ({
       name: `chain-${at}`,

@@ -20,7 +20,7 @@ async function recordReadings(story, play) {
       const answer = await cluster.readWalRows(page);
       const wal = proof[side].state.wals.find(({ name }) => page.uri.endsWith(`/${name}`));
       const name = `${story}: reading ${readings.length}, on ${side}`;
-      const after = namesByTail.get(`${wal.server} ${page.sums?.plain?.tail}`);
+      const after = namesByTail.get(`${wal.server} ${page.sums?.order?.tail}`);
       if (answer.tail !== undefined) namesByTail.set(`${wal.server} ${answer.tail}`, name);
       const entries = wal.entries.slice(0, answer.entries).flatMap(toWritten);
       readings.push({
@@ -42,7 +42,7 @@ function toQuestion({ sums, ...page }) {
   return {
     page: { ...page, tables: ['t'] },
     sums: sums && { ...sums, tables: sums.tables.map((one) => ({ ...one, table: 't' })) },
-    plain: sums?.plain && { ...sums.plain, sampleOneIn: 0 },
+    order: sums?.order && { ...sums.order, sampleOneIn: 0 },
   };
 }
 

@@ -59,8 +59,8 @@ TemporalHBase::Json.parse(File.read("#{folder}/groups.json")).each_with_index do
   answers[name] = group['wals'].each_with_index.flat_map do |wal, at|
     path = org.apache.hadoop.fs.Path.new("file://#{folder}/wal#{number}.#{at}")
     write(conf, path, wal)
-    plain = group['plain'] && group['plain'].merge('startedMs' => wal['startedMs'], 'tail' => tails[name])
-    sums = group['sums'] && group['sums'].merge('plain' => plain)
+    order = group['order'] && group['order'].merge('startedMs' => wal['startedMs'], 'tail' => tails[name])
+    sums = group['sums'] && group['sums'].merge('order' => order)
     pages = read(conf, Asked[group['page'].merge('uri' => path.to_s, 'sums' => sums)])
     tails[name] = pages.last['tail']
     pages.flat_map { |page| page['tables'] }

@@ -21,7 +21,7 @@ const cell = (row, atMs, more = {}) => ({
   ...more,
 });
 
-function toGroup({ wals, table = {}, plain = {}, page = {} }) {
+function toGroup({ wals, table = {}, order = {}, page = {} }) {
   return {
     wals: wals.map((wal, at) => ({
       startedMs: at === 0 ? STARTED_MS : T,
@@ -29,7 +29,7 @@ function toGroup({ wals, table = {}, plain = {}, page = {} }) {
     })),
     page: { tables: ['t'], sinceMs: 0, limit: 1_000, futureFromMs: 2_000, bytes: 1, ...page },
     sums: { salt: 'salt', isClosed: true, tables: [{ table: 't', leftOut: ['x'], ...table }] },
-    plain: { windowMs: 2_000, skewMs: 1_000, sampleOneIn: 0, ...plain },
+    order: { windowMs: 2_000, skewMs: 1_000, sampleOneIn: 0, ...order },
   };
 }
 
@@ -113,7 +113,7 @@ const LISTINGS = {
     {
       wals: [[cell('o', T, { region: 'a1' }), cell('r', T, { region: 'b2' }), cell('s', T + 9, { region: 'a1' })]],
       page: { closedAtMs: { a1: T + 5 } },
-      plain: { sampleOneIn: 1 },
+      order: { sampleOneIn: 1 },
     },
   ],
   'compressed WALs': [
@@ -125,7 +125,7 @@ const LISTINGS = {
       ],
     },
   ],
-  'a sample of all': [['r'], { wals: [[cell('r', T)]], plain: { sampleOneIn: 1 } }],
+  'a sample of all': [['r'], { wals: [[cell('r', T)]], order: { sampleOneIn: 1 } }],
   'a family that is left out': [[], { wals: [[cell('r', T, { family: 'x', timeMs: 5 })]] }],
 };
 

@@ -19,7 +19,7 @@ const MAPPERS: Record<MapperWork['mapper'], ModelMapper> = {
   RangeDigests: digestRange,
   FileDigests: digestPaths,
   WalCopies: copyOne,
-  WalSummaries: summarizeChain,
+  'proof.WalSummaries': summarizeChain,
   CheckedCopies: copyChecked,
   StoreFileCopies: copyStoreFile,
 };
@@ -69,7 +69,7 @@ async function summarizeChain({ cluster, publish }: MapperWorld, own: Record<str
     const [table, fromMs, untilMs, ...leftOut] = told.split(' ');
     return { table, listedFromMs: Number(fromMs), listedUntilMs: Number(untilMs), leftOut: leftOut.map(fromHex) };
   });
-  const [windowMs, skewMs, sampleOneIn] = own['plain']?.split(' ').map(Number) ?? [];
+  const [windowMs, skewMs, sampleOneIn] = own['order']?.split(' ').map(Number) ?? [];
   const asked = {
     tables: own['tables'].split(','),
     sinceMs: Number(own['since']),
@@ -78,8 +78,8 @@ async function summarizeChain({ cluster, publish }: MapperWorld, own: Record<str
   let tail: string | undefined;
   for (let at = 0; at < words.length; at += 4) {
     const [file, uri, bytes, startedMs] = words.slice(at);
-    const plain = own['plain'] ? { windowMs, skewMs, sampleOneIn, startedMs: Number(startedMs), tail } : undefined;
-    const sums = { salt: own['salt'], tables: summed, isClosed: true, plain };
+    const order = own['order'] ? { windowMs, skewMs, sampleOneIn, startedMs: Number(startedMs), tail } : undefined;
+    const sums = { salt: own['salt'], tables: summed, isClosed: true, order };
     const page = await cluster.readWalRows({ ...asked, uri, bytes: Number(bytes), sums, fromEntry: 0, limit: 100_000 });
     if (page.nextEntry === undefined) await publish(file, JSON.stringify(page));
     ({ tail } = page);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CellSum, PlainRules, SummedTable, WalRowsPage } from '../../activities/hbase/backup-verbs.ts';
+import type { CellSum, OrderRules, SummedTable, WalRowsPage } from '../../activities/hbase/backup-verbs.ts';
 import type { WalEntry } from './state.ts';
 
 /** What `WalRows.java` does with the cells of summed tables. The model takes no sample, so that no fault is found by luck. */
@@ -20,11 +20,13 @@ export interface SummedPage {
 }
 
 export function createSummer({ sums, futureFromMs = Infinity }: WalRowsPage) {
-  const plain = sums?.plain && createPlainCells(sums.plain);
+  // The steps of 0.4.0 run on this model too, and call these rules `plain`.
+  const rules = sums?.order ?? sums?.plain;
+  const order = rules && createCellOrder(rules);
   const findTable = ({ table }: WalEntry) => sums?.tables.find((one) => one.table === table);
   return {
     skip(entry: WalEntry): void {
-      if (findTable(entry)) for (const cell of entry.cells) plain?.isPlain(entry, cell);
+      if (findTable(entry)) for (const cell of entry.cells) order?.isOrderIndependent(entry, cell);
     },
     add(page: SummedPage, entry: WalEntry): void {
       const table = findTable(entry);
@@ -32,11 +34,11 @@ export function createSummer({ sums, futureFromMs = Infinity }: WalRowsPage) {
         if (cell.timestampMs - entry.atMs > futureFromMs) page.futureRows.push([cell.row, cell.timestampMs]);
         if (futureFromMs !== Infinity) addIfExpiring(page, entry, cell);
         if (table) addSum(page, table.seconds ? cell.row : toSecond(cell), `${sums!.salt} ${toText(cell)}`);
-        const isCleared = table && (!plain || (plain.isPlain(entry, cell) && !isListed(table, entry)));
+        const isCleared = table && (!order || (order.isOrderIndependent(entry, cell) && !isListed(table, entry)));
         if (!isCleared) page.rows.add(cell.row);
       }
     },
-    tellTail: () => plain && { tail: JSON.stringify(plain.tail) },
+    tellTail: () => order && { tail: JSON.stringify(order.tail) },
   };
 }
 
@@ -68,13 +70,13 @@ function addSum({ sums }: SummedPage, key: string, text: string): void {
   sums.set(key, { cells: cells + 1, sum: sum + BigInt(`0x${digest}`) });
 }
 
-function createPlainCells({ windowMs, skewMs, startedMs, tail: told }: PlainRules) {
+function createCellOrder({ windowMs, skewMs, startedMs, tail: told }: OrderRules) {
   const seamMs = 2 * windowMs + skewMs;
   const first: Tail = { highestMs: startedMs, seamUntilMs: startedMs + seamMs, newestMs: {} };
   const tail = told === undefined ? first : (JSON.parse(told) as Tail);
   for (const [key, timeMs] of Object.entries(tail.newestMs))
     if (timeMs < tail.highestMs - windowMs) delete tail.newestMs[key];
-  const isPlain = ({ table, atMs, openedMs }: WalEntry, cell: LoggedCell): boolean => {
+  const isOrderIndependent = ({ table, atMs, openedMs }: WalEntry, cell: LoggedCell): boolean => {
     tail.highestMs = Math.max(tail.highestMs, atMs);
     if (Math.abs(cell.timestampMs - tail.highestMs) > windowMs) return false;
     const family = `${table} ${cell.row} ${cell.family}`;
@@ -83,5 +85,5 @@ function createPlainCells({ windowMs, skewMs, startedMs, tail: told }: PlainRule
     tail.newestMs[column] = Math.max(cell.timestampMs, tail.newestMs[column] ?? -1);
     return isNewest && cell.type !== 'delete' && tail.highestMs > Math.max(tail.seamUntilMs, openedMs + seamMs);
   };
-  return { isPlain, tail };
+  return { isOrderIndependent, tail };
 }

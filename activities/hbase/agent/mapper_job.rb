@@ -95,7 +95,7 @@ module TemporalHBase
       @conf.set('mapreduce.job.outputformat.class', 'org.apache.hadoop.mapreduce.lib.output.NullOutputFormat')
       @conf.set('mapreduce.job.reduces', '0')
       Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.addHBaseDependencyJars(@conf)
-      ShippedJars.add_wal_readers(@conf) if @settings['mapper'].start_with?('Wal')
+      ShippedJars.add_wal_readers(@conf) if @settings['mapper'].include?('Wal')
     end
 
     def limits

@@ -48,7 +48,7 @@ module TemporalHBase
     def open(request)
       OwnClasses.load
       tables = request.fetch('tables').to_java(:string)
-      reading = Java::Temporalhbase::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0, tables, request.fetch('sinceMs'))
+      reading = Java::TemporalhbaseProof::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0, tables, request.fetch('sinceMs'))
       reading.readMarkersUntil(request['markersUntilMs']) if request['markersUntilMs']
       reading.nameFutureRows(request['futureFromMs']) if request['futureFromMs']
       (request['closedAtMs'] || {}).each { |region, at_ms| reading.leaveOutBefore(region, at_ms) }
@@ -59,15 +59,15 @@ module TemporalHBase
 
     def ask_for_sums(reading, asked)
       asked['tables'].each do |table|
-        sums = Java::Temporalhbase::CellSums.new(asked['salt'], table['leftOut'].to_java(:string))
+        sums = Java::TemporalhbaseProof::CellSums.new(asked['salt'], table['leftOut'].to_java(:string))
         sums.sumByRow(table['seconds'].join(',')) if table['seconds']
         reading.sum(table['table'], sums, table['listedFromMs'] || 0, table['listedUntilMs'] || 0)
       end
       reading.listAllIfCutOff if asked['isClosed']
-      rules = asked['plain']
+      rules = asked['order']
       return if rules.nil?
-      plain = Java::Temporalhbase::PlainCells.new(rules['windowMs'], rules['skewMs'], rules['startedMs'], rules['tail'])
-      reading.listUnlessPlain(plain, rules['sampleOneIn'])
+      order = Java::TemporalhbaseProof::CellOrder.new(rules['windowMs'], rules['skewMs'], rules['startedMs'], rules['tail'])
+      reading.listOrderDependent(order, rules['sampleOneIn'])
     end
   end
 end

@@ -38,7 +38,7 @@ export interface TouchedVerdicts {
   lookMs: number;
   /** Bytes of WALs a millisecond, compares included, of a side that read enough to tell. */
   rates?: Partial<Record<Side, number>>;
-  /** Sums over the WALs have cleared the plain writes. */
+  /** Sums over the WALs have cleared the order-independent writes. */
   isSummed?: true | undefined;
   /** The tables whose touched rows are all read, however many they are. */
   notSummed?: { why: string; tables: TableName[] }[];

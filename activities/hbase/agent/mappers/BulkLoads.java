@@ -39,7 +39,7 @@ public final class BulkLoads {
     for (Object store : (List<?>) WalEntries.get(load, "getStoresList")) {
       String family = (String) WalEntries.get(WalEntries.get(store, "getFamilyName"), "toStringUtf8");
       for (Object file : (List<?>) WalEntries.get(store, "getStoreFileList"))
-        files.add(WalRows.quote(WalEntries.getRegion(load) + "/" + family + "/" + new Path((String) file).getName()));
+        files.add(Json.quote(WalEntries.getRegion(load) + "/" + family + "/" + new Path((String) file).getName()));
     }
   }
 }

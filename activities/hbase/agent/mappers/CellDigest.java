@@ -11,11 +11,11 @@ import org.apache.hadoop.hbase.KeyValue;
  * SHA-256 over cells. A cell enters as its KeyValue bytes without the sequence id: lengths, row, family, qualifier, timestamp, type
  * and value. These are the same in every line of HBase, so equal content has equal digests across versions.
  */
-final class CellDigest {
+public final class CellDigest {
   private final MessageDigest sha;
   private final boolean withTags;
 
-  CellDigest(boolean withTags) throws IOException {
+  public CellDigest(boolean withTags) throws IOException {
     this.withTags = withTags;
     try {
       sha = MessageDigest.getInstance("SHA-256");
@@ -24,12 +24,12 @@ final class CellDigest {
     }
   }
 
-  void addSalt(byte[] salt) {
+  public void addSalt(byte[] salt) {
     sha.update(salt);
   }
 
   /** @return the bytes of the cell without its tags. */
-  int add(Cell cell) {
+  public int add(Cell cell) {
     KeyValue whole = Portable.toKeyValue(cell);
     int length = KeyValue.ROW_OFFSET + whole.getKeyLength() + whole.getValueLength();
     sha.update(whole.getBuffer(), whole.getOffset(), length);
@@ -38,7 +38,7 @@ final class CellDigest {
   }
 
   /** The next digest begins empty. */
-  byte[] take() {
+  public byte[] take() {
     return sha.digest();
   }
 }

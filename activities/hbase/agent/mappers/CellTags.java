@@ -37,7 +37,7 @@ public final class CellTags {
   }
 
   /** @return the cell's own TTL, or Long.MAX_VALUE if it has none. */
-  static long getTtlMs(KeyValue cell) {
+  public static long getTtlMs(KeyValue cell) {
     byte[] bytes = cell.getTagsArray();
     int end = cell.getTagsOffset() + cell.getTagsLength();
     for (int at = cell.getTagsOffset(); at < end; at = findNext(bytes, at))

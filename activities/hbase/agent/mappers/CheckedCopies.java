@@ -9,7 +9,7 @@ import java.io.Writer;
  */
 public final class CheckedCopies extends TaskMapper {
   @Override
-  void run(String name, String[] words, Writer out, Context context) throws IOException {
+  protected void run(String name, String[] words, Writer out, Context context) throws IOException {
     for (int at = 0; at < words.length; at += 4) {
       FileCopy copy = new FileCopy(context.getConfiguration(), words[at], words[at + 1], context);
       if (copy.ofBytes(Long.parseLong(words[at + 2])).make().contains("\"" + words[at + 3] + "\"")) continue;

@@ -16,7 +16,7 @@ import org.apache.hadoop.hbase.io.HFileLink;
  */
 public final class FileDigests extends TaskMapper {
   @Override
-  void run(String name, String[] paths, Writer out, Context context) throws IOException {
+  protected void run(String name, String[] paths, Writer out, Context context) throws IOException {
     Configuration conf = new Configuration(context.getConfiguration());
     String root = conf.get(PREFIX + "root");
     conf.set("hbase.rootdir", root);

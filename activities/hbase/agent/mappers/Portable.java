@@ -13,7 +13,7 @@ import org.apache.hadoop.hbase.client.Result;
 import org.apache.hadoop.hbase.client.Scan;
 
 /** Calls whose name or parameter differs between HBase 1.2 and 3.0, so that one jar links on all lines. */
-final class Portable {
+public final class Portable {
   private static final MethodHandle ENSURE_KEY_VALUE = findEnsureKeyValue();
   /** Null on HBase 1.2 and 1.3, where only the next part shows where a row ends. */
   private static final Method MAY_HAVE_MORE_CELLS = findMayHaveMoreCells();
@@ -29,7 +29,7 @@ final class Portable {
     return scan;
   }
 
-  static KeyValue toKeyValue(Cell cell) {
+  public static KeyValue toKeyValue(Cell cell) {
     if (cell instanceof KeyValue) return (KeyValue) cell;
     try {
       return (KeyValue) ENSURE_KEY_VALUE.invokeExact(cell);

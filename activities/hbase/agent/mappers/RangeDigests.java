@@ -26,7 +26,7 @@ public final class RangeDigests extends TaskMapper {
   private static final String PLAIN_CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodec";
 
   @Override
-  void run(String name, String[] words, Writer out, Context context) throws IOException {
+  protected void run(String name, String[] words, Writer out, Context context) throws IOException {
     Configuration conf = new Configuration(context.getConfiguration());
     // Without this codec no cell comes with tags, and so none is digested.
     conf.set("hbase.client.rpc.codec", conf.getBoolean(PREFIX + "tags", false) ? CellTags.CODEC : PLAIN_CODEC);

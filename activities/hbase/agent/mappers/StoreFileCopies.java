@@ -17,7 +17,7 @@ import org.apache.hadoop.hbase.io.HFileLink;
  */
 public final class StoreFileCopies extends TaskMapper {
   @Override
-  void run(String name, String[] words, Writer out, Context context) throws IOException {
+  protected void run(String name, String[] words, Writer out, Context context) throws IOException {
     Configuration conf = new Configuration(context.getConfiguration());
     String from = conf.get(PREFIX + "from");
     conf.set("hbase.rootdir", from);

@@ -28,10 +28,10 @@ import org.apache.hadoop.mapreduce.lib.input.NLineInputFormat;
  */
 public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable, NullWritable> {
   /** Of the job's own settings. */
-  static final String PREFIX = "temporalhbase.";
+  protected static final String PREFIX = "temporalhbase.";
 
   /** Does one task; what it writes becomes its file when it returns. */
-  abstract void run(String name, String[] words, Writer out, Context context) throws IOException, InterruptedException;
+  protected abstract void run(String name, String[] words, Writer out, Context context) throws IOException, InterruptedException;
 
   /** A task that fails does not keep the others of this mapper from being done. */
   @Override
@@ -66,7 +66,7 @@ public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable
   }
 
   /** Leaves a file in the folder of the job, whole or not at all. A file of another attempt stays. */
-  static void publish(String name, String text, Context context) throws IOException {
+  protected static void publish(String name, String text, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
     Path folder = new Path(conf.get(PREFIX + "folder"));
     FileSystem files = folder.getFileSystem(conf);

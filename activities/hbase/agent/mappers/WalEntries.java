@@ -22,15 +22,15 @@ import org.apache.hadoop.hbase.wal.WALFactory;
  * HBase's own reader of a WAL, held to what its stream says: where reading failed, there is no end. Its class, and those of
  * the key and the edit of an entry, differ between the lines (HB55): their methods are looked up once, when it is opened.
  */
-final class WalEntries implements Closeable {
+public final class WalEntries implements Closeable {
   /** Of the entry that was read last. */
-  TableName table;
+  public TableName table;
   /** Its encoded name. */
-  byte[] region;
-  long writtenMs;
-  List<Cell> cells;
+  public byte[] region;
+  public long writtenMs;
+  public List<Cell> cells;
   /** Cells are region events, bulk loads, flushes and compactions, and no edits. */
-  boolean isMarker;
+  public boolean isMarker;
 
   private final WatchedStream stream;
   private final Closeable reader;
@@ -75,7 +75,7 @@ final class WalEntries implements Closeable {
 
   /** False behind the last one, also of a file that was cut off. */
   @SuppressWarnings("unchecked")
-  boolean next() throws IOException {
+  public boolean next() throws IOException {
     try {
       Object entry = (Object) next.invokeExact((Object) reader);
       if (entry != null) {
@@ -98,7 +98,7 @@ final class WalEntries implements Closeable {
   }
 
   /** What a marker says, by a static getter of HBase's class of edits; null for one of another kind. */
-  Object describe(Cell marker, String getter) throws IOException {
+  public Object describe(Cell marker, String getter) throws IOException {
     try {
       return editType.getMethod(getter, Cell.class).invoke(null, marker);
     } catch (ReflectiveOperationException error) {
@@ -107,28 +107,28 @@ final class WalEntries implements Closeable {
   }
 
   /** How many files were bulk-loaded, by a marker of it; 0 for every other one. */
-  int countLoaded(Cell marker) throws IOException {
+  public int countLoaded(Cell marker) throws IOException {
     Object load = describe(marker, "getBulkLoadDescriptor");
     return load == null ? 0 : countFiles(load);
   }
 
   /** The store files that the descriptor of a bulk load or of a region event lists. */
-  static int countFiles(Object descriptor) throws IOException {
+  public static int countFiles(Object descriptor) throws IOException {
     int count = 0;
     for (Object store : (List<?>) get(descriptor, "getStoresList")) count += (int) get(store, "getStoreFileCount");
     return count;
   }
 
-  static boolean isOpening(Object event) throws IOException {
+  public static boolean isOpening(Object event) throws IOException {
     return "REGION_OPEN".equals(get(event, "getEventType").toString());
   }
 
   /** The encoded name of the region of a marker. */
-  static String getRegion(Object event) throws IOException {
+  public static String getRegion(Object event) throws IOException {
     return (String) get(get(event, "getEncodedRegionName"), "toStringUtf8");
   }
 
-  static Object get(Object owner, String getter) throws IOException {
+  public static Object get(Object owner, String getter) throws IOException {
     try {
       return owner.getClass().getMethod(getter).invoke(owner);
     } catch (ReflectiveOperationException error) {

@@ -13,7 +13,7 @@ import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.util.Progressable;
 
 /** Reads a WAL from any entry on, also one that is still written to, and follows it when it moves meanwhile. */
-final class WalReading implements Closeable {
+public final class WalReading implements Closeable {
   private static final int LOOK_ENTRIES = 1000;
   /** The last bytes of a WAL that its writer has closed. */
   private static final byte[] COMPLETE = Bytes.toBytes("LAWP");
@@ -28,14 +28,14 @@ final class WalReading implements Closeable {
   private boolean hasNothingNew;
 
   /** @param from what `position` was; 0 for the first entry. */
-  WalReading(Configuration conf, Path wal, long from) {
+  public WalReading(Configuration conf, Path wal, long from) {
     this.conf = conf;
     this.wal = wal;
     position = from;
   }
 
   /** False behind the last one. */
-  boolean next(Progressable progress) throws IOException {
+  public boolean next(Progressable progress) throws IOException {
     if (count % LOOK_ENTRIES == 0) progress.progress();
     for (int look = 1;; look++) {
       try {
@@ -57,7 +57,7 @@ final class WalReading implements Closeable {
   }
 
   /** What was read last. */
-  WalEntries entry() {
+  public WalEntries entry() {
     return entries;
   }
 
@@ -67,17 +67,17 @@ final class WalReading implements Closeable {
   }
 
   /** Entries read so far. */
-  long count() {
+  public long count() {
     return count;
   }
 
   /** False when it ends within its header. */
-  boolean hasHeader() {
+  public boolean hasHeader() {
     return hasHeader;
   }
 
   /** Only for a closed WAL. */
-  boolean hasTrailer() throws IOException {
+  public boolean hasTrailer() throws IOException {
     for (int look = 1;; look++) {
       Path found = WalPlaces.find(wal, conf);
       FileSystem files = found.getFileSystem(conf);

@@ -69,7 +69,7 @@ function toDistance({ listed: { coveredUntilMs, shippingMs } }: Counting, second
   return leftMs < shippingMs + NEAR_FUTURE_MS ? 'near' : 'far';
 }
 
-/** No plain cell of this second is written after this time. */
+/** No order-independent cell of this second is written after this time. */
 function toDueMs(second: string): number {
   return (Number(second) + 1) * 1_000 + WINDOW_MS;
 }

@@ -2,9 +2,9 @@
 import type { ClusterFacts, TableDescription } from '../../../hbase/cluster.ts';
 import { hasNewVersionBehavior } from '../../../hbase/table-verbs.ts';
 
-/** How far the timestamp of a plain cell may be from the time of its write. A client may stamp a batch before it sends it. */
+/** How far the timestamp of an order-independent cell may be from the time of its write. A client may stamp a batch before it sends it. */
 export const WINDOW_MS = 2_000;
-/** The row of one plain cell in so many is read all the same, which tests that servers serve what they have logged. */
+/** The row of one order-independent cell in so many is read all the same, which tests that servers serve what they have logged. */
 export const SAMPLE_ONE_IN = 1_000;
 
 /** These change no cell. The controller of visibility labels is not among them. */

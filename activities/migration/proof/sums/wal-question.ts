@@ -22,6 +22,6 @@ export function toSumsQuestion({ round, checkpoint }: Counting, wal: RoundWal): 
     return [{ table, leftOut: asked.comparison.table.leftOut ?? [], ...listed }];
   });
   const { startedMs, side, closed: isClosed } = wal;
-  const plain = { windowMs: WINDOW_MS, skewMs, startedMs, tail: tails[toGroup(wal)], sampleOneIn: SAMPLE_ONE_IN };
-  return { salt, tables, isClosed, ...(side === 'source' && { plain }) };
+  const order = { windowMs: WINDOW_MS, skewMs, startedMs, tail: tails[toGroup(wal)], sampleOneIn: SAMPLE_ONE_IN };
+  return { salt, tables, isClosed, ...(side === 'source' && { order }) };
 }

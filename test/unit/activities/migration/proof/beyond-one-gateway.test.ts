@@ -15,7 +15,7 @@ async function startWithWals(bytes, verbs = (_cluster) => ({})) {
     const toLarge = (wal) => (wal.closed ? { ...wal, bytes } : wal);
     const listHeldWals = async (id) =>
       (await cluster.listHeldWals(id)).map((queue) => ({ ...queue, wals: queue.wals.map(toLarge) }));
-    const readWalRows = (page) => (page.sums?.plain && byAgent.push(page.uri), cluster.readWalRows(page));
+    const readWalRows = (page) => (page.sums?.order && byAgent.push(page.uri), cluster.readWalRows(page));
     replaceVerbs(proof, { listHeldWals, readWalRows, ...verbs(cluster) }, name);
   }
   for (let wal = 0; wal < 12; wal += 1) {

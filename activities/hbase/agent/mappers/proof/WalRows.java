@@ -1,4 +1,4 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,6 +13,10 @@ import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.TableName;
 import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.util.Progressable;
+import temporalhbase.CellTags;
+import temporalhbase.Portable;
+import temporalhbase.WalEntries;
+import temporalhbase.WalReading;
 
 /**
  * Which rows the entries of a WAL touch, page by page. Of a table that is summed, only the rows that its sums cannot clear are
@@ -32,7 +36,7 @@ public final class WalRows implements Closeable {
   private long markersUntilMs = Long.MAX_VALUE;
   private long futureFromMs = Long.MAX_VALUE;
   /** Null on the target, whose order of cells says nothing. */
-  private PlainCells plainCells;
+  private CellOrder cellOrder;
   private long sampleOneIn;
   private boolean listsAllRows;
   private boolean hasMore;
@@ -79,9 +83,9 @@ public final class WalRows implements Closeable {
     summed.put(TableName.valueOf(table), one);
   }
 
-  /** @param sampleOneIn the row of one plain cell in so many is listed too; 0 for none. */
-  public void listUnlessPlain(PlainCells plain, long sampleOneIn) {
-    plainCells = plain;
+  /** @param sampleOneIn the row of one order-independent cell in so many is listed too; 0 for none. */
+  public void listOrderDependent(CellOrder order, long sampleOneIn) {
+    cellOrder = order;
     this.sampleOneIn = sampleOneIn;
   }
 
@@ -103,7 +107,7 @@ public final class WalRows implements Closeable {
   public void skipTo(long entry, Progressable progress) throws IOException {
     while (reading.count() < entry && next(progress)) {
       WalEntries skipped = reading.entry();
-      if (plainCells != null && summed.containsKey(skipped.table)) follow(skipped);
+      if (cellOrder != null && summed.containsKey(skipped.table)) follow(skipped);
     }
   }
 
@@ -129,7 +133,7 @@ public final class WalRows implements Closeable {
     page.forEach((table, touched) -> {
       if (touched.size() > 0) told.add(touched.tell(table.getNameAsString()));
     });
-    String end = hasMore ? ",\"nextEntry\":" + entries() : plainCells == null ? "" : ",\"tail\":\"" + plainCells.tellTail() + "\"";
+    String end = hasMore ? ",\"nextEntry\":" + entries() : cellOrder == null ? "" : ",\"tail\":\"" + cellOrder.tellTail() + "\"";
     return "{\"entries\":" + entries() + end + ",\"tables\":" + told + "}";
   }
 
@@ -140,7 +144,7 @@ public final class WalRows implements Closeable {
 
   private boolean next(Progressable progress) throws IOException {
     if (reading.next(progress)) {
-      if (plainCells != null) plainCells.beginEntry(reading.entry().writtenMs);
+      if (cellOrder != null) cellOrder.beginEntry(reading.entry().writtenMs);
       return true;
     }
     if (reading.hasHeader() || bytes == 0) return false;
@@ -150,7 +154,7 @@ public final class WalRows implements Closeable {
   private void add(TouchedTable touched, WalEntries entry) throws IOException {
     Summed table = summed.get(entry.table);
     if (entry.writtenMs < sinceMs || entry.isMarker) {
-      if (plainCells != null && table != null) follow(entry);
+      if (cellOrder != null && table != null) follow(entry);
       if (entry.writtenMs >= sinceMs) for (Cell marker : entry.cells) touched.addMarker(entry, marker);
       return;
     }
@@ -173,28 +177,18 @@ public final class WalRows implements Closeable {
   /** Adds the cell to its sum, and says whether that sum is enough for its row. */
   private boolean isCleared(Summed table, WalEntries entry, Cell cell) {
     long lot = table.sums.add(cell);
-    if (plainCells == null) return !listsAllRows;
+    if (cellOrder == null) return !listsAllRows;
     boolean isSampled = sampleOneIn > 0 && lot % sampleOneIn == 0;
     boolean isListed = entry.writtenMs >= table.listedFromMs && entry.writtenMs < table.listedUntilMs;
-    return plainCells.isPlain(entry.region, cell) && !listsAllRows && !isSampled && !isListed;
+    return cellOrder.isOrderIndependent(entry.region, cell) && !listsAllRows && !isSampled && !isListed;
   }
 
-  /** An entry that is not summed still decides whether later cells are plain. */
+  /** An entry that is not summed still decides whether later cells are order-independent. */
   private void follow(WalEntries entry) throws IOException {
     for (Cell cell : entry.cells) {
       Object event = entry.isMarker ? entry.describe(cell, "getRegionEventDescriptor") : null;
-      if (event != null && WalEntries.isOpening(event)) plainCells.openRegion(entry.region);
-      if (!entry.isMarker) plainCells.isPlain(entry.region, cell);
+      if (event != null && WalEntries.isOpening(event)) cellOrder.openRegion(entry.region);
+      if (!entry.isMarker) cellOrder.isOrderIndependent(entry.region, cell);
     }
-  }
-
-  /** A JSON string in ASCII. */
-  static String quote(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
-    for (char letter : text.toCharArray()) {
-      boolean isPlain = letter >= ' ' && letter < 127 && letter != '"' && letter != '\\';
-      quoted.append(isPlain ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
-    }
-    return quoted.append('"').toString();
   }
 }

@@ -1,4 +1,4 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -7,12 +7,13 @@ import java.util.Map;
 
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.KeyValue;
+import temporalhbase.Portable;
 
 /**
- * Tells which cells of one WAL group are plain: the result of such cells is the same in whichever order, and however often, a
+ * Tells which cells of one WAL group are order-independent: the result of such cells is the same in whichever order, and however often, a
  * server applies them (H67). It has to be shown all cells of its tables, in the order of the WALs.
  */
-public final class PlainCells {
+public final class CellOrder {
   private static final int ENTRY_BYTES = 2 * Long.BYTES;
 
   private final long windowMs;
@@ -32,7 +33,7 @@ public final class PlainCells {
    * @param startedMs when this WAL began.
    * @param tail what {@link #tellTail} has answered for the WAL before this one; null if that WAL was not read.
    */
-  public PlainCells(long windowMs, long skewMs, long startedMs, String tail) {
+  public CellOrder(long windowMs, long skewMs, long startedMs, String tail) {
     this.windowMs = windowMs;
     seamMs = 2 * windowMs + skewMs;
     highestMs = startedMs;
@@ -54,7 +55,7 @@ public final class PlainCells {
     openedUntilMs.put(hash(1, region, 0, region.length), highestMs + seamMs);
   }
 
-  public boolean isPlain(byte[] region, Cell cell) {
+  public boolean isOrderIndependent(byte[] region, Cell cell) {
     long ofRegion = hash(1, region, 0, region.length);
     long timeMs = cell.getTimestamp();
     if (timeMs < highestMs - windowMs || timeMs > highestMs + windowMs) return false;

@@ -1,4 +1,4 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +11,7 @@ import java.util.StringJoiner;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.CellUtil;
 import org.apache.hadoop.hbase.util.Bytes;
+import temporalhbase.CellDigest;
 
 /**
  * Sums the digests of one table's cells, modulo 2^128. A sum does not depend on the order of the cells, so two clusters that

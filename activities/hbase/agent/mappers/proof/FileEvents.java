@@ -1,10 +1,12 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 import org.apache.hadoop.hbase.Cell;
+import temporalhbase.Json;
+import temporalhbase.WalEntries;
 
 /** What the markers of one table's WAL entries say about its store files (HB135), as a JSON array. */
 final class FileEvents {
@@ -39,7 +41,7 @@ final class FileEvents {
     List<String> names = new ArrayList<>();
     for (Object each : paths) {
       String path = (String) each;
-      names.add(WalRows.quote(path.substring(path.lastIndexOf('/') + 1)));
+      names.add(Json.quote(path.substring(path.lastIndexOf('/') + 1)));
     }
     events.add("{\"region\":\"" + WalEntries.getRegion(descriptor) + "\",\"kind\":\"" + kind + "\",\"atMs\":"
         + entry.writtenMs + ",\"files\":" + names + "}");

@@ -1,4 +1,4 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +12,8 @@ import java.util.StringJoiner;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.CellUtil;
 import org.apache.hadoop.hbase.util.Bytes;
+import temporalhbase.Json;
+import temporalhbase.WalEntries;
 
 /** What one page of a WAL says about one table. */
 final class TouchedTable {
@@ -69,7 +71,7 @@ final class TouchedTable {
     futureRows.forEach((row, timeMs) -> future.add("[\"" + Bytes.toHex(row.array()) + "\"," + timeMs + "]"));
     StringJoiner expiring = new StringJoiner(",", ",\"expiringRows\":[", "]").setEmptyValue("");
     expiringRows.forEach((row, times) -> expiring.add("[\"" + Bytes.toHex(row.array()) + "\"," + times.getMin() + "," + times.getMax() + "]"));
-    return "{\"table\":" + WalRows.quote(table) + ",\"loadedRegions\":" + loadedRegions + ",\"fileEvents\":" + fileEvents
+    return "{\"table\":" + Json.quote(table) + ",\"loadedRegions\":" + loadedRegions + ",\"fileEvents\":" + fileEvents
         + ",\"emptyRegions\":" + emptyRegions + ",\"rows\":" + keys + future + expiring
         + (sums == null ? "" : ",\"sums\":" + sums.take()) + "}";
   }

@@ -1,10 +1,11 @@
-package temporalhbase;
+package temporalhbase.proof;
 
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.hbase.util.Bytes;
+import temporalhbase.TaskMapper;
 
 /**
  * Sums closed WALs of one group in their order. Words: "file uri bytes startedMs" for each WAL. That file gets the one page that
@@ -16,15 +17,15 @@ public final class WalSummaries extends TaskMapper {
   private static final int MOST_CHARS = 8 << 20;
 
   @Override
-  void run(String name, String[] words, Writer out, Context context) throws IOException {
+  protected void run(String name, String[] words, Writer out, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
     String tail = null;
     for (int at = 0; at < words.length; at += WORDS_OF_WAL) {
       try (WalRows reading = open(conf, words[at + 1], Long.parseLong(words[at + 2]))) {
-        PlainCells plain = askForPlain(reading, conf, Long.parseLong(words[at + 3]), tail);
+        CellOrder order = askForOrder(reading, conf, Long.parseLong(words[at + 3]), tail);
         String page = reading.read(MOST_ROWS, context);
         if (!reading.hasMore() && page.length() <= MOST_CHARS) publish(words[at], page, context);
-        tail = plain == null || reading.hasMore() ? null : plain.tellTail();
+        tail = order == null || reading.hasMore() ? null : order.tellTail();
       }
     }
   }
@@ -36,7 +37,7 @@ public final class WalSummaries extends TaskMapper {
     for (String summed : conf.getStrings(PREFIX + "summed")) {
       String[] words = summed.split(" ");
       String[] leftOut = new String[words.length - 3];
-      for (int at = 0; at < leftOut.length; at++) leftOut[at] = new String(RangeDigests.toBytes(words[3 + at]), StandardCharsets.UTF_8);
+      for (int at = 0; at < leftOut.length; at++) leftOut[at] = Bytes.toString(Bytes.fromHex(words[3 + at]));
       reading.sum(words[0], new CellSums(conf.get(PREFIX + "salt"), leftOut), Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
     reading.listAllIfCutOff();
@@ -44,13 +45,13 @@ public final class WalSummaries extends TaskMapper {
   }
 
   /** @return null on the target. */
-  private static PlainCells askForPlain(WalRows reading, Configuration conf, long startedMs, String tail) {
-    String rules = conf.get(PREFIX + "plain");
+  private static CellOrder askForOrder(WalRows reading, Configuration conf, long startedMs, String tail) {
+    String rules = conf.get(PREFIX + "order");
     if (rules == null) return null;
     // "windowMs skewMs sampleOneIn"
     String[] words = rules.split(" ");
-    PlainCells plain = new PlainCells(Long.parseLong(words[0]), Long.parseLong(words[1]), startedMs, tail);
-    reading.listUnlessPlain(plain, Long.parseLong(words[2]));
-    return plain;
+    CellOrder order = new CellOrder(Long.parseLong(words[0]), Long.parseLong(words[1]), startedMs, tail);
+    reading.listOrderDependent(order, Long.parseLong(words[2]));
+    return order;
   }
 }
