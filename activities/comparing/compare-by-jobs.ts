@@ -3,11 +3,12 @@ import type { RunRef, Side } from '../../workflows/contract/run.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { digestOf } from '../digest.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
-import type { Jobs, JobSpec } from '../jobs/jobs.ts';
+import type { Jobs } from '../jobs/jobs.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import { toActivityId, withEnd } from '../step/context.ts';
 import type { StepWorld } from '../step/define-step.ts';
-import { endOf, reasonIn, runJob } from '../step/run-job.ts';
+import { removeJobs, toExitFailure, toMapperJob } from '../step/mapper-jobs.ts';
+import { runJob } from '../step/run-job.ts';
 import { compareDigests, type DigestsPlace } from './compare-digests.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from './comparison.ts';
 import { type DigestPlan, compareNewerCells, keepDigestPlan } from './digest-plan.ts';
@@ -82,11 +83,7 @@ async function openSide({ input: { run }, comparison, world }: JobsCompare, side
  */
 async function forgetOthers({ input, generation }: JobsCompare, side: DigestSide): Promise<void> {
   const { cluster, folder, jobs, record } = side;
-  for (const key of await listJobs(input, side)) {
-    if (key.includes(`/${generation}`)) continue;
-    await jobs.stop(key);
-    await jobs.remove(key);
-  }
+  await removeJobs(jobs, input.run.runId, { prefix: toSubject(side), except: generation });
   for (const { name } of await cluster.files.list(folder)) {
     if (name === generation) continue;
     await cluster.files.remove(record.keptPath(toPlanName(name)));
@@ -122,26 +119,14 @@ async function runDigests(
 ): Promise<void> {
   const { table } = side;
   const cluster = run[side.side];
-  const job: JobSpec = {
-    key: `${run.runId}/${toSubject(side)}/${generation}`,
-    timeLimitMs: JOB_LIMIT_MS,
-    kind: 'mapper',
-    work: toRangeWork({
-      table,
-      folder: `${side.folder}/${generation}`,
-      chunkBytes: CHUNK_BYTES,
-      mappers,
-      sizeBytes,
-      ...plan,
-    }),
-    settings: { 'mapreduce.job.name': `temporal-hbase-${run.runId}-compare-${table}` },
-  };
+  const folder = `${side.folder}/${generation}`;
+  const work = toRangeWork({ table, folder, chunkBytes: CHUNK_BYTES, mappers, sizeBytes, ...plan });
+  const key = `${toSubject(side)}/${generation}`;
+  const job = toMapperJob(run.runId, work, { key, name: `compare-${table}`, timeLimitMs: JOB_LIMIT_MS });
   const phase = `reading all of it on ${cluster}`;
   const finished = await runJob({ world, cluster, job, phase, table, totalBytes: sizeBytes });
   if (finished.exitCode === 0) return;
-  const message = `The job that reads ${table} on ${cluster} ended with exit code ${finished.exitCode}. ${reasonIn(finished.logTail)}`;
-  const place = { cluster, table, logTail: endOf(finished.logTail) };
-  throw new Failure('job.failed', message.trimEnd(), place);
+  throw toExitFailure(`The job that reads ${table} on ${cluster}`, finished, { cluster, table });
 }
 
 /** Both clusters may share a gateway; and `shop.orders` is another table than `shop:orders`. */

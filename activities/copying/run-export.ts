@@ -1,9 +1,9 @@
 import type { CopyResult } from '../../workflows/contract/copy.ts';
-import { Failure } from '../../workflows/contract/failure.ts';
 import { toFixState } from '../hbase/versions.ts';
 import { inParallel } from '../in-parallel.ts';
-import type { JobSpec } from '../jobs/jobs.ts';
-import { endOf, reasonIn, runJob } from '../step/run-job.ts';
+import type { JobSpec, MapperWork } from '../jobs/jobs.ts';
+import { toExitFailure, toMapperJob } from '../step/mapper-jobs.ts';
+import { runJob } from '../step/run-job.ts';
 import {
   type ExportFacts,
   type ExportPlace,
@@ -49,11 +49,11 @@ async function copyReferred(wanted: Export, { facts, folder }: { facts: ExportFa
   if (facts.isLiveRoot) await cluster.placeManifest({ name: snapshot, exported, fromRoot, toRoot, owner: facts.owner });
   const job = toCopyJob(wanted, { paths, folder, owner: facts.owner });
   const finished = await runJob({ world, cluster: place.cluster, job, table, phase: `${phase} of split files` });
-  const { exitCode, logTail, host } = finished;
-  if (exitCode === 0) return;
-  const message = `${phase} of ${table} on ${place.cluster}: the job that copies the files of split regions ended with exit code ${exitCode}. ${reasonIn(logTail)}`;
-  const about = { cluster: place.cluster, host, table, logTail: endOf(logTail) };
-  throw (await wanted.findCause?.(logTail)) ?? new Failure('job.failed', message.trimEnd(), about);
+  if (finished.exitCode === 0) return;
+  const what = `${phase} of ${table} on ${place.cluster}: the job that copies the files of split regions`;
+  throw (
+    (await wanted.findCause?.(finished.logTail)) ?? toExitFailure(what, finished, { cluster: place.cluster, table })
+  );
 }
 
 function toCopyJob(
@@ -61,24 +61,20 @@ function toCopyJob(
   { paths, folder, owner }: { paths: string[]; folder: string; owner: string | undefined },
 ): JobSpec {
   const { run, snapshot, mappers, bandwidthMb, totalBytes } = input;
-  return {
-    key: `${run.runId}/${step}/${snapshot}/referred-${toJobGeneration(input)}`,
-    timeLimitMs: toCopyLimitMs(totalBytes),
-    kind: 'mapper',
-    work: {
-      mapper: 'StoreFileCopies',
-      folder,
-      own: { from: fromRoot, to: toRoot, bandwidthMb: String(bandwidthMb), ...(owner !== undefined && { owner }) },
-      tasks: paths.map((path, at) => ({ name: `file-${at}`, words: [path] })),
-      mappers,
-      tasksPerMapper: Math.ceil(paths.length / mappers),
-    },
-    settings: {
-      'mapreduce.job.name': `temporal-hbase-${run.runId}-${snapshot}-referred`,
-      // Mappers have no login of their own.
-      'mapreduce.job.hdfs-servers': `${fromRoot},${toRoot}`,
-    },
+  const work: MapperWork = {
+    mapper: 'StoreFileCopies',
+    folder,
+    own: { from: fromRoot, to: toRoot, bandwidthMb: String(bandwidthMb), ...(owner !== undefined && { owner }) },
+    tasks: paths.map((path, at) => ({ name: `file-${at}`, words: [path] })),
+    mappers,
+    tasksPerMapper: Math.ceil(paths.length / mappers),
   };
+  return toMapperJob(run.runId, work, {
+    key: `${step}/${snapshot}/referred-${toJobGeneration(input)}`,
+    name: `${snapshot}-referred`,
+    timeLimitMs: toCopyLimitMs(totalBytes),
+    uris: [fromRoot, toRoot],
+  });
 }
 
 /** Each task leaves there how many bytes it has copied. */

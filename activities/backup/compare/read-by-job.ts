@@ -5,10 +5,11 @@ import { toCopyLimitMs } from '../../copying/export-job.ts';
 import { digestOf } from '../../digest.ts';
 import type { FileDigest } from '../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import type { JobSpec, MapperWork } from '../../jobs/jobs.ts';
+import type { MapperWork } from '../../jobs/jobs.ts';
 import { mintScratchName } from '../../names/mint-names.ts';
 import type { StepWorld } from '../../step/define-step.ts';
-import { endOf, reasonIn, runJob } from '../../step/run-job.ts';
+import { toExitFailure, toMapperJob } from '../../step/mapper-jobs.ts';
+import { runJob } from '../../step/run-job.ts';
 
 /** A root may be far away: not every mapper that a cluster has room for reads there. */
 const MAPPERS = 16;
@@ -36,23 +37,16 @@ export async function readByJob(
   const { cluster, run, table, bytes } = read;
   const record = (await world.deps.runs(cluster.name)).of(run.runId);
   const work = toFileWork(read, record.digestsPath(`files ${table}`));
-  const job: JobSpec = {
-    key: `${run.runId}/readFiles/${mintScratchName(table)}/${digestOf(work).slice(0, 16)}`,
+  const job = toMapperJob(run.runId, work, {
+    key: `readFiles/${mintScratchName(table)}/${digestOf(work).slice(0, 16)}`,
+    name: `read-${table}`,
     timeLimitMs: toCopyLimitMs(bytes),
-    kind: 'mapper',
-    work,
-    settings: {
-      'mapreduce.job.name': `temporal-hbase-${run.runId}-read-${table}`,
-      // Mappers have no login of their own.
-      'mapreduce.job.hdfs-servers': read.rootUri,
-    },
-  };
+    uris: [read.rootUri],
+  });
   const place = { cluster: cluster.name, table };
   const finished = await runJob({ world, job, phase: 'reading files', totalBytes: bytes, ...place });
-  if (finished.exitCode !== 0) {
-    const message = `The job that reads files of ${table} in ${read.rootUri} ended with exit code ${finished.exitCode}. ${reasonIn(finished.logTail)}`;
-    throw new Failure('job.failed', message.trimEnd(), { ...place, logTail: endOf(finished.logTail) });
-  }
+  if (finished.exitCode !== 0)
+    throw toExitFailure(`The job that reads files of ${table} in ${read.rootUri}`, finished, place);
   // One after the other: whoever goes on with the rest of the files has the same groups.
   for (const { name } of work.tasks) {
     world.ctx.signal.throwIfAborted();

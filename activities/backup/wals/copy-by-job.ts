@@ -5,6 +5,7 @@ import { type WalCopy, walCopy, type WalToCopy } from '../../hbase/backup-verbs.
 import { inParallel } from '../../in-parallel.ts';
 import type { JobKey, Jobs, JobSpec } from '../../jobs/jobs.ts';
 import { openSide } from '../../step/define-step.ts';
+import { toMapperJob } from '../../step/mapper-jobs.ts';
 import { reasonIn, runJob } from '../../step/run-job.ts';
 import { atMostEach, type LookResult, waitUntil } from '../../step/wait-until.ts';
 import type { TickWorld } from './tick-world.ts';
@@ -123,7 +124,7 @@ async function runToItsEnd(tick: TickWorld, job: CopyJob, meanwhile: () => Promi
     if (!(error instanceof TooSlow)) throw error;
     tellRest(tick, error.message);
     const jobs = await deps.jobs(tick.cluster.name);
-    await tryToEnd(() => jobs.stop(toKey(tick, job)));
+    await tryToEnd(() => jobs.stop(toSpec(tick, job).key));
     return 'left';
   }
 }
@@ -167,10 +168,6 @@ function createPace(tick: TickWorld, job: CopyJob): () => Promise<void> {
   });
 }
 
-function toKey({ input: { run } }: TickWorld, { number }: CopyJob): JobKey {
-  return `${run.runId}/${STEP}/all/${number}`;
-}
-
 function toSpec(tick: TickWorld, job: CopyJob): JobSpec {
   const { run, plan } = tick.input;
   const { wals, folder } = job;
@@ -178,17 +175,11 @@ function toSpec(tick: TickWorld, job: CopyJob): JobSpec {
     name: toName(at),
     words: [from, toUri, draftsUri, String(bytes)],
   }));
-  return {
-    key: toKey(tick, job),
-    timeLimitMs: toCopyLimitMs(sumBytes(wals)),
-    kind: 'mapper',
-    work: { mapper: 'WalCopies', folder, own: {}, tasks },
-    settings: {
-      'mapreduce.job.name': `temporal-hbase-${run.runId}-archive`,
-      // The file systems that its tasks need tokens for. The root first: it may be another cluster's.
-      'mapreduce.job.hdfs-servers': [plan.root.uri, wals[0]?.from].join(','),
-    },
-  };
+  const work = { mapper: 'WalCopies', folder, own: {}, tasks } as const;
+  // The root comes first, since it may be another cluster's.
+  const uris = [plan.root.uri, wals[0]?.from];
+  const timeLimitMs = toCopyLimitMs(sumBytes(wals));
+  return toMapperJob(run.runId, work, { key: `${STEP}/all/${job.number}`, name: 'archive', timeLimitMs, uris });
 }
 
 export function isWalCopy(key: JobKey): boolean {

@@ -6,9 +6,10 @@ import { digestOf } from '../../digest.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
 import { isBefore } from '../../hbase/versions.ts';
 import { inParallel } from '../../in-parallel.ts';
-import type { JobSpec, MapperTask } from '../../jobs/jobs.ts';
+import type { MapperTask } from '../../jobs/jobs.ts';
 import type { RunSide, StepWorld } from '../../step/define-step.ts';
-import { endOf, reasonIn, runJob } from '../../step/run-job.ts';
+import { toExitFailure, toMapperJob } from '../../step/mapper-jobs.ts';
+import { runJob } from '../../step/run-job.ts';
 import { READERS } from '../catalogue/catalogue-store.ts';
 import { toStored } from '../catalogue/wal-archive.ts';
 import { hasManyBytes, sumBytes } from '../compare/file-digests.ts';
@@ -99,25 +100,20 @@ async function verifyByJob(
   const shares = Map.groupBy(part, (_, at) => `wals-${Math.floor(at / WALS_OF_A_TASK)}`);
   const tasks = [...shares].map(([task, wals]) => ({ task, copies: wals.flatMap(listCopies) }));
   const folder = record.digestsPath(name);
-  const job: JobSpec = {
-    key: `${run.runId}/replayWals/${name}/1`,
+  const work = { mapper: 'CheckedCopies', folder, own: {}, tasks: tasks.map(toTask) } as const;
+  const job = toMapperJob(run.runId, work, {
+    key: `replayWals/${name}/1`,
+    name: 'verify-wals',
     timeLimitMs: toCopyLimitMs(sumBytes(part)),
-    kind: 'mapper',
-    work: { mapper: 'CheckedCopies', folder, own: {}, tasks: tasks.map(toTask) },
-    settings: {
-      'mapreduce.job.name': `temporal-hbase-${run.runId}-verify-wals`,
-      // Mappers have no login of their own.
-      'mapreduce.job.hdfs-servers': [part[0]?.uri, folder].join(','),
-    },
-  };
-  const { exitCode, logTail } = await runJob({ world, cluster: cluster.name, job, phase: 'verifying WALs' });
+    uris: [part[0]?.uri, folder],
+  });
+  const finished = await runJob({ world, cluster: cluster.name, job, phase: 'verifying WALs' });
   await inParallel({ items: tasks, limit: READERS }, async ({ task, copies }) => {
     const told = await cluster.files.read(`${folder}/${task}`);
     if (told === '') return;
     const damaged = told === undefined ? undefined : copies[Number(told)];
     if (damaged) throw toDamaged(damaged.wal, 'does not match its index');
-    const message = `The job that verifies archived WALs ended with exit code ${exitCode}. ${reasonIn(logTail)}`;
-    throw new Failure('job.failed', message.trimEnd(), { cluster: cluster.name, logTail: endOf(logTail) });
+    throw toExitFailure('The job that verifies archived WALs', finished, { cluster: cluster.name });
   });
 }
 

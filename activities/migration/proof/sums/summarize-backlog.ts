@@ -7,6 +7,7 @@ import { isYarn } from '../../../hbase/map-reduce.ts';
 import { type SummarizedWal, toSummaryWork } from '../../../hbase/wal-summaries.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { JobSpec } from '../../../jobs/jobs.ts';
+import { removeJobs, toMapperJob } from '../../../step/mapper-jobs.ts';
 import { reasonIn, runJob } from '../../../step/run-job.ts';
 import type { Counting } from '../counting.ts';
 import { type RoundWal, sumBytes, toGroup } from '../wals/round-wals.ts';
@@ -21,6 +22,7 @@ const CHAIN_BYTES = 2 * 1024 ** 3;
 /** A job in a full queue is given up after the time that a gateway needs for WALs of small rows (docs/sizing.md). */
 const GATEWAY_BYTES_PER_MS = 20_000;
 const LEAST_LIMIT_MS = 300_000;
+const JOB = 'sum-wals';
 
 export interface Summaries {
   /** @returns undefined if no job has summed this WAL. */
@@ -66,16 +68,12 @@ async function summarize(counting: Counting, wals: RoundWal[]): Promise<string |
   const question = { tables, sinceMs, futureFromMs: WINDOW_MS, sums };
   const generation = digestOf({ question, by: round.world.ctx.operation, atMs: round.startedMs }).slice(0, 16);
   const folder = `${toFolder(round, first.side)}/${generation}`;
-  const job: JobSpec = {
-    key: `${toKeyPrefix(round, first.side)}${generation}`,
-    timeLimitMs: Math.max(LEAST_LIMIT_MS, Math.round(sumBytes(wals) / GATEWAY_BYTES_PER_MS)),
-    kind: 'mapper',
-    work: {
-      ...toSummaryWork(question, { folder, chains: toChains(wals) }),
-      mappers: round.plan.request.verify.mappers,
-    },
-    settings: { 'mapreduce.job.name': `temporal-hbase-${round.run.runId}-sum-wals` },
+  const work = {
+    ...toSummaryWork(question, { folder, chains: toChains(wals) }),
+    mappers: round.plan.request.verify.mappers,
   };
+  const timeLimitMs = Math.max(LEAST_LIMIT_MS, Math.round(sumBytes(wals) / GATEWAY_BYTES_PER_MS));
+  const job = toMapperJob(round.run.runId, work, { key: `${JOB}/${first.side}/${generation}`, name: JOB, timeLimitMs });
   await runOnce(round, { side: first.side, job, totalBytes: sumBytes(wals) });
   return folder;
 }
@@ -98,12 +96,7 @@ async function runOnce(
 
 async function removeSummaries(round: OpenRound, side: Side): Promise<void> {
   const { run, sides, world } = round;
-  const jobs = await world.deps.jobs(run[side]);
-  for (const key of await jobs.list(run.runId)) {
-    if (!key.startsWith(toKeyPrefix(round, side))) continue;
-    await jobs.stop(key);
-    await jobs.remove(key);
-  }
+  await removeJobs(await world.deps.jobs(run[side]), run.runId, { prefix: `${JOB}/${side}` });
   await sides[side].cluster.files.remove(toFolder(round, side), { recursive: true });
 }
 
@@ -129,10 +122,6 @@ function toFileName({ name }: RoundWal): string {
 }
 
 /** Both clusters may share a gateway, or a file system. */
-function toKeyPrefix({ run }: OpenRound, side: Side): string {
-  return `${run.runId}/sum-wals/${side}/`;
-}
-
 function toFolder({ sides }: OpenRound, side: Side): string {
   return `${sides[side].record.folder}/wal-summaries-${side}`;
 }
