@@ -45,7 +45,11 @@ export async function compareDigests(
       readChunks(places.target, range.name),
     ]);
     const { equal, different } = alignChunks(range, { onSource, onTarget });
-    const rows = different.length > 0 && (await withSketches(() => findRows(comparison, places, range.name)));
+    const sketched = different.length > 0 && (await withSketches(() => findRows(comparison, places, range.name)));
+    // The mappers of 0.4.0 have other digests of equal chunks, but the same sketches.
+    const isOfTwoReleases =
+      new Set([...onSource, ...onTarget].map(({ digest }) => digest.startsWith('rows:'))).size > 1;
+    const rows = sketched && (sketched.length > 0 || isOfTwoReleases) && sketched;
     if (rows) await takeRows(secondLook, rows);
     sketchedRows += rows ? rows.length : 0;
     done += 1;
@@ -59,15 +63,14 @@ export async function compareDigests(
   return sumTallies([...tallies, secondLook.end(), await compareRanges(comparison, unexplained)]);
 }
 
-/** @returns undefined if the sketches do not explain why the range differs. The mappers of 0.3.0 left none. */
+/** @returns undefined if the sketches cannot name the rows. The mappers of 0.3.0 left none. */
 async function findRows({ table }: Comparison, places: Places, name: string): Promise<string[] | undefined> {
   // A sketch does not say which side has a row, and rows that only the target has do not count in this scope.
   if (table.scope?.rows === 'of-source') return undefined;
   const [onSource, onTarget] = await Promise.all(
     [places.source, places.target].map(({ cluster, folder }) => cluster.files.read(`${folder}/${name}.sketch`)),
   );
-  const rows = onSource && onTarget ? findSketchedDifferences(onSource, onTarget) : undefined;
-  return rows?.length === 0 ? undefined : rows;
+  return onSource && onTarget ? findSketchedDifferences(onSource, onTarget) : undefined;
 }
 
 async function takeRows(secondLook: SecondLook, rows: string[]): Promise<void> {

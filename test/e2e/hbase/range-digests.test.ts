@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { parseChunks, type RangesToRead, toRangeWork } from '../../../activities/comparing/range-digests.ts';
@@ -52,13 +53,7 @@ test.each(['old', 'new'])('range digests of %s: the mapper and the agent read th
 
   const whole = await read('whole', Number.MAX_SAFE_INTEGER);
   for (const [at, { startRow, stopRow }] of ranges.entries()) {
-    const { rows, cells, digest, lastRow } = await cluster.digestRange({
-      table: TABLE,
-      startRow,
-      stopRow,
-      limit: 5_000,
-    });
-    expect(whole[at]).toEqual([{ rows, cells, digest, lastRow }]);
+    expect(whole[at]).toEqual([await digestByAgent(cluster, { range: { startRow, stopRow } })]);
   }
   const sketches = [await cluster.files.read(`${folder}/second.sketch`)];
   // A range that was read is not read again, a missing one is, alone.
@@ -79,9 +74,9 @@ test.each(['old', 'new'])('range digests of %s: the mapper and the agent read th
   const untilMs = Date.now() + 3_600_000;
   const bounds = { versions: 1, ignoreBeforeMs: { b: WHOLE_FAMILY, t: untilMs } };
   const [part] = await read('part', Number.MAX_SAFE_INTEGER, { ...bounds, untilMs });
-  const page = { table: TABLE, startRow: '', stopRow: border, limit: 5_000 };
-  const { rows, cells, digest, lastRow } = await cluster.digestRange({ ...page, ...bounds, beforeMs: untilMs });
-  expect(part).toEqual([{ rows, cells, digest, lastRow }]);
+  const range = { startRow: '', stopRow: border };
+  expect(part).toEqual([await digestByAgent(cluster, { range, ...bounds, beforeMs: untilMs })]);
+  const [{ rows, cells }] = part;
   expect([rows, cells < whole[0]![0]!.cells]).toEqual([whole[0]![0]!.rows, true]);
 
   for (const key of await jobs.list(runId)) await jobs.remove(key);
@@ -108,3 +103,14 @@ test('a task that fails: the others of its mapper are done', async () => {
   for (const key of await jobs.list(runId)) await jobs.remove(key);
   await record.close('undone');
 });
+
+async function digestByAgent(cluster, question) {
+  const rows = await cluster.digestRows({ table: TABLE, limit: 5_000, ...question });
+  const digest = `rows:${hash('sha256', Buffer.concat(rows.map((row) => Buffer.from(row.digest, 'base64'))))}`;
+  return {
+    rows: rows.length,
+    cells: rows.reduce((sum, { cells }) => sum + cells, 0),
+    digest,
+    lastRow: rows.at(-1).row,
+  };
+}

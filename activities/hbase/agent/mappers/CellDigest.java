@@ -24,8 +24,8 @@ public final class CellDigest {
     }
   }
 
-  public void addSalt(byte[] salt) {
-    sha.update(salt);
+  public void addBytes(byte[] bytes) {
+    sha.update(bytes);
   }
 
   /** @return the bytes of the cell without its tags. */

@@ -18,7 +18,8 @@ import org.apache.hadoop.hbase.util.Bytes;
 
 /**
  * Reads ranges of a table where its data is. Words: start row, stop row, in hex; '' is open. The file has a line for each
- * chunk: "lastRow rows cells bytes sha256". The file NAME.sketch has the {@link RowSketch} of the range.
+ * chunk: "lastRow rows cells bytes rows:sha256". That digest is over those of the rows, so that each cell is hashed once. The file
+ * NAME.sketch has the {@link RowSketch} of the range.
  */
 public final class RangeDigests extends TaskMapper {
   /** As a bound: no cell of the family is read. */
@@ -103,7 +104,7 @@ public final class RangeDigests extends TaskMapper {
 
     void beginPart(byte[] key) {
       if (Arrays.equals(key, row)) return;
-      if (row != null) sketch.add(row, rowDigest.take());
+      if (row != null) endRow();
       if (row != null && toFraction(row) < (bytes - bytesBeforeRow) / averageBytes) endChunk();
       row = key;
       rows += 1;
@@ -111,19 +112,24 @@ public final class RangeDigests extends TaskMapper {
     }
 
     void add(Cell cell) {
-      bytes += digest.add(cell);
-      rowDigest.add(cell);
+      bytes += rowDigest.add(cell);
       cells += 1;
     }
 
     String finish() {
-      if (row != null) sketch.add(row, rowDigest.take());
+      if (row != null) endRow();
       if (rows > 0) endChunk();
       return lines.toString();
     }
 
+    private void endRow() {
+      byte[] ofRow = Arrays.copyOf(rowDigest.take(), RowDigests.ROW_DIGEST_BYTES);
+      sketch.add(row, ofRow);
+      digest.addBytes(ofRow);
+    }
+
     private void endChunk() {
-      String line = Bytes.toHex(row) + " " + rows + " " + cells + " " + bytes + " " + Bytes.toHex(digest.take()) + "\n";
+      String line = Bytes.toHex(row) + " " + rows + " " + cells + " " + bytes + " rows:" + Bytes.toHex(digest.take()) + "\n";
       lines.append(line);
       rows = cells = bytes = 0;
       written += line.length();

@@ -14,7 +14,7 @@ import org.apache.hadoop.util.Progressable;
 public final class RowDigests {
   private static final int LOOK_PARTS = 1000;
   /** Two rows are only ever compared with each other, so half of a digest is enough. */
-  private static final int ROW_DIGEST_BYTES = 16;
+  static final int ROW_DIGEST_BYTES = 16;
 
   private final CellDigest digest;
   private final ExpiringCells expiring;

@@ -57,7 +57,7 @@ public final class CellSums {
 
   /** @return a number that only the salt and the cell decide. */
   long add(Cell cell) {
-    digest.addSalt(salt);
+    digest.addBytes(salt);
     digest.add(cell);
     byte[] sha = digest.take();
     Object key = seconds == null ? (Object) toSecond(cell) : ByteBuffer.wrap(CellUtil.cloneRow(cell));
