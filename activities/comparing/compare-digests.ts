@@ -10,7 +10,7 @@ import type { DigestPlan } from './digest-plan.ts';
 import type { KeyRange } from './key-ranges.ts';
 import { alignChunks, type ChunkDigest, parseChunks } from './range-digests.ts';
 import { findSketchedDifferences } from './row-sketch.ts';
-import { createSecondLook, type SecondLook } from './second-look.ts';
+import { createSecondLook, type SecondLook } from './recheck-rows.ts';
 
 const RANGES_AT_ONCE = 8;
 /** A pair of sketches takes some ten MB of the worker's memory. */

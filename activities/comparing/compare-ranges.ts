@@ -3,7 +3,7 @@ import type { RangeDigest, RowDigest } from '../hbase/cluster.ts';
 import { type Comparison, emptyTally, findDifferentRows, listRanges, sumTallies, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
 import type { ProgressReport } from '../step/context.ts';
-import { createSecondLook } from './second-look.ts';
+import { createSecondLook } from './recheck-rows.ts';
 import { joinRanges, type KeyRange, nextKey } from './key-ranges.ts';
 
 /** Rows of one question to an agent: some 100 ms of scanning. */

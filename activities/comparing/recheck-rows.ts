@@ -1,9 +1,9 @@
-import { formatDuration } from '../../workflows/contract/quantities.ts';
-import { Failure } from '../../workflows/contract/failure.ts';
 import type { DifferenceKind, DifferentRow } from '../../workflows/contract/comparing/compare-tables.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { formatDuration } from '../../workflows/contract/quantities.ts';
 import type { RowDigest } from '../hbase/cluster.ts';
-import { type Comparison, isSameRow, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
+import { type Comparison, emptyTally, isSameRow, MOST_SUSPECTS, type Tally } from './comparison.ts';
 
 export interface Recheck {
   /** Rows that stay different. */
@@ -152,7 +152,7 @@ function toKind({ onSource, onTarget }: { onSource?: unknown; onTarget?: unknown
 }
 
 /** Reads these rows on both sides, in the order of their keys, so that a batch asks few regions. */
-export async function lookAtRows(comparison: Comparison, unsorted: readonly string[]): Promise<Look[]> {
+async function lookAtRows(comparison: Comparison, unsorted: readonly string[]): Promise<Look[]> {
   const rows = unsorted.toSorted();
   const batches = Array.from({ length: Math.ceil(rows.length / ROWS_AT_ONCE) }, (_, at) =>
     rows.slice(at * ROWS_AT_ONCE, (at + 1) * ROWS_AT_ONCE),
@@ -185,4 +185,50 @@ function reportJudged({ comparison: { ctx, table }, rows }: RecheckOptions, done
     total: rows.length,
     unit: 'rows',
   });
+}
+
+const LOOK_EVERY_ROWS = 10_000;
+/** Replication that keeps up has shipped a row by then. */
+const ARRIVAL_MS = 2_000;
+
+export interface SecondLook {
+  /** Takes the rows that differed, and answers the tally without them. */
+  take(tally: Tally): Promise<Tally>;
+  /** The rows that are left. */
+  end(): Tally;
+}
+
+/**
+ * Under a busy writer more rows are on their way during one compare than can be kept until its end. So the rows that differed are
+ * read again whenever some thousand have come together, and the compare waits for that.
+ */
+export function createSecondLook(comparison: Comparison): SecondLook {
+  const suspects = new Set<string>();
+  let moreSuspects = 0;
+  let dueAtRows = LOOK_EVERY_ROWS;
+  let looking = Promise.resolve();
+
+  async function lookAgain(rows: readonly string[]): Promise<void> {
+    keep(rows);
+    if (suspects.size < dueAtRows) return;
+    await comparison.ctx.sleep(ARRIVAL_MS);
+    for (const look of await lookAtRows(comparison, [...suspects]))
+      if (isSameRow(look, comparison.level)) suspects.delete(look.row);
+    dueAtRows = suspects.size + LOOK_EVERY_ROWS;
+  }
+
+  function keep(rows: readonly string[]): void {
+    for (const row of rows) {
+      if (suspects.size < MOST_SUSPECTS) suspects.add(row);
+      else moreSuspects += 1;
+    }
+  }
+
+  return {
+    take: async (tally) => {
+      await (looking = looking.then(() => lookAgain(tally.suspects)));
+      return { ...tally, suspects: [] };
+    },
+    end: () => ({ ...emptyTally(), suspects: [...suspects], moreSuspects }),
+  };
 }

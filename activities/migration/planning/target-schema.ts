@@ -12,7 +12,7 @@ import {
   withSettings,
 } from '../../hbase/table-settings.ts';
 import { MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../../names/own-names.ts';
-import { TUNING } from '../proof/outside-wals/tuned-tables.ts';
+import { TUNING } from '../proof/outside-wals/replaced-tables.ts';
 
 type Wave = Pick<PreflightFacts, 'request' | 'target'>;
 

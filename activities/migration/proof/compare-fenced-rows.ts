@@ -5,12 +5,11 @@ import type { VerificationVerdict } from '../../../workflows/contract/migration/
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
 import { keepFencedWals } from './wals/fenced-wals.ts';
-import type { Round } from './round.ts';
+import { type Round, startFencedProof } from './round.ts';
 import { type RoundLook, runRound } from './run-round.ts';
 import { judgeTable } from './judge/judge-table.ts';
 import { readPlan } from '../planning/read-plan.ts';
 import { findReplaced } from './outside-wals/replaced-tables.ts';
-import { startFencedProof } from './start-proof.ts';
 
 const TABLES_AT_ONCE = 8;
 

@@ -11,12 +11,11 @@ import { inParallel } from '../../in-parallel.ts';
 import { type JudgedLook, judgeTable } from './judge/judge-table.ts';
 import { readPlan } from '../planning/read-plan.ts';
 import { findReplaced } from './outside-wals/replaced-tables.ts';
-import { openSides } from './wals/window-holders.ts';
+import { openSides } from './wals/retaining-peers.ts';
 import type { CarriedRows } from './checkpoint/next-checkpoint.ts';
-import type { RoundTable } from './round.ts';
+import { type RoundTable, startProof } from './round.ts';
 import { type RoundLook, runRound } from './run-round.ts';
 import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
-import { startProof } from './start-proof.ts';
 
 /** Most of a table's time goes into round trips to the gateways. */
 const TABLES_AT_ONCE = 12;

@@ -2,7 +2,7 @@ import type { WindowCost } from '../../../workflows/contract/migration/proof-win
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import type { HeldQueue } from '../../hbase/backup-verbs.ts';
 import type { StepWorld } from '../../step/define-step.ts';
-import { openSides, type WindowSide } from './wals/window-holders.ts';
+import { openSides, type WindowSide } from './wals/retaining-peers.ts';
 
 /**
  * First guess of the speed at which WALs are read and compared, on the slow side. Later the run uses its own

@@ -1,9 +1,9 @@
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
-import type { Comparison } from '../../comparing/comparison.ts';
+import { type Comparison, startComparison } from '../../comparing/comparison.ts';
 import type { StepWorld } from '../../step/define-step.ts';
-import type { WindowSide } from './wals/window-holders.ts';
+import type { WindowSide } from './wals/retaining-peers.ts';
 
 /** What a round of proof is asked for. */
 export interface Round {
@@ -48,4 +48,18 @@ export interface OpenRound extends Round {
   sides: Record<Side, WindowSide>;
   world: StepWorld;
   startedMs: number;
+}
+
+/** Snapshots and replication keep the tags of cells, so a migration compares them too. CopyTable and Import do not. */
+export async function startProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {
+  const comparison = await startComparison(...asked);
+  const bounds: Comparison['bounds'] = () => {
+    const { source, target } = comparison.bounds();
+    return { source: { ...source, withTags: true }, target: { ...target, withTags: true } };
+  };
+  return { ...comparison, bounds };
+}
+
+export async function startFencedProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {
+  return { ...(await startProof(...asked)), isFenced: true };
 }

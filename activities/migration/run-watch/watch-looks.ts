@@ -23,7 +23,7 @@ import {
   listOthers,
   type PeerWatch,
 } from './watch-peers.ts';
-import { isHolderOf } from '../proof/wals/window-holders.ts';
+import { isHolderOf } from '../proof/wals/retaining-peers.ts';
 import { LINKS_EVERY_MS, type LinksWatch, type ServersWatch, watchLinks, watchServers } from './watch-links.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';

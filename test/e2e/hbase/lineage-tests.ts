@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseDescriptorFile, readDescriptorFiles } from '../../../activities/facts/table-lineage.ts';
 import type { HBaseCluster } from '../../../activities/hbase/cluster.ts';
-import { digestUntuned } from '../../../activities/migration/proof/outside-wals/tuned-tables.ts';
+import { digestUntuned } from '../../../activities/migration/proof/outside-wals/replaced-tables.ts';
 import { newNamespace, withNamespace } from './open-clusters.ts';
 
 /** By what a restore is noticed (HB99). */

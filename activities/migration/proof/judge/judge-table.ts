@@ -1,12 +1,18 @@
+import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
 import type { PeerId, TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
-import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
-import type { StepDeps } from '../../../step/deps.ts';
-import { isCaughtUp } from './caught-up.ts';
+import { type JudgedRows, toComparedRows } from '../../../comparing/compared-rows.ts';
 import type { Comparison, Tally } from '../../../comparing/comparison.ts';
+import { keepExamples } from '../../../comparing/keep-examples.ts';
 import { EXACT_RULES, type JudgeOptions, judgeSuspects, LIVE_RULES } from '../../../comparing/recheck-rows.ts';
 import { judgeAndRepair, type RepairOptions } from '../../../comparing/repair-rows.ts';
-import { toVerdict } from './verdict.ts';
+import { digestOf } from '../../../digest.ts';
+import { toFreeMarker } from '../../../replication/marker-takers.ts';
+import { areClosedWalsShipped } from '../../../replication/shipped.ts';
+import type { StepDeps } from '../../../step/deps.ts';
+import { waitUntil } from '../../../step/wait-until.ts';
+import { measureDrain } from '../../draining/measure-drain.ts';
+import { listMissingSentinels, putSentinels, type Sentinels } from '../../draining/sentinels.ts';
 
 export interface FirstLook {
   run: RunRef;
@@ -38,4 +44,75 @@ export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<Judge
   const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
   const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
   return { verdict: await toVerdict({ ...look, recheck }, deps), carried };
+}
+
+export interface JudgedTable extends JudgedRows {
+  run: RunRef;
+  method: VerificationVerdict['method'];
+  scope: VerificationVerdict['scope'];
+  showKeys: boolean;
+}
+
+/** Says what was proven and for when, never more (I8). */
+export async function toVerdict(judged: JudgedTable, deps: StepDeps): Promise<VerificationVerdict> {
+  const { comparison, method, scope, recheck } = judged;
+  const { table, level } = comparison;
+  const rows = toComparedRows(judged);
+  const { result, differentRows } = rows;
+  const onlyOnTarget = recheck.different.filter(({ kind }) => kind === 'onlyOnTarget').length;
+  const { examplesFile, exampleRows } = await keepExamples({ ...judged, different: recheck.different }, deps);
+  return {
+    table: table.table,
+    method,
+    scope,
+    provenUntilMs: comparison.provenUntilMs,
+    ...rows,
+    ...(onlyOnTarget > 0 && { onlyOnTarget }),
+    ...(recheck.isTooLarge && { needsCopy: true }),
+    ...(examplesFile && { examplesFile }),
+    ...(exampleRows && { exampleKeys: exampleRows.map(({ row }) => row) }),
+    digest: digestVerdict({ table: table.table, level, result, differentRows }),
+  };
+}
+
+/** It leaves out times and counts: proving the same again, for a later window, must not void an approval (H36). */
+export function digestVerdict(verdict: {
+  table: string;
+  level: Comparison['level'];
+  result: VerificationVerdict['result'];
+  differentRows: number;
+}): string {
+  return digestOf(verdict);
+}
+
+export interface CaughtUpQuestion {
+  comparison: Comparison;
+  peerId: PeerId;
+  markerTable?: TableName | undefined;
+}
+
+const ARRIVAL_LIMIT_MS = 3_000;
+/** A roll alone takes up to 2 s. */
+const DRAIN_LIMIT_MS = 10_000;
+const POLL_MS = 100;
+
+/**
+ * Has everything written before now been shipped? The WALs that are closed now must leave the queues, and test rows in
+ * the marker table must arrive on the target. Without a marker table, the open WALs are rolled and must leave too. This
+ * decides only whether a difference is real. The proof before the cutover is `judgeDrained`.
+ */
+async function isCaughtUp({ comparison, peerId, markerTable: planned }: CaughtUpQuestion): Promise<boolean> {
+  const { ctx, source, target } = comparison;
+  if (!(await areClosedWalsShipped(ctx, async () => [await source.readPeerQueues(peerId)]))) return false;
+  const markerTable = await toFreeMarker(source, planned);
+  if (markerTable === undefined) {
+    const peerIds = [peerId];
+    return (await measureDrain({ ctx, source, target, peerIds, timeLimitMs: DRAIN_LIMIT_MS })) !== undefined;
+  }
+  const sentinels: Sentinels = new Map();
+  await putSentinels({ source, markerTable }, { sentinels, value: `look.${comparison.table.table}.${ctx.nowMs()}` });
+  return waitUntil<boolean>({ ctx, everyMs: POLL_MS, limitMs: ARRIVAL_LIMIT_MS, late: () => false }, async () => {
+    const { length } = await listMissingSentinels({ target, markerTable }, sentinels);
+    return length === 0 ? { found: true } : { missing: `${length} probe rows are on their way` };
+  });
 }

@@ -1,17 +1,24 @@
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { type RunRef, type Side, sidesOf } from '../../../../workflows/contract/run.ts';
-import { findChange, readDescribedLineage, readLineage, type TableLineage } from '../../../facts/table-lineage.ts';
-import type { HBaseCluster } from '../../../hbase/cluster.ts';
+import { digestOf } from '../../../digest.ts';
+import {
+  findChange,
+  parseDescriptorFile,
+  readDescribedLineage,
+  readLineage,
+  type TableLineage,
+} from '../../../facts/table-lineage.ts';
+import type { HBaseCluster, TableDescription } from '../../../hbase/cluster.ts';
+import { getSchemaDigest } from '../../../hbase/schema-digest.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { followOwnChanges, noteHarmlessChange } from '../../../run-record/own-descriptors.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
-import { isOnlyFenced, readFencedDescriptors } from '../../fencing/fenced-descriptors.ts';
 import { toActivityId } from '../../../step/context.ts';
 import { openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
-import { keepNewestProof } from '../checkpoint/newest-proofs.ts';
+import { isOnlyFenced, readFencedDescriptors } from '../../fencing/fenced-descriptors.ts';
 import { readPlan } from '../../planning/read-plan.ts';
-import { digestUntuned, isOnlyTuned, type SeenTable } from './tuned-tables.ts';
+import { keepNewestProof } from '../checkpoint/newest-proofs.ts';
 
 /** A table that was compared whole. */
 export interface ProvenTable {
@@ -165,4 +172,57 @@ function judgeChange(
   const change = findChange(before, after);
   if (change?.kind === 're-created') return change.why;
   return isSeen ? 'its descriptor was written again, as by restore_snapshot or alter' : undefined;
+}
+
+/** These say how cells are stored, cached, compacted and split into regions. Any other attribute may change which cells there are. */
+export const TUNING: ReadonlySet<string> = new Set([
+  'BLOCKCACHE',
+  'BLOCKSIZE',
+  'COMPACTION_ENABLED',
+  'IN_MEMORY',
+  'MAX_FILESIZE',
+  'MEMSTORE_FLUSHSIZE',
+  'MERGE_ENABLED',
+  'NORMALIZATION_ENABLED',
+  'PREFETCH_BLOCKS_ON_OPEN',
+  'SPLIT_ENABLED',
+  'SPLIT_POLICY',
+]);
+const UNTUNED_FAMILY = { compression: '', dataBlockEncoding: '', bloomFilter: '' };
+
+/** A table at one time, as far as a proof depends on it. */
+export interface SeenTable {
+  lineage: TableLineage;
+  /** The result of `digestUntuned`. Records of 0.3.0 and earlier lack it. */
+  untuned?: string | undefined;
+}
+
+/** The digest of a description without its tuning. */
+export function digestUntuned(table: TableDescription): string {
+  const { readOnly } = table;
+  const attributes = withoutTuning(table.attributes);
+  const families = table.families.map((one) => ({
+    ...one,
+    ...UNTUNED_FAMILY,
+    attributes: withoutTuning(one.attributes),
+  }));
+  const scopes = Object.fromEntries(families.map(({ name, scope }) => [name, scope]));
+  // The digest of a schema leaves out what may differ between two clusters, such as the time for which deletes are kept.
+  return digestOf({ schema: getSchemaDigest({ ...table, attributes, families }), attributes, scopes, readOnly });
+}
+
+function withoutTuning(attributes: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(attributes).filter(([key]) => !TUNING.has(key)));
+}
+
+/**
+ * Whether one `alter` has changed nothing but tuning. A restore needs a disable, which HBase 1.x does not record. Of two changes,
+ * the first may have lowered a TTL for long enough to drop cells.
+ */
+function isOnlyTuned(before: SeenTable, after: SeenTable): boolean {
+  const [was, now] = [before.lineage, after.lineage];
+  if (was.descriptorFile === undefined || now.descriptorFile === undefined) return false;
+  const hasStayedEnabled = now.enabled === true && was.stateMs !== undefined && was.stateMs === now.stateMs;
+  const changes = parseDescriptorFile(now.descriptorFile).number - parseDescriptorFile(was.descriptorFile).number;
+  return hasStayedEnabled && changes === 1 && before.untuned !== undefined && before.untuned === after.untuned;
 }

@@ -10,8 +10,8 @@ import { unlessGone } from '../../../hbase/unless-gone.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { mintSnapshotName } from '../../../names/mint-names.ts';
 import { openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
-import { digestVerdict, toVerdict } from '../judge/verdict.ts';
-import { startProof } from '../start-proof.ts';
+import { digestVerdict, toVerdict } from '../judge/judge-table.ts';
+import { startProof } from '../round.ts';
 
 const PAGE_ROWS = 5_000;
 const RANGES_AT_ONCE = 4;

@@ -2,13 +2,12 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from '../../../comparing/comparison.ts';
-import { createSecondLook, type SecondLook } from '../../../comparing/second-look.ts';
+import { createSecondLook, type SecondLook } from '../../../comparing/recheck-rows.ts';
 import type { WalRows } from '../../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { StepContext } from '../../../step/context.ts';
-import { compareKeys } from './compare-keys.ts';
-import { compareRegions } from './compare-regions.ts';
+import { compareKeys, compareRegions } from './compare-listed.ts';
 
 /** So many rows of all tables wait to be read together, since rows that are close to each other are read at once. */
 const WAITING_ROWS = 60_000;

@@ -4,9 +4,8 @@ import { digestOf } from '../../../digest.ts';
 import { readClockBounds } from '../../../facts/read-clocks.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
-import type { Checkpoint, TableCheckpoint } from '../checkpoint/checkpoint.ts';
+import { type Checkpoint, type ProofEnd, type TableCheckpoint, toUncounted } from '../checkpoint/checkpoint.ts';
 import { MANY_FUTURE_ROWS } from '../rows/future-rows.ts';
-import { type ProofEnd, toUncounted } from '../checkpoint/open-checkpoint.ts';
 import type { OpenRound, Round } from '../round.ts';
 import { findWhyNotSummed, findWhyServersNotSummed } from './sum-rules.ts';
 

@@ -2,7 +2,7 @@
 import type { Side } from '../../../../workflows/contract/run.ts';
 import { isBefore } from '../../../hbase/versions.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
-import { closeWindow } from './open-window.ts';
+import { closeWindow } from './retaining-peers.ts';
 import { listWindowWals, type ReadWindow, type WindowWal } from './window-wals.ts';
 import type { OpenRound } from '../round.ts';
 import { WINDOW_MS } from '../sums/sum-rules.ts';

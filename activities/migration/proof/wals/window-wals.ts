@@ -5,7 +5,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HeldQueue, HeldWal } from '../../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
-import { keepFirstHeld, openWindowSide, type WindowSide } from './window-holders.ts';
+import { keepFirstHeld, openWindowSide, type WindowSide } from './retaining-peers.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 
 const POLL_MS = 1_000;

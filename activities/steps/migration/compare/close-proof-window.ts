@@ -1,5 +1,5 @@
 import { defineActivity } from '../../../step/define-step.ts';
-import { openSides, openWindowSide, releaseWindowHolders } from '../../../migration/proof/wals/window-holders.ts';
+import { openSides, openWindowSide, releaseWindowHolders } from '../../../migration/proof/wals/retaining-peers.ts';
 
 /** Lets go of the WALs of which every row that they touch is proven. */
 export const closeProofWindow = defineActivity({

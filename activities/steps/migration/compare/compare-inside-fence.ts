@@ -10,7 +10,7 @@ import { judgeTable } from '../../../migration/proof/judge/judge-table.ts';
 import { type FenceMemory, openFenceMemory } from '../../../migration/proof/checkpoint/fence-memory.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { CompareInsideFenceInput } from '../../../../workflows/contract/migration/compare.ts';
-import { startFencedProof } from '../../../migration/proof/start-proof.ts';
+import { startFencedProof } from '../../../migration/proof/round.ts';
 
 const TABLES_AT_ONCE = 8;
 

@@ -3,7 +3,7 @@ import type { VerificationVerdict } from '../../../../workflows/contract/migrati
 import { startCountingWrites } from '../../../facts/count-writes.ts';
 import { toRepairOptions } from '../../../migration/proof/judge/plan-repair.ts';
 import { findFutureRows, waitOutListedWrites } from '../../../migration/proof/rows/future-rows.ts';
-import { keepProofStart } from '../../../migration/proof/checkpoint/open-checkpoint.ts';
+import { keepProofStart } from '../../../migration/proof/checkpoint/checkpoint.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
@@ -15,7 +15,7 @@ import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { keepLineage } from '../../../migration/proof/outside-wals/replaced-tables.ts';
 import { compareDisabled } from '../../../migration/proof/rows/compare-disabled.ts';
-import { startProof } from '../../../migration/proof/start-proof.ts';
+import { startProof } from '../../../migration/proof/round.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While writers run, a difference

@@ -2,9 +2,9 @@ import type { FollowWritesInput } from '../../../../workflows/contract/migration
 import { startCountingWrites } from '../../../facts/count-writes.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
-import { startProof } from '../../../migration/proof/start-proof.ts';
+import { startProof } from '../../../migration/proof/round.ts';
 import { followOnce } from '../../../migration/proof/run-round.ts';
-import { openWindowSide } from '../../../migration/proof/wals/window-holders.ts';
+import { openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 

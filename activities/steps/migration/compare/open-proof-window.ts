@@ -1,7 +1,6 @@
-import { openWindowOn } from '../../../migration/proof/wals/open-window.ts';
+import { mintHolderId, openSides, openWindowOn } from '../../../migration/proof/wals/retaining-peers.ts';
 import { closeOpenWals } from '../../../replication/close-wals.ts';
 import { defineActivity } from '../../../step/define-step.ts';
-import { mintHolderId, openSides } from '../../../migration/proof/wals/window-holders.ts';
 
 /**
  * Begins the next window of proofs on both clusters: from here on every WAL is held. What was written in the window

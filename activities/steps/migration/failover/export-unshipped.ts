@@ -7,7 +7,7 @@ import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { readFailover } from '../../../migration/failover/failover-record.ts';
 import { toUnshippedFolder, toUnshippedPrefix } from '../../../migration/failover/unshipped-files.ts';
 import { readTouched } from '../../../migration/proof/wals/read-touched.ts';
-import { openWindowSide } from '../../../migration/proof/wals/window-holders.ts';
+import { openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { listUnshippedWals, selectWalsFrom } from '../../../migration/proof/wals/window-wals.ts';
 import { readNotedPeers } from '../../../replication/retired-peers.ts';
 import type { StepContext } from '../../../step/context.ts';

@@ -4,7 +4,7 @@ import { keepFilesNow } from '../../../migration/proof/outside-wals/changed-file
 import { findReplaced, keepLineage } from '../../../migration/proof/outside-wals/replaced-tables.ts';
 import { readFencedWals } from '../../../migration/proof/wals/fenced-wals.ts';
 import { findFutureRows } from '../../../migration/proof/rows/future-rows.ts';
-import { keepProofStart } from '../../../migration/proof/checkpoint/open-checkpoint.ts';
+import { keepProofStart } from '../../../migration/proof/checkpoint/checkpoint.ts';
 import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';

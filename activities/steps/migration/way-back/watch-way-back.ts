@@ -1,8 +1,7 @@
 import { inParallel } from '../../../in-parallel.ts';
 import { keepFilesNow } from '../../../migration/proof/outside-wals/changed-files.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
-import { openWindowOn } from '../../../migration/proof/wals/open-window.ts';
-import { mintHolderId, openWindowSide } from '../../../migration/proof/wals/window-holders.ts';
+import { mintHolderId, openWindowOn, openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { keepUnloggedBaseline } from '../../../migration/run-watch/watch-writes.ts';
 import { HELD_SINCE } from '../../../migration/way-back/cutover-proof.ts';
 import { defineActivity } from '../../../step/define-step.ts';

@@ -4,7 +4,7 @@ import { predictCosts, UNREHEARSED } from '../../../../../activities/migration/f
 import { toForecast } from '../../../../../activities/migration/forecast/forecast.ts';
 import { readReopening } from '../../../../../activities/migration/forecast/read-reopening.ts';
 import { predictReopenPausesMs } from '../../../../../activities/migration/forecast/reopening.ts';
-import { mintHolderId } from '../../../../../activities/migration/proof/wals/window-holders.ts';
+import { mintHolderId } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { predictCutover } from '../../../../../activities/steps/migration/cutover/predict-cutover.ts';
 import { createStepsFixture, PEER_ID, REQUEST, TABLE, toRow } from '../../steps/steps-fixture.ts';

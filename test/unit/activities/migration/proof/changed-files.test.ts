@@ -4,7 +4,7 @@ import { compareTable } from '../../../../../activities/steps/migration/compare/
 import { compareTouchedRows } from '../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { listAfterWindow } from '../../../../../activities/migration/proof/outside-wals/changed-files.ts';
-import { openWindowSide } from '../../../../../activities/migration/proof/wals/window-holders.ts';
+import { openWindowSide } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
 import { findRegion, flushToFile } from '../../../../model/writes.ts';
 import { createStepsFixture, PEER_ID, TABLE } from '../../steps/steps-fixture.ts';
 
