@@ -4,14 +4,12 @@ import { isLive } from '../../../workflows/contract/migration/plan.ts';
 import type { VerificationVerdict } from '../../../workflows/contract/migration/status.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
-import { keepFencedWals } from './wals/fenced-wals.ts';
-import { type Round, startFencedProof } from './round.ts';
-import { type RoundLook, runRound } from './run-round.ts';
-import { judgeTable } from './judge/judge-table.ts';
 import { readPlan } from '../planning/read-plan.ts';
+import { judgeTable } from './judge/judge-table.ts';
 import { findReplaced } from './outside-wals/replaced-tables.ts';
-
-const TABLES_AT_ONCE = 8;
+import { type Round, startFencedProof, startRoundTables, TABLES_AT_ONCE } from './round.ts';
+import { runRound } from './run-round.ts';
+import { keepFencedWals } from './wals/fenced-wals.ts';
 
 export type FencedTable = CompareInsideFenceInput['tables'][number];
 
@@ -29,7 +27,11 @@ export async function compareFencedRows(
     runRound({ ...round, purpose: { kind: 'fence' } }, world),
   );
   const [{ looks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
-  const verdicts = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) => judge(input, { look, world }));
+  const verdicts = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, async ({ comparison, outcome }) => {
+    if ('error' in outcome) throw outcome.error;
+    const { run, showKeys } = input;
+    return (await judgeTable({ run, scope: 'window', showKeys, comparison, tally: outcome.tally }, world.deps)).verdict;
+  });
   if (input.hasWayBack === true) {
     const tables = verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table);
     await keepFencedWals((await openSide(input.run, world, 'target')).record, { epoch: input.epoch, tables, wals });
@@ -42,27 +44,13 @@ export async function prepareRound(input: CompareInsideFenceInput, world: StepWo
   const { run, level, window, peerIds = [], rowsPerSecond } = input;
   const [plan, tables] = await Promise.all([
     readPlan(run, world.deps),
-    inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs, proof }) => {
-      const comparison = await startFencedProof({ run, table, level }, world);
-      return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
-    }),
+    startRoundTables(input.tables, (table) => startFencedProof({ run, table, level }, world)),
   ]);
-  return { run, plan, held: window.held, tables: new Map(tables), peerIds, rowsPerSecond, isAwaited: true };
+  return { run, plan, held: window.held, tables, peerIds, rowsPerSecond, isAwaited: true };
 }
 
 async function requireSameTables({ run, tables, epoch }: CompareInsideFenceInput, world: StepWorld): Promise<void> {
   const proven = tables.map(({ table, proof }) => ({ table: table.table, proof }));
   const [first] = await findReplaced({ run, tables: proven, epoch }, world);
   if (first !== undefined) throw new Failure('verify.outdated', `${first[1]}.`, { table: first[0] });
-}
-
-async function judge(
-  { run, level, showKeys }: CompareInsideFenceInput,
-  { look, world }: { look: RoundLook; world: StepWorld },
-): Promise<VerificationVerdict> {
-  const { comparison, outcome } = look;
-  if ('error' in outcome) throw outcome.error;
-  const method = level === 'rows' ? 'counts' : 'agents';
-  const first = { run, scope: 'window', showKeys, comparison, tally: outcome.tally, method } as const;
-  return (await judgeTable(first, world.deps)).verdict;
 }

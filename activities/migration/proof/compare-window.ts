@@ -1,24 +1,21 @@
+import { Failure } from '../../../workflows/contract/failure.ts';
+import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
+import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { CompareTouchedInput, TouchedVerdicts } from '../../../workflows/contract/migration/proof-window.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
-import type { StepWorld } from '../../step/define-step.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
-import { NO_ACCESS_OR_RIGHT } from '../../../workflows/contract/failures.ts';
-import { compareChangedRegions, listAfterWindow, type WindowFiles } from './outside-wals/changed-files.ts';
 import { sumTallies } from '../../comparing/comparison.ts';
 import { withPresentTtl } from '../../comparing/present-ttl.ts';
 import { inParallel } from '../../in-parallel.ts';
-import { type JudgedLook, judgeTable } from './judge/judge-table.ts';
+import type { StepWorld } from '../../step/define-step.ts';
 import { readPlan } from '../planning/read-plan.ts';
-import { findReplaced } from './outside-wals/replaced-tables.ts';
-import { openSides } from './wals/retaining-peers.ts';
 import type { CarriedRows } from './checkpoint/next-checkpoint.ts';
-import { type RoundTable, startProof } from './round.ts';
+import { type JudgedLook, judgeTable } from './judge/judge-table.ts';
+import { compareChangedRegions, listAfterWindow, type WindowFiles } from './outside-wals/changed-files.ts';
+import { findReplaced } from './outside-wals/replaced-tables.ts';
+import { startProof, startRoundTables, TABLES_AT_ONCE } from './round.ts';
 import { type RoundLook, runRound } from './run-round.ts';
-import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
-
-/** Most of a table's time goes into round trips to the gateways. */
-const TABLES_AT_ONCE = 12;
+import { openSides } from './wals/retaining-peers.ts';
 
 /**
  * Proves the rows that the closed WALs of the window touch on either cluster. The time of the write chooses those rows, not
@@ -26,12 +23,15 @@ const TABLES_AT_ONCE = 12;
  * too (H53).
  */
 export async function compareWindow(input: CompareTouchedInput, world: StepWorld): Promise<TouchedVerdicts> {
-  const { run, window, rowsPerSecond, isAwaited } = input;
+  const { run, window, level, rowsPerSecond, isAwaited } = input;
   const [sides, plan] = await Promise.all([openSides(run, world), readPlan(run, world.deps)]);
   const live = input.tables.map(({ table }) => table).filter(isLive);
   const listing = { tables: live.map(({ table }) => table), next: window.next, world };
   const files = await Promise.all(sides.map((side) => listAfterWindow(side, listing)));
-  const tables = await startProofs(input, world);
+  const tables = await startRoundTables(input.tables, async (planned) => {
+    const begun = await startProof({ run, table: await withPresentTtl(planned, { run, world }), level }, world);
+    return { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
+  });
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
   const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
   const [{ looks, keep, isSummed, walBytes, lookMs, rates, shippingMs }, replaced] = await Promise.all([
@@ -82,22 +82,6 @@ function findBehind(
   return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(roundMs), ...waits } };
 }
 
-async function startProofs(
-  { run, window, level, tables }: CompareTouchedInput,
-  world: StepWorld,
-): Promise<Map<TableName, RoundTable>> {
-  const started = await inParallel(
-    { items: tables, limit: TABLES_AT_ONCE },
-    async ({ table: planned, sinceMs, proof }) => {
-      const table = await withPresentTtl(planned, { run, world });
-      const begun = await startProof({ run, table, level }, world);
-      const comparison = { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
-      return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
-    },
-  );
-  return new Map(started);
-}
-
 function withChange(look: RoundLook, replaced: ReadonlyMap<TableName, string>): RoundLook {
   const why = replaced.get(look.comparison.table.table);
   return why === undefined ? look : { ...look, outcome: { error: new Failure('verify.outdated', `${why}.`) } };
@@ -112,7 +96,7 @@ type TableOutcome = JudgedLook | { failure: TouchedVerdicts['failures'][number] 
 
 /** One table that cannot be compared does not keep the others from their proof. */
 async function judge(
-  { run, level, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
+  { run, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
   { look, files, world }: { look: RoundLook; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
   const { comparison, outcome, fileEvents } = look;
@@ -120,10 +104,9 @@ async function judge(
   const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
   try {
     if ('error' in outcome) throw outcome.error;
-    const method = level === 'rows' ? 'counts' : 'agents';
     const live = { peerId, markerTable };
     const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
-    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, method, live }, world.deps);
+    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, live }, world.deps);
   } catch (error) {
     world.ctx.signal.throwIfAborted();
     // What heals, or says nothing of this table, must not cost its proof.

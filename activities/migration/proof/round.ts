@@ -1,9 +1,13 @@
-import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
+import { inParallel } from '../../in-parallel.ts';
+import type { MigrationPlan, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import { type Comparison, startComparison } from '../../comparing/comparison.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { WindowSide } from './wals/retaining-peers.ts';
+
+/** Most of a table's time goes into round trips to the gateways. */
+export const TABLES_AT_ONCE = 12;
 
 /** What a round of proof is asked for. */
 export interface Round {
@@ -62,4 +66,24 @@ export async function startProof(...asked: Parameters<typeof startComparison>): 
 
 export async function startFencedProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {
   return { ...(await startProof(...asked)), isFenced: true };
+}
+
+export async function startRoundTables(
+  tables: readonly { table: PlannedTable; sinceMs: number; proof?: string | undefined }[],
+  start: (table: PlannedTable) => Promise<Comparison>,
+): Promise<Round['tables']> {
+  const started = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs, proof }) => {
+    return [table.table, { comparison: await start(table), sinceMs, proof, isDisabled: table.disabled }] as const;
+  });
+  return new Map(started);
+}
+
+/** The steps that run for months get only the names of their tables, which keeps the history small. */
+export function withPlanned<T extends { table: TableName }>(
+  plan: MigrationPlan,
+  asked: readonly T[],
+): (Omit<T, 'table'> & { table: PlannedTable })[] {
+  return plan.tables.flatMap((table) =>
+    asked.filter((one) => one.table === table.table).map((one) => ({ ...one, table })),
+  );
 }

@@ -76,6 +76,7 @@ export interface KeptCheckpoint {
   checkpoint?: Checkpoint;
 }
 
+const TABLES_AT_ONCE = 8;
 /** The agent reads files of 16 MB at most. */
 const MOST_BYTES = 15 * 1024 ** 2;
 /** WARNING: stored in run records. A later format gets other names, so that a worker never reads a checkpoint that it does not understand. */
@@ -140,8 +141,6 @@ function toPath(source: RunSide, name: string): string {
 function toFolder({ record }: RunSide): string {
   return `${record.folder}/rounds`;
 }
-
-const TABLES_AT_ONCE = 8;
 
 /** The end of a table's last proof, as the workflow knows it. */
 export interface ProofEnd {

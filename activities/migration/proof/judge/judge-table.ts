@@ -14,15 +14,23 @@ import { waitUntil } from '../../../step/wait-until.ts';
 import { measureDrain } from '../../draining/measure-drain.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../../draining/sentinels.ts';
 
+const ARRIVAL_LIMIT_MS = 3_000;
+/** A roll alone takes up to 2 s. */
+const DRAIN_LIMIT_MS = 10_000;
+const POLL_MS = 100;
+
+type LivePeer = { peerId: PeerId; markerTable?: TableName | undefined };
+
 export interface FirstLook {
   run: RunRef;
   comparison: Comparison;
   tally: Tally;
-  method: VerificationVerdict['method'];
+  /** Absent if the agents have read the rows. */
+  method?: 'jobs';
   scope: VerificationVerdict['scope'];
   showKeys: boolean;
   /** Absent inside the fence: nothing is on its way there. */
-  live?: { peerId: PeerId; markerTable?: TableName | undefined };
+  live?: LivePeer;
   /** Set if the target is repaired. */
   repair?: Omit<RepairOptions, keyof JudgeOptions> | undefined;
 }
@@ -39,23 +47,16 @@ export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<Judge
   const options = {
     comparison,
     rules: live ? LIVE_RULES : EXACT_RULES,
-    isCaughtUp: () => (live ? isCaughtUp({ comparison, ...live }) : Promise.resolve(true)),
+    isCaughtUp: () => (live ? isCaughtUp(comparison, live) : Promise.resolve(true)),
   };
   const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
   const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
   return { verdict: await toVerdict({ ...look, recheck }, deps), carried };
 }
 
-export interface JudgedTable extends JudgedRows {
-  run: RunRef;
-  method: VerificationVerdict['method'];
-  scope: VerificationVerdict['scope'];
-  showKeys: boolean;
-}
-
 /** Says what was proven and for when, never more (I8). */
-export async function toVerdict(judged: JudgedTable, deps: StepDeps): Promise<VerificationVerdict> {
-  const { comparison, method, scope, recheck } = judged;
+export async function toVerdict(judged: FirstLook & JudgedRows, deps: StepDeps): Promise<VerificationVerdict> {
+  const { comparison, scope, recheck } = judged;
   const { table, level } = comparison;
   const rows = toComparedRows(judged);
   const { result, differentRows } = rows;
@@ -63,7 +64,7 @@ export async function toVerdict(judged: JudgedTable, deps: StepDeps): Promise<Ve
   const { examplesFile, exampleRows } = await keepExamples({ ...judged, different: recheck.different }, deps);
   return {
     table: table.table,
-    method,
+    method: judged.method ?? (level === 'rows' ? 'counts' : 'agents'),
     scope,
     provenUntilMs: comparison.provenUntilMs,
     ...rows,
@@ -85,23 +86,12 @@ export function digestVerdict(verdict: {
   return digestOf(verdict);
 }
 
-export interface CaughtUpQuestion {
-  comparison: Comparison;
-  peerId: PeerId;
-  markerTable?: TableName | undefined;
-}
-
-const ARRIVAL_LIMIT_MS = 3_000;
-/** A roll alone takes up to 2 s. */
-const DRAIN_LIMIT_MS = 10_000;
-const POLL_MS = 100;
-
 /**
  * Has everything written before now been shipped? The WALs that are closed now must leave the queues, and test rows in
  * the marker table must arrive on the target. Without a marker table, the open WALs are rolled and must leave too. This
  * decides only whether a difference is real. The proof before the cutover is `judgeDrained`.
  */
-async function isCaughtUp({ comparison, peerId, markerTable: planned }: CaughtUpQuestion): Promise<boolean> {
+async function isCaughtUp(comparison: Comparison, { peerId, markerTable: planned }: LivePeer): Promise<boolean> {
   const { ctx, source, target } = comparison;
   if (!(await areClosedWalsShipped(ctx, async () => [await source.readPeerQueues(peerId)]))) return false;
   const markerTable = await toFreeMarker(source, planned);

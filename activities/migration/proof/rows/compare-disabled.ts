@@ -38,10 +38,7 @@ export async function compareDisabled(input: CompareTableInput, world: StepWorld
   const sum = (key: keyof RangeCount): number => parts.reduce((total, part) => total + part[key], 0);
   const tally = { ...emptyTally(), rowsSource: sum('rowsSource'), rowsTarget: sum('rowsTarget'), cells: sum('cells') };
   const judged = { run, comparison, tally, recheck: { different: [], healed: 0, moving: [] }, showKeys: false };
-  const equal = await toVerdict(
-    { ...judged, method: level === 'rows' ? 'counts' : 'agents', scope: 'table' },
-    world.deps,
-  );
+  const equal = await toVerdict({ ...judged, scope: 'table' }, world.deps);
   const differentRows = sum('differentPages');
   if (differentRows === 0) return equal;
   const different = { result: 'different', differentRows } as const;

@@ -4,13 +4,14 @@ import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { Side } from '../../../../workflows/contract/run.ts';
 import type { CellSum } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { countWalsAtOnce, readWal } from '../wals/read-touched.ts';
 import type { Bucket } from '../checkpoint/checkpoint.ts';
 import type { Counting } from '../counting.ts';
+import { countWalsAtOnce, readWal } from '../wals/read-touched.ts';
 import type { RoundWal } from '../wals/round-wals.ts';
+import { divide } from './divide.ts';
 import { WINDOW_MS } from './sum-rules.ts';
 
-/** So many cells are summed by row at a time, in the worker's memory. */
+/** About so many cells are summed by row at a time, in the worker's memory. */
 const BATCH_CELLS = 200_000;
 /** Each batch reads its WALs again. With more batches than this, all rows of the open buckets are read instead. */
 const MOST_BATCHES = 5;
@@ -44,7 +45,8 @@ export async function explainBuckets(counting: Counting): Promise<void> {
   const open = listDue(counting);
   // The rows of one batch are all read again until its last bucket is due.
   for (const alike of Map.groupBy(open, ({ second }) => toDistance(counting, second)).values()) {
-    const batches = toBatches(alike);
+    const inOrder = alike.toSorted((a, b) => Number(a.second) - Number(b.second));
+    const batches = divide(inOrder, BATCH_CELLS, ({ cells }) => cells);
     if (batches.length > MOST_BATCHES) await listAllRows(counting, alike);
     else for (const batch of batches) await listUnbalancedRows(counting, batch);
   }
@@ -72,20 +74,6 @@ function toDistance({ listed: { coveredUntilMs, shippingMs } }: Counting, second
 /** No order-independent cell of this second is written after this time. */
 function toDueMs(second: string): number {
   return (Number(second) + 1) * 1_000 + WINDOW_MS;
-}
-
-function toBatches(open: readonly OpenBucket[]): OpenBucket[][] {
-  const batches: OpenBucket[][] = [];
-  let cells = Number.POSITIVE_INFINITY;
-  for (const bucket of open.toSorted((a, b) => Number(a.second) - Number(b.second))) {
-    cells += bucket.cells;
-    if (cells <= BATCH_CELLS) batches.at(-1)?.push(bucket);
-    else {
-      batches.push([bucket]);
-      cells = bucket.cells;
-    }
-  }
-  return batches;
 }
 
 async function listUnbalancedRows(counting: Counting, batch: readonly OpenBucket[]): Promise<void> {

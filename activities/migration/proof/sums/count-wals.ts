@@ -2,10 +2,11 @@
 import type { Side } from '../../../../workflows/contract/run.ts';
 import type { WalRows } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
-import { countWalsAtOnce, readWal, type TouchedReading } from '../wals/read-touched.ts';
-import { addToBuckets, removeBalanced } from './buckets.ts';
 import type { Counting } from '../counting.ts';
+import { countWalsAtOnce, readWal, type TouchedReading } from '../wals/read-touched.ts';
 import { type RoundWal, toCrashKey, toGroup } from '../wals/round-wals.ts';
+import { addToBuckets, removeBalanced } from './buckets.ts';
+import { divide } from './divide.ts';
 import { WINDOW_MS } from './sum-rules.ts';
 import type { Summaries } from './summarize-backlog.ts';
 import { toReading, toSumsQuestion } from './wal-question.ts';
@@ -29,24 +30,9 @@ export function toSlices({ checkpoint, listed }: Counting): WalTask[][] {
   const left = wals.filter(
     (wal) => wal.isLeft && !(toCrashKey(wal) in checkpoint.wals) && (isCounted(wal) || checkpoint.summing),
   );
-  return [
-    ...divide(wals.filter((wal) => !isCounted(wal)).map((wal) => ({ wal }))),
-    ...divide(left.map((wal) => ({ wal, isAfterCrash: true }))),
-  ];
-}
-
-function divide(tasks: readonly WalTask[]): WalTask[][] {
-  const slices: WalTask[][] = [];
-  let bytes = Number.POSITIVE_INFINITY;
-  for (const task of tasks) {
-    if (bytes >= SLICE_BYTES) {
-      slices.push([]);
-      bytes = 0;
-    }
-    slices.at(-1)?.push(task);
-    bytes += task.wal.bytes;
-  }
-  return slices;
+  const uncounted = wals.filter((wal) => !isCounted(wal)).map((wal): WalTask => ({ wal }));
+  const again = left.map((wal): WalTask => ({ wal, isAfterCrash: true }));
+  return [uncounted, again].flatMap((tasks) => divide(tasks, SLICE_BYTES, ({ wal }) => wal.bytes));
 }
 
 export async function countSlice(counting: Counting, slice: readonly WalTask[], summaries: Summaries): Promise<void> {

@@ -10,8 +10,9 @@ import type { JobSpec } from '../../../jobs/jobs.ts';
 import { removeJobs, toMapperJob } from '../../../step/mapper-jobs.ts';
 import { reasonIn, runJob } from '../../../step/run-job.ts';
 import type { Counting } from '../counting.ts';
-import { type RoundWal, sumBytes, toGroup } from '../wals/round-wals.ts';
 import type { OpenRound } from '../round.ts';
+import { type RoundWal, sumBytes, toGroup } from '../wals/round-wals.ts';
+import { divide } from './divide.ts';
 import { WINDOW_MS } from './sum-rules.ts';
 import { toReading, toSumsQuestion } from './wal-question.ts';
 
@@ -101,20 +102,10 @@ async function removeSummaries(round: OpenRound, side: Side): Promise<void> {
 }
 
 function toChains(wals: readonly RoundWal[]): SummarizedWal[][] {
-  const chains: SummarizedWal[][] = [];
   const inOrder = wals.toSorted((a, b) => a.startedMs - b.startedMs);
-  for (const group of Map.groupBy(inOrder, toGroup).values()) {
-    let chainBytes = Number.POSITIVE_INFINITY;
-    for (const wal of group) {
-      if (chainBytes >= CHAIN_BYTES) {
-        chains.push([]);
-        chainBytes = 0;
-      }
-      chains.at(-1)?.push({ file: toFileName(wal), uri: wal.path ?? '', bytes: wal.bytes, startedMs: wal.startedMs });
-      chainBytes += wal.bytes;
-    }
-  }
-  return chains;
+  return [...Map.groupBy(inOrder, toGroup).values()]
+    .map((group) => group.map((wal) => ({ ...wal, file: toFileName(wal), uri: wal.path ?? '' })))
+    .flatMap((group) => divide(group, CHAIN_BYTES, ({ bytes }) => bytes));
 }
 
 function toFileName({ name }: RoundWal): string {

@@ -71,8 +71,7 @@ async function compareSmall(
 ): Promise<VerificationVerdict> {
   const comparison = { ...(await startFencedProof({ run, table, level }, world)), memory: world.memory.ranges };
   const tally = await compareWhole(comparison);
-  const method = level === 'rows' ? 'counts' : 'agents';
-  return (await judgeTable({ run, scope: 'table', showKeys, comparison, tally, method }, world.deps)).verdict;
+  return (await judgeTable({ run, scope: 'table', showKeys, comparison, tally }, world.deps)).verdict;
 }
 
 /** A disabled table answers no reader: nothing could be proven of it, and nothing is cut over on hope. */

@@ -86,6 +86,5 @@ async function lookOnce(
     const { tally, provenUntilMs } = await compareByJobs(read, { comparison, world });
     return { comparison: { ...comparison, provenUntilMs }, tally, method: 'jobs' };
   }
-  const method = level === 'rows' ? 'counts' : 'agents';
-  return { comparison, method, tally: await compareWhole(comparison) };
+  return { comparison, tally: await compareWhole(comparison) };
 }

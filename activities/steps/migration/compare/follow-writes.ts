@@ -1,14 +1,12 @@
 import type { FollowWritesInput } from '../../../../workflows/contract/migration/proof-window.ts';
 import { startCountingWrites } from '../../../facts/count-writes.ts';
-import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
-import { startProof } from '../../../migration/proof/round.ts';
+import { startProof, startRoundTables, withPlanned } from '../../../migration/proof/round.ts';
 import { followOnce } from '../../../migration/proof/run-round.ts';
 import { openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 
-const TABLES_AT_ONCE = 8;
 /** An approval waits for the end of this step. */
 const POLL_MS = 1_000;
 const POLLS_PER_COUNT = 5;
@@ -55,13 +53,7 @@ async function follow(
 ): Promise<void> {
   const plan = await readPlan(run, world.deps);
   const { level } = plan.request.verify;
-  const planned = plan.tables.flatMap((table) =>
-    asked.filter((one) => one.table === table.table).map((one) => ({ ...one, table })),
-  );
-  const tables = await inParallel({ items: planned, limit: TABLES_AT_ONCE }, async ({ table, sinceMs, proof }) => {
-    const comparison = await startProof({ run, table, level }, world);
-    return [table.table, { comparison, sinceMs, proof, isDisabled: table.disabled }] as const;
-  });
+  const tables = await startRoundTables(withPlanned(plan, asked), (table) => startProof({ run, table, level }, world));
   const peerIds = [...new Set(asked.map(({ peerId }) => peerId))];
-  await followOnce({ run, plan, held: window.held, tables: new Map(tables), peerIds, rowsPerSecond }, world);
+  await followOnce({ run, plan, held: window.held, tables, peerIds, rowsPerSecond }, world);
 }

@@ -1,8 +1,9 @@
 import { toIso } from '../../../../workflows/contract/quantities.ts';
-import { compareWindow } from '../../../migration/proof/compare-window.ts';
-import { ensureNewestProofs } from '../../../migration/proof/checkpoint/newest-proofs.ts';
-import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { explainByMark } from '../../../migration/fencing/marks.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
+import { ensureNewestProofs } from '../../../migration/proof/checkpoint/newest-proofs.ts';
+import { compareWindow } from '../../../migration/proof/compare-window.ts';
+import { withPlanned } from '../../../migration/proof/round.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 
 /** Renews the proofs of all tables at once. It runs every hour for months, so its answer has only the verdicts that changed. */
@@ -17,11 +18,7 @@ export const renewProofs = defineActivity({
   run: async ({ run, window, tables: asked, ...pace }, world) => {
     const plan = await readPlan(run, world.deps);
     const { level, showKeys } = plan.request.verify;
-    const byName = new Map(asked.map((one) => [one.table, one]));
-    const tables = plan.tables.flatMap((table) => {
-      const one = byName.get(table.table);
-      return one === undefined ? [] : [{ ...one, table }];
-    });
+    const tables = withPlanned(plan, asked);
     await ensureNewestProofs(run, asked, world);
     const comparing = compareWindow({ run, window, tables, level, showKeys, ...pace }, world);
     const { verdicts, ...rest } = await explainByMark(run, world, comparing);
