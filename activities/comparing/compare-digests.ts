@@ -10,12 +10,12 @@ import type { DigestPlan } from './digest-plan.ts';
 import type { KeyRange } from './key-ranges.ts';
 import { alignChunks, type ChunkDigest, parseChunks } from './range-digests.ts';
 import { findSketchedDifferences } from './row-sketch.ts';
-import { createSecondLook, type SecondLook } from './recheck-rows.ts';
+import { createRecheckQueue, type RecheckQueue } from './recheck-rows.ts';
 
 const RANGES_AT_ONCE = 8;
 /** A pair of sketches takes some ten MB of the worker's memory. */
 const SKETCHES_AT_ONCE = 2;
-/** A second look counts the rows beyond `MOST_SUSPECTS` as different, so it is given a few at a time. */
+/** A recheck queue counts the rows beyond `MOST_SUSPECTS` as different, so it is given a few at a time. */
 const ROWS_AT_ONCE = 5_000;
 
 export interface DigestsPlace {
@@ -35,7 +35,7 @@ export async function compareDigests(
   places: Places,
 ): Promise<Tally> {
   const { ctx, table } = comparison;
-  const secondLook = createSecondLook(comparison);
+  const recheckQueue = createRecheckQueue(comparison);
   const withSketches = pLimit(SKETCHES_AT_ONCE);
   let sketchedRows = 0;
   let done = 0;
@@ -50,7 +50,7 @@ export async function compareDigests(
     const isOfTwoReleases =
       new Set([...onSource, ...onTarget].map(({ digest }) => digest.startsWith('rows:'))).size > 1;
     const rows = sketched && (sketched.length > 0 || isOfTwoReleases) && sketched;
-    if (rows) await takeRows(secondLook, rows);
+    if (rows) await takeRows(recheckQueue, rows);
     sketchedRows += rows ? rows.length : 0;
     done += 1;
     const regions = { done, total: ranges.length, unit: 'regions' } as const;
@@ -60,7 +60,7 @@ export async function compareDigests(
   const unexplained = compared.flatMap(({ different }) => different);
   ctx.log(`${table.table}: the agents read ${sketchedRows} rows and ${unexplained.length} chunks again`);
   const tallies = compared.map(({ tally }) => tally);
-  return sumTallies([...tallies, secondLook.end(), await compareRanges(comparison, unexplained)]);
+  return sumTallies([...tallies, recheckQueue.end(), await compareRanges(comparison, unexplained)]);
 }
 
 /** @returns undefined if the sketches cannot name the rows. The mappers of 0.3.0 left none. */
@@ -73,9 +73,9 @@ async function findRows({ table }: Comparison, places: Places, name: string): Pr
   return onSource && onTarget ? findSketchedDifferences(onSource, onTarget) : undefined;
 }
 
-async function takeRows(secondLook: SecondLook, rows: string[]): Promise<void> {
+async function takeRows(recheckQueue: RecheckQueue, rows: string[]): Promise<void> {
   for (let at = 0; at < rows.length; at += ROWS_AT_ONCE)
-    await secondLook.take({ ...emptyTally(), suspects: rows.slice(at, at + ROWS_AT_ONCE) });
+    await recheckQueue.take({ ...emptyTally(), suspects: rows.slice(at, at + ROWS_AT_ONCE) });
 }
 
 type Counts = Pick<ChunkDigest, 'rows' | 'cells'>;

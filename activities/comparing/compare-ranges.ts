@@ -3,7 +3,7 @@ import type { RangeDigest, RowDigest } from '../hbase/cluster.ts';
 import { type Comparison, emptyTally, findDifferentRows, listRanges, sumTallies, type Tally } from './comparison.ts';
 import { inParallel } from '../in-parallel.ts';
 import type { ProgressReport } from '../step/context.ts';
-import { createSecondLook } from './recheck-rows.ts';
+import { createRecheckQueue } from './recheck-rows.ts';
 import { joinRanges, type KeyRange, nextKey } from './key-ranges.ts';
 
 /** Rows of one question to an agent: some 100 ms of scanning. */
@@ -24,18 +24,18 @@ export async function compareRanges(
 ): Promise<Tally> {
   const { ctx, table } = comparison;
   const counts = ranges.map((range) => ({ range, rows: 0, isDone: false }));
-  const secondLook = createSecondLook(comparison);
+  const recheckQueue = createRecheckQueue(comparison);
   const tallies = await inParallel({ items: counts, limit: atOnce }, async (count) => {
     const take = (chunk: Tally): Promise<Tally> => {
       count.rows += chunk.rowsSource;
       ctx.progress({ table: table.table, phase: 'comparing', unit: 'rows', ...estimateRows(counts) });
-      return comparison.isFenced ? Promise.resolve(chunk) : secondLook.take(chunk);
+      return comparison.isFenced ? Promise.resolve(chunk) : recheckQueue.take(chunk);
     };
     const tally = await compareOnce({ comparison, range: count.range, take });
     count.isDone = true;
     return tally;
   });
-  return sumTallies([...tallies, secondLook.end()]);
+  return sumTallies([...tallies, recheckQueue.end()]);
 }
 
 /** HBase does not know how many rows a region has. So each one that is left counts as the average of those that have ended. */

@@ -15,41 +15,41 @@ export interface Recheck {
 }
 
 export interface RecheckRules {
-  /** Looks in a row at which neither side has changed and replication had nothing left: then a difference is real. */
-  looks: number;
+  /** Checks in a row at which neither side has changed and replication had nothing left: then a difference is real. */
+  checks: number;
   firstPauseMs: number;
   longestPauseMs: number;
   timeLimitMs: number;
-  /** Looks no more at a row once the source has changed it. */
+  /** Checks a row no more once the source has changed it. */
   leavesMovingRows?: true;
-  /** So many first looks at a few rows do not wait for replication, since most rows arrive or change in that time. */
-  quickLooks?: number;
+  /** So many first checks of a few rows do not wait for replication, since most rows arrive or change in that time. */
+  quickChecks?: number;
 }
 
 /** While writers run a difference is mostly a row on its way (HB67). */
 export const LIVE_RULES: RecheckRules = {
-  looks: 4,
+  checks: 4,
   firstPauseMs: 100,
   longestPauseMs: 5_000,
   timeLimitMs: 600_000,
   leavesMovingRows: true,
-  quickLooks: 5,
+  quickChecks: 5,
 };
 /** After the drain nothing is on its way, but a sink may acknowledge before it has written (HB20). */
-export const EXACT_RULES: RecheckRules = { looks: 2, firstPauseMs: 50, longestPauseMs: 200, timeLimitMs: 10_000 };
+export const EXACT_RULES: RecheckRules = { checks: 2, firstPauseMs: 50, longestPauseMs: 200, timeLimitMs: 10_000 };
 
 interface RecheckOptions {
   comparison: Comparison;
   rows: readonly string[];
   rules: RecheckRules;
-  /** Had replication shipped, before this look, everything written before the look? */
+  /** Had replication shipped, before this check, everything written before the check? */
   isCaughtUp(): Promise<boolean>;
 }
 
 export type JudgeOptions = Omit<RecheckOptions, 'rows'>;
 
 /**
- * Looks again at every row that differed.
+ * Rechecks every row that differed.
  *
  * @throws Failure `step.not-converged` when all of a sample became equal: the rest were on their way too, and only a
  * whole new compare can prove them.
@@ -64,9 +64,9 @@ export async function judgeSuspects(tally: Tally, options: JudgeOptions): Promis
 }
 
 interface Suspect {
-  /** Digests at the last look, '' when absent. */
+  /** Digests at the last check, '' when absent. */
   seen?: { onSource: string; onTarget: string };
-  /** Looks in a row at which neither side had changed. */
+  /** Checks in a row at which neither side had changed. */
   still: number;
   /** The same, whatever the target did: when only the target keeps changing, someone else writes there. */
   settled: number;
@@ -83,43 +83,43 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
   const different: DifferentRow[] = [];
   const moving: string[] = [];
   const deadlineMs = comparison.ctx.nowMs() + rules.timeLimitMs;
-  const quickLooks = suspects.size <= ROWS_AT_ONCE ? (rules.quickLooks ?? 0) : 0;
-  for (let slowLooks = -quickLooks; suspects.size > 0; slowLooks += 1) {
+  const quickChecks = suspects.size <= ROWS_AT_ONCE ? (rules.quickChecks ?? 0) : 0;
+  for (let slowChecks = -quickChecks; suspects.size > 0; slowChecks += 1) {
     if (comparison.ctx.nowMs() > deadlineMs) {
       different.push(...judgeAtDeadline(options, suspects));
       for (const [row, { moved }] of suspects) if (moved) moving.push(row);
       break;
     }
-    const isQuick = slowLooks < 0;
+    const isQuick = slowChecks < 0;
     await comparison.ctx.sleep(
-      isQuick ? QUICK_PAUSE_MS : Math.min(rules.firstPauseMs * 2 ** slowLooks, rules.longestPauseMs),
+      isQuick ? QUICK_PAUSE_MS : Math.min(rules.firstPauseMs * 2 ** slowChecks, rules.longestPauseMs),
     );
     const caughtUp = !isQuick && (await options.isCaughtUp());
-    const looks = await lookAtRows(comparison, [...suspects.keys()]);
-    for (const look of looks) {
-      const verdict = judgeLook({ look, suspect: suspects.get(look.row), caughtUp }, options);
+    const checks = await readRows(comparison, [...suspects.keys()]);
+    for (const check of checks) {
+      const verdict = judgeCheck({ check, suspect: suspects.get(check.row), caughtUp }, options);
       if (verdict === 'open') continue;
-      suspects.delete(look.row);
-      if (verdict === 'different') different.push({ row: look.row, kind: toKind(look) });
-      if (verdict === 'moving') moving.push(look.row);
+      suspects.delete(check.row);
+      if (verdict === 'different') different.push({ row: check.row, kind: toKind(check) });
+      if (verdict === 'moving') moving.push(check.row);
     }
     reportJudged(options, options.rows.length - suspects.size);
   }
   return { different, healed: options.rows.length - different.length, moving };
 }
 
-interface Look {
+interface RowCheck {
   row: string;
   onSource: RowDigest | undefined;
   onTarget: RowDigest | undefined;
 }
 
-function judgeLook(
-  { look, suspect, caughtUp }: { look: Look; suspect: Suspect | undefined; caughtUp: boolean },
+function judgeCheck(
+  { check, suspect, caughtUp }: { check: RowCheck; suspect: Suspect | undefined; caughtUp: boolean },
   { comparison: { level }, rules }: RecheckOptions,
 ): 'equal' | 'different' | 'moving' | 'open' {
-  if (!suspect || isSameRow(look, level)) return 'equal';
-  const now = { onSource: look.onSource?.digest ?? '', onTarget: look.onTarget?.digest ?? '' };
+  if (!suspect || isSameRow(check, level)) return 'equal';
+  const now = { onSource: check.onSource?.digest ?? '', onTarget: check.onTarget?.digest ?? '' };
   const before = suspect.seen;
   const sourceMoved = before !== undefined && before.onSource !== now.onSource;
   if (sourceMoved && rules.leavesMovingRows) return 'moving';
@@ -128,13 +128,13 @@ function judgeLook(
   suspect.moved ||= sourceMoved;
   suspect.settled = caughtUp && before !== undefined && !sourceMoved ? suspect.settled + 1 : 0;
   suspect.still = suspect.settled > 0 && !targetMoved ? suspect.still + 1 : 0;
-  return suspect.still >= rules.looks ? 'different' : 'open';
+  return suspect.still >= rules.checks ? 'different' : 'open';
 }
 
 /** A row that the source keeps changing never stands still, so it is not called different. */
 function judgeAtDeadline({ comparison, rules }: RecheckOptions, suspects: Map<string, Suspect>): DifferentRow[] {
   const standing = [...suspects].filter(([, { moved }]) => !moved);
-  const stuck = standing.filter(([, { settled }]) => settled < rules.looks).length;
+  const stuck = standing.filter(([, { settled }]) => settled < rules.checks).length;
   const toRow = ([row, { seen }]: [string, Suspect]) => ({ row, kind: toKind(seen) });
   if (stuck === 0) return standing.map(toRow);
   const { table } = comparison.table;
@@ -152,15 +152,15 @@ function toKind({ onSource, onTarget }: { onSource?: unknown; onTarget?: unknown
 }
 
 /** Reads these rows on both sides, in the order of their keys, so that a batch asks few regions. */
-async function lookAtRows(comparison: Comparison, unsorted: readonly string[]): Promise<Look[]> {
+async function readRows(comparison: Comparison, unsorted: readonly string[]): Promise<RowCheck[]> {
   const rows = unsorted.toSorted();
   const batches = Array.from({ length: Math.ceil(rows.length / ROWS_AT_ONCE) }, (_, at) =>
     rows.slice(at * ROWS_AT_ONCE, (at + 1) * ROWS_AT_ONCE),
   );
-  return (await inParallel({ items: batches, limit: 4 }, (batch) => lookAtBatch(comparison, batch))).flat();
+  return (await inParallel({ items: batches, limit: 4 }, (batch) => readBatch(comparison, batch))).flat();
 }
 
-export async function lookAtBatch(comparison: Comparison, rows: string[]): Promise<Look[]> {
+export async function readBatch(comparison: Comparison, rows: string[]): Promise<RowCheck[]> {
   const { source, target, table, targetTable } = comparison;
   const bounds = comparison.bounds();
   const readTarget = (): Promise<RowDigest[]> => target.digestRows({ table: targetTable, rows, ...bounds.target });
@@ -187,11 +187,11 @@ function reportJudged({ comparison: { ctx, table }, rows }: RecheckOptions, done
   });
 }
 
-const LOOK_EVERY_ROWS = 10_000;
+const RECHECK_EVERY_ROWS = 10_000;
 /** Replication that keeps up has shipped a row by then. */
 const ARRIVAL_MS = 2_000;
 
-export interface SecondLook {
+export interface RecheckQueue {
   /** Takes the rows that differed, and answers the tally without them. */
   take(tally: Tally): Promise<Tally>;
   /** The rows that are left. */
@@ -202,19 +202,19 @@ export interface SecondLook {
  * Under a busy writer more rows are on their way during one compare than can be kept until its end. So the rows that differed are
  * read again whenever some thousand have come together, and the compare waits for that.
  */
-export function createSecondLook(comparison: Comparison): SecondLook {
+export function createRecheckQueue(comparison: Comparison): RecheckQueue {
   const suspects = new Set<string>();
   let moreSuspects = 0;
-  let dueAtRows = LOOK_EVERY_ROWS;
-  let looking = Promise.resolve();
+  let dueAtRows = RECHECK_EVERY_ROWS;
+  let checking = Promise.resolve();
 
-  async function lookAgain(rows: readonly string[]): Promise<void> {
+  async function recheck(rows: readonly string[]): Promise<void> {
     keep(rows);
     if (suspects.size < dueAtRows) return;
     await comparison.ctx.sleep(ARRIVAL_MS);
-    for (const look of await lookAtRows(comparison, [...suspects]))
-      if (isSameRow(look, comparison.level)) suspects.delete(look.row);
-    dueAtRows = suspects.size + LOOK_EVERY_ROWS;
+    for (const check of await readRows(comparison, [...suspects]))
+      if (isSameRow(check, comparison.level)) suspects.delete(check.row);
+    dueAtRows = suspects.size + RECHECK_EVERY_ROWS;
   }
 
   function keep(rows: readonly string[]): void {
@@ -226,7 +226,7 @@ export function createSecondLook(comparison: Comparison): SecondLook {
 
   return {
     take: async (tally) => {
-      await (looking = looking.then(() => lookAgain(tally.suspects)));
+      await (checking = checking.then(() => recheck(tally.suspects)));
       return { ...tally, suspects: [] };
     },
     end: () => ({ ...emptyTally(), suspects: [...suspects], moreSuspects }),

@@ -26,8 +26,8 @@ export async function compareFencedRows(
   const comparing = prepareRound(input, world).then((round) =>
     runRound({ ...round, purpose: { kind: 'fence' } }, world),
   );
-  const [{ looks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
-  const verdicts = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, async ({ comparison, outcome }) => {
+  const [{ checks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
+  const verdicts = await inParallel({ items: checks, limit: TABLES_AT_ONCE }, async ({ comparison, outcome }) => {
     if ('error' in outcome) throw outcome.error;
     const { run, showKeys } = input;
     return (await judgeTable({ run, scope: 'window', showKeys, comparison, tally: outcome.tally }, world.deps)).verdict;

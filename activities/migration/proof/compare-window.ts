@@ -10,11 +10,11 @@ import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { readPlan } from '../planning/read-plan.ts';
 import type { CarriedRows } from './checkpoint/next-checkpoint.ts';
-import { type JudgedLook, judgeTable } from './judge/judge-table.ts';
+import { type JudgedTable, judgeTable } from './judge/judge-table.ts';
 import { compareChangedRegions, listAfterWindow, type WindowFiles } from './outside-wals/changed-files.ts';
 import { findReplaced } from './outside-wals/replaced-tables.ts';
 import { startProof, startRoundTables, TABLES_AT_ONCE } from './round.ts';
-import { type RoundLook, runRound } from './run-round.ts';
+import { type CheckedTable, runRound } from './run-round.ts';
 import { openSides } from './wals/retaining-peers.ts';
 
 /**
@@ -34,13 +34,13 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   });
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
   const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
-  const [{ looks, keep, isSummed, walBytes, lookMs, rates, shippingMs }, replaced] = await Promise.all([
+  const [{ checks, keep, isSummed, walBytes, lookMs, rates, shippingMs }, replaced] = await Promise.all([
     runRound({ run, plan, held: window.held, purpose, tables, peerIds, rowsPerSecond, isAwaited }, world),
     findReplaced({ run, tables: input.tables.map(({ table, proof }) => ({ table: table.table, proof })) }, world),
   ]);
   const readAtMs = world.ctx.nowMs();
-  const judged = await inParallel({ items: looks, limit: TABLES_AT_ONCE }, (look) =>
-    judge({ ...input, markerTable: plan.markerTable }, { look: withChange(look, replaced), files, world }),
+  const judged = await inParallel({ items: checks, limit: TABLES_AT_ONCE }, (check) =>
+    judge({ ...input, markerTable: plan.markerTable }, { check: withChange(check, replaced), files, world }),
   );
   const recheckMs = world.ctx.nowMs() - readAtMs;
   world.ctx.log(`round of proof (renewal): judged after a wait of ${formatDuration(recheckMs)} for rows in flight`);
@@ -55,14 +55,14 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
     walBytes,
     lookMs,
     rates,
-    ...findNotSummed(looks),
+    ...findNotSummed(checks),
     ...(isSummed && { isSummed }),
     ...findBehind(input, { walBytes, lookMs, shippingMs, recheckMs }),
   };
 }
 
-function findNotSummed(looks: readonly RoundLook[]): Pick<TouchedVerdicts, 'notSummed'> {
-  const notSummed = [...Map.groupBy(looks, ({ whyNotSummed }) => whyNotSummed)].flatMap(([why, alike]) =>
+function findNotSummed(checks: readonly CheckedTable[]): Pick<TouchedVerdicts, 'notSummed'> {
+  const notSummed = [...Map.groupBy(checks, ({ whyNotSummed }) => whyNotSummed)].flatMap(([why, alike]) =>
     why === undefined ? [] : { why, tables: alike.map(({ comparison }) => comparison.table.table) },
   );
   return notSummed.length === 0 ? {} : { notSummed };
@@ -82,24 +82,24 @@ function findBehind(
   return { behind: { writtenPerSecond: toRate(windowMs), provenPerSecond: toRate(roundMs), ...waits } };
 }
 
-function withChange(look: RoundLook, replaced: ReadonlyMap<TableName, string>): RoundLook {
-  const why = replaced.get(look.comparison.table.table);
-  return why === undefined ? look : { ...look, outcome: { error: new Failure('verify.outdated', `${why}.`) } };
+function withChange(check: CheckedTable, replaced: ReadonlyMap<TableName, string>): CheckedTable {
+  const why = replaced.get(check.comparison.table.table);
+  return why === undefined ? check : { ...check, outcome: { error: new Failure('verify.outdated', `${why}.`) } };
 }
 
 /** A table that differs keeps the end of its last proof, so that another attempt of this step finds its rows again. */
-function toCarried({ verdict: { table, result, provenUntilMs }, carried }: JudgedLook): [TableName, CarriedRows] {
+function toCarried({ verdict: { table, result, provenUntilMs }, carried }: JudgedTable): [TableName, CarriedRows] {
   return [table, { carried, ...(result === 'equal' && { provenUntilMs }) }];
 }
 
-type TableOutcome = JudgedLook | { failure: TouchedVerdicts['failures'][number] };
+type TableOutcome = JudgedTable | { failure: TouchedVerdicts['failures'][number] };
 
 /** One table that cannot be compared does not keep the others from their proof. */
 async function judge(
   { run, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
-  { look, files, world }: { look: RoundLook; files: WindowFiles[]; world: StepWorld },
+  { check, files, world }: { check: CheckedTable; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
-  const { comparison, outcome, fileEvents } = look;
+  const { comparison, outcome, fileEvents } = check;
   const { table } = comparison.table;
   const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
   try {

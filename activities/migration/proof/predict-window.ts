@@ -13,7 +13,7 @@ const BYTES_PER_MS = 5_000;
 const FEWEST_BYTES = 4_000_000;
 
 /**
- * How long reading and comparing will take inside the fence: what each cluster's holder holds now, by the rate at which
+ * How long reading and comparing will take inside the fence: what each cluster's retaining peer holds now, by the rate at which
  * this run has read its last window there. Asked after a roll, when a file system knows the length of what was written.
  */
 export async function predictWindowMs(
@@ -22,8 +22,8 @@ export async function predictWindowMs(
 ): Promise<number> {
   const sides = await openSides(run, world);
   const costs = await Promise.all(
-    sides.map(async ({ side, cluster, holders }) => {
-      const id = holders.find(({ number }) => number === window.held)?.id;
+    sides.map(async ({ side, cluster, retainingPeers }) => {
+      const id = retainingPeers.find(({ number }) => number === window.held)?.id;
       const bytes = id === undefined ? 0 : (await cluster.readPeerQueues(id)).bytes;
       return toReadMs(bytes, window.rates?.[side]);
     }),
@@ -44,8 +44,8 @@ export async function measureProofShare(
   const { isSummed, walBytes, lookMs } = window;
   if (!isSummed || !walBytes || lookMs === undefined) return undefined;
   const [source = 0, target = 0] = await Promise.all(
-    (await openSides(run, world)).map(async ({ cluster, holders }) => {
-      const id = holders.find(({ number }) => number === window.held)?.id;
+    (await openSides(run, world)).map(async ({ cluster, retainingPeers }) => {
+      const id = retainingPeers.find(({ number }) => number === window.held)?.id;
       return id === undefined ? 0 : toWrittenPerMs(await cluster.listHeldWals(id));
     }),
   );

@@ -13,7 +13,7 @@ export const TABLES_AT_ONCE = 12;
 export interface Round {
   run: RunRef;
   plan: MigrationPlan;
-  /** The number of the holder that has the WALs since the last proof. */
+  /** The number of the retaining peer that has the WALs since the last proof. */
   held: number;
   purpose: RoundPurpose;
   tables: ReadonlyMap<TableName, RoundTable>;
@@ -26,7 +26,7 @@ export interface Round {
 }
 
 export type RoundPurpose =
-  /** Proves the window that ends where holder `next` begins. The WALs of that window are released afterwards. */
+  /** Proves the window that ends where retaining peer `next` begins. The WALs of that window are released afterwards. */
   | { kind: 'renewal'; next: number; heldFromMs: number }
   /** Proves nothing by itself, and leaves less to do for the next round. */
   | { kind: 'follow' }

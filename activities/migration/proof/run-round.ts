@@ -23,7 +23,7 @@ import type { TableOutcome } from './rows/touched-rows.ts';
 
 const TABLES_AT_ONCE = 8;
 
-export interface RoundLook {
+export interface CheckedTable {
   comparison: Comparison;
   outcome: TableOutcome;
   whyNotSummed: string | undefined;
@@ -32,7 +32,7 @@ export interface RoundLook {
 }
 
 export interface RoundResult extends RoundCost {
-  looks: RoundLook[];
+  checks: CheckedTable[];
   isSummed: boolean;
   shippingMs: number;
   wals: RoundWal[];
@@ -59,8 +59,8 @@ export async function runRound(asked: Round, world: StepWorld): Promise<RoundRes
 
 /** A round that judges nothing: the rows that differ are carried. */
 export async function followOnce(asked: Omit<Round, 'purpose'>, world: StepWorld): Promise<void> {
-  const { looks, keep } = await runRound({ ...asked, purpose: { kind: 'follow' } }, world);
-  for (const { outcome } of looks) if ('error' in outcome) throw outcome.error;
+  const { checks, keep } = await runRound({ ...asked, purpose: { kind: 'follow' } }, world);
+  for (const { outcome } of checks) if ('error' in outcome) throw outcome.error;
   await keep();
 }
 
@@ -87,9 +87,9 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   await counting.rows.readAll();
   const cost = counting.finish();
   for (const [table, found] of futures) Object.assign(checkpoint.tables[table] ?? {}, found);
-  const looks = [...round.tables.values()].map(({ comparison }) => toLook(counting, comparison));
+  const checks = [...round.tables.values()].map(({ comparison }) => toChecked(counting, comparison));
   if (round.purpose.kind === 'renewal') endWindow(round, checkpoint);
-  return { looks, isSummed, wals: listed.wals, shippingMs: listed.shippingMs, ...cost, keep };
+  return { checks, isSummed, wals: listed.wals, shippingMs: listed.shippingMs, ...cost, keep };
 }
 
 /** These tables have all their touched rows read in this round, and can be summed from the next one on. */
@@ -102,7 +102,7 @@ async function findUnknownFutures(round: OpenRound, { tables }: Checkpoint): Pro
   return new Map(await inParallel({ items: unknown, limit: TABLES_AT_ONCE }, find));
 }
 
-function toLook({ checkpoint, listed, rows }: Counting, comparison: Comparison): RoundLook {
+function toChecked({ checkpoint, listed, rows }: Counting, comparison: Comparison): CheckedTable {
   const { table } = comparison.table;
   const listEvents = (side: Side): FileEvent[] =>
     listed.wals

@@ -23,7 +23,7 @@ import {
   listOthers,
   type PeerWatch,
 } from './watch-peers.ts';
-import { isHolderOf } from '../proof/wals/retaining-peers.ts';
+import { isRetainingPeerOf } from '../proof/wals/retaining-peers.ts';
 import { LINKS_EVERY_MS, type LinksWatch, type ServersWatch, watchLinks, watchServers } from './watch-links.ts';
 import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';
@@ -188,7 +188,7 @@ async function readOwnQueues(
   { cluster, side }: { cluster: HBaseCluster; side: Side },
 ): Promise<[PeerId, PeerQueues][]> {
   const ships = side === 'source' ? input.peerIds : [];
-  const isOurs = (id: PeerId): boolean => ships.includes(id) || isHolderOf(input.run.runId, id);
+  const isOurs = (id: PeerId): boolean => ships.includes(id) || isRetainingPeerOf(input.run.runId, id);
   const ids = (await cluster.listPeers()).map(({ id }) => id).filter(isOurs);
   return Promise.all(ids.map(async (id): Promise<[PeerId, PeerQueues]> => [id, await cluster.readPeerQueues(id)]));
 }

@@ -16,7 +16,7 @@ import { defineActivity, type StepInput, type StepWorld } from '../../step/defin
  * A row counts as different when it stayed so for these looks, 12 s at least: it may come through a peer that neither
  * cluster shows, by way of a third one.
  */
-const RULES: RecheckRules = { looks: 4, firstPauseMs: 500, longestPauseMs: 5_000, timeLimitMs: 600_000 };
+const RULES: RecheckRules = { checks: 4, firstPauseMs: 500, longestPauseMs: 5_000, timeLimitMs: 600_000 };
 
 type Input = StepInput<'comparePair'>;
 

@@ -8,7 +8,7 @@ export interface CarriedRows {
   provenUntilMs?: number;
 }
 
-/** Keeps the checkpoint for the next round, for these tables alone. @default all, with the rows that differed at the first look */
+/** Keeps the checkpoint for the next round, for these tables alone. @default all, with the rows that differed at the first check */
 export type KeepCheckpoint = (tables?: ReadonlyMap<TableName, CarriedRows>) => Promise<void>;
 
 /**

@@ -21,7 +21,7 @@ const POLL_MS = 100;
 
 type LivePeer = { peerId: PeerId; markerTable?: TableName | undefined };
 
-export interface FirstLook {
+export interface FirstCheck {
   run: RunRef;
   comparison: Comparison;
   tally: Tally;
@@ -35,15 +35,15 @@ export interface FirstLook {
   repair?: Omit<RepairOptions, keyof JudgeOptions> | undefined;
 }
 
-export interface JudgedLook {
+export interface JudgedTable {
   verdict: VerificationVerdict;
   /** The rows that were not seen equal, which the next round of the proof has to read. */
   carried: string[];
 }
 
-/** Looks again at the rows that differed, and says what is proven. */
-export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<JudgedLook> {
-  const { comparison, tally, live, repair } = look;
+/** Rechecks the rows that differed, and says what is proven. */
+export async function judgeTable(check: FirstCheck, deps: StepDeps): Promise<JudgedTable> {
+  const { comparison, tally, live, repair } = check;
   const options = {
     comparison,
     rules: live ? LIVE_RULES : EXACT_RULES,
@@ -51,11 +51,11 @@ export async function judgeTable(look: FirstLook, deps: StepDeps): Promise<Judge
   };
   const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
   const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
-  return { verdict: await toVerdict({ ...look, recheck }, deps), carried };
+  return { verdict: await toVerdict({ ...check, recheck }, deps), carried };
 }
 
 /** Says what was proven and for when, never more (I8). */
-export async function toVerdict(judged: FirstLook & JudgedRows, deps: StepDeps): Promise<VerificationVerdict> {
+export async function toVerdict(judged: FirstCheck & JudgedRows, deps: StepDeps): Promise<VerificationVerdict> {
   const { comparison, scope, recheck } = judged;
   const { table, level } = comparison;
   const rows = toComparedRows(judged);

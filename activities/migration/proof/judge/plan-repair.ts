@@ -7,7 +7,7 @@ import { takeRepairFailsafe } from '../../../restoring/take-failsafe.ts';
 import type { StepWorld } from '../../../step/define-step.ts';
 import { readExportedRows } from '../../failover/unshipped-files.ts';
 import { requireClientsOnSource } from '../../fencing/marks.ts';
-import type { FirstLook } from './judge-table.ts';
+import type { FirstCheck } from './judge-table.ts';
 
 const ROWS_AT_ONCE = 8;
 
@@ -15,7 +15,7 @@ const ROWS_AT_ONCE = 8;
 export function toRepairOptions(
   { run, table, isUnasked }: CompareTableInput,
   { plan, world }: { plan: MigrationPlan; world: StepWorld },
-): NonNullable<FirstLook['repair']> {
+): NonNullable<FirstCheck['repair']> {
   // A copy that is replaced is away for a while, and may be the only second one. So these runs repair all rows that they know.
   const repairsAll = (plan.request.standing ?? plan.wayBack) !== undefined || table.targetBefore === 'copy';
   return {

@@ -25,7 +25,7 @@ export function findUnexplainedRegions({ proven, events, laterEvents = [], liste
     const own = inWindow.get(region) ?? [];
     const now = filesNow.get(region);
     // A region that has split since is only known by its openings.
-    const looks = [
+    const checks = [
       ...own.filter(({ kind, atMs }) => kind === 'opened' && atMs >= proven.listedAt.newestMs),
       ...(now === undefined ? [] : [{ files: now, atMs: Infinity }]),
     ];
@@ -33,7 +33,7 @@ export function findUnexplainedRegions({ proven, events, laterEvents = [], liste
     const all = [...own, ...(later.get(region) ?? [])];
     const allowed = new Set([...past.before, ...filesOf(all, 'written'), ...listRecovered(all)]);
     const replaced = new Set(filesOf(all, 'replaced'));
-    return looks.some(({ files, atMs }) => {
+    return checks.some(({ files, atMs }) => {
       const found = new Set(files);
       const isLost = (file: string): boolean => !found.has(file) && !replaced.has(file);
       return files.some((file) => !allowed.has(file)) || listAcquired(past, atMs).some(isLost);

@@ -2,7 +2,7 @@ import { Failure } from '../../../../workflows/contract/failure.ts';
 import { compareRanges, isSameRange } from '../../../comparing/compare-ranges.ts';
 import { type Comparison, emptyTally, isSameRow, sumTallies, type Tally } from '../../../comparing/comparison.ts';
 import { nextKey } from '../../../comparing/key-ranges.ts';
-import { lookAtBatch, type SecondLook } from '../../../comparing/recheck-rows.ts';
+import { readBatch, type RecheckQueue } from '../../../comparing/recheck-rows.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { inParallel } from '../../../in-parallel.ts';
 
@@ -18,7 +18,7 @@ export interface KeysCompare {
   comparison: Comparison;
   spans: Spans;
   /** It takes the rows that differ out of the tally. */
-  secondLook?: SecondLook | undefined;
+  recheckQueue?: RecheckQueue | undefined;
   /** Returns when so many more rows may be read. */
   pace: (rows: number) => Promise<void>;
 }
@@ -31,7 +31,7 @@ export async function compareKeys(compare: KeysCompare, rows: readonly string[])
   const tallies = await inParallel({ items: batches, limit: BATCHES_AT_ONCE }, async (batch) => {
     await compare.pace(batch.length);
     const tally = (await compareSpan(compare, batch)) ?? (await compareBatch(compare.comparison, batch));
-    return compare.secondLook?.take(tally) ?? tally;
+    return compare.recheckQueue?.take(tally) ?? tally;
   });
   return sumTallies(tallies);
 }
@@ -43,7 +43,7 @@ interface Spans {
 
 /**
  * Rows that stand close together are digested in one go with what is between them, several times faster than row by
- * row; inside the fence writers wait for it. Equal spans prove their rows; undefined when each row must be looked at.
+ * row; inside the fence writers wait for it. Equal spans prove their rows; undefined when each row must be read.
  */
 async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): Promise<Tally | undefined> {
   const [startRow, lastRow] = [rows[0], rows.at(-1)];
@@ -67,16 +67,15 @@ async function compareSpan({ comparison, spans }: KeysCompare, rows: string[]): 
 }
 
 async function compareBatch(comparison: Comparison, rows: string[]): Promise<Tally> {
-  const looks = await lookAtBatch(comparison, rows);
+  const checks = await readBatch(comparison, rows);
   return {
-    rowsSource: looks.filter(({ onSource }) => onSource).length,
-    rowsTarget: looks.filter(({ onTarget }) => onTarget).length,
-    cells: looks.reduce((sum, { onSource }) => sum + (onSource?.cells ?? 0), 0),
-    suspects: looks.filter((look) => !isSameRow(look, comparison.level)).map(({ row }) => row),
+    rowsSource: checks.filter(({ onSource }) => onSource).length,
+    rowsTarget: checks.filter(({ onTarget }) => onTarget).length,
+    cells: checks.reduce((sum, { onSource }) => sum + (onSource?.cells ?? 0), 0),
+    suspects: checks.filter((check) => !isSameRow(check, comparison.level)).map(({ row }) => row),
     moreSuspects: 0,
   };
 }
-
 
 /**
  * Compares the whole ranges of regions of one of the two clusters, in which rows may have changed without a WAL entry.
@@ -97,4 +96,3 @@ export async function compareRegions(
   });
   return compareRanges(comparison, ranges, atOnce);
 }
-

@@ -2,7 +2,7 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { type Comparison, emptyTally, sumTallies, type Tally } from '../../../comparing/comparison.ts';
-import { createSecondLook, type SecondLook } from '../../../comparing/recheck-rows.ts';
+import { createRecheckQueue, type RecheckQueue } from '../../../comparing/recheck-rows.ts';
 import type { WalRows } from '../../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import { inParallel } from '../../../in-parallel.ts';
@@ -30,7 +30,7 @@ interface OpenTable {
   loadedRegions: Set<string>;
   spans: { tooWide: number };
   /** Keeps the rows that differed. Inside the fence none is in flight, and writers would wait for its pauses. */
-  secondLook: SecondLook | undefined;
+  recheckQueue: RecheckQueue | undefined;
   /** One compare of the table runs at a time. */
   work: Promise<void>;
 }
@@ -60,8 +60,8 @@ export class TouchedRows {
     for (const comparison of comparisons) {
       const sets = { waiting: new Set<string>(), read: new Set<string>(), loadedRegions: new Set<string>() };
       const outcome = { tally: emptyTally() };
-      const secondLook = comparison.isFenced ? undefined : createSecondLook(comparison);
-      const open = { comparison, outcome, secondLook, ...sets, spans: { tooWide: 0 }, work: Promise.resolve() };
+      const recheckQueue = comparison.isFenced ? undefined : createRecheckQueue(comparison);
+      const open = { comparison, outcome, recheckQueue, ...sets, spans: { tooWide: 0 }, work: Promise.resolve() };
       this.#tables.set(comparison.table.table, open);
     }
   }
@@ -71,8 +71,8 @@ export class TouchedRows {
   }
 
   getOutcome(table: TableName): TableOutcome {
-    const { outcome, secondLook } = this.#get(table);
-    return 'error' in outcome || !secondLook ? outcome : { tally: sumTallies([outcome.tally, secondLook.end()]) };
+    const { outcome, recheckQueue } = this.#get(table);
+    return 'error' in outcome || !recheckQueue ? outcome : { tally: sumTallies([outcome.tally, recheckQueue.end()]) };
   }
 
   fail(table: TableName, error: unknown): void {
@@ -112,8 +112,8 @@ export class TouchedRows {
     await this.#compare(open, () => {
       const rows = this.#takeWaiting(open);
       this.#remember(open, rows);
-      const { comparison, spans, secondLook } = open;
-      return compareKeys({ comparison, spans, secondLook, pace: this.#pace }, rows);
+      const { comparison, spans, recheckQueue } = open;
+      return compareKeys({ comparison, spans, recheckQueue, pace: this.#pace }, rows);
     });
     // No row of a table that has failed is read any more.
     if ('error' in open.outcome) this.#takeWaiting(open);

@@ -10,7 +10,7 @@ import type { RunRecord } from '../../../run-record/run-record.ts';
 import { openSide, type StepWorld } from '../../../step/define-step.ts';
 
 /**
- * The holders of one run on one cluster: peers that ship nothing and keep every WAL of the time since the last proof, so
+ * The retaining peers of one run on one cluster: peers that ship nothing and keep every WAL of the time since the last proof, so
  * that the rows touched since can be read from them. The source's own peer lets go of a WAL once it is shipped, and on the
  * target no one keeps any.
  */
@@ -19,7 +19,7 @@ export interface WindowSide {
   cluster: HBaseCluster;
   record: RunRecord;
   /** Noted, oldest first. */
-  holders: { number: number; id: PeerId }[];
+  retainingPeers: { number: number; id: PeerId }[];
 }
 
 export async function openSides(run: RunRef, world: StepWorld): Promise<WindowSide[]> {
@@ -28,10 +28,10 @@ export async function openSides(run: RunRef, world: StepWorld): Promise<WindowSi
 
 export async function openWindowSide(run: RunRef, world: StepWorld, side: Side): Promise<WindowSide> {
   const opened = await openSide(run, world, side);
-  return { side, ...opened, holders: await listHolders(opened.record) };
+  return { side, ...opened, retainingPeers: await listRetainingPeers(opened.record) };
 }
 
-async function listHolders(record: RunRecord): Promise<WindowSide['holders']> {
+async function listRetainingPeers(record: RunRecord): Promise<WindowSide['retainingPeers']> {
   const values = (await record.readNotes('wal-holder')).map(({ value }) => value as Partial<NoteValues['wal-holder']>);
   return values
     .flatMap(({ id, number }) => (id === undefined || number === undefined ? [] : [{ id, number }]))
@@ -39,17 +39,17 @@ async function listHolders(record: RunRecord): Promise<WindowSide['holders']> {
 }
 
 /** Called only where a note is written; everything later reads the note. */
-export function mintHolderId(runId: RunId, number: number): PeerId {
+export function mintRetainingPeerId(runId: RunId, number: number): PeerId {
   return `${OWN_PREFIX}${runId}_w${number}`;
 }
 
 /** Compares only names. Good enough for a number in the status; proofs and removals use the notes of the run. */
-export function isHolderOf(runId: RunId, id: PeerId): boolean {
+export function isRetainingPeerOf(runId: RunId, id: PeerId): boolean {
   return id.startsWith(`${OWN_PREFIX}${runId}_w`);
 }
 
 /**
- * The WALs that a holder held at first: a queue lets go of its oldest one first, so one that is gone tells of a holder
+ * The WALs that a retaining peer held at first: a queue lets go of its oldest one first, so one that is gone tells of a retaining peer
  * that was enabled for a moment, or removed and made again (H51).
  */
 export function keepFirstHeld(
@@ -63,11 +63,11 @@ export function keepFirstHeld(
 
 const toKeptName = (number: number): string => `window-${number}`;
 
-export async function releaseWindowHolders(
-  { cluster, record, holders }: WindowSide,
+export async function releaseRetainingPeers(
+  { cluster, record, retainingPeers }: WindowSide,
   { keep, world }: { keep: readonly number[]; world: StepWorld },
 ): Promise<boolean> {
-  const released = holders.filter(({ number }) => !keep.includes(number));
+  const released = retainingPeers.filter(({ number }) => !keep.includes(number));
   for (const { id, number } of released) {
     await removePeer({ cluster, world }, id);
     // A standing replication opens a window each hour for years.
@@ -77,23 +77,22 @@ export async function releaseWindowHolders(
   return released.length > 0;
 }
 
-
 interface Opening {
   run: RunRef;
   window: ProofWindow;
   world: StepWorld;
 }
 
-/** @returns for each server and WAL group the time, by that server's clock, from which the next holder has its writes. */
+/** @returns for each server and WAL group the time, by that server's clock, from which the next retaining peer has its writes. */
 export async function openWindowOn(side: WindowSide, { run, window, world }: Opening): Promise<number[]> {
   const { cluster, record } = side;
   const { ctx } = world;
   const { held, next } = window;
-  const id = mintHolderId(run.runId, next);
-  if (!side.holders.some(({ number }) => number === next)) {
+  const id = mintRetainingPeerId(run.runId, next);
+  if (!side.retainingPeers.some(({ number }) => number === next)) {
     await closeWindow(side, { held, world });
     // Of a renewal that did not end: what it holds, the oldest holds too.
-    await releaseWindowHolders(side, { keep: held === undefined ? [] : [held], world });
+    await releaseRetainingPeers(side, { keep: held === undefined ? [] : [held], world });
     await record.note('wal-holder', id, { id, number: next });
   }
   await ensureHolder(cluster, id);
@@ -102,13 +101,12 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
   return beginningsMs;
 }
 
-/** Closes the WALs that this holder holds. A holder that begins afterwards holds only what is written from now on. */
+/** Closes the WALs that this retaining peer holds. A retaining peer that begins afterwards holds only what is written from now on. */
 export async function closeWindow(
-  { cluster, holders }: WindowSide,
+  { cluster, retainingPeers }: WindowSide,
   { held, world: { ctx } }: Pick<Opening, 'world'> & { held: number | undefined },
 ): Promise<void> {
-  const holder = holders.find(({ number }) => number === held)?.id;
-  if (holder === undefined) return;
-  await closeOpenWals({ cluster, ctx }, holder);
+  const peer = retainingPeers.find(({ number }) => number === held)?.id;
+  if (peer === undefined) return;
+  await closeOpenWals({ cluster, ctx }, peer);
 }
-

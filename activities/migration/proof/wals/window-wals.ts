@@ -12,14 +12,14 @@ const POLL_MS = 1_000;
 /** A dead server's WAL is only closed once its lease was recovered. */
 const LIMIT_MS = 300_000;
 /** WALs that move from folder to folder are seen nowhere for a moment. */
-const LOOKS_FOR_LOST = 5;
+const POLLS_FOR_LOST = 5;
 export interface WindowWal extends HeldWal {
   server: string;
   /** The server that wrote it has died or stopped. */
   isLeft: boolean;
 }
 
-/** Numbers of holders. */
+/** Numbers of retaining peers. */
 export interface ReadWindow {
   held: number;
   next?: number;
@@ -31,7 +31,7 @@ interface HeldWindowWal extends WindowWal {
 }
 
 /**
- * The WALs of a window: what its holder holds and the next one does not, all closed. Without a next one, inside the
+ * The WALs of a window: what its retaining peer holds and the next one does not, all closed. Without a next one, inside the
  * fence, also what is being written, as far as it was synced.
  *
  * @throws Failure `verify.unreadable` for a WAL that was let go: one that cannot be read is never an empty one.
@@ -41,7 +41,7 @@ export function listWindowWals(
   { window, world: { ctx } }: { window: ReadWindow; world: StepWorld },
 ): Promise<WindowWal[]> {
   const mayBeOpen = window.next === undefined;
-  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, () => lookForWals(side, window));
+  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, () => readWindowWals(side, window));
 }
 
 /** The WALs that these disabled peers have not shipped completely, of live and of dead servers. */
@@ -65,10 +65,10 @@ function waitForReadable(
   const late = (): never => {
     throw toUnreadable(cluster, waiting, 'it is not closed yet');
   };
-  return waitUntil<WindowWal[]>({ ctx, everyMs: POLL_MS, limitMs: LIMIT_MS, late }, async (look) => {
+  return waitUntil<WindowWal[]>({ ctx, everyMs: POLL_MS, limitMs: LIMIT_MS, late }, async (poll) => {
     const wals = await list();
     const lost = wals.find(({ path }) => path === undefined);
-    if (lost && look >= LOOKS_FOR_LOST) throw toUnreadable(cluster, lost, 'it was not found on the file system');
+    if (lost && poll >= POLLS_FOR_LOST) throw toUnreadable(cluster, lost, 'it was not found on the file system');
     const open = wals.find(({ closed, isWritten }) => !closed && !(isWritten && mayBeOpen)) ?? lost;
     if (open === undefined) return { found: wals };
     waiting = open;
@@ -82,7 +82,7 @@ export async function listNewestWals(
   { fromMs, world }: { fromMs: number; world: StepWorld },
 ): Promise<WindowWal[]> {
   const side = await openWindowSide(run, world, 'source');
-  const wals = await listWindowWals(side, { window: { held: side.holders.at(-1)?.number ?? 0 }, world });
+  const wals = await listWindowWals(side, { window: { held: side.retainingPeers.at(-1)?.number ?? 0 }, world });
   return selectWalsFrom(wals, fromMs);
 }
 
@@ -96,10 +96,10 @@ export function selectWalsFrom(wals: readonly WindowWal[], fromMs: number): Wind
   );
 }
 
-/** Reads the older holder first, so that a WAL that begins between the two reads is only in the next window. */
-async function lookForWals(side: WindowSide, { held, next }: ReadWindow): Promise<HeldWindowWal[]> {
-  const { cluster, holders } = side;
-  const idOf = (number: number | undefined) => holders.find((holder) => holder.number === number)?.id;
+/** Reads the older retaining peer first, so that a WAL that begins between the two reads is only in the next window. */
+async function readWindowWals(side: WindowSide, { held, next }: ReadWindow): Promise<HeldWindowWal[]> {
+  const { cluster, retainingPeers } = side;
+  const idOf = (number: number | undefined) => retainingPeers.find((peer) => peer.number === number)?.id;
   const [heldId, nextId] = [idOf(held), idOf(next)];
   if (heldId === undefined) throw missing(cluster, `the run record does not name the peer ${held} that kept them`);
   // Writers may wait for this, so all three are asked at once. What has happened to the peer explains a failure of the others.

@@ -1,5 +1,5 @@
 import { defineActivity } from '../../../step/define-step.ts';
-import { openSides, openWindowSide, releaseWindowHolders } from '../../../migration/proof/wals/retaining-peers.ts';
+import { openSides, openWindowSide, releaseRetainingPeers } from '../../../migration/proof/wals/retaining-peers.ts';
 
 /** Lets go of the WALs of which every row that they touch is proven. */
 export const closeProofWindow = defineActivity({
@@ -12,7 +12,7 @@ export const closeProofWindow = defineActivity({
   }),
   run: async ({ run, keep, only }, world) => {
     const sides = only === undefined ? await openSides(run, world) : [await openWindowSide(run, world, only)];
-    const changed = await Promise.all(sides.map((side) => releaseWindowHolders(side, { keep: [keep], world })));
+    const changed = await Promise.all(sides.map((side) => releaseRetainingPeers(side, { keep: [keep], world })));
     return { changed: changed.includes(true) };
   },
 });

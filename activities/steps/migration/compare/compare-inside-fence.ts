@@ -34,12 +34,12 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   const { tables, loadedUntilMs } = input;
   const names = tables.map(({ table: { table } }) => table);
   const memory = openFenceMemory(input, world.ctx);
-  // Of the first attempt: what was compared then is covered by the looks for bulk loads as well.
+  // Of the first attempt: what was compared then is covered by the checks for bulk loads as well.
   const [startMs] = await Promise.all([
     memory.keepStart(() => readOldestClockMs(source)),
     inParallel({ items: tables, limit: TABLES_AT_ONCE }, (fenced) => requireReadable(source, fenced)),
   ]);
-  // The long look back goes on beside the compare; the last look then only reads WALs from after the roll.
+  // The long search goes on beside the compare; the last check then only reads WALs from after the roll.
   const [verdicts] = await Promise.all([
     compareTables(input, { ...world, memory }),
     requireNoBulkLoads(source, { tables: names, sinceMs: startMs - BULK_LOAD_LOOKBACK_MS, loadedUntilMs }),

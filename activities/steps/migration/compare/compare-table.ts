@@ -9,7 +9,7 @@ import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import type { Comparison } from '../../../comparing/comparison.ts';
 import { listBeforeCompare } from '../../../migration/proof/outside-wals/changed-files.ts';
-import { type FirstLook, judgeTable } from '../../../migration/proof/judge/judge-table.ts';
+import { type FirstCheck, judgeTable } from '../../../migration/proof/judge/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
 import { explainByMark } from '../../../migration/fencing/marks.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
@@ -19,7 +19,7 @@ import { startProof } from '../../../migration/proof/round.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While writers run, a difference
- * is judged by looking again, never by the first look.
+ * is judged by checking again, never by the first check.
  */
 export const compareTable = defineActivity({
   name: 'compareTable',
@@ -54,10 +54,10 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   );
   await waitOutListedWrites(future, { cluster: source.cluster, ctx: world.ctx, measureWrites });
   const comparison = await startProof(input, world);
-  const look = await lookOnce(input, { comparison, world });
+  const check = await checkOnce(input, { comparison, world });
   const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
-  const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...look, repair }, world.deps);
+  const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...check, repair }, world.deps);
   const sinceMs = verdict.provenUntilMs;
   await keepFiles(sinceMs);
   const { writes: comparedWrites, perSecond } = await measureWrites();
@@ -75,10 +75,10 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   };
 }
 
-async function lookOnce(
+async function checkOnce(
   input: CompareTableInput,
   { comparison, world }: { comparison: Comparison; world: StepWorld },
-): Promise<Pick<FirstLook, 'comparison' | 'tally' | 'method'>> {
+): Promise<Pick<FirstCheck, 'comparison' | 'tally' | 'method'>> {
   const { run, table, level, mappers } = input;
   if (input.method === 'jobs' && level === 'cells') {
     const { sizeBytes, snapshot } = table;

@@ -44,7 +44,7 @@ export const followWrites = defineActivity({
 /** A cancel would take up to a minute to arrive, and would throw the running round away. */
 async function hasNextWindow({ run, window: { next } }: FollowWritesInput, world: StepWorld): Promise<boolean> {
   if (next === undefined) return false;
-  return (await openWindowSide(run, world, 'source')).holders.some(({ number }) => number >= next);
+  return (await openWindowSide(run, world, 'source')).retainingPeers.some(({ number }) => number >= next);
 }
 
 async function follow(

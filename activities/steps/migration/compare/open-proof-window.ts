@@ -1,25 +1,25 @@
-import { mintHolderId, openSides, openWindowOn } from '../../../migration/proof/wals/retaining-peers.ts';
+import { mintRetainingPeerId, openSides, openWindowOn } from '../../../migration/proof/wals/retaining-peers.ts';
 import { closeOpenWals } from '../../../replication/close-wals.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 
 /**
  * Begins the next window of proofs on both clusters: from here on every WAL is held. What was written in the window
- * before is then in closed WALs of its holder, which stays until all of it is proven.
+ * before is then in closed WALs of its retaining peer, which stays until all of it is proven.
  */
 export const openProofWindow = defineActivity({
   name: 'openProofWindow',
   plan: ({ run, window: { next } }) => ({
     cluster: run.source,
-    command: `Admin.addReplicationPeer('${mintHolderId(run.runId, next)}', VerifyWALEntriesReplicationEndpoint, enabled: false) on both`,
+    command: `Admin.addReplicationPeer('${mintRetainingPeerId(run.runId, next)}', VerifyWALEntriesReplicationEndpoint, enabled: false) on both`,
     undo: 'remove the peer; it has shipped nothing',
     doneWhen: 'every live server of both clusters has its queue, with the WAL that it writes',
   }),
   run: async ({ run, window }, world) => {
     const sides = await openSides(run, world);
-    // A holder gets the open WALs whole. If both clusters began them at other times, the first round would read all rows in between.
-    const unheld = sides.filter(({ holders }) => holders.length === 0);
-    const holder = mintHolderId(run.runId, window.next);
-    await Promise.all(unheld.map(({ cluster }) => closeOpenWals({ cluster, ctx: world.ctx }, holder)));
+    // A retaining peer gets the open WALs whole. If both clusters began them at other times, the first round would read all rows in between.
+    const unheld = sides.filter(({ retainingPeers }) => retainingPeers.length === 0);
+    const peer = mintRetainingPeerId(run.runId, window.next);
+    await Promise.all(unheld.map(({ cluster }) => closeOpenWals({ cluster, ctx: world.ctx }, peer)));
     const beginningsMs = await Promise.all(sides.map((side) => openWindowOn(side, { run, window, world })));
     // Servers roll one after another. A failover names this time, so every earlier write must be in the window before.
     return { heldFromMs: Math.min(...beginningsMs.flat()) };

@@ -97,16 +97,16 @@ async function listKeepers(
   { cluster, record }: RunSide,
   world: StepWorld,
 ): Promise<{ peerIds: PeerId[]; removed: PeerId[] }> {
-  const [peers, { holders }, listed] = await Promise.all([
+  const [peers, { retainingPeers }, listed] = await Promise.all([
     readNotedPeers(record),
     openWindowSide(run, world, 'source'),
     cluster.listPeers(),
   ]);
   const isListed = (id: PeerId): boolean => listed.some((peer) => peer.id === id);
   // A holder is noted before it is added, and until it is removed. So one that is left is enough.
-  const lostHolders = holders.some(({ id }) => isListed(id)) ? [] : holders;
+  const lostHolders = retainingPeers.some(({ id }) => isListed(id)) ? [] : retainingPeers;
   return {
-    peerIds: [...peers, ...holders].map(({ id }) => id).filter(isListed),
+    peerIds: [...peers, ...retainingPeers].map(({ id }) => id).filter(isListed),
     removed: [...peers, ...lostHolders].map(({ id }) => id).filter((id) => !isListed(id)),
   };
 }

@@ -1,7 +1,7 @@
 import { inParallel } from '../../../in-parallel.ts';
 import { keepFilesNow } from '../../../migration/proof/outside-wals/changed-files.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
-import { mintHolderId, openWindowOn, openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
+import { mintRetainingPeerId, openWindowOn, openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { keepUnloggedBaseline } from '../../../migration/run-watch/watch-writes.ts';
 import { HELD_SINCE } from '../../../migration/way-back/cutover-proof.ts';
 import { defineActivity } from '../../../step/define-step.ts';
@@ -14,7 +14,7 @@ export const watchWayBack = defineActivity({
   name: 'watchWayBack',
   on: ({ run }) => run.source,
   plan: ({ run }) => ({
-    command: `Admin.addReplicationPeer('${mintHolderId(run.runId, 1)}', VerifyWALEntriesReplicationEndpoint, enabled: false)`,
+    command: `Admin.addReplicationPeer('${mintRetainingPeerId(run.runId, 1)}', VerifyWALEntriesReplicationEndpoint, enabled: false)`,
     undo: 'remove the peer; it has shipped nothing',
     doneWhen: 'every live server has its queue, and the store files of the tables are listed',
   }),

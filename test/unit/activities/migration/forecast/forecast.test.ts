@@ -4,7 +4,7 @@ import { predictCosts, UNREHEARSED } from '../../../../../activities/migration/f
 import { toForecast } from '../../../../../activities/migration/forecast/forecast.ts';
 import { readReopening } from '../../../../../activities/migration/forecast/read-reopening.ts';
 import { predictReopenPausesMs } from '../../../../../activities/migration/forecast/reopening.ts';
-import { mintHolderId } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
+import { mintRetainingPeerId } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { predictCutover } from '../../../../../activities/steps/migration/cutover/predict-cutover.ts';
 import { createStepsFixture, PEER_ID, REQUEST, TABLE, toRow } from '../../steps/steps-fixture.ts';
@@ -201,7 +201,7 @@ describe('predictCutover', () => {
     }
     await settle(old.cluster.rollWals());
     await fixture.clock.runFor(1_000);
-    const held = await settle(old.cluster.listHeldWals(mintHolderId(run.runId, 1)));
+    const held = await settle(old.cluster.listHeldWals(mintRetainingPeerId(run.runId, 1)));
     const walBytes = 2 * held.flatMap(({ wals }) => wals).reduce((sum, { bytes }) => sum + bytes, 0);
     // A long flush has left far more to prove than the bound allows.
     const input = { run, tables: [table], ...ASKED, windowCompareMs: 28_000 };

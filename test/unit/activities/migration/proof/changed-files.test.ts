@@ -80,7 +80,7 @@ test('a flush just before the listing, on a busy cluster: only its marker is rea
   writeAndFlush('before', 100);
   const watched = { ...side, cluster: { ...side.cluster, readWalRows } };
   const files = await fixture.settle(listAfterWindow(watched, { tables: [TABLE], next: 1, world }));
-  const held = await fixture.settle(old.cluster.listHeldWals(side.holders[0].id));
+  const held = await fixture.settle(old.cluster.listHeldWals(side.retainingPeers[0].id));
   for (let minute = 0; minute < 3; minute += 1) {
     await fixture.clock.runFor(60_000);
     writeAndFlush('after', 1_000);
