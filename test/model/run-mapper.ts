@@ -136,5 +136,5 @@ function toChunks(rows: readonly Row[]): Row[][] {
 
 function toLine(rows: Row[]): string {
   const cells = rows.reduce((sum, [, ofRow]) => sum + ofRow.length, 0);
-  return `${rows.at(-1)![0]} ${rows.length} ${cells} ${cells * 40} ${digestOf(rows)}\n`;
+  return `${rows.at(-1)![0]} ${rows.length} ${cells} ${cells * 40} rows:${digestOf(rows)}\n`;
 }

@@ -21,13 +21,13 @@ test('the first round reads no row from before the compare, although the open WA
 test('after many writes during the compare, the first round sums at once', async () => {
   const proof = await startProof({
     writeProof: { by: 'auto', rowsPerSecond: 100 },
-    async whileHeld({ old, put }) {
-      const { digestRange } = old.cluster;
+    async whileHeld(held) {
       let written = 0;
-      old.cluster.digestRange = (range) => {
-        for (; written < WRITES; written += 1) put(toKey(written));
-        return digestRange(range);
-      };
+      function digestRange(range) {
+        for (; written < WRITES; written += 1) held.put(toKey(written));
+        return held.old.cluster.digestRange(range);
+      }
+      replaceVerbs(held, { digestRange });
     },
   });
   const { cluster } = proof.old;

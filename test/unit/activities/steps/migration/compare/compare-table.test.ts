@@ -260,6 +260,18 @@ describe('compareTable, by jobs', () => {
     expect([new Set(read.rows), read.ranges]).toEqual([new Set(deleted), []]);
   });
 
+  test('mappers of two releases have read the two sides: the sketches decide, and no range is read again', async () => {
+    const fixture = await replicatedFixture(200);
+    mutateTarget(fixture, { row: toRow(3) });
+    await fixture.call(compareTable, byJob(fixture));
+    const { files } = fixture.new.cluster;
+    const readAsReleased = async (path) => (await files.read(path))?.replaceAll(' rows:', ' ');
+    replaceVerbs(fixture, { files: { ...files, read: readAsReleased } }, 'new');
+    const read = watchReads(fixture);
+    expect(await fixture.call(compareTable, byJob(fixture))).toMatchObject({ differentRows: 1, rowsSource: 200 });
+    expect(read.ranges).toEqual([]);
+  });
+
   test('more rows differ than a sketch can name: all are found by their ranges', async () => {
     const fixture = await replicatedFixture(250);
     for (let at = 0; at < 250; at += 1)
