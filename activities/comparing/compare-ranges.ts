@@ -127,7 +127,9 @@ async function compareByRow(comparison: Comparison, range: KeyRange): Promise<Ch
   const onTarget = await target.digestRows({ table: targetTable, ...there, ...bounds.target });
   const endRow = toPageEnd(onTarget, there.limit) ?? sourceEnd;
   const onSource = endRow === undefined ? page : page.filter(({ row }) => row < endRow);
-  const suspects = findDifferentRows({ onSource, onTarget: withoutOthers(table, { onSource, onTarget }) }, level);
+  const different = findDifferentRows({ onSource, onTarget: withoutOthers(table, { onSource, onTarget }) }, level);
+  // In V8 a key is a slice of the agent's reply, and would keep all of that in memory.
+  const suspects = structuredClone(different);
   const cells = onSource.reduce((sum, row) => sum + row.cells, 0);
   const tally = { rowsSource: onSource.length, rowsTarget: onTarget.length, cells, suspects, moreSuspects: 0 };
   return { tally, endRow };
