@@ -1,20 +1,25 @@
 module TemporalHBase
   # What regions have in memory. A region that closes writes it to files first, and takes no request meanwhile (HB156).
   class Memstores
+    # A server closes as many regions at once.
+    AT_ONCE = 3
+
     def initialize(cluster)
       @cluster = cluster
     end
 
-    # Each server flushes one region after another, the fullest first, and begins none after the time limit.
+    # Each server flushes its fullest regions first, and begins none after the time limit.
     def flush_full_regions(request)
       until_ms = TemporalHBase.monotonic_ms + request.fetch('limitMs')
       prefixes = request.fetch('tables').map { |name| HB::TableName.valueOf(name).getNameAsString + ',' }
-      @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
-        @cluster.admin do |admin|
-          full = read(admin, server).select { |region| region[:megabytes] > 1 && region[:name].start_with?(*prefixes) }
-          full.sort_by { |region| -region[:megabytes] }.each do |region|
-            request.change { admin.flushRegion(region[:key]) } if TemporalHBase.monotonic_ms < until_ms
-          end
+      queues = @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
+        regions = @cluster.admin { |admin| read(admin, server) }
+        full = regions.select { |region| region[:megabytes] > 1 && region[:name].start_with?(*prefixes) }
+        java.util.concurrent.ConcurrentLinkedQueue.new(full.sort_by { |region| -region[:megabytes] })
+      end
+      @cluster.fan_out.map(queues * AT_ONCE) do |queue|
+        while TemporalHBase.monotonic_ms < until_ms && (region = queue.poll)
+          @cluster.admin { |admin| request.change { admin.flushRegion(region[:key]) } }
         end
       end
       nil

@@ -105,7 +105,7 @@ function predictLastRoundMs(
   if (proofShare === undefined) return windowCompareMs;
   const writtenMs = drainMs + (recent?.unprovenMs ?? windowCompareMs) + ARM_GUARD_MS + fenceMs / 2;
   const leftMs = Math.round(WINDOW_COMPARE_MS + proofShare * writtenMs);
-  return recent ? leftMs : Math.min(windowCompareMs, leftMs);
+  return recent?.unprovenMs === undefined ? Math.min(windowCompareMs, leftMs) : leftMs;
 }
 
 function predictCompareMs(input: ForecastInput, lastRoundMs: number): number {

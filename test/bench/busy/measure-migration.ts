@@ -44,7 +44,7 @@ export async function measureMigration(
     workerPeakMb: await readWorkerMb(worker, 'VmHWM'),
   };
   for (const [line] of await readRounds(stage)) note(line);
-  await noteSlowSteps(stage, workflowId, approvedMs);
+  for (const id of [`${workflowId}/${writer.table}`, workflowId]) await noteSlowSteps(stage, id, approvedMs);
   note(JSON.stringify(measured));
   return measured;
 }

@@ -51,8 +51,8 @@ export interface Rehearsed {
 
 /** A rehearsal that ran beside the last renewal. */
 export interface RecentRehearsal extends Rehearsed {
-  /** The time since that renewal began to read its WALs. */
-  unprovenMs: number;
+  /** The time since that renewal began to read its WALs. Absent if one more round runs before the fence. */
+  unprovenMs?: number | undefined;
 }
 
 export interface FenceInput {

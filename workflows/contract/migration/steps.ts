@@ -166,7 +166,7 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     window: WindowCost;
     /** No fence follows. Nothing is flushed, and the WALs do not count, since an approval renews the proofs first. */
     isPreview?: true;
-    /** Nothing is flushed or rehearsed again, and no further round runs before the fence. */
+    /** Nothing is flushed or rehearsed again. */
     recent?: RecentRehearsal | undefined;
   }): Promise<CutoverForecast>;
   checkClientSwitch(input: { run: RunRef; command: string; tables?: TableName[] }): Promise<StepResult>;

@@ -118,7 +118,7 @@ async function probe({ source, target, markerTable }: Probe, ctx: StepContext): 
   const sentinels: Sentinels = new Map();
   await putSentinels({ source, markerTable }, { sentinels, value: `catch-up ${startedMs}` });
   return waitUntil<number | undefined>(
-    { ctx, everyMs: PROBE_POLL_MS, limitMs: PROBE_LIMIT_MS, late: () => undefined },
+    { ctx, everyMs: (poll) => Math.min(POLL_MS, poll * PROBE_POLL_MS), limitMs: PROBE_LIMIT_MS, late: () => undefined },
     async () => {
       const missing = await listMissingSentinels({ target, markerTable }, sentinels);
       if (missing.length === 0) return { found: ctx.nowMs() - startedMs };

@@ -17,7 +17,9 @@ import { getBoundMs } from './guarded-pause.ts';
 import { predictPause, rehearsePause } from './predict-pause.ts';
 
 /** A further round would leave the fence nearly as many writes as were made in this time. */
-const RECENT_MS = 10_000;
+const CURRENT_MS = 10_000;
+/** After this time the regions are full again, and the lag may be another one. */
+const REHEARSAL_LASTS_MS = 30_000;
 
 /** A region server that sleeps for its limit finishes that sleep (HB90), so the peers catch up before the fence (H15). */
 export async function liftBandwidthLimit(run: Run): Promise<void> {
@@ -49,16 +51,18 @@ export async function proveAgain(run: Run, compares: { wasWhole: boolean }): Pro
  * A renewal of a busy wave waits for replication, and so does a rehearsal. So they run side by side. A lag that cannot fit the
  * bound ends the renewal, which would wait for minutes.
  *
- * @returns the rehearsal. After a failure the attempt makes its own.
+ * @returns undefined if the rehearsal has failed or is too old. The attempt then makes its own.
  */
 export async function proveAndRehearse(
   run: Run,
   compares: { wasWhole: boolean },
 ): Promise<CutoverForecast | undefined> {
   let rehearsal: CutoverForecast | undefined;
+  let rehearsedAtMs = 0;
   const rehearse = async (): Promise<void> => {
     try {
       rehearsal = await rehearsePause(run);
+      rehearsedAtMs = Date.now();
     } catch (error) {
       if (isStopped(error)) throw error;
       run.tracker.notice(`the rehearsal of the cutover has failed, and is repeated: ${toCause(error).message}`);
@@ -68,7 +72,7 @@ export async function proveAndRehearse(
   // A whole compare can take hours, after which a rehearsal says nothing.
   if (run.proofs.areAllOutdated || listOutdatedTables(run).length > 0) await prove();
   else await runSideBySide(() => unless(() => isTooFarBehind(rehearsal), prove), rehearse);
-  return rehearsal;
+  return isTooFarBehind(rehearsal) || Date.now() - rehearsedAtMs <= REHEARSAL_LASTS_MS ? rehearsal : undefined;
 }
 
 function isTooFarBehind(rehearsal: CutoverForecast | undefined): boolean {
@@ -83,10 +87,10 @@ export interface ApprovalChecks {
 
 /** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
 export async function preparePause(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
-  const { forecast, isRecent } = await attempt.time('predict', () => predictShortest(run, checks));
+  const { forecast, isCurrent } = await attempt.time('predict', () => predictShortest(run, checks));
   run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
   if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
-  if (isRecent) await checkSwitch(run, attempt);
+  if (isCurrent) await checkSwitch(run, attempt);
   else
     await runSideBySide(
       () => checkSwitch(run, attempt),
@@ -111,13 +115,14 @@ async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
 async function predictShortest(
   run: Run,
   checks: ApprovalChecks,
-): Promise<{ forecast: CutoverForecast; isRecent?: true }> {
+): Promise<{ forecast: CutoverForecast; isCurrent?: boolean }> {
   const { rehearsal } = checks;
-  const { unprovenMs } = run.proofs;
   if (rehearsal && isTooFarBehind(rehearsal)) return { forecast: rehearsal };
-  if (rehearsal?.rehearsed && unprovenMs <= RECENT_MS) {
+  if (rehearsal?.rehearsed) {
+    const isCurrent = run.proofs.unprovenMs <= CURRENT_MS;
+    const unprovenMs = isCurrent ? run.proofs.unprovenMs : undefined;
     const forecast = await predictPause(run, { recent: { ...rehearsal.rehearsed, unprovenMs } });
-    if (forecast.fits) return { forecast, isRecent: true };
+    if (forecast.fits) return { forecast, isCurrent };
   }
   for (let beforeMs = Number.POSITIVE_INFINITY; ;) {
     const forecast = await predictPause(run);

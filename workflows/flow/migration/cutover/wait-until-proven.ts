@@ -9,6 +9,7 @@ import { dropApproval } from './approval.ts';
 import { EXPIRED, type Evidence, sealEvidence } from './gate.ts';
 import { requireNotCutOver } from '../reset/recover.ts';
 import { predictPauseForGate } from './predict-pause.ts';
+import { keepGuardWarm } from './warm-guard.ts';
 
 /** Carries out retries and leaves out tables, until nothing forbids the cutover. */
 export async function waitUntilProven(run: Run): Promise<Evidence> {
@@ -30,6 +31,8 @@ export async function waitUntilProven(run: Run): Promise<Evidence> {
       continue;
     }
     if (!tracker.status.canCutOver && keepsProofCurrent(run)) {
+      // The start of the guard's JVM would otherwise slow down an approval that comes at once.
+      if (!tracker.isBlockedBy(EXPIRED)) keepGuardWarm(run);
       await renewUntilCurrent(run, () => hasRequestedWork(run));
       if (hasRequestedWork(run)) continue;
     }
