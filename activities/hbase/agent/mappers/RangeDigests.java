@@ -63,7 +63,9 @@ public final class RangeDigests extends TaskMapper {
     Scan scan = Portable.scan(toBytes(startRow), toBytes(stopRow), conf.getInt(PREFIX + "versions", Integer.MAX_VALUE));
     scan.setCacheBlocks(false);
     scan.setAllowPartialResults(true);
-    // A server answers with 2 MB at most; a site may have set far fewer rows.
+    // The default of 2 MB makes each answer a huge object for the collector of a small heap.
+    scan.setMaxResultSize(384 << 10);
+    // A site may have set far fewer rows.
     scan.setCaching(10_000);
     long until = conf.getLong(PREFIX + "until", Long.MAX_VALUE);
     scan.setTimeRange(0, until);
