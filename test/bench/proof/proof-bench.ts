@@ -46,8 +46,6 @@ export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPar
       keep(toProofBenchResult(figures, sandbox.pair));
     };
     if (parts.includes('small')) add({ smallTablesProofRatio: await measureSmall(bench) });
-    // The first jobs of a cluster are slow for both tools, so a small table comes first.
-    if (parts.some((part) => part !== 'small')) await measureLarge(bench, 100);
     if (parts.includes('large')) add(await measureLarge(bench, 1_000));
     if (parts.includes('larger')) add({ largerProofRatio: (await measureLarge(bench, 5_000)).proofRatio });
   } finally {
@@ -55,7 +53,7 @@ export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPar
   }
 }
 
-/** We go first, so that cold servers are ours to pay. */
+/** With our defaults the agents read 1 GB, and jobs 5 GB. We go first, so that cold servers are ours to pay. */
 async function measureLarge(bench: ProofBench, megabytes: number) {
   const { note, gateways } = bench;
   const table = `large:mb${megabytes}`;
@@ -63,7 +61,7 @@ async function measureLarge(bench: ProofBench, megabytes: number) {
   const rows = megabytes * 1_000;
   const bytes = await fillBoth(bench, { tables: [table], regions: 4, rows, bytesPerRow: 1_000 });
   const sentBefore = gateways.bytesFromSource();
-  const compareMs = await timed(() => compare(bench, { tables: [table], agentCompareCells: 0 }));
+  const compareMs = await timed(() => compare(bench, { tables: [table] }));
   const crossed = gateways.bytesFromSource() - sentBefore;
   const verifyMs = await timed(() => verify(bench, { table, rows }));
   const ratio = compareMs / verifyMs;
@@ -94,7 +92,7 @@ async function fillBoth({ sandbox }: ProofBench, filling: Omit<Filling, 'first' 
   return bytes;
 }
 
-async function compare({ client, note }: ProofBench, what: { tables: string[]; agentCompareCells?: number }) {
+async function compare({ client, note }: ProofBench, what: { tables: string[] }) {
   const workflowId = `bench-${newId()}`;
   const input = { source: 'old', target: 'new', ...what };
   const options = { taskQueue: DEFAULT_TASK_QUEUE, workflowId, args: [input] };
