@@ -17,17 +17,19 @@ type Forecast = Pick<StepProgress, 'perSecond' | 'leftMs' | 'isGaining'>;
 
 /** @returns a function that gets every report of one attempt, and answers the rate of its phase and the time that it still needs. */
 export function createForecast(): (report: ProgressReport, nowMs: number) => Forecast {
-  const phases = new Map<string, { samples: Sample[]; done: number }>();
+  const phases = new Map<string, { startedMs: number; samples: Sample[]; done: number }>();
   return ({ table, phase, done, total, isTotalRough }, nowMs) => {
     if (done === undefined) return {};
     const key = `${table} ${phase}`;
     const known = phases.get(key);
     const now = { atMs: nowMs, done, left: Math.max(0, (total ?? 0) - done) };
     // Less than before is the next round of the same work.
-    const samples =
-      known && known.done <= done ? known.samples.filter(({ atMs }) => nowMs - atMs <= REMEMBERED_MS) : [];
-    if (nowMs - (samples.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY) >= SAMPLE_EVERY_MS) samples.push(now);
-    phases.set(key, { samples, done });
+    const { startedMs, samples } = known && known.done <= done ? known : { startedMs: nowMs, samples: [now] };
+    phases.set(key, { startedMs, samples, done });
+    if (nowMs - (samples.at(-1)?.atMs ?? 0) >= SAMPLE_EVERY_MS) samples.push(now);
+    // Work often starts slowly, so only the second half of its time counts.
+    const countedMs = Math.min(REMEMBERED_MS, Math.max(LEAST_MS, (nowMs - startedMs) / 2));
+    while (nowMs - (samples[1]?.atMs ?? nowMs) >= countedMs) samples.shift();
     const [first = now] = samples;
     const tookMs = nowMs - first.atMs;
     if (tookMs < SAMPLE_EVERY_MS) return {};

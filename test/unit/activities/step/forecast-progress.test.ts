@@ -39,3 +39,7 @@ test('a rough total that grows is no backlog', () => {
 test('work that stops after a good start is not gaining', () => {
   expect(forecastAfter([0, 0], [600, 100], [1_200, 100])).toEqual({ perSecond: 0, isGaining: false });
 });
+
+test('a slow start does not count any more when it is half of the time', () => {
+  expect(forecastAfter([0, 0], [60, 0], [120, 60])).toEqual({ perSecond: 1, leftMs: 60_000 });
+});
