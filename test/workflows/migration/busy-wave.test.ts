@@ -146,6 +146,22 @@ test.each([
   expect(before.filter((name) => name === 'followWals')).toHaveLength(rounds);
 });
 
+test('the blocker of a catch-up says that the target refuses batches', async () => {
+  const refused = { key: 'peer-lags:refused-batches', kind: 'peer-lags', message: 'new refuses replicated batches' };
+  const caughtUp = Promise.withResolvers();
+  const stubs = createStubSteps([TABLE], {
+    watchClusters: watchSeeing(refused),
+    waitForCatchUp: () => caughtUp.promise,
+  });
+  await env.withMigration(stubs, async (handle) => {
+    const { blockers } = await until(handle, (status) => status.blockers.length > 0 && status.notices.length > 0);
+    expect(blockers).toMatchObject([{ code: 'lag', message: `new has not caught up yet. Cause: ${refused.message}` }]);
+    caughtUp.resolve({ wals: 1, bytes: 0, oldestMs: 0, asOf: new Date().toISOString() });
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ phase: 'done', blockers: [] });
+  });
+});
+
 test('a lag beyond the bound refuses the approval without waiting for the renewal, and fences nothing', async () => {
   let isLate = false;
   const stubs = createBusySteps({
