@@ -1,10 +1,10 @@
+import { patched } from '@temporalio/workflow';
 import { AGENT_COMPARE_CELLS } from '../../contract/comparing/agent-limit.ts';
 import {
   chooseCompareMethod,
   type CompareScope,
   type TableComparison,
 } from '../../contract/comparing/compare-tables.ts';
-import { patched } from '@temporalio/workflow';
 import type { CopiedTable, PlannedTableCopy, TableCopyPlan } from '../../contract/table-copy/copy-tables.ts';
 import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';

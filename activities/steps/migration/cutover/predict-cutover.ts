@@ -42,11 +42,10 @@ export const predictCutover = defineActivity({
     const { cluster: source, record } = await openSide(run, world);
     const clonedMs = await readClones(input, world);
     const reopening = fence === 'command' ? NO_REOPENING : await readReopening(source, { tables, record });
-    const needsFlush = !isPreview && !recent && fence !== 'command';
-    const [rehearsed] = await Promise.all([
-      recent ?? rehearse(input, world),
-      needsFlush && flushBeforeReopening(source, listWritable(input), world.ctx),
-    ]);
+    // Beside a flush the rehearsal would measure a cluster that is slower than the fence will find it.
+    if (!isPreview && !recent && fence !== 'command')
+      await flushBeforeReopening(source, listWritable(input), world.ctx);
+    const rehearsed = recent ?? (await rehearse(input, world));
     if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
     const windowCompareMs = isPreview ? 0 : Math.max(input.windowCompareMs, await predictWindowMs(input, world));
     const proofShare = isPreview ? undefined : await measureProofShare(input, world);
