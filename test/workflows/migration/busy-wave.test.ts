@@ -162,6 +162,37 @@ test('the blocker of a catch-up says that the target refuses batches', async () 
   });
 });
 
+test('a watch that starts again after the approval still sees what happens before the fence', async () => {
+  const warning = { key: 'disk-warning', kind: 'disk-warning', message: 'the disk fills' };
+  const later = { key: 'peer-lags:other', kind: 'peer-lags', message: 'a peer lags' };
+  const forecast = Promise.withResolvers();
+  const stubs = createBusySteps({
+    async watchClusters({ once, seen }) {
+      if (once)
+        return {
+          key: 'looked',
+          kind: 'looked',
+          message: '',
+          events: countCalls(stubs, 'renewProofs') > 1 ? [warning] : [],
+        };
+      if (seen.length !== 1) return untilCancelled();
+      await waitUntil('the forecast', () => countCalls(stubs, 'predictCutover') === 3);
+      return later;
+    },
+    async predictCutover() {
+      if (countCalls(stubs, 'predictCutover') === 3) await forecast.promise;
+      return toForecast(true, 1_000);
+    },
+  });
+  await env.withMigration(stubs, async (handle) => {
+    await approve(handle);
+    await until(handle, ({ notices }) => notices.some(({ message }) => message === later.message)).finally(
+      forecast.resolve,
+    );
+    expect(await handle.result()).toMatchObject({ phase: 'done' });
+  });
+});
+
 test('a lag beyond the bound refuses the approval without waiting for the renewal, and fences nothing', async () => {
   let isLate = false;
   const stubs = createBusySteps({

@@ -33,12 +33,15 @@ export async function liftBandwidthLimit(run: Run): Promise<void> {
  * Renews the proofs, so that the fence only has to prove what is written from now on. Writes without WAL lead to one whole
  * compare for each approval at most, or a client that always writes so would prevent every cutover.
  */
-export async function proveAgain(run: Run, compares: { wasWhole: boolean }): Promise<void> {
+export async function proveAgain(run: Run, compares: { wasWhole: boolean }, givesUp?: () => boolean): Promise<void> {
   run.tracker.enter('verifying');
   const needsWhole = (): boolean => run.proofs.areAllOutdated && !(compares.wasWhole && hasBusyProofs());
   const areAllWhole = needsWhole();
   // To remove a holder takes seconds, in which more rows are written. The clean-up after the mark removes it anyway.
-  await renewProofs(run, { areAllWhole, keepsWals: !areAllWhole });
+  const renew = (): Promise<void> => renewProofs(run, { areAllWhole, keepsWals: !areAllWhole });
+  // The check stays outside of `unless`, whose end would cancel a watch that the check has started again.
+  await (givesUp ? unless(givesUp, renew) : renew());
+  if (givesUp?.() === true) return;
   await checkClustersNow(run);
   compares.wasWhole ||= areAllWhole;
   if (areAllWhole || !needsWhole()) return;
@@ -68,10 +71,9 @@ export async function proveAndRehearse(
       run.tracker.notice(`the rehearsal of the cutover has failed, and is repeated: ${toCause(error).message}`);
     }
   };
-  const prove = (): Promise<void> => proveAgain(run, compares);
   // A whole compare can take hours, after which a rehearsal says nothing.
-  if (run.proofs.areAllOutdated || listOutdatedTables(run).length > 0) await prove();
-  else await runSideBySide(() => unless(() => isTooFarBehind(rehearsal), prove), rehearse);
+  if (run.proofs.areAllOutdated || listOutdatedTables(run).length > 0) await proveAgain(run, compares);
+  else await runSideBySide(() => proveAgain(run, compares, () => isTooFarBehind(rehearsal)), rehearse);
   return isTooFarBehind(rehearsal) || Date.now() - rehearsedAtMs <= REHEARSAL_LASTS_MS ? rehearsal : undefined;
 }
 
