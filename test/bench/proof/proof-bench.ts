@@ -14,6 +14,8 @@ import { NO_PROOF_FIGURES, type ProofBenchResult, type ProofFigures, toProofBenc
 
 const VERIFY = 'org.apache.hadoop.hbase.mapreduce.replication.VerifyReplication';
 const TIMEOUT_MS = 15 * 60_000;
+/** Up to this size the agents compare the table too, for the advice on `agentCompareCells`. */
+const AGENTS_MB = 1_000;
 const SMALL = { regions: 1, rows: 200, bytesPerRow: 100 };
 const TWENTY = 20;
 const BY_HAND = 2;
@@ -53,7 +55,7 @@ export async function runProofBench({ parts, note, keep }: PartsOptions<ProofPar
   }
 }
 
-/** With our defaults the agents read 1 GB, and jobs 5 GB. We go first, so that cold servers are ours to pay. */
+/** With our defaults jobs read both sizes. We go first, so that cold servers are ours to pay. */
 async function measureLarge(bench: ProofBench, megabytes: number) {
   const { note, gateways } = bench;
   const table = `large:mb${megabytes}`;
@@ -67,6 +69,10 @@ async function measureLarge(bench: ProofBench, megabytes: number) {
   const ratio = compareMs / verifyMs;
   note(`${megabytes} MB: compare ${seconds(compareMs)}, VerifyReplication ${seconds(verifyMs)}: ${ratio.toFixed(2)}`);
   note(`${megabytes} MB: ${crossed} bytes have left the source`);
+  if (megabytes <= AGENTS_MB) {
+    const agentsMs = await timed(() => compare(bench, { tables: [table], agentCompareCells: 1_000_000_000 }));
+    note(`${megabytes} MB: compare by the agents ${seconds(agentsMs)}: ${(agentsMs / verifyMs).toFixed(2)}`);
+  }
   return { proofRatio: ratio, crossedShare: crossed / bytes };
 }
 
@@ -92,7 +98,7 @@ async function fillBoth({ sandbox }: ProofBench, filling: Omit<Filling, 'first' 
   return bytes;
 }
 
-async function compare({ client, note }: ProofBench, what: { tables: string[] }) {
+async function compare({ client, note }: ProofBench, what: { tables: string[]; agentCompareCells?: number }) {
   const workflowId = `bench-${newId()}`;
   const input = { source: 'old', target: 'new', ...what };
   const options = { taskQueue: DEFAULT_TASK_QUEUE, workflowId, args: [input] };

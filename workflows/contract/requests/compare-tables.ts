@@ -1,4 +1,3 @@
-import { AGENT_COMPARE_CELLS } from '../comparing/agent-limit.ts';
 import { z } from 'zod';
 import type { Problem } from '../failures.ts';
 import { TABLE_NAME } from '../names.ts';
@@ -39,7 +38,7 @@ const requestSchema = z.strictObject({
       'Repair up to 1,000 different rows of each table on the target, cell by cell from the source (default: false).',
     ),
   agentCompareCells: wholeNumber({ least: 0, most: 1_000_000_000 })
-    .default(AGENT_COMPARE_CELLS)
+    .default(5_000_000)
     .describe('Tables of more cells are compared by a MapReduce job on each cluster.'),
   mappers: compareMappers,
   parallelTables: wholeNumber({ least: 1, most: 64 }).default(2).describe('Tables compared at the same time.'),

@@ -1,5 +1,4 @@
 import { patched } from '@temporalio/workflow';
-import { AGENT_COMPARE_CELLS } from '../../contract/comparing/agent-limit.ts';
 import {
   chooseCompareMethod,
   type CompareScope,
@@ -8,6 +7,9 @@ import {
 import type { CopiedTable, PlannedTableCopy, TableCopyPlan } from '../../contract/table-copy/copy-tables.ts';
 import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
+
+/** Above so many cells each cluster reads its own side by jobs; the default of `compareTables`. */
+const AGENT_CELLS = 5_000_000;
 
 /** Snapshot, clone, copy, compare. The clone stands still, so the copy is compared with just what CopyTable has read. */
 export async function copyTable(operation: Operation<TableCopyPlan>, planned: PlannedTableCopy): Promise<CopiedTable> {
@@ -79,7 +81,7 @@ async function compare(
         families,
         leftOut: leftOut.source,
         sizeBytes,
-        method: chooseCompareMethod({ level, agentCompareCells: AGENT_COMPARE_CELLS }, { sizeBytes }),
+        method: chooseCompareMethod({ level, agentCompareCells: AGENT_CELLS }, { sizeBytes }),
         scope: toScope(request, planned),
       },
       level,

@@ -1,4 +1,3 @@
-import { AGENT_COMPARE_CELLS } from '../../comparing/agent-limit.ts';
 import { z } from 'zod';
 import { COPY_LIMITS, COPY_WAYS } from '../../copy.ts';
 import type { Problem } from '../../failures.ts';
@@ -84,7 +83,7 @@ export const verifySchema = z.strictObject({
       'Tables of up to this many cells, and as many KB, are compared whole inside the fence; of larger tables only the changed rows.',
     ),
   agentCompareCells: wholeNumber({ least: 0, most: 10_000_000_000 })
-    .default(AGENT_COMPARE_CELLS)
+    .default(5_000_000)
     .describe(
       'Tables above this many cells are compared by a MapReduce job on each cluster; smaller ones by the agents.',
     ),

@@ -27,7 +27,7 @@ describe('MIGRATION.parse', () => {
       verify: {
         level: 'cells',
         fullInsideFenceCells: 20_000,
-        agentCompareCells: 20_000_000,
+        agentCompareCells: 5_000_000,
         mappers: 32,
         showKeys: false,
       },
