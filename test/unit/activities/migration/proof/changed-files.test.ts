@@ -88,7 +88,7 @@ test('a flush just before the listing, on a busy cluster: only its marker is rea
   }
   await fixture.clock.runFor(60_000);
   expect(await countRead(files)).toEqual({
-    files: ['first', 'before'],
+    files: ['before'],
     rows: 0,
     wals: held.flatMap(({ wals }) => wals).length,
   });

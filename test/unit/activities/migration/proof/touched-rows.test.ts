@@ -18,7 +18,7 @@ test('of more rows in flight than a round can keep, only the one that never arri
     level: 'cells',
     bounds: () => ({}),
   };
-  const touched = new TouchedRows([comparison], async () => {});
+  const touched = new TouchedRows([comparison], comparison.ctx, undefined);
   touched.add('t', keys);
   await touched.readAll();
   const { tally } = touched.getOutcome('t');

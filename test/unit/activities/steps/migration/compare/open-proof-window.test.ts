@@ -36,10 +36,11 @@ function mutateTarget(fixture: StepsFixture, mutation: Partial<Mutation> & { row
   fixture.new.mutate(TABLE, { family: 'd', qualifier: '61', type: 'put', value: 'ee', ...mutation });
 }
 
-async function renew(fixture: StepsFixture, window = { held: 1, next: 2 }): Promise<TouchedVerdicts> {
+async function renew(fixture: StepsFixture, window = { held: 1, next: 2 }, restMs = 0): Promise<TouchedVerdicts> {
   const { run, table } = fixture;
   const sinceMs = fixture.clock.nowMs();
   const { heldFromMs } = await fixture.call(openProofWindow, { run, window });
+  await fixture.clock.runFor(restMs);
   const tables = [{ table, sinceMs, peerId: PEER_ID }];
   const input = { run, window: { ...window, heldFromMs }, tables, level: 'cells' as const, showKeys: true };
   return fixture.call(compareTouchedRows, input);
@@ -217,7 +218,8 @@ describe('the rate of reading WALs', () => {
 
 test('a proof ends where the first server has begun the next window, since later writes are not compared yet', async () => {
   const fixture = await provenFixture({ servers: 3, rollDelayMs: 2_000 });
-  const { verdicts } = await renew(fixture);
+  // A proof also ends at the oldest clock, which the servers report every 3 s.
+  const { verdicts } = await renew(fixture, undefined, 3_000);
   const sides = [fixture.old, fixture.new].map(({ cluster }) => cluster.listHeldWals(`${PEER_ID}_w2`));
   const begins = (await fixture.settle(Promise.all(sides)))
     .flat()
