@@ -4,6 +4,7 @@ import { judgeRun } from '../../../../client/overview/judge-runs.ts';
 import { LagSeries } from '../../../../client/overview/lag-series.ts';
 import { renderLagCurve } from '../../../../client/overview/page/lag-curve.ts';
 import { listStretches } from '../../../../client/render/backup/restorable-bar.ts';
+import { renderMove } from '../../../../client/overview/page/render-move.ts';
 import { renderOverview } from '../../../../client/overview/page/render-overview.ts';
 import { status } from '../../workflows/flow/status-fixture.ts';
 
@@ -122,4 +123,23 @@ test.each([
   const runs = { readAtMs: 2, open: [], ended, silent: new Map() };
   const overview = { target: { uiUrl: '' }, nowMs: 2, runs, backups: { readAtMs: 2, sets: [], unread: [] } };
   expect(renderOverview(overview as never, String)).toContain(`<title>${headline} `);
+});
+
+test.each([
+  [
+    { done: 1_024, total: 4_096, unit: 'bytes', perSecond: 10, isGaining: false },
+    '1.0 KiB of 4.0 KiB (25 %), 10 B/s, not gaining',
+  ],
+  [
+    { done: 5, total: 10, isTotalRough: true, unit: 'rows', perSecond: 1, leftMs: 5_000 },
+    '5 of about 10 rows (50 %), 1 rows/s, about 5.0 s left',
+  ],
+  [{ done: 5, unit: 'rows', perSecond: 1 }, '5 rows, 1 rows/s'],
+])('long work is on the card and in its status: %#', (figures, words) => {
+  const run = { ...toMigration({ phase: 'verifying' }), lags: [], detailsLink: '' };
+  Object.assign(run.answer.view, { nowMs: 0, progress: [{ step: 'a', phase: 'reading <b>', ...figures }] });
+  const card = renderMove(judgeRun(run, 0), { nowMs: 0, toTyped: String });
+  expect(card).toContain(`<small>${words}</small>`);
+  expect(card).toMatch(/now: reading .*b.*, \d/);
+  expect(card).not.toContain('reading <b>');
 });
