@@ -8,14 +8,11 @@ module TemporalHBase
     LOCAL_MAPPERS = '4'
     SETTINGS = {
       'mapreduce.map.speculative' => 'false', 'mapreduce.task.timeout' => '3600000',
-      'mapreduce.client.progressmonitor.pollinterval' => '250',
       # One task that fails does not keep the others from being done.
       'mapreduce.map.failures.maxpercent' => '100', 'mapreduce.local.map.tasks.maximum' => LOCAL_MAPPERS,
       # The agent's own limits are for one that looks again at once.
       'hbase.client.pause' => '100', 'hbase.client.retries.number' => '15'
     }
-    # A table that needs only one mapper is read by the application master, which saves the start of a JVM.
-    IN_MASTER = { 'mapreduce.job.ubertask.enable' => 'true', 'mapreduce.job.ubertask.maxmaps' => '1' }
     NO_HOST = '-'
 
     def initialize(areas, settings, work_folder)
@@ -88,8 +85,7 @@ module TemporalHBase
     def configure(lines, hosts)
       load_mappers
       mapper = 'temporalhbase.' + @settings['mapper']
-      defaults = @settings['mapper'] == 'RangeDigests' ? SETTINGS.merge(IN_MASTER) : SETTINGS
-      defaults.merge(limits).merge(@settings['settings']).each { |name, value| @conf.set(name, value) }
+      SETTINGS.merge(limits).merge(@settings['settings']).each { |name, value| @conf.set(name, value) }
       @settings['own'].merge('folder' => @folder.to_s, 'hosts' => hosts.join(',')).each do |name, value|
         @conf.set(PREFIX + name, value)
       end
