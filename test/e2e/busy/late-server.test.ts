@@ -1,6 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { startSandbox } from '../../../sandbox/index.ts';
 import { installBusyWriter, SWITCH_COMMAND } from '../../support/busy-writer/busy-writer.ts';
@@ -12,7 +11,9 @@ const TABLE = 'busy:rows';
 const SMALL = 'busy:a_small';
 const REGION = `plain_admin.getRegions(org.apache.hadoop.hbase.TableName.valueOf('${SMALL}')).first.getRegionName`;
 const SLOWLY = { timeoutMs: 300_000, pollMs: 1_000 };
-const LATE_MS = 120_000;
+const RATE = 1_200;
+/** Two minutes of them. The other server ships half, which is more than a round could keep as rows from the future. */
+const LATE_WRITES = 120 * RATE;
 
 test('while one server ships two minutes late, an approval is refused; the table stays summed, and moves afterwards', async () => {
   await using started = await startSandbox({ isLarge: true, regionServers: 2 });
@@ -36,12 +37,15 @@ test('while one server ships two minutes late, an approval is refused; the table
   await waitFor('the gate', ({ canCutOver }) => canCutOver);
   await target.run(`$region = ${REGION}; plain_admin.unassign($region)`);
   await source.run(`put '${SMALL}', 'row', 'f:q', 'late'`);
-  await writer.setRate(1_200);
+  await writer.setRate(RATE);
   await approveWhenReady(bench, workflowId, SLOWLY);
   const refused = await waitFor('the refusal', ({ cutovers }) => cutovers[0]?.failure !== undefined);
   expect(refused.cutovers[0].failure.code).toBe('cutover.too-slow');
   expect(refused.cutovers[0].pausedAt).toBeUndefined();
-  await sleep(LATE_MS);
+  const countWritten = async () => (await writer.readCounts()).written;
+  await expect
+    .poll(countWritten, { timeout: 300_000, interval: 1_000 })
+    .toBeGreaterThan((await countWritten()) + LATE_WRITES);
   const late = await bench.hbase.readStatus(workflowId);
   expect(late).toMatchObject({ phase: 'verifying', canCutOver: false });
   expect(JSON.stringify(late.notices)).toContain('new refuses replicated batches');
@@ -63,6 +67,6 @@ test('while one server ships two minutes late, an approval is refused; the table
     'utf8',
   );
   console.log(log.match(/round of proof[^"]+/g).join('\n'));
-  expect(log).toMatch(/cells summed[^"]+after a wait of [12] min/);
+  expect(log).toMatch(/cells summed[^"]+after a wait of \d min/);
   expect(log).not.toContain('all touched rows are read');
 });

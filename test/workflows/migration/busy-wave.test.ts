@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import { createStubSteps, equalVerdict, failAs, untilCancelled, watchSeeing } from '../stub-steps.ts';
@@ -126,7 +125,8 @@ test('the renewal after an approval waits for the running round, and the rehears
     await approve(handle);
     await waitUntil('the rehearsal', () => countCalls(stubs, 'predictCutover') === 2);
     await waitUntil('the window', () => countCalls(stubs, 'openProofWindow') === 3);
-    await sleep(1_000);
+    const isWait = ({ userMetadata }) => Buffer.from(userMetadata?.summary?.data ?? []).includes('until follow-writes');
+    await waitUntil('the wait for the round', async () => (await handle.fetchHistory()).events.some(isWait));
     expect(countCalls(stubs, 'renewProofs')).toBe(1);
     round.resolve();
     expect(await handle.result()).toMatchObject({ phase: 'done' });
