@@ -39,23 +39,18 @@ interface OpenTable {
 export class TouchedRows {
   readonly #tables = new Map<TableName, OpenTable>();
   readonly #pace: (rows: number) => Promise<void>;
+  readonly #ctx: StepContext;
   #takenRows = 0;
+  #askedRows = 0;
   #waitingRows = 0;
 
   constructor(comparisons: readonly Comparison[], ctx: StepContext, rowsPerSecond: number | undefined) {
     const pace = createPace(ctx, rowsPerSecond);
-    let done = 0;
+    this.#ctx = ctx;
     this.#pace = async (rows) => {
       await pace(rows);
-      // The WALs that are left may list more rows.
-      ctx.progress({
-        phase: 'comparing the rows touched',
-        done,
-        total: this.#takenRows,
-        isTotalRough: true,
-        unit: 'rows',
-      });
-      done += rows;
+      this.#report();
+      this.#askedRows += rows;
     };
     for (const comparison of comparisons) {
       const sets = { waiting: new Set<string>(), read: new Set<string>(), loadedRegions: new Set<string>() };
@@ -95,6 +90,14 @@ export class TouchedRows {
 
   async readAll(): Promise<void> {
     await inParallel({ items: [...this.#tables.values()], limit: TABLES_AT_ONCE }, (open) => this.#readWaiting(open));
+    // Otherwise a series of rounds with one batch each would look like work that stays at zero.
+    this.#report();
+  }
+
+  /** The total is rough, since the WALs that are left may list more rows. */
+  #report(): void {
+    const rows = { done: this.#askedRows, total: this.#takenRows, isTotalRough: true, unit: 'rows' } as const;
+    this.#ctx.progress({ phase: 'comparing the rows touched', ...rows });
   }
 
   /** No WAL has the rows that were bulk-loaded, nor those of a region that `truncate_region` has emptied (HB130). */

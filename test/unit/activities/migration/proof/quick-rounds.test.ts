@@ -65,3 +65,12 @@ test('a renewal says why a table is not summed', async () => {
   const why = 'on new the servers load the coprocessor Indexer';
   expect(await proof.renew()).toMatchObject({ notSummed: [{ why, tables: [TABLE] }] });
 });
+
+test('a round with one batch of rows reports its start and its end', async () => {
+  const { writeMany, follow, progress } = await startProof({ writeProof: { by: 'rows', rowsPerSecond: 25_000 } });
+  await writeMany(20);
+  await follow();
+  expect(progress.filter(({ phase }) => phase === 'comparing the rows touched').map(({ done }) => done)).toEqual([
+    0, 20,
+  ]);
+});
