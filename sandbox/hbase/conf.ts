@@ -212,6 +212,8 @@ function getHBaseSite(options: ConfOptions): Properties {
     'hbase.rootdir': toRootDir(options),
     'hbase.cluster.distributed': true,
     'hbase.tmp.dir': join(options.dataDir, 'hbase'),
+    // Each server empties this folder before it loads its first coprocessor, as if it had the host to itself.
+    'hbase.local.dir': join(options.dataDir, 'hbase', `local-\${hbase.regionserver.port}`),
     ...getServerAddresses(options),
     ...getZooKeeper(options),
     ...(options.traits?.hasCompressedWals && COMPRESSED_WALS),

@@ -80,6 +80,8 @@ export function formatClientPom(coordinates: readonly string[]): string {
 function getPinned(line: HBaseLine): string[] {
   const exclusions = line.log4j2 === undefined ? [] : LOG4J1_BINDINGS;
   const hadoop = HADOOP_PINNED.map((name) => formatHadoop(line, name, exclusions));
+  // HBase 2.4 calls a method of its own commons-io when an asynchronous connection closes, which the one of Hadoop 2 lacks.
+  if (line.hbase.startsWith('2.4.')) return [...hadoop, formatDependency('commons-io:commons-io:2.11.0')];
   if (line.log4j2 === undefined) return hadoop;
   // Hadoop 3.4 calls methods of these that the older ones of HBase 2.6 lack.
   return [
