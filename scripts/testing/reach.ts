@@ -12,7 +12,7 @@ const UNSEEN_BY_IMPORTS: readonly { changed: string; tests: string }[] = [
   { changed: 'test/replay/**', tests: 'test/replay/**' },
   // The agent's Ruby and Java are read from files and sent to a JVM.
   { changed: 'activities/hbase/agent/**', tests: 'test/{agent/**,unit/activities/hbase/*}' },
-  { changed: '{activities/hbase/agent-*.ts,scripts/build-mappers.mjs,test/agent/*.{rb,java}}', tests: 'test/agent/**' },
+  { changed: '{activities/hbase/agent-*.ts,scripts/build-jars.mjs,test/agent/*.{rb,java}}', tests: 'test/agent/**' },
   { changed: 'test/releases/**', tests: 'test/*/releases/**' },
   { changed: 'activities/**/*.sh', tests: 'test/ssh/jobs/**' },
   ...PAGES_READ.map(({ pages, tests }) => ({ changed: pages, tests })),

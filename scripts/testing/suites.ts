@@ -50,6 +50,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   stores: e2e('stores/*'),
   'large-backup': e2e('backup/large-in-bucket'),
   bound: e2e('bound/*'),
+  hold: e2e('hold/*'),
   busy: e2e('busy/*'),
   estate: e2e('estate/*'),
   'secure-ha': e2e('profiles/secure-ha'),
@@ -119,7 +120,7 @@ export const SERVER_SELECTION: Partial<Record<Project, string[]>> = {
 export const CODE_SELECTION: Partial<Record<Project, string[]>> = {
   unit: ['test/**'],
   replay: ['test/**'],
-  agent: ['test/agent/mappers-jar.test.ts', 'test/agent/same-as-model.test.ts'],
+  agent: ['test/agent/jars.test.ts', 'test/agent/same-as-model.test.ts'],
 };
 
 /** What `npm test` runs on one real pair of clusters. */

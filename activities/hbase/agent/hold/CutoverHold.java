@@ -1,0 +1,172 @@
+package temporalhbase.hold;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Service;
+import org.apache.hadoop.hbase.Cell;
+import org.apache.hadoop.hbase.CoprocessorEnvironment;
+import org.apache.hadoop.hbase.DoNotRetryIOException;
+import org.apache.hadoop.hbase.NotServingRegionException;
+import org.apache.hadoop.hbase.client.CheckAndMutate;
+import org.apache.hadoop.hbase.client.CheckAndMutateResult;
+import org.apache.hadoop.hbase.client.Get;
+import org.apache.hadoop.hbase.client.Mutation;
+import org.apache.hadoop.hbase.client.Result;
+import org.apache.hadoop.hbase.client.Scan;
+import org.apache.hadoop.hbase.coprocessor.EndpointObserver;
+import org.apache.hadoop.hbase.coprocessor.ObserverContext;
+import org.apache.hadoop.hbase.coprocessor.RegionCoprocessorEnvironment;
+import org.apache.hadoop.hbase.ipc.RpcServer;
+import org.apache.hadoop.hbase.regionserver.InternalScanner;
+import org.apache.hadoop.hbase.regionserver.MiniBatchOperationInProgress;
+import org.apache.hadoop.hbase.regionserver.Region;
+import org.apache.hadoop.hbase.regionserver.RegionScanner;
+import org.apache.hadoop.hbase.util.Pair;
+import org.apache.hadoop.hbase.wal.WALEdit;
+import org.apache.hadoop.hbase.wal.WALKey;
+
+import temporalhbase.hold.View.Stage;
+
+/**
+ * Runs in each region of a table that cuts over; begin to read here. It refuses calls as a region does that has just moved, so a
+ * stock client looks the region up again and repeats the call. docs/internals/hold.md has the argument.
+ */
+public final class CutoverHold extends HoldCoprocessor implements EndpointObserver {
+  /** The handlers that were allowed to write, and have not finished. */
+  private final Set<Thread> writers = ConcurrentHashMap.newKeySet();
+  private final long loadedNanos = System.nanoTime();
+  private volatile boolean isReadOnly;
+
+  @Override
+  public Optional<EndpointObserver> getEndpointObserver() {
+    return orders == null ? Optional.empty() : Optional.of(this);
+  }
+
+  /** A table that has moved is READONLY, in case a region opens without this class. With it, clients are sent away instead. */
+  @Override
+  public void postOpen(ObserverContext<RegionCoprocessorEnvironment> context) {
+    isReadOnly = region.getRegion().getTableDescriptor().isReadOnly() && region.getRegionInfo().getReplicaId() == 0;
+    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), false));
+  }
+
+  @Override
+  public void stop(CoprocessorEnvironment environment) {
+    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), true));
+    super.stop(environment);
+  }
+
+  /** The stage is read before the writers, and admit() does it the other way round. So no write escapes both. */
+  @Override
+  String answerProbe() {
+    View view = orders.view();
+    Stage stage = view.stageOf(table);
+    boolean isWriting = stage == Stage.HOLDING && !writers.isEmpty();
+    String word = view.isOlderThan(loadedNanos) ? "UNREAD" : isWriting ? "WRITING" : stage.name();
+    return view.order.number + " " + word + " " + region.getRegionInfo().getEncodedName() + " " + region.getServerName();
+  }
+
+  private void admit() throws IOException {
+    Thread handler = Thread.currentThread();
+    // A large batch is written in parts, and is not cut between them.
+    if (writers.contains(handler)) return;
+    requireWritable();
+    writers.add(handler);
+    try {
+      requireWritable();
+    } catch (IOException refusal) {
+      writers.remove(handler);
+      throw refusal;
+    }
+  }
+
+  private void requireWritable() throws IOException {
+    requireReadable();
+    if (isReadOnly) throw new DoNotRetryIOException("region is read only");
+    Stage stage = orders.view().stageOf(table);
+    if (stage != Stage.OPEN && !(stage == Stage.MOVED && orders.isOwnCall())) throw toRefusal();
+  }
+
+  private void requireReadable() throws IOException {
+    View view = orders.view();
+    // No probe may have reached this server before it got the region, so only a look since then counts.
+    boolean isUnread = view.isOlderThan(loadedNanos) && RpcServer.isInRpcCallContext();
+    if (isUnread || view.mayBeStale(table) && !orders.isOwnCall()) throw toRefusal();
+  }
+
+  private IOException toRefusal() {
+    return new NotServingRegionException(table + " is held by a cutover of temporal-hbase");
+  }
+
+  /** Every put, delete, increment and append comes by here, alone or in any kind of batch. */
+  @Override
+  public void preBatchMutate(ObserverContext<RegionCoprocessorEnvironment> context, MiniBatchOperationInProgress<Mutation> batch)
+      throws IOException {
+    admit();
+  }
+
+  /** A RowProcessor writes without a batch. */
+  @Override
+  public void preWALAppend(ObserverContext<RegionCoprocessorEnvironment> context, WALKey key, WALEdit edit) throws IOException {
+    admit();
+  }
+
+  @Override
+  public void postCloseRegionOperation(ObserverContext<RegionCoprocessorEnvironment> context, Region.Operation operation) {
+    if (operation == Region.Operation.BATCH_MUTATE || operation == Region.Operation.ANY) writers.remove(Thread.currentThread());
+  }
+
+  /** The load counts until its call is answered, since no hook follows if a later coprocessor refuses it. */
+  @Override
+  public void preBulkLoadHFile(ObserverContext<RegionCoprocessorEnvironment> context, List<Pair<byte[], String>> files)
+      throws IOException {
+    admit();
+    Thread handler = Thread.currentThread();
+    RpcServer.getCurrentCall().ifPresent(call -> call.setCallBack(() -> writers.remove(handler)));
+  }
+
+  /** A check that fails writes nothing, but its answer would be stale. */
+  @Override
+  public CheckAndMutateResult preCheckAndMutate(ObserverContext<RegionCoprocessorEnvironment> context, CheckAndMutate check,
+      CheckAndMutateResult result) throws IOException {
+    requireWritable();
+    return result;
+  }
+
+  @Override
+  public void preGetOp(ObserverContext<RegionCoprocessorEnvironment> context, Get get, List<Cell> cells) throws IOException {
+    if (!answersProbe(context, get, cells)) requireReadable();
+  }
+
+  @Override
+  public void preScannerOpen(ObserverContext<RegionCoprocessorEnvironment> context, Scan scan) throws IOException {
+    requireReadable();
+  }
+
+  /** A client resumes a scan at the read point that it was given, which would hide rows on the target (HB177). So it gets none. */
+  @Override
+  public RegionScanner postScannerOpen(ObserverContext<RegionCoprocessorEnvironment> context, Scan scan, RegionScanner scanner) {
+    if (orders.view().order.target == null || orders.isOwnCall()) return scanner;
+    return attempt(() -> Internals.override(scanner, "getMvccReadPoint", none -> 0L), scanner);
+  }
+
+  @Override
+  public boolean preScannerNext(ObserverContext<RegionCoprocessorEnvironment> context, InternalScanner scanner, List<Result> rows,
+      int limit, boolean hasMore) throws IOException {
+    requireReadable();
+    return hasMore;
+  }
+
+  /** An endpoint may write, and its client repeats only a call that was refused before it began. */
+  @Override
+  public Message preEndpointInvocation(ObserverContext<RegionCoprocessorEnvironment> context, Service service, String method,
+      Message request) throws IOException {
+    if (isReadOnly) requireReadable();
+    else requireWritable();
+    return request;
+  }
+}

@@ -1,0 +1,151 @@
+package temporalhbase.hold;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hbase.client.Get;
+import org.apache.hadoop.hbase.coprocessor.RegionCoprocessorEnvironment;
+import org.apache.hadoop.hbase.util.Bytes;
+import org.apache.hadoop.io.IOUtils;
+import org.apache.hbase.thirdparty.com.google.gson.Gson;
+import org.apache.hbase.thirdparty.com.google.gson.JsonSyntaxException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the newest order of a hold, and the mark that it names, from HDFS. These files are the whole state, so only a user who may
+ * write them can change it. Each server has one thread for this, and no handler ever waits for a file.
+ */
+final class Orders {
+  static final Logger LOG = LoggerFactory.getLogger(Orders.class);
+  static final Gson JSON = new Gson();
+
+  private static final long HOLDING_POLL_MS = 40;
+  /** The worker announces each order by a probe, so this only makes up for a lost announcement. */
+  private static final long IDLE_POLL_MS = 5_000;
+  private static final long RETRY_MS = 500;
+  private static final Map<String, Orders> BY_FOLDER = new HashMap<>();
+
+  private final String folder;
+  private final FileSystem files;
+  private final Semaphore news = new Semaphore(0);
+  private volatile int regions;
+  private volatile View view = View.unread();
+
+  private Orders(String folder, FileSystem files) {
+    this.folder = folder;
+    this.files = files;
+  }
+
+  static Orders join(RegionCoprocessorEnvironment region) throws IOException {
+    String folder = region.getConfiguration().get("temporal-hbase.folder");
+    FileSystem files = new Path(folder).getFileSystem(region.getConnection().getConfiguration());
+    synchronized (BY_FOLDER) {
+      Orders orders = BY_FOLDER.computeIfAbsent(folder, key -> new Orders(key, files));
+      if (orders.regions++ == 0) startDaemon("temporal-hbase orders", orders::follow);
+      orders.news.release();
+      return orders;
+    }
+  }
+
+  void leave() {
+    synchronized (BY_FOLDER) {
+      if (--regions == 0) BY_FOLDER.remove(folder);
+    }
+    news.release();
+  }
+
+  View view() {
+    return view;
+  }
+
+  /** A probe is a Get of the worker that names this hold. It has the order read again, and changes nothing. */
+  boolean takesProbe(Get get) {
+    if (!folder.equals(Bytes.toString(get.getAttribute("temporal-hbase.probe"))) || !isOwnCall()) return false;
+    news.release();
+    return true;
+  }
+
+  /** A caller that cannot be recognised counts as an application, which never reaches a stale table. */
+  boolean isOwnCall() {
+    try {
+      return Internals.isOwnCall(view.order.author);
+    } catch (Throwable error) {
+      LOG.warn("Cannot tell who calls", error);
+      return false;
+    }
+  }
+
+  static Thread startDaemon(String name, Runnable work) {
+    Thread thread = new Thread(work, name);
+    thread.setDaemon(true);
+    thread.setContextClassLoader(Get.class.getClassLoader());
+    // The handler that a region server sets for its own threads aborts the server.
+    thread.setUncaughtExceptionHandler((ended, error) -> LOG.error("{} has ended", name, error));
+    thread.start();
+    return thread;
+  }
+
+  private void follow() {
+    for (long pauseMs = 0; regions > 0;) {
+      try {
+        news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+        news.drainPermits();
+        long startedNanos = System.nanoTime();
+        Order order = readNewest();
+        view = view.next(order, readDecision(order.mark), startedNanos);
+        pauseMs = view.isUndecided() ? HOLDING_POLL_MS : IDLE_POLL_MS;
+      } catch (Throwable error) {
+        LOG.warn("Cannot read the hold in {}; its last state stays", folder, error);
+        pauseMs = RETRY_MS;
+      }
+    }
+  }
+
+  /** If someone has deleted the orders, the last one stays in force. */
+  private Order readNewest() throws IOException {
+    FileStatus[] found = files.globStatus(new Path(folder, "order-*.json"));
+    if (found == null || found.length == 0) return view.order;
+    FileStatus newest = found[found.length - 1];
+    String stamp = newest.getPath().getName() + newest.getModificationTime();
+    if (stamp.equals(view.order.stamp)) return view.order;
+    Order order = read(newest.getPath(), Order.class);
+    order.stamp = stamp;
+    order.author = newest.getOwner();
+    return order;
+  }
+
+  /** This is the rule of activities/run-record/marks.ts. A decision is final, also if its file is deleted later. */
+  private String readDecision(String mark) throws IOException {
+    if (mark == null) return null;
+    if (mark.equals(view.order.mark) && view.decision != null) return view.decision;
+    if (!files.exists(new Path(mark))) return null;
+    String first = readMark(mark);
+    String settled = files.exists(new Path(mark + ".settled")) ? readMark(mark + ".settled") : null;
+    return settled == null ? first : settled;
+  }
+
+  private String readMark(String path) throws IOException {
+    try {
+      Map<?, ?> mark = read(new Path(path), Map.class);
+      Object decision = mark == null ? null : mark.get("decision");
+      return View.CUT_OVER.equals(decision) || View.UNFENCE.equals(decision) ? (String) decision : null;
+    } catch (JsonSyntaxException torn) {
+      return null;
+    }
+  }
+
+  /** The text is read first, since Gson would report an error of HDFS as one of syntax. */
+  private <T> T read(Path path, Class<T> type) throws IOException {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    IOUtils.copyBytes(files.open(path), text, 4096, true);
+    return JSON.fromJson(text.toString("UTF-8"), type);
+  }
+}

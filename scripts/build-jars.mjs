@@ -1,0 +1,36 @@
+// Compiles the Java of activities/hbase/agent into the jars beside it, or into the folder that is given. The jars are in the
+// repository, since only who changes these sources needs a JDK; test/agent/jars.test.ts compares them.
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { installHBase } from '../sandbox/hbase/install.ts';
+import { runProgramOrFail } from '../sandbox/host/run-program.ts';
+
+// Another major version makes other bytes of the same sources.
+const JAVAC_VERSION = 17;
+
+const agent = fileURLToPath(new URL('../activities/hbase/agent/', import.meta.url));
+
+// Classes that are compiled against the oldest line on which they run also run on all later ones.
+await build('mappers', '1.7.1');
+await build('hold', '2.4.17');
+
+async function build(jar, line) {
+  const { folder, java } = await installHBase(line);
+  const compiler = (await runProgramOrFail([java.javac, '-version'], { timeoutMs: 60_000 })).trim();
+  if (!compiler.startsWith(`javac ${JAVAC_VERSION}`))
+    throw new Error(
+      `The jars are built with javac ${JAVAC_VERSION}, but ${java.javac} is ${compiler}. Set JAVA_HOME to a JDK ${JAVAC_VERSION}.`,
+    );
+  const names = (await readdir(join(agent, jar), { recursive: true })).filter((name) => name.endsWith('.java'));
+  const sources = names.toSorted().map((name) => join(agent, jar, name));
+  const classes = await mkdtemp(join(tmpdir(), `${jar}-`));
+  const flags = ['-nowarn', '--release', '8', '-Xlint:-options', '-proc:none', '-cp', join(folder, 'lib', '*')];
+  await runProgramOrFail([java.javac, ...flags, '-d', classes, ...sources], { timeoutMs: 120_000 });
+  // Without times of its own, so that the same source makes the same bytes.
+  const file = join(process.argv[2] ?? agent, `${jar}.jar`);
+  const head = ['--create', '--no-manifest', '--date=2020-01-01T00:00:00Z', '--file', file];
+  await runProgramOrFail([java.jar, ...head, '-C', classes, 'temporalhbase'], { timeoutMs: 60_000 });
+  await rm(classes, { recursive: true });
+}
