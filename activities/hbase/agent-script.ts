@@ -21,10 +21,12 @@ const SHARED = [
   'marks',
   'procedures',
   'descriptors',
+  'hold_descriptors',
   'tables',
   'shared_alter',
   'table_work',
   'fences',
+  'holds',
   'looping_snapshots',
   'snapshots',
   'manifests',
@@ -68,16 +70,17 @@ export interface AgentScript {
 
 /** The resident agent, or what runs detached: the same Ruby files with another entry, as one script. */
 export function loadAgentScript(entry: 'agent' | 'guard' | 'disk_guard' | 'mapper_job'): AgentScript {
-  const mappers = entry === 'agent' || entry === 'mapper_job' ? [readMappers()] : [];
-  const content = [...SHARED.map(readPart), ...mappers, readPart(entry)].join('\n');
+  const mappers = entry === 'agent' || entry === 'mapper_job' ? [readJar('mappers')] : [];
+  const hold = entry === 'agent' ? [readJar('hold')] : [];
+  const content = [...SHARED.map(readPart), ...mappers, ...hold, readPart(entry)].join('\n');
   const hash = createHash('sha256').update(content).digest('hex').slice(0, 16);
   return { fileName: `${entry}-${hash}.rb`, content };
 }
 
 /** Few kilobytes: the script brings it along, and nothing else has to be on a gateway. */
-function readMappers(): string {
-  const jar = readFileSync(new URL('./agent/mappers.jar', import.meta.url));
-  return `TemporalHBase::MAPPERS_JAR = '${jar.toString('base64')}'\n`;
+function readJar(name: 'mappers' | 'hold'): string {
+  const jar = readFileSync(new URL(`./agent/${name}.jar`, import.meta.url));
+  return `TemporalHBase::${name.toUpperCase()}_JAR = '${jar.toString('base64')}'\n`;
 }
 
 // The packed product holds the Ruby files beside the compiled ones: the path must not depend on this file's suffix.

@@ -14,6 +14,15 @@ export interface FenceVerbs {
   readTableLocks(tables: TableName[]): Promise<TableLocks[]>;
   /** Per region, a `checkAndPut` that can never write: `rejected` proves READONLY (H16). */
   probeFence(table: TableName): Promise<FenceProbe>;
+  /** Writes the jar of the coprocessors into the folder of a hold, if it is not there. */
+  placeHoldJar(folder: string): Promise<void>;
+  /**
+   * Has each server read the orders of the hold again, and counts the regions by their answer: `3 HOLDING` is the number of the
+   * order and the state. `ABSENT` is a region without the coprocessor, and `SILENT` one that has not answered.
+   */
+  probeHold(table: TableName, folder: string): Promise<Record<string, number>>;
+  /** The same for hbase:meta. undefined if it has not loaded the coprocessor. */
+  probeRedirect(folder: string): Promise<RedirectProbe | undefined>;
 }
 
 /** A queued fence, ours or one like it, is none of them. Empty too where the line or our permissions tell nothing. */
@@ -29,3 +38,13 @@ export const fenceProbe = z.object({
   unknown: texts,
 });
 export type FenceProbe = z.output<typeof fenceProbe>;
+
+export const redirectProbe = z.object({
+  order: count,
+  redirected: texts,
+  /** Why the regions of the target are not known. */
+  problem: text.optional(),
+  /** The time of the last look-up, by `address user`. */
+  clients: z.record(text, count),
+});
+export type RedirectProbe = z.output<typeof redirectProbe>;

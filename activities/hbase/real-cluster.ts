@@ -6,7 +6,7 @@ import { type Agent, AgentClient, type AgentClientOptions } from './agent-client
 import type { BackupVerbs, SnapshotDescription, SnapshotPlace } from './backup-verbs.ts';
 import type { ClusterFacts, FileStore, HBaseCluster, ServerClock, TableDescription } from './cluster.ts';
 import type { clock, FactVerbs } from './fact-verbs.ts';
-import type { FenceVerbs } from './fence-verbs.ts';
+import { type FenceVerbs, redirectProbe } from './fence-verbs.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
 import { parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
@@ -215,6 +215,12 @@ function createFenceVerbs(call: Call): FenceVerbs {
     giveBack: (table, as) => call('giveBack', { table, ...as }),
     readTableLocks: (tables) => call('readTableLocks', { tables }),
     probeFence: (table) => call('probeFence', { table }),
+    placeHoldJar: (folder) => call('placeHoldJar', { folder }),
+    probeHold: (table, folder) => call('probeHold', { table, folder }),
+    probeRedirect: async (folder) => {
+      const answer = await call('probeRedirect', { folder });
+      return answer === undefined ? undefined : redirectProbe.parse(JSON.parse(answer));
+    },
   };
 }
 

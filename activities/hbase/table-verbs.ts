@@ -75,6 +75,8 @@ export const table = z.object({
   /** Replicas of regions are not counted. */
   regions: count,
   attributes: fields,
+  /** The folders of the holds that the table has. All other fields describe the table as it is without them. */
+  holds: texts.optional(),
 });
 export interface TableDescription extends z.output<typeof table> {
   /** sha256 over the parts that must be equal on both sides: families and table attributes but scope, READONLY and compaction switches. */
@@ -145,6 +147,9 @@ export interface TableChange extends SchemaChange {
   scopes?: Record<FamilyName, number>;
   /** Their data is deleted with them. */
   dropFamilies?: FamilyName[];
+  /** The folder of a hold, whose coprocessor comes or goes. */
+  addHold?: string;
+  removeHold?: string;
 }
 
 /** The fence of `epoch` is only applied while no mark of that epoch exists. */

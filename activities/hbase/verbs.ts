@@ -101,6 +101,9 @@ export const VERBS = {
   deleteTable: change,
   alterTable: change,
   probeFence: read(fenceProbe),
+  placeHoldJar: change,
+  probeHold: read(z.record(text, count)),
+  probeRedirect: read(text.optional()),
   readTableLocks: read(z.array(tableLocks)),
   giveBack: change,
 

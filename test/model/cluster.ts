@@ -9,6 +9,7 @@ import {
   listSnapshotFiles,
   placeManifest,
 } from './backup-roots.ts';
+import { createHoldVerbs } from './holds.ts';
 import { closeSnapshotReading, digestSnapshot, openSnapshotReading, readSnapshotRows } from './readings.ts';
 import {
   addHolder,
@@ -68,6 +69,7 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
     ...createBackupVerbs(world),
     ...createReplicationVerbs(state),
     ...createRowVerbs(state),
+    ...createHoldVerbs(state, files),
     ...createSurroundingVerbs(state),
     close: async () => {},
   });
@@ -101,7 +103,8 @@ function createTableVerbs(state: ClusterState) {
   return {
     listTables: async () => [...state.tables.keys()],
     readTable: async (name) => {
-      const table = state.tables.get(name);
+      const table =
+        name === 'hbase:meta' ? { ...tables.buildTable(name, []), holds: state.metaHolds } : state.tables.get(name);
       return table && describeTable(table);
     },
     readTableSize: async (name) => requireTable(state, name).rows.keys().length * 100,

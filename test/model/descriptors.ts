@@ -1,11 +1,12 @@
 import { listCoprocessors } from '../../activities/facts/table-classes.ts';
 import type { FamilyDescription, TableChange, TableDescription } from '../../activities/hbase/cluster.ts';
+import { changeHolds } from './holds.ts';
 import { hbaseFailed, type ClusterState, type FamilyState, type TableState } from './state.ts';
 import { getSchemaDigest } from '../../activities/hbase/schema-digest.ts';
 
 /** What a table's descriptor says, and how it is changed. */
 
-export type Descriptor = Pick<TableState, 'families' | 'readOnly' | 'attributes'>;
+export type Descriptor = Pick<TableState, 'families' | 'readOnly' | 'attributes' | 'holds'>;
 
 /** HBase changes no part of a descriptor: all of it is written, as it was when the change was asked for. */
 export function toChanged(state: ClusterState, found: TableState, change: TableChange): Descriptor {
@@ -30,7 +31,7 @@ export function toChanged(state: ClusterState, found: TableState, change: TableC
     else table.attributes[key] = value;
   }
   const { readOnly, attributes } = table;
-  return { families, readOnly, attributes };
+  return { families, readOnly, attributes, holds: changeHolds(found.holds, change) };
 }
 
 export function listFamilies({ families }: Pick<TableState, 'families'>): string {
@@ -54,6 +55,7 @@ export function describeTable(table: TableState): TableDescription {
     coprocessors: listCoprocessors(table).map(({ name }) => name),
     regions: table.regions.length,
     attributes: { ...table.attributes },
+    ...(table.holds && { holds: table.holds }),
   };
   return { ...described, schemaDigest: getSchemaDigest(described) };
 }

@@ -50,6 +50,9 @@ export interface ClusterState {
   readonly hfileRefs: Map<string, number>;
   /** Nothing of it reaches another cluster. */
   isCutOff?: boolean;
+  /** The folders of the holds whose coprocessor `hbase:meta` has. */
+  metaHolds?: string[] | undefined;
+  failsToLoadHolds?: boolean;
   /** As after `compaction_switch false`. */
   areCompactionsOff?: boolean;
   /** The cluster a peer's key names. */
@@ -145,6 +148,7 @@ export interface TableState {
   families: Map<string, FamilyState>;
   readOnly: boolean;
   attributes: Record<string, string>;
+  holds?: string[] | undefined;
   durability: string;
   regions: RegionState[];
   rows: RowStore;

@@ -1,3 +1,4 @@
+import { isHeld } from './holds.ts';
 import {
   hbaseFailed,
   requireTable,
@@ -98,6 +99,7 @@ export function append(
 export function bulkLoad(state: ClusterState, tableName: string, cells: Omit<Cell, 'sequence'>[]): void {
   const table = requireTable(state, tableName);
   if (!table.enabled) throw hbaseFailed(state, `TableNotEnabledException: ${tableName}`);
+  if (isHeld(state, table)) throw hbaseFailed(state, `NotServingRegionException: ${tableName} is held`);
   // Its server loads it: nobody does while the region is nowhere.
   const region = requireOnline(state, table, findRegion(table, cells[0]!.row));
   for (const cell of cells) table.rows.add(cell);
@@ -140,7 +142,8 @@ export function findRegion(table: TableState, row: string): RegionState {
   return table.regions.find(({ startKey, endKey }) => row >= startKey && (endKey === '' || row < endKey))!;
 }
 
-function requireWritable(state: ClusterState, table: TableState, row: string): RegionState {
+function requireWritable(state: ClusterState, table: TableState, row: string, by?: 'replication'): RegionState {
+  if (isHeld(state, table, by)) throw hbaseFailed(state, `NotServingRegionException: ${table.name} is held`);
   if (!table.enabled) throw hbaseFailed(state, `TableNotEnabledException: ${table.name}`);
   const region = requireOnline(state, table, findRegion(table, row));
   if (region.readOnly) throw hbaseFailed(state, `DoNotRetryIOException: region ${region.encodedName} is read only`);
@@ -159,7 +162,7 @@ export function applyShipped(
 ): void {
   const table = requireTable(state, edit.table);
   for (const cell of edit.cells) {
-    const region = requireWritable(state, table, cell.row);
+    const region = requireWritable(state, table, cell.row, 'replication');
     if (!table.families.has(cell.family)) throw hbaseFailed(state, `NoSuchColumnFamilyException: ${cell.family}`);
     // The sink is a client of its own cluster, with a client's limit.
     const isTooLarge = cell.value.length / 2 > state.traits.largestCellBytes;

@@ -22,7 +22,8 @@ module TemporalHBase
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
       :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster),
       :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster),
-      :file_groups => FileGroups.new(files), :snapshot_pages => SnapshotPages.new(cluster)
+      :file_groups => FileGroups.new(files), :snapshot_pages => SnapshotPages.new(cluster),
+      :holds => Holds.new(cluster, tables, files)
     }
   end
 

@@ -173,6 +173,8 @@ module TemporalHBase
     def initialize(limits = {}, store_limits = STORE_LIMITS)
       @conf = bounded(HB::HBaseConfiguration.create)
       store_limits.merge(limits).each { |name, value| @conf.setInt(name, value) }
+      # The facts report the codec that the site's other clients use.
+      @conf.set('temporal-hbase.site.codec', @conf.get('hbase.client.rpc.codec')) if @conf.get('hbase.client.rpc.codec')
       # Without it a cell that is read or written loses its tags (HB153).
       @conf.set('hbase.client.rpc.codec', 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags')
       Login.start(@conf)

@@ -101,7 +101,7 @@ module TemporalHBase
         end
         change_ttl(builder, change['ttlSeconds'] || {})
         (change['dropFamilies'] || []).each { |name| builder.removeColumnFamily(Descriptors.bytes(name)) }
-        (change['attributes'] || {}).each do |key, value|
+        (change['attributes'] || {}).merge(HoldDescriptors.change_of(descriptor, change)).each do |key, value|
           value.nil? ? builder.removeValue(Descriptors.bytes(key)) : builder.setValue(key, value)
         end
         builder.build

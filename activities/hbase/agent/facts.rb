@@ -24,7 +24,8 @@ module TemporalHBase
       zookeeper.session.timeout dfs.replication dfs.checksum.combine.mode dfs.blocksize
       hbase.client.keyvalue.maxsize hbase.server.keyvalue.maxsize dfs.namenode.fs-limits.max-component-length mapreduce.framework.name
       fs.defaultFS hadoop.security.authentication hbase.master.kerberos.principal
-      dfs.data.transfer.protection
+      dfs.data.transfer.protection hbase.coprocessor.enabled hbase.coprocessor.user.enabled temporal-hbase.site.codec
+      hbase.meta.replica.count
     ]
 
     # ability => [class, method]

@@ -104,7 +104,7 @@ module TemporalHBase
     end
 
     def describe(manifest)
-      descriptor = manifest.descriptor
+      descriptor = HoldDescriptors.without(manifest.descriptor)
       told = manifest.description
       { 'name' => told.getName, 'table' => manifest.table.getNameAsString, 'createdAtMs' => told.getCreationTime,
         'ttlSeconds' => told.respond_to?(:getTtl) ? told.getTtl : 0,

@@ -19,14 +19,16 @@ module TemporalHBase
     end
 
     def alter_snapshot(request)
-      name = own_name(request)
-      root = Root.new(@cluster, nil)
-      manifest = Manifest.find(root, name) || raise(Refusal.new('not-found', "snapshot #{name} does not exist"))
-      descriptor = @cluster.admin { |admin| Descriptors.of(admin).changed(manifest.descriptor, request.fetch('change')) }
-      path = HadoopFs::Path.new(HadoopFs::Path.new(root.snapshots, name), Manifest::DATA)
-      content = read_data(root, path).toBuilder.setTableSchema(to_schema(descriptor)).build.toByteArray
+      root, path, content = with_descriptor(own_name(request)) do |descriptor|
+        @cluster.admin { |admin| Descriptors.of(admin).changed(descriptor, request.fetch('change')) }
+      end
       request.change { replace(root, path, content) }
       nil
+    end
+
+    # It belongs to the taking of the snapshot, which may have outlasted the validity of the request.
+    def remove_holds(request)
+      replace(*with_descriptor(own_name(request)) { |descriptor| HoldDescriptors.without(descriptor) })
     end
 
     # Puts the manifest of an export in its place before the export runs, so that the cleaner keeps the files that come first
@@ -54,6 +56,14 @@ module TemporalHBase
       name = request.fetch('name')
       return name if name.index(OWN_PREFIX) == 0 && name =~ Manifest::NAME
       raise Refusal.new('protected-path', "#{name} is left alone: it is not a snapshot of a run")
+    end
+
+    # The root, the path of the manifest, and its content with the descriptor that the block makes of the present one.
+    def with_descriptor(name)
+      root = Root.new(@cluster, nil)
+      manifest = Manifest.find(root, name) || raise(Refusal.new('not-found', "snapshot #{name} does not exist"))
+      path = HadoopFs::Path.new(HadoopFs::Path.new(root.snapshots, name), Manifest::DATA)
+      [root, path, read_data(root, path).toBuilder.setTableSchema(to_schema(yield(manifest.descriptor))).build.toByteArray]
     end
 
     def give_away(root, folder, owner)

@@ -29,7 +29,9 @@ module TemporalHBase
       @cluster.admin do |admin|
         arguments = [request.fetch('name'), request.table, type(request['skipFlush'] ? :SKIPFLUSH : :FLUSH)]
         arguments << properties if ttl?(admin)
+        was_held = held?(admin, request.table)
         @looping.guard(request.fetch('name'), request.table) { request.change { admin.snapshot(*arguments) } }
+        SnapshotSchemas.new(@cluster).remove_holds(request) if was_held || held?(admin, request.table)
       end
       nil
     end
@@ -51,6 +53,13 @@ module TemporalHBase
     end
 
     private
+
+    # HBase's own refusal of the snapshot says best that a table is missing.
+    def held?(admin, table)
+      admin.respond_to?(:getDescriptor) && !HoldDescriptors.folders(Descriptors.attributes(admin.getDescriptor(table))).empty?
+    rescue HB::TableNotFoundException
+      false
+    end
 
     def describe(snapshot)
       table = snapshot.respond_to?(:getTableNameAsString) ? snapshot.getTableNameAsString : snapshot.getTable

@@ -83,7 +83,7 @@ module TemporalHBase
 
     # A server reports the coprocessors of all its regions in one list, so those of the tables' descriptors are taken out.
     def list_server_coprocessors(_request)
-      loaded = Status.read_loads(@cluster).coprocessors
+      loaded = Status.read_loads(@cluster).coprocessors - HoldDescriptors::CLASSES
       tables = @cluster.admin { |admin| admin.respond_to?(:listTableDescriptors) ? admin.listTableDescriptors : admin.listTables }
       loaded - tables.map { |descriptor| Descriptors.coprocessors(descriptor) }.flatten.map { |name| name.split(/[.$]/).last }
     end

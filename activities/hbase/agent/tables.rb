@@ -216,13 +216,15 @@ module TemporalHBase
     end
 
     def describe(admin, table)
-      descriptor = Descriptors.of(admin).read(admin, table)
+      stored = Descriptors.of(admin).read(admin, table)
+      holds = HoldDescriptors.folders(Descriptors.attributes(stored)).values
+      descriptor = holds.empty? ? stored : HoldDescriptors.without(stored)
       info = admin.respond_to?(:getDescriptor) ? admin.getRegions(table) : admin.getTableRegions(table)
       { 'table' => table.getNameAsString, 'enabled' => admin.isTableEnabled(table),
         'readOnly' => descriptor.isReadOnly, 'durability' => descriptor.getDurability.to_s,
         'families' => descriptor.getColumnFamilies.map { |f| Descriptors.family(f) },
         'coprocessors' => Descriptors.coprocessors(descriptor), 'regions' => info.count { |one| one.getReplicaId == 0 },
-        'attributes' => Descriptors.attributes(descriptor) }
+        'attributes' => Descriptors.attributes(descriptor), 'holds' => holds.empty? ? nil : holds }
     end
 
     # A gateway that may not read HBase's root can still compare and copy, by the size that the servers report.

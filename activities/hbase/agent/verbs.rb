@@ -45,6 +45,9 @@ module TemporalHBase
     'deleteTable' => [:tables, :delete_table, :change],
     'alterTable' => [:tables, :alter_table, :change],
     'probeFence' => [:fences, :probe_fence, :read],
+    'placeHoldJar' => [:holds, :place_hold_jar, :change],
+    'probeHold' => [:holds, :probe_hold, :read],
+    'probeRedirect' => [:holds, :probe_redirect, :read],
     'readTableLocks' => [:work, :read_table_locks, :read],
     'giveBack' => [:work, :give_back, :change],
 

@@ -24,13 +24,12 @@ import org.apache.hadoop.hbase.util.Bytes;
 public final class RangeDigests extends TaskMapper {
   /** As a bound: no cell of the family is read. */
   private static final long WHOLE_FAMILY = (1L << 53) - 1;
-  private static final String PLAIN_CODEC = "org.apache.hadoop.hbase.codec.KeyValueCodec";
 
   @Override
   protected void run(String name, String[] words, Writer out, Context context) throws IOException {
     Configuration conf = new Configuration(context.getConfiguration());
-    // Without this codec no cell comes with tags, and so none is digested.
-    conf.set("hbase.client.rpc.codec", conf.getBoolean(PREFIX + "tags", false) ? CellTags.CODEC : PLAIN_CODEC);
+    // With the default codec a redirect would take this job for an application, and send it to the other cluster (HB176).
+    conf.set("hbase.client.rpc.codec", CellTags.CODEC);
     try (Connection connection = ConnectionFactory.createConnection(conf);
         Table table = connection.getTable(TableName.valueOf(conf.get(PREFIX + "table")))) {
       Chunks chunks;
@@ -47,7 +46,7 @@ public final class RangeDigests extends TaskMapper {
 
   private static Chunks digest(Table table, Scan scan, Context context) throws IOException {
     Configuration conf = context.getConfiguration();
-    Chunks chunks = new Chunks(conf.getLong(PREFIX + "chunk.bytes", 0));
+    Chunks chunks = new Chunks(conf.getLong(PREFIX + "chunk.bytes", 0), conf.getBoolean(PREFIX + "tags", false));
     ExpiringCells expiring = new ExpiringCells(conf.getStrings(PREFIX + "expiring", new String[0]));
     try (ResultScanner parts = table.getScanner(scan)) {
       for (Result part = parts.next(); part != null; part = parts.next()) {
@@ -90,7 +89,7 @@ public final class RangeDigests extends TaskMapper {
 
     private final StringBuilder lines = new StringBuilder();
     private final CellDigest digest = new CellDigest(true);
-    private final CellDigest rowDigest = new CellDigest(true);
+    private final CellDigest rowDigest;
     private final RowSketch sketch = new RowSketch();
     private double averageBytes;
     private int written;
@@ -100,7 +99,8 @@ public final class RangeDigests extends TaskMapper {
     private long bytesBeforeRow;
     private byte[] row;
 
-    Chunks(double averageBytes) throws IOException {
+    Chunks(double averageBytes, boolean withTags) throws IOException {
+      rowDigest = new CellDigest(withTags);
       this.averageBytes = averageBytes;
     }
 
