@@ -2,6 +2,9 @@ import { exportUnshipped } from '../activities/steps/migration/failover/export-u
 import { fenceOldSource } from '../activities/steps/migration/failover/fence-old-source.ts';
 import { markFailover } from '../activities/steps/migration/failover/mark-failover.ts';
 import { planFailback } from '../activities/steps/migration/failover/plan-failback.ts';
+import { confirmHold } from '../activities/steps/migration/hold/confirm-hold.ts';
+import { installHold } from '../activities/steps/migration/hold/install-hold.ts';
+import { readRedirect } from '../activities/steps/migration/hold/read-redirect.ts';
 import { recordRequests } from '../activities/steps/migration/run/record-requests.ts';
 import { readProvenTimes } from '../activities/steps/migration/failover/read-proven-times.ts';
 import { stopOldPeers } from '../activities/steps/migration/failover/stop-old-peers.ts';
@@ -241,6 +244,9 @@ const STEPS = {
   followWrites,
   waitForClocks,
   setReadOnlyAfterMark,
+  installHold,
+  confirmHold,
+  readRedirect,
   compareInsideFence,
   setMark,
   openTarget,

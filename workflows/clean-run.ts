@@ -6,6 +6,7 @@ import type { Outcome, RunRef } from './contract/run.ts';
 import type { RunOverview } from './contract/both/run-overview.ts';
 import { toLateResidues } from './flow/late-loads.ts';
 import { logLine } from './flow/log-line.ts';
+import { removeHold } from './flow/remove-hold.ts';
 import { auditAndClose, settleAll, uniqueResidues } from './flow/settle.ts';
 import { whyNotToClean } from './contract/both/living-run.ts';
 import { runShortWorkflow } from './flow/check-input.ts';
@@ -33,7 +34,8 @@ async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests[
   if (!dryRun) requireFresh(`clean run ${runId}`);
   const overview = await readRun(runId, lost);
   requireEnded(overview, { force: force || dryRun });
-  const { operation } = overview;
+  const { operation, holds } = overview;
+  if (holds?.[0]?.run.runId === runId) return cleanHold(overview, dryRun);
   const run = lost === undefined ? overview.run : withoutCluster(overview.run, lost);
   const isOperation = operation !== undefined;
   // The tables of the only cluster that is left are never undone: its clients may use them.
@@ -49,16 +51,40 @@ async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests[
   const left = [...audit.leaks, ...(dryRun ? [] : failures)];
   if (!dryRun) logLine(run, `clean: ${outcome}, left: ${left.length === 0 ? 'nothing' : left.join('; ')}`);
   if (left.length > 0) throw failWith('run.leaks', `Run ${runId} left: ${left.join('; ')}.`, audit);
+  const ofHold = holds ? await cleanUnneededHold(holds, { dryRun }) : { settled: [], residues: [] };
   return {
     runId,
     workflowId: run.workflowId,
     outcome,
     dryRun,
-    settled,
-    residues: uniqueResidues([...late, ...audit.residues, ...residues]),
+    settled: [...settled, ...ofHold.settled],
+    residues: uniqueResidues([...late, ...audit.residues, ...residues, ...ofHold.residues]),
     leaks: failures,
     foreign: isSourceLost ? [] : audit.foreign,
   };
+}
+
+/** The operator has named the hold itself, and so ends its redirect too. */
+async function cleanHold(
+  { run: { runId, workflowId }, holds = [] }: RunOverview,
+  dryRun: boolean,
+): Promise<CleanReport> {
+  const settled: CleanReport['settled'] = [];
+  for (const { run } of holds) settled.push(...(await removeHold(run, { dryRun })));
+  return { runId, workflowId, outcome: 'completed', dryRun, settled, ...NOTHING };
+}
+
+/** Clients may depend on a redirect, so it stays. The hold is read again, since the clean-up has concluded its attempt. */
+async function cleanUnneededHold(
+  [hold]: NonNullable<RunOverview['holds']>,
+  { dryRun }: { dryRun: boolean },
+): Promise<Pick<CleanReport, 'settled' | 'residues'>> {
+  const overview = await readRun(hold!.run.runId, undefined);
+  const needed = overview.holds?.filter(({ isNeeded }) => isNeeded) ?? [];
+  if (needed.length === 0) return cleanHold(overview, dryRun);
+  const what = 'the coprocessors of the hold: clients that are configured for this cluster may depend on them';
+  const command = `temporal-hbase clean ${overview.run.runId}`;
+  return { settled: [], residues: needed.map(({ run }) => ({ cluster: run.source, what, command })) };
 }
 
 function toLeftOnTarget({ run, targetAway = '' }: RunOverview): string {
@@ -122,7 +148,7 @@ function openEpochs({ notes, marks }: RunOverview): number[] {
 }
 
 /** The run stopped past its mark: the target opens, and every write is proven to have arrived, before the peer goes. */
-async function finishForward({ run, plan, notes, marks }: RunOverview): Promise<CleanReport['residues']> {
+async function finishForward({ run, plan, notes, marks, holds }: RunOverview): Promise<CleanReport['residues']> {
   const onSource = (wanted: NoteKind): string[] =>
     notes.filter(({ side, kind }) => side === 'source' && kind === wanted).map(({ subject }) => subject);
   const peerIds = onSource('peer');
@@ -136,7 +162,8 @@ async function finishForward({ run, plan, notes, marks }: RunOverview): Promise<
   // Peers are the first that a completion removes, after this very proof.
   if (peerIds.length === 0) return finishRenames(run, renamed).then(() => []);
   const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }), ...toUnfence(plan) };
-  await step('openTarget', opening, { summary: `open ${run.target} for writes` });
+  const ofHold = holds?.some((hold) => hold.run.source === run.target) && { endsRedirect: true as const };
+  await step('openTarget', { ...opening, ...ofHold }, { summary: `open ${run.target} for writes` });
   const sentinel = `${run.runId}-clean`;
   const proof = await step(
     'proveDrained',

@@ -68,6 +68,8 @@ export interface NoteValues {
    */
   'wal-holder': { id: PeerId; rootUri?: string; set?: string; number?: number };
   guard: GuardNote;
+  /** Subject: the table with the coprocessor. `hbase:meta` has no `table`, so that it never reopens beside another table. */
+  hold: { table?: TableName };
 }
 
 /**

@@ -29,10 +29,17 @@ const planSchema = z.union([
     compare: z.looseObject({ source: z.string(), target: z.string() }),
   }),
   z.looseObject({ ...planShape, peerId: z.string(), markerTable: z.string().optional() }),
+  z.looseObject({ ...planShape, hold: z.looseObject({}) }),
 ]);
 
-/** A migration's plan, that of a run on one cluster, or of a compare. */
-export type RunPlan = MigrationPlan | OperationPlan | ComparePlan;
+/** The record of a hold names only its workflow. Its notes name the tables. */
+export interface HoldPlan extends Pick<MigrationPlan, 'formatVersion' | 'runId' | 'workflowId' | 'digest'> {
+  tables: readonly [];
+  hold: { firstRunId: string | undefined };
+}
+
+/** A migration's plan, that of a run on one cluster, of a compare, or of a hold. */
+export type RunPlan = MigrationPlan | OperationPlan | ComparePlan | HoldPlan;
 
 export function isMigration(plan: RunPlan): plan is MigrationPlan {
   return 'peerId' in plan;

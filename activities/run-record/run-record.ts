@@ -3,7 +3,7 @@ import type { OperationPlan } from '../../workflows/contract/operation.ts';
 import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import type { ClusterName, RunId, TableName } from '../../workflows/contract/names.ts';
 import type { NoteKind } from '../../workflows/contract/notes.ts';
-import type { KeptSnapshots } from './record-files.ts';
+import type { HoldPlan, KeptSnapshots } from './record-files.ts';
 import type { NoteValues } from './note-values.ts';
 import type { RunPlan } from './record-files.ts';
 import type { MarkDecision, Mark, AttemptMark } from '../../workflows/contract/migration/fencing.ts';
@@ -18,6 +18,7 @@ import type { MarkDecision, Mark, AttemptMark } from '../../workflows/contract/m
  *     <stateDir>/runs/<runId>/seen/<name>.json              what later looks are measured by
  *     <stateDir>/runs/<runId>/store-files/<table>/…         the files that each proof has seen
  *     <stateDir>/runs/<runId>/mark-<epoch>.json             the atomic mark, on the source only; `.settled` beside it when torn
+ *     <stateDir>/runs/<holdId>/hold.jar, order-<n>.json     what the servers read for the fence `hold`
  *     <stateDir>/runs/<runId>/jobs/…          job claims
  *     <stateDir>/runs/<runId>/closed.json     how it ended
  *     <stateDir>/snapshots/<runId>.json       snapshots that it has left for a set; outlives the rest
@@ -89,6 +90,7 @@ export interface RunSummary {
   operation?: OperationPlan;
   /** Instead of both, for a compare. */
   compare?: ComparePlan['compare'];
+  hold?: HoldPlan['hold'];
   notes: RunNote[];
   claims: TableName[];
   marks: AttemptMark[];

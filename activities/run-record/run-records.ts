@@ -82,7 +82,8 @@ async function summarize(store: ClaimStore, runId: RunId, claims: TableClaim[]):
   };
 }
 
-function toPlanOfKind(found: RunPlan): Pick<RunSummary, 'plan' | 'operation' | 'compare'> {
+function toPlanOfKind(found: RunPlan): Pick<RunSummary, 'plan' | 'operation' | 'compare' | 'hold'> {
   if (isMigration(found)) return { plan: found };
+  if ('hold' in found) return { hold: found.hold };
   return 'compare' in found ? { compare: found.compare } : { operation: found };
 }

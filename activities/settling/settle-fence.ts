@@ -1,3 +1,4 @@
+import { dependsOnMark, type HeldAttempt, releaseWrites, sealMoved } from '../migration/hold/hold-writes.ts';
 import type { FenceNote, GuardNote } from '../run-record/note-values.ts';
 import { callFenceCommand } from '../migration/fencing/fence-application.ts';
 import { giveBack, type TableFence } from '../fences/fence-one-table.ts';
@@ -15,6 +16,10 @@ export const lookAtFence: Look<FenceNote> = async ({ value }, settling) => {
   if (settling.outcome === 'completed') return lookAtLastingFence(value, settling);
   // Sets the mark as well: a fence that is still on its way then stays off.
   if (!settling.dryRun) await requireUnfenceMark(settling.sourceRecord, { run: settling.run, epoch: value.epoch });
+  if (value.fence === 'hold') {
+    const act = (): Promise<void> => releaseWrites(toHeldAttempt(value, settling), settling.world);
+    return { state: 'there', action: 'give writes back', proven: true, act };
+  }
   return value.fence === 'command' ? lookAtCommandFence(value, settling) : lookAtTableFence(value, settling);
 };
 
@@ -27,6 +32,9 @@ async function lookAtLastingFence(note: FenceNote, settling: Settling): Promise<
     const attributes = now && (await findMovedLabel(now, settling));
     if (attributes) await alterAsOwn(settling, table, { attributes });
   };
+  const held = toHeldAttempt(note, settling);
+  if (fence === 'hold' && (await dependsOnMark(held, settling.world.deps)))
+    return { state: 'there', action: 'make it READONLY', act: () => sealMoved(held, settling.world).then(label) };
   if (fence === 'command') {
     const why = 'its application stays fenced from the source';
     return now?.readOnly === true && !readOnlyBefore
@@ -36,6 +44,10 @@ async function lookAtLastingFence(note: FenceNote, settling: Settling): Promise<
   if (!now || (now.enabled && !now.readOnly)) return { state: 'settled' };
   const why = 'it stays fenced, so that a client that still writes there gets an error';
   return { state: 'kept', why, command: unfence, label };
+}
+
+function toHeldAttempt({ table, epoch }: FenceNote, { run, cluster, record }: Settling): HeldAttempt {
+  return { run, epoch, side: { cluster, record }, tables: [table] };
 }
 
 async function lookAtTableFence(

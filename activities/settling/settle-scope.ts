@@ -37,7 +37,10 @@ export const lookAtScope: Look<NoteValues['scope']> = async ({ value: { table, s
 };
 
 /** The change that a killed worker had asked for may wait behind someone's lock, and would come after this undo. */
-function judgeQueue(table: TableName, { waitsFor, settling }: { waitsFor: string[]; settling: Settling }): Leftover {
+export function judgeQueue(
+  table: TableName,
+  { waitsFor, settling }: { waitsFor: string[]; settling: Settling },
+): Leftover {
   if (waitsFor.length === 0) return { state: 'settled' };
   return {
     state: 'there',

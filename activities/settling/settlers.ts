@@ -3,6 +3,7 @@ import { ownName } from '../names/own-names.ts';
 import { describeLeft, removePeer } from '../replication/remove-peer.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { lookAtFence, lookAtGuard } from './settle-fence.ts';
+import { lookAtHold } from './settle-hold.ts';
 import { lookAtRestoredTable } from './settle-restored-table.ts';
 import { lookAtRootExport, lookAtRootLease, lookAtRootScratch } from './settle-root.ts';
 import { lookAtScope } from './settle-scope.ts';
@@ -56,4 +57,5 @@ export const SETTLERS: Record<NoteKind, (settling: Settling) => Promise<SettledN
   'restored-table': (settling) => settleEach<'restored-table'>(settling, lookAtRestoredTable),
   scratch: (settling) => settleEach<'scratch'>(settling, lookAtScratch),
   'wal-holder': (settling) => settleEach<'wal-holder'>(settling, lookAtWalHolder),
+  hold: (settling) => settleEach<'hold'>(settling, lookAtHold),
 };

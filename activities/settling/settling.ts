@@ -48,7 +48,7 @@ export type Look<V> = (note: { subject: string; value: V }, settling: Settling) 
 
 const AT_ONCE = 8;
 /** Each change reopens every region of a table that clients may use. */
-const REOPENS: ReadonlySet<NoteKind> = new Set<NoteKind>(['scope', 'purge-hold']);
+const REOPENS: ReadonlySet<NoteKind> = new Set<NoteKind>(['scope', 'purge-hold', 'hold']);
 
 export async function startSettling(input: SettleNotesInput, world: StepWorld): Promise<Settling> {
   const { run, side, kind, outcome, only, provenBy, isSourceLost = false } = input;

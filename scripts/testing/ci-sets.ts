@@ -45,6 +45,15 @@ export const CI_SETS: readonly CiSet[] = [
     ],
   },
   {
+    name: 'hold',
+    sources: [
+      ...below('activities', ['hbase/agent/hold/', 'migration/hold/', 'steps/migration/hold/']),
+      'workflows/flow/migration/hold/',
+    ],
+    first: ['hold/three-servers', 'test/schedules/hold.test.ts'],
+    more: ['hold/coprocessor', 'hold/kerberos'],
+  },
+  {
     name: 'migration',
     sources: [
       ...below('activities', ['copiers/', 'copying/', 'facts/', 'other-peers/']),

@@ -24,6 +24,7 @@ export const NOTE_KINDS = [
   'restored-table',
   'scratch',
   'wal-holder',
+  'hold',
 ] as const;
 
 export type NoteKind = (typeof NOTE_KINDS)[number];

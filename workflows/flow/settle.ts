@@ -10,7 +10,7 @@ import { type Outcome, type RunRef, type Side, sidesOf } from '../contract/run.t
  * WALs, then what was made goes; jobs end before the files they write are removed. Completed: the fence, the target's tables
  * and their namespaces stay. Kinds of one turn do not meet and are settled together.
  */
-const TURNS: Record<NoteKind, Record<Outcome, number>> = {
+const TURNS: Record<Exclude<NoteKind, 'hold'>, Record<Outcome, number>> = {
   fence: { undone: 1, completed: 5 },
   guard: { undone: 2, completed: 4 },
   peer: { undone: 3, completed: 1 },
@@ -32,9 +32,11 @@ const TURNS: Record<NoteKind, Record<Outcome, number>> = {
 };
 
 function toTurns(outcome: Outcome): NoteKind[][] {
-  const turns = new Set(NOTE_KINDS.map((kind) => TURNS[kind][outcome]));
+  // A hold has a record of its own: see remove-hold.ts.
+  const kinds = NOTE_KINDS.filter((kind) => kind !== 'hold');
+  const turns = new Set(kinds.map((kind) => TURNS[kind][outcome]));
   const inOrder = [...turns].toSorted((a, b) => a - b);
-  return inOrder.map((turn) => NOTE_KINDS.filter((kind) => TURNS[kind][outcome] === turn));
+  return inOrder.map((turn) => kinds.filter((kind) => TURNS[kind][outcome] === turn));
 }
 
 /** What no migration notes. */

@@ -2,9 +2,11 @@
 import type { Approval } from '../contract/migration/messages.ts';
 import { type ApprovedWave, dropApproval, findLapse } from '../flow/migration/cutover/approval.ts';
 import { openAttempt } from '../flow/migration/cutover/cutover-attempt.ts';
+import { endRehearsal } from '../flow/migration/cutover/end-rehearsal.ts';
 import { fenceAndProve } from '../flow/migration/cutover/fence-and-prove.ts';
 import { waitForApproval } from '../flow/migration/cutover/gate.ts';
 import { giveBack, setCutOverMark, withinGuardedPause } from '../flow/migration/cutover/guarded-pause.ts';
+import { hasUnneededHold, prepareHold, removeCoprocessors } from '../flow/migration/hold/coprocessors.ts';
 import { recoverFromRecord } from '../flow/migration/reset/recover.ts';
 import {
   type ApprovalChecks,
@@ -16,7 +18,7 @@ import {
 import { prepareTarget } from '../flow/migration/cutover/prepare-target.ts';
 import { waitUntilProven } from '../flow/migration/cutover/wait-until-proven.ts';
 import { definePhase, type Phase } from '../flow/migration/define-phase.ts';
-import { retryOnResume } from '../flow/migration/retry-on-resume.ts';
+import { BEFORE_MARK, retryOnResume } from '../flow/migration/retry-on-resume.ts';
 import { getLiveWave, type Run } from '../flow/migration/run.ts';
 import { BEHIND, keepsProofCurrent } from '../flow/migration/verify/follow-writes.ts';
 import { releaseComparedWals } from '../flow/migration/verify/proof-windows.ts';
@@ -57,6 +59,9 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   const what = 'read the marks before the cutover';
   const found = await retryOnResume(tracker, { what }, () => recoverFromRecord(run, { before: 'attempt' }));
   if (found.hasCutOver) return true;
+  if (run.plan.request.cutover.fence === 'hold') {
+    if (!(await prepareHold(run, approved.approval))) return false;
+  } else if (hasUnneededHold(run)) await removeCoprocessors(run, BEFORE_MARK);
   if (!(await prepareTarget(run))) return false; // New names are rehearsed, and the way back gets its peer.
   await liftBandwidthLimit(run);
   run.recorder.start(
@@ -90,6 +95,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
 async function cutOver(run: Run, approval: Approval, checks: ApprovalChecks): Promise<'cut-over' | 'unfenced'> {
   run.tracker.enter('cutting-over');
   const attempt = openAttempt(run, approval.by);
+  if (approval.rehearse === true) run.tracker.setCutover(attempt.epoch, { isRehearsal: true });
   let isGuarded = false;
   try {
     const forecast = await preparePause(run, attempt, checks);
@@ -104,9 +110,10 @@ async function cutOver(run: Run, approval: Approval, checks: ApprovalChecks): Pr
     run.tracker.unblock(BEHIND);
     await withinGuardedPause(run, { attempt, forecast }, async (pause) => {
       await fenceAndProve(run, pause);
+      if (approval.rehearse === true) return;
       await attempt.time('mark', () => setCutOverMark(run, attempt)); // The point of no return.
     });
-    return 'cut-over';
+    return approval.rehearse === true ? await endRehearsal(run, attempt) : 'cut-over';
   } catch (error) {
     if (isGuarded && (await giveBack(run, attempt)) === 'cut-over') return 'cut-over';
     attempt.fail(error);

@@ -7,7 +7,7 @@ import type { Ending, Run } from '../flow/migration/run.ts';
 import { openTargetToSink, takeRollbackBack, verifySinceCutover } from '../flow/migration/way-back/roll-back.ts';
 import {
   takeOverClaims,
-  toLastMoveReport,
+  endWithLastMove,
   waitForRollback,
   WayBackIsClosed,
 } from '../flow/migration/way-back/wait-for-rollback.ts';
@@ -24,7 +24,7 @@ export async function keepWayBack(run: Run): Promise<Ending> {
       while (!(await tryRequestedMove(run, { phases: () => rollBack(run), takeBack: takeRollbackBack })));
     });
   } catch (error) {
-    if (error instanceof WayBackIsClosed) return { report: toLastMoveReport(run) };
+    if (error instanceof WayBackIsClosed) return endWithLastMove(run);
     throw error;
   }
   return finishCutover(run);

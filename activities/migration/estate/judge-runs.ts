@@ -9,15 +9,20 @@ const ASKED_AT_ONCE = 8;
 /** A run has a record on each of its clusters, and cannot end or be cleaned in full without them. */
 export function judgeRuns({ runs, ctx }: Survey): Promise<StayReason[]> {
   return inParallel({ items: runs, limit: ASKED_AT_ONCE }, async (run): Promise<StayReason> => {
-    const { workflowId, plan } = run;
-    const hasEnded = workflowId === '' ? undefined : await ctx.hasEnded?.(workflowId, plan?.firstRunId);
+    const { workflowId, plan, hold } = run;
+    const hasEnded = workflowId === '' ? undefined : await ctx.hasEnded?.(workflowId, (plan ?? hold)?.firstRunId);
     return { code: 'open-run', ...(hasEnded === false ? describeRunning(run) : describeRecord(run)) };
   });
 }
 
 type Words = Pick<StayReason, 'message' | 'fix'>;
 
-function describeRunning({ workflowId, plan, cluster }: RunSummary): Words {
+function describeRunning({ workflowId, plan, cluster, hold }: RunSummary): Words {
+  if (hold !== undefined)
+    return {
+      message: `${workflowId} has coprocessors on ${cluster}, by which clients may find their tables.`,
+      fix: `\`temporal-hbase status ${toShellWord(workflowId)}\` lists those clients, and says how it continues.`,
+    };
   if (plan === undefined) return { message: `${workflowId} is running on ${cluster}.`, fix: 'Wait for its end.' };
   const id = toShellWord(workflowId);
   if (plan.wayBack !== undefined) {

@@ -1,4 +1,4 @@
-import type { FenceInput } from '../../../workflows/contract/migration/fencing.ts';
+import { type FenceInput, reopensRegions } from '../../../workflows/contract/migration/fencing.ts';
 import { toIso } from '../../../workflows/contract/quantities.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import type { StepContext } from '../../step/context.ts';
@@ -41,7 +41,7 @@ export async function openGuardJobs(
   world: StepWorld,
 ): Promise<GuardJobs> {
   const [jobs, records] = await Promise.all([world.deps.jobs(run.source), world.deps.runs(run.source)]);
-  const names = fence === 'command' ? [] : tables.map(({ table }) => table);
+  const names = reopensRegions(fence) ? tables.map(({ table }) => table) : [];
   return { run, jobs, record: records.of(run.runId), world, tables: names };
 }
 

@@ -1,5 +1,10 @@
 import { isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
-import type { RecentRehearsal, Rehearsed } from '../../../workflows/contract/migration/fencing.ts';
+import {
+  type RecentRehearsal,
+  type Rehearsed,
+  type RehearsedPause,
+  reopensRegions,
+} from '../../../workflows/contract/migration/fencing.ts';
 import { isRenamed, type MigrationRequest, type PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { countWithReplicas } from '../../../workflows/contract/reopen-turns.ts';
@@ -34,13 +39,16 @@ export interface ForecastInput {
   /** For a wave that is summed: the time of a round, divided by the time in which its WALs were written. */
   proofShare?: number | undefined;
   recent?: RecentRehearsal | undefined;
+  rehearsedPause?: RehearsedPause | undefined;
 }
 
 /** A plan has no rehearsal. It assumes that replication keeps up, and HBase then ships the last write up to a second late. */
 export const UNREHEARSED: Rehearsed = { reopenMs: 0, drainMs: 1_500, clocksMs: 0 };
 
-/** The command of an application, which nothing can rehearse. */
+/** The command of an application, until a rehearsal has timed it. */
 const COMMAND_MS = 2_000;
+/** Fixed cost of a hold, which is one file and two probes, and the cost of each table. */
+const HOLD_COSTS = [400, 20] as const;
 /** Both sides, one after the other, at half the measured speed of a warm agent. */
 const COMPARED_CELLS_PER_SECOND = 40_000;
 const COMPARED_BYTES_PER_SECOND = 50 * 1024 ** 2;
@@ -59,17 +67,23 @@ const RENAME_COSTS = [4_000, 200] as const;
 const REOPENINGS_OF_DISABLE = 1.5;
 
 export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): CutoverCosts {
-  const { tables, request } = input;
+  const { tables, request, rehearsedPause } = input;
   const { fenceMs, pausesMs } = predictFence(input, rehearsed);
   // A master may take only one snapshot at a time (HB40).
   const renames = tables
     .filter(isRenamed)
     .map((planned) => predictRenameMs(planned, input.clonedMs?.get(planned.table)));
+  const compareMs = predictCompareMs(input, predictLastRoundMs(input, { fenceMs, drainMs: rehearsed.drainMs }));
+  // The load may have grown since a rehearsal, so its drain and its compare only raise the forecast.
   return {
     fenceMs,
-    drainMs: request.cutover.fence === 'command' ? Math.max(rehearsed.drainMs, QUIET_MS) : rehearsed.drainMs,
+    drainMs: Math.max(
+      rehearsed.drainMs,
+      request.cutover.fence === 'command' ? QUIET_MS : 0,
+      rehearsedPause?.drainMs ?? 0,
+    ),
     clocksMs: Math.max(rehearsed.clocksMs, 0),
-    compareMs: predictCompareMs(input, predictLastRoundMs(input, { fenceMs, drainMs: rehearsed.drainMs })),
+    compareMs: Math.max(compareMs, (rehearsedPause?.restMs ?? 0) - Math.max(rehearsed.clocksMs, 0)),
     openMs: OPEN_MS,
     ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
     unfenceMs: fenceMs,
@@ -79,11 +93,12 @@ export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): Cutove
 
 /** The undo of a fence is the same change, and takes as long. */
 function predictFence(
-  { tables, request, reopening }: ForecastInput,
+  { tables, request, reopening, rehearsedPause }: ForecastInput,
   { reopenMs }: Rehearsed,
 ): Pick<CutoverCosts, 'fenceMs' | 'pausesMs'> {
   const { fence } = request.cutover;
-  if (fence === 'command') return { fenceMs: COMMAND_MS, pausesMs: 0 };
+  const assumedMs = fence === 'hold' ? HOLD_COSTS[0] + HOLD_COSTS[1] * tables.length : COMMAND_MS;
+  if (!reopensRegions(fence)) return { fenceMs: rehearsedPause?.fenceMs ?? assumedMs, pausesMs: 0 };
   const reopened = tables.flatMap(({ table }) => reopening.tables.get(table) ?? []);
   const readOnlyMs = Math.max(predictReopeningMs(reopened, reopening.slowdown), reopenMs);
   return { fenceMs: readOnlyMs * (fence === 'disable' ? REOPENINGS_OF_DISABLE : 1), pausesMs: toPausesMs(reopened) };

@@ -1,9 +1,10 @@
-import type { CutoverForecast } from '../../../workflows/contract/migration/fencing.ts';
+import { type CutoverForecast, reopensRegions } from '../../../workflows/contract/migration/fencing.ts';
 import { type PauseForecast, toPauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import { isLive, type PlannedTable, type PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import type { PreflightFacts } from '../../facts/facts.ts';
 import { isOfPhoenix } from '../../facts/phoenix.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
+import { refuseHold } from '../preflight/judge-hold.ts';
 import { findBusiestServer } from './find-busiest-server.ts';
 import { predictCosts, UNREHEARSED } from './cutover-costs.ts';
 import { divideWave } from './divide-wave.ts';
@@ -22,15 +23,25 @@ export async function forecastPlan(
   const { request } = facts;
   const { cutover } = request;
   const live = tables.filter(isLive);
-  const reopening = cutover.fence === 'command' ? NO_REOPENING : await readReopening(source, { tables: live });
+  const reopening = reopensRegions(cutover.fence) ? await readReopening(source, { tables: live }) : NO_REOPENING;
   const predict = (wave: readonly PlannedTable[]): CutoverForecast =>
     toForecast(predictCosts({ tables: wave.filter(isLive), request, reopening }, UNREHEARSED), cutover.maxWritePauseMs);
   const forecast = predict(tables);
   const ofPhoenix = new Set(facts.tables.filter((one) => isOfPhoenix(one.source)).map(({ table }) => table));
   const waves = forecast.fits ? [] : divideWave(tables, { ofPhoenix, predict });
   return {
-    pauseForecast: toPauseForecast(forecast, { cutover, tables: live.length, isMeasured: false }),
+    pauseForecast: {
+      ...toPauseForecast(forecast, { cutover, tables: live.length, isMeasured: false }),
+      ...(!forecast.fits && reopensRegions(cutover.fence) && forecastHold(live, facts)),
+    },
     busiestServer: findBusiestServer([...reopening.tables.values()], facts.source.facts),
     ...(waves.length > 0 && { waves }),
   };
+}
+
+function forecastHold(tables: readonly PlannedTable[], facts: PreflightFacts): Pick<PauseForecast, 'holdPauseMs'> {
+  const cutover = { ...facts.request.cutover, fence: 'hold' } as const;
+  const costs = predictCosts({ tables, request: { ...facts.request, cutover }, reopening: NO_REOPENING }, UNREHEARSED);
+  const { fits, predictedPauseMs } = toForecast(costs, cutover.maxWritePauseMs);
+  return fits && refuseHold(facts).length === 0 ? { holdPauseMs: predictedPauseMs } : {};
 }

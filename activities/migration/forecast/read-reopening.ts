@@ -20,7 +20,7 @@ export interface Reopening {
   slowdown: number;
 }
 
-/** The fence of an application reopens no region. */
+/** A hold and the fence of an application reopen no region. */
 export const NO_REOPENING: Reopening = { tables: new Map(), slowdown: 1 };
 
 type WaveTable = Pick<PlannedTable, 'table' | 'regions' | 'replicas'>;

@@ -1,6 +1,7 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { Problem } from '../../../workflows/contract/failures.ts';
 import type { CutoverChangeInput } from '../../../workflows/contract/migration/cutover-change.ts';
+import { wantsRedirect } from '../../../workflows/contract/migration/hold.ts';
 import type { MigrationRequest } from '../../../workflows/contract/migration/plan.ts';
 import { CUTOVER_CHANGE, parseCutoverChange } from '../../../workflows/contract/migration/requests/change-cutover.ts';
 import { findCutoverContradictions } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
@@ -32,7 +33,7 @@ export function withCutoverChange(input: CutoverChangeInput, inventory: Inventor
     rollbackWindowMs: change.rollbackWindowMs ?? before.rollbackWindowMs,
   };
   const problems = [
-    ...findCutoverContradictions(cutover),
+    ...findCutoverContradictions({ ...cutover, redirect: wantsRedirect(cutover) }),
     ...problem(!isByCommand && change.fenceCommand !== undefined, {
       field: 'fenceCommand',
       message: `"${change.fenceCommand}" has no effect with "fence": "${fence}"; leave it out or set "fence": "command"`,

@@ -5,6 +5,7 @@ import { judgeClaims } from './judge-claims.ts';
 import { judgeClusters } from './judge-clusters.ts';
 import { judgeCompare } from './judge-compare.ts';
 import { judgeFamilies } from './judge-families.ts';
+import { judgeHold } from './judge-hold.ts';
 import { judgeLimits } from './judge-limits.ts';
 import { judgeMarker } from './judge-marker.ts';
 import { judgeMob } from './judge-mob.ts';
@@ -49,6 +50,7 @@ const CHECKS: Check[] = [
   judgeTime,
   judgeClocks,
   judgeBugs,
+  judgeHold,
 ];
 
 /** Every finding of every check, errors first. */

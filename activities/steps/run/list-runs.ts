@@ -1,8 +1,10 @@
+import { toHoldId } from '../../../workflows/contract/migration/hold.ts';
 import type { ClusterName, RunId, SnapshotName } from '../../../workflows/contract/names.ts';
 import type { RunOverview, WorkflowState } from '../../../workflows/contract/both/run-overview.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { defineActivity, type StepInput, type StepWorld } from '../../step/define-step.ts';
+import { readOrder, toHold } from '../../migration/hold/orders.ts';
+import { defineActivity, openSide, type StepInput, type StepWorld } from '../../step/define-step.ts';
 import { digestUse } from '../../inventory/digest.ts';
 import { hasKept } from '../../run-record/record-files.ts';
 import type { RunSummary } from '../../run-record/run-record.ts';
@@ -52,13 +54,29 @@ async function list({ runId, lost }: StepInput<'listRuns'>, world: StepWorld): P
     const run = toRunRef(own, await digestUse(deps, { clusters }));
     const workflow = closed.has(id)
       ? 'ended'
-      : await readWorkflow(run, { ctx, firstRunId: own.find(({ plan }) => plan)?.plan?.firstRunId });
-    return toOverview(own, { run, workflow });
+      : await readWorkflow(run, { ctx, firstRunId: (own.find(({ plan }) => plan)?.plan ?? own[0]?.hold)?.firstRunId });
+    const overview = toOverview(own, { run, workflow });
+    const holds = runId === undefined ? [] : await readHolds(overview, recorded, world);
+    return holds.length === 0 ? overview : { ...overview, holds };
   });
   if (runId === undefined) return [...runs, ...unread.map(toUnreadable)];
   return runs.map((one) => {
     const away = unread.find(({ cluster }) => cluster === one.run.target)?.failure;
     return away === undefined ? one : { ...one, targetAway: away.message };
+  });
+}
+
+function readHolds(
+  { run, plan }: RunOverview,
+  recorded: RunSummary[],
+  world: StepWorld,
+): Promise<NonNullable<RunOverview['holds']>> {
+  const runId = plan === undefined ? run.runId : toHoldId(plan);
+  const found = recorded.filter((one) => one.runId === runId && one.hold !== undefined);
+  return inParallel({ items: found, limit: 2 }, async ({ cluster }) => {
+    const ofHold = { ...run, runId, source: cluster, target: cluster };
+    const { target, moved, mark } = await readOrder(toHold(await openSide(ofHold, world)));
+    return { run: ofHold, isNeeded: mark !== undefined || (target !== undefined && moved.length > 0) };
   });
 }
 
@@ -82,7 +100,7 @@ async function readCluster(cluster: ClusterName, { deps, ctx }: StepWorld): Prom
  * migration are on its source, and that must not keep WALs for a target that is lost.
  */
 function requireClustersOf(summaries: RunSummary[], unread: ClusterRuns[], attempt: number): void {
-  const isKnown = summaries.some(({ plan, operation, compare }) => plan ?? operation ?? compare);
+  const isKnown = summaries.some(({ plan, operation, compare, hold }) => plan ?? operation ?? compare ?? hold);
   const { source, target } = toRunRef(summaries, '');
   const isCutOver = summaries.some(({ marks }) => marks.some(({ decision }) => decision === 'cut-over'));
   const isSourceKnown = summaries.some(({ cluster, plan }) => plan !== undefined && cluster === source);

@@ -18,6 +18,12 @@ export interface RunOverview {
   notes: { side: Side; kind: NoteKind; subject: string; at: string }[];
   claims: { side: Side; table: TableName }[];
   marks: AttemptMark[];
+  /** The hold of a migration that was asked for by its ID, on each cluster that has one. A hold lists itself. */
+  holds?: {
+    run: RunRef;
+    /** It redirects clients, or is the fence of an attempt. */
+    isNeeded: boolean;
+  }[];
   /** Why the target could not be read, if `clean` can begin with the source all the same. */
   targetAway?: string;
   /** Why the cluster `run.source` could not be read. It is about all runs there, so `run` has no ID. */

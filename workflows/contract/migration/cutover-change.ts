@@ -15,7 +15,7 @@ export interface ChangeCutover {
   switchClients?: string;
   /** How long a rollback stays possible after the cutover: a duration from `"1m"` to `"30d"`. */
   rollbackWindow?: string;
-  /** Codes of warnings about the way back that are accepted; only with `rollbackWindow`. */
+  /** Codes of warnings that are accepted; only with `rollbackWindow` or the fence `hold`. */
   acceptWarnings?: string[];
 }
 

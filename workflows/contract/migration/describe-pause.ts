@@ -1,5 +1,6 @@
+import { formatDuration } from '../quantities.ts';
 import { describeForecast, formatBound, type PauseForecast } from './pause-forecast.ts';
-import type { MigrationPhase, MigrationStatus } from './status.ts';
+import type { CutoverAttempt, MigrationPhase, MigrationStatus } from './status.ts';
 
 const BEFORE_GATE: ReadonlySet<MigrationPhase> = new Set([
   'planning',
@@ -30,4 +31,12 @@ function advise({ neededBoundMs, tables }: PauseForecast): string {
   if (neededBoundMs === undefined) return 'approve when replication has caught up';
   const raise = `send changeCutover with {"maxWritePause": "${formatBound(neededBoundMs)}"}`;
   return tables > 1 ? `${raise}; or leave tables for a later wave: cutOverWithout` : raise;
+}
+
+export function describeRehearsal({
+  pauseToMarkMs = 0,
+  predictedPauseMs = 0,
+}: Pick<CutoverAttempt, 'pauseToMarkMs' | 'predictedPauseMs'>): string {
+  const times = `after ${formatDuration(pauseToMarkMs)}; ${formatDuration(predictedPauseMs)} were predicted`;
+  return `the rehearsal could have set the mark ${times}. The clients stay where they are`;
 }

@@ -9,7 +9,7 @@ export const NOT_YET = 'do not switch yet';
 const NAME_A_COMMAND = 'send changeCutover with {"switchClients": "NAME"}';
 const BY_PERSON = 'a person switches the clients';
 
-type Switch = Pick<MigrationStatus, 'target' | 'switchClients'>;
+type Switch = Pick<MigrationStatus, 'target' | 'switchClients' | 'willRedirect'>;
 
 /** The line that a status shows from the gate until the target is open. From then on the blocker `clients` says it. */
 export function describeSwitch(status: MigrationStatus): string | undefined {
@@ -20,19 +20,20 @@ export function describeSwitch(status: MigrationStatus): string | undefined {
   }
   if (cutovers.at(-1)?.steps.some(({ name }) => name === 'switch')) return undefined;
   if (approvedBy !== undefined || phase === 'cutting-over') return describeNotYet(status);
-  if (!canCutOver) return undefined;
+  if (!canCutOver || status.willRedirect) return undefined;
   const warning = warnOfOutage(status);
   return status.switchClients === null ? `${warning} → to name a command, ${NAME_A_COMMAND}` : warning;
 }
 
 /** What an operator must know before the approval. Undefined if a command switches the clients. */
-export function warnOfOutage({ target, switchClients }: Switch): string | undefined {
-  if (typeof switchClients === 'string') return undefined;
+export function warnOfOutage({ target, switchClients, willRedirect }: Switch): string | undefined {
+  if (typeof switchClients === 'string' || willRedirect) return undefined;
   const cause = switchClients === null ? 'there is no switch command, so' : 'if the run has no switch command,';
   return `warning: ${cause} writes will fail until a person has moved the clients to ${target}`;
 }
 
-export function describeNotYet({ target, switchClients }: Switch): string {
+export function describeNotYet({ target, switchClients, willRedirect }: Switch): string {
+  if (willRedirect) return `${NOT_YET}: the clients are redirected when ${target} is open`;
   if (typeof switchClients === 'string') return `${NOT_YET}: ${switchClients} moves the clients when ${target} is open`;
   const unless = switchClients === null ? '' : ', or until the switch command has run';
   return `${NOT_YET}: wait until the status says "switch now"${unless}. Then move the clients to ${target}; their writes fail until you have`;

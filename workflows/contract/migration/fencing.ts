@@ -55,6 +55,19 @@ export interface RecentRehearsal extends Rehearsed {
   unprovenMs?: number | undefined;
 }
 
+/** What writers have waited for in an attempt of `approve --rehearse`. */
+export interface RehearsedPause {
+  fenceMs: number;
+  drainMs: number;
+  /** From the end of the drain to the moment of the mark. */
+  restMs: number;
+}
+
+/** The other fences leave the descriptors alone while writers wait. */
+export function reopensRegions(fence: FenceInput['fence']): fence is 'readonly' | 'disable' {
+  return fence === 'readonly' || fence === 'disable';
+}
+
 export interface FenceInput {
   run: RunRef;
   epoch: number;

@@ -11,7 +11,12 @@ export interface Approval {
   digest: string;
   /** ISO time. If the cutover has not begun by then, it needs another approval. @default no limit */
   notAfter?: string;
+  /** Makes a real attempt, which gives writes back in place of the mark. Workers before 0.5.0 ignore it. @default false */
+  rehearse?: boolean;
 }
+
+/** A digest that begins so asks for a rehearsal too, and a worker that cannot rehearse refuses it as out of date. */
+export const REHEARSAL_PREFIX = 'rehearse:';
 
 /** Forbids the cutover until `resume` with the code `rejected`. */
 export interface Rejection {

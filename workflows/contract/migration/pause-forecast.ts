@@ -12,6 +12,8 @@ export interface PauseForecast
   tables: number;
   /** False until the run has rehearsed the cutover. The forecast then comes from the numbers of tables and regions alone. */
   isMeasured: boolean;
+  /** Only in a plan whose pause does not fit: the pause with the fence `hold`, if that is possible and fits. */
+  holdPauseMs?: number;
 }
 
 /** A part of a wave that is too large for its bound. Only a wave that cannot be divided further does not fit. */

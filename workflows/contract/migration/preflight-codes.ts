@@ -650,6 +650,31 @@ export const PREFLIGHT_CODES = {
     'The target has less free space than the tables need, with all replicas in HDFS',
     'Free space, or move fewer tables',
   ),
+  'hold.unsupported': row(
+    'error',
+    'The fence `hold` needs HBase 2.4 to 2.6 on HDFS, with coprocessors of tables allowed, and no table of Phoenix',
+    'Choose another `cutover.fence`',
+  ),
+  'hold.clients': row(
+    'warn',
+    'A coprocessor runs in the region servers, and a client with short time-outs can fail while its writes are held',
+    'Check the time-outs of the clients, and accept the code',
+  ),
+  'redirect.unsupported': row(
+    'error',
+    'Clients could not use the target as they use the source, or could not be distinguished from replication',
+    'Omit `cutover.redirect`',
+  ),
+  'redirect.clients': row(
+    'warn',
+    'Clients must reach the region servers of the target, and log in there. Delegation tokens of the source are not valid there',
+    'Read a row of the target from the hosts of the clients, and accept the code',
+  ),
+  'redirect.open': row(
+    'error',
+    'The target still redirects the clients of this table, since an earlier cutover',
+    'End that redirect first, with `temporal-hbase switched`',
+  ),
   'rollback.window': row(
     'info; warn if the WALs of the window may not fit',
     'The target keeps the WALs of all its tables for the rollback window, and its regions reopen at the end',

@@ -3,6 +3,7 @@ import type { Columns } from '../columns.ts';
 import type { Blocker } from '../findings.ts';
 import type { PeerId, TableName } from '../names.ts';
 import type { PeerState, WatchMemory } from './carried-run.ts';
+import type { RehearsedPause } from './fencing.ts';
 import type { Approval, CancelMigration, ChangeCopyLimits } from './messages.ts';
 import type { PendingMoves } from './moves.ts';
 import type { MigrationPlan, PlannedTable } from './plan.ts';
@@ -69,6 +70,8 @@ export interface RunState {
   hasWayBackRecord?: true | undefined;
   /** The number of the last cutover attempt, or 0. */
   epoch: number;
+  /** The last rehearsal that succeeded, and for which fence and number of tables it counts. */
+  rehearsedPause?: RehearsedPause & { fence: string; tables: number };
   watched: WatchMemory;
   /** When quiet hours begin or end next. */
   quietChangesAtMs?: number;

@@ -5,6 +5,7 @@ import type { Blocker, Finding } from '../findings.ts';
 import type { ReplicationBacklog, HeldWals, Locality } from '../progress.ts';
 import type { ChangedCutover } from './cutover-change.ts';
 import type { FailoverStatus } from './failover.ts';
+import type { RedirectStatus } from './hold.ts';
 import type { PauseForecast } from './pause-forecast.ts';
 
 /** WARNING: phase names are in recorded histories and in users' scripts; never rename one. */
@@ -21,6 +22,8 @@ export type MigrationPhase =
   | 'cutting-over'
   /** The clients were switched, and the run keeps a way back for them. */
   | 'way-back'
+  /** All is cleaned up but the redirect, which lasts until `clientsSwitched`. */
+  | 'redirecting'
   | 'failing-over'
   /** The clients use the target of a standing replication, and the run waits for its source, or for a failback. */
   | 'failed-over'
@@ -108,6 +111,8 @@ export interface CutoverAttempt {
   epoch: number;
   /** Who approved it, as given in the approval. */
   approvedBy: string;
+  /** It gives writes back in place of the mark. It has succeeded if it has no `failure`. */
+  isRehearsal?: true;
   /** The settings of this attempt, if they are not those of the request. */
   changedCutover?: ChangedCutover;
   /** Forecast of the write pause in ms, made before the fence. */
@@ -213,6 +218,12 @@ export interface MigrationStatus {
   cutovers: CutoverAttempt[];
   /** From the mark on, with `cutover.rollbackWindow`. */
   wayBack?: WayBackStatus;
+  /** From the first gate on: the source will send its clients to the target. Absent if it will not. */
+  willRedirect?: true;
+  /** From the mark until its coprocessors are removed, with `cutover.redirect`. */
+  redirect?: RedirectStatus;
+  /** The clusters whose servers may run coprocessors of the fence `hold` now. */
+  holds?: string[];
   /** From the first `failOver` on. */
   failover?: FailoverStatus;
   /** Earlier cutovers, rollbacks and failovers of this workflow, oldest first. */

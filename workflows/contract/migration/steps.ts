@@ -1,6 +1,7 @@
 import type { WithFailsafe } from '../failsafe.ts';
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
+import type { SeenRedirect } from './hold.ts';
 import type { MoveSteps } from './moves.ts';
 import type { RequestCurveSteps } from './request-curve.ts';
 import type {
@@ -15,18 +16,19 @@ import type {
 } from './plan.ts';
 import type { Estate, MoveCounts } from './estate.ts';
 import type {
-  RunMarks,
+  ArmedGuard,
   CutoverForecast,
-  RecentRehearsal,
+  FencedTables,
   FenceInput,
   FenceResult,
-  ArmedGuard,
-  FencedTables,
   FenceTablesInput,
-  UnfencedTables,
-  StoppedGuard,
   Mark,
   MarkDecision,
+  RecentRehearsal,
+  RehearsedPause,
+  RunMarks,
+  StoppedGuard,
+  UnfencedTables,
 } from './fencing.ts';
 import type { QuietHours, QuietState } from '../requests/quiet-hours.ts';
 import type { CopyResult, CopySnapshotInput } from '../copy.ts';
@@ -168,7 +170,17 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     isPreview?: true;
     /** Nothing is flushed or rehearsed again. */
     recent?: RecentRehearsal | undefined;
+    rehearsedPause?: RehearsedPause | undefined;
   }): Promise<CutoverForecast>;
+  /** Adds the coprocessors of the fence `hold`, and proves that every region runs them. */
+  installHold(input: {
+    run: RunRef;
+    tables: Pick<PlannedTable, 'table' | 'regions' | 'replicas'>[];
+    redirect: boolean;
+  }): Promise<StepResult>;
+  confirmHold(input: FenceInput): Promise<StepResult>;
+  /** `run` is the hold on one cluster. The step returns when the `awaited` tables are redirected. */
+  readRedirect(input: { run: RunRef; awaited?: TableName[] }): Promise<SeenRedirect>;
   checkClientSwitch(input: { run: RunRef; command: string; tables?: TableName[] }): Promise<StepResult>;
   /** Loaded and connected on the source's gateways, bound to nothing; called again, it is kept or replaced. */
   warmFenceGuard(input: Pick<FenceInput, 'run' | 'fence' | 'tables'>): Promise<StepResult>;
@@ -184,8 +196,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     markerTable?: TableName | undefined;
     sinceMs: number;
   }): Promise<{ hasSeenWrites: boolean }>;
-  /** Makes the source's tables READONLY behind an application's fence, when the mark is set. */
-  setReadOnlyAfterMark(input: { run: RunRef; epoch: number; tables: TableName[] }): Promise<StepResult>;
+  /** Makes the source's tables READONLY behind an application's fence or a hold, when the mark is set. */
+  setReadOnlyAfterMark(input: { run: RunRef; epoch: number; tables: TableName[]; isHeld?: true }): Promise<StepResult>;
   /** The second half of `fence: disable`, between the compare and the mark; looks for bulk loads a last time. */
   disableTables(input: FenceInput & CopiedLoads): Promise<FenceResult>;
   unfenceTables(input: FenceInput): Promise<UnfencedTables>;
@@ -223,6 +235,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
    */
   openTarget(input: {
     run: RunRef;
+    /** The target has a hold, which may still send the clients of these tables away. */
+    endsRedirect?: true;
     markerTable?: TableName | undefined;
     tables: TableName[];
     renamed?: RenamedTable[];

@@ -11,7 +11,8 @@ export type TaskName =
   | 'failover'
   | 'record-requests'
   | 'cutover-change'
-  | 'follow-writes';
+  | 'follow-writes'
+  | 'redirect';
 
 /** The loops that run beside the phases. They keep nothing of their own, so a new run starts them again from the run's state. */
 export class BackgroundTasks {

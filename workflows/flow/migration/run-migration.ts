@@ -12,6 +12,7 @@ import { addWaitAttribute, endPersonWait, showPersonWait } from '../person-wait.
 import { setAfterStep } from '../step-proxies.ts';
 import { waitForOtherCommands } from '../other-commands.ts';
 import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
+import { endAfterRedirect } from './hold/redirect.ts';
 import { wasReset } from './reset/was-reset.ts';
 import { HistoryIsLong } from './history-limit.ts';
 import { Alerts, readAlertTargets } from './monitor/alerts.ts';
@@ -71,7 +72,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       addWaitAttribute({ hasWaitAttribute });
       run = createRun({ plan, tracker, requests, undoableWork, recorder, continued });
       alerts.addTargets(plan.request.alerts);
-      const ending = await recipe(run);
+      const ending = await (tracker.status.phase === 'redirecting' ? endAfterRedirect(run) : recipe(run));
       if ('report' in ending) return ending.report;
       [run, continues] = [ending.next, true];
     } catch (error) {

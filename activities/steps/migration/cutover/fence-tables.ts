@@ -1,6 +1,12 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import type { FenceInput, FencedTables, FenceTablesInput } from '../../../../workflows/contract/migration/fencing.ts';
-import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
+import {
+  type FencedTables,
+  type FenceInput,
+  type FenceTablesInput,
+  reopensRegions,
+} from '../../../../workflows/contract/migration/fencing.ts';
+import { holdWrites } from '../../../migration/hold/hold-writes.ts';
+import { defineActivity, openSide, type StepPlan, type StepWorld } from '../../../step/define-step.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { FenceNote } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
@@ -26,14 +32,7 @@ import { noteFirstFence, wasFenced } from '../../../migration/fencing/first-fenc
 export const fenceTables = defineActivity({
   name: 'fenceTables',
   on: ({ run }) => run.source,
-  plan: (input) => ({
-    command: describeFence(input),
-    undo: 'the old value of each table, by the workflow or by the fence guard',
-    doneWhen:
-      input.fence === 'command'
-        ? 'the command ends with exit code 0'
-        : 'every region refuses a test write that could never change anything',
-  }),
+  plan: describeFence,
   run: fenceAll,
 });
 
@@ -41,11 +40,11 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
   const { cluster, record } = await openSide(input.run, world);
   await requireUnmarked(record, input);
   // What a table waits for after that may be the attempt's own fence, whose regions still reopen.
-  const isFree = input.fence === 'command' || (await wasFenced(record, input));
+  const isFree = !reopensRegions(input.fence) || (await wasFenced(record, input));
   if (!isFree) await requireFree(cluster, namesOf(input), world.ctx);
   if (input.decisions) await keepDecisions(record, input.epoch, input.decisions);
   await noteFences(record, input);
-  if (input.fence !== 'command') {
+  if (reopensRegions(input.fence)) {
     const { rootDir } = (await readPlan(input.run, world.deps)).source;
     await noteBeforeFence({ cluster, record, epoch: input.epoch }, { tables: namesOf(input), rootDir });
   }
@@ -85,6 +84,10 @@ interface HBaseFence {
 
 /** Fences them in parallel, since each table's regions turn one after another and writers wait for the last (H15). */
 async function fenceInHBase({ input, cluster, record, world }: HBaseFence) {
+  if (input.fence === 'hold') {
+    const attempt = { ...input, side: { cluster, record }, tables: namesOf(input) };
+    return { changed: true, regions: await holdWrites(attempt, world) };
+  }
   const markPath = record.markPath(input.epoch);
   const requireInTime = createFencePace(input, { record, ctx: world.ctx });
   const fenced = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, async ({ table }) => {
@@ -116,6 +119,15 @@ function namesOf({ tables }: FenceInput): TableName[] {
   return tables.map(({ table }) => table);
 }
 
-function describeFence({ fence, command }: FenceInput): string {
-  return fence === 'command' ? `${command ?? ''} fence` : 'Admin.modifyTable with READONLY => true';
+function describeFence({ fence, command = '' }: FenceInput): StepPlan {
+  if (fence === 'hold')
+    return {
+      command: 'write an order that names the mark, and announce it to each region',
+      undo: 'the mark `unfence`, by the workflow or by the fence guard',
+      doneWhen: 'every region confirms that it holds writes, and that none is in flight',
+    };
+  const undo = 'the old value of each table, by the workflow or by the fence guard';
+  if (fence === 'command') return { command: `${command} fence`, undo, doneWhen: 'the command ends with exit code 0' };
+  const doneWhen = 'every region refuses a test write that could never change anything';
+  return { command: 'Admin.modifyTable with READONLY => true', undo, doneWhen };
 }

@@ -25,6 +25,10 @@ const lift = defineStep({
   apply: async ({ cluster: name, table }, { cluster, deps }) => {
     await requireUnclaimed(await deps.runs(name), { cluster: name, table });
     const now = await cluster.readTable(table);
+    if (now?.holds !== undefined) {
+      const message = `${name} still redirects the clients of ${table}. End that first; temporal-hbase leaks names its run.`;
+      throw new Failure('run.active', message, { cluster: name, table });
+    }
     if (now && readMove(now)) await cluster.alterTable(table, { attributes: { [MOVED_ATTRIBUTE]: null } });
     await cluster.giveBack(table, { readOnly: false, enable: true });
   },

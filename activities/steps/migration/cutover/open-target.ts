@@ -1,5 +1,6 @@
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { callFenceCommand } from '../../../migration/fencing/fence-application.ts';
+import { takeClientsBack } from '../../../migration/hold/hold-writes.ts';
 import { defineActivity, openSide, type StepInput, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
@@ -32,6 +33,7 @@ export const openTarget = defineActivity({
     const tables = input.tables.map((name) => renamed.find(({ table }) => table === name)?.renamed.as ?? name);
     const opening = { target, tables, ctx: world.ctx };
     if (input.fenceCommand !== undefined) await unfenceApplication(input, world);
+    if (input.endsRedirect) await takeClientsBack(await openSide(input.run, world, 'target'), tables, world);
     try {
       return { changed: await openAll({ ...opening, markerTable }) };
     } catch (error) {

@@ -1,7 +1,11 @@
 import { formatDuration } from '../../../../workflows/contract/quantities.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { Steps } from '../../../../workflows/contract/both/steps.ts';
-import type { CutoverForecast, Rehearsed } from '../../../../workflows/contract/migration/fencing.ts';
+import {
+  type CutoverForecast,
+  type Rehearsed,
+  reopensRegions,
+} from '../../../../workflows/contract/migration/fencing.ts';
 import { isRenamed } from '../../../../workflows/contract/migration/plan.ts';
 import { defineActivity, openSide, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -41,9 +45,9 @@ export const predictCutover = defineActivity({
     const { maxWritePauseMs, fence } = request.cutover;
     const { cluster: source, record } = await openSide(run, world);
     const clonedMs = await readClones(input, world);
-    const reopening = fence === 'command' ? NO_REOPENING : await readReopening(source, { tables, record });
+    const reopening = reopensRegions(fence) ? await readReopening(source, { tables, record }) : NO_REOPENING;
     // Beside a flush the rehearsal would measure a cluster that is slower than the fence will find it.
-    if (!isPreview && !recent && fence !== 'command')
+    if (!isPreview && !recent && reopensRegions(fence))
       await flushBeforeReopening(source, listWritable(input), world.ctx);
     const rehearsed = recent ?? (await rehearse(input, world));
     if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
@@ -81,7 +85,9 @@ async function rehearse({ run, tables, request, peerIds }: PredictInput, { ctx, 
   const markerTable = await toFreeMarker(source, plan.markerTable);
   // Without a table of our own nothing can be reopened for a rehearsal: the rule of thumb for regions decides.
   const reopenMs =
-    markerTable === undefined ? 0 : await measureReopen({ source, markerTable, nowMs: () => ctx.nowMs() });
+    markerTable === undefined || request.cutover.fence === 'hold'
+      ? 0
+      : await measureReopen({ source, markerTable, nowMs: () => ctx.nowMs() });
   const clocksMs = (await readNewestClockMs(source, markerTable)) - (await readOldestClockMs(target, markerTable));
   const sentinel = `rehearsal.${run.runId}.${ctx.nowMs()}`;
   const timeLimitMs = request.cutover.maxWritePauseMs;

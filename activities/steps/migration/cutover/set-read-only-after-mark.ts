@@ -1,6 +1,6 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { TABLES_AT_ONCE, waitUntilFenced } from '../../../fences/fence-one-table.ts';
-import { inParallel } from '../../../in-parallel.ts';
+import { makeReadOnly } from '../../../migration/fencing/make-read-only.ts';
+import { sealMoved } from '../../../migration/hold/hold-writes.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /**
@@ -15,18 +15,12 @@ export const setReadOnlyAfterMark = defineActivity({
     undo: `temporal-hbase unfence ${run.source} TABLE`,
     doneWhen: 'every region refuses a test write that could never change anything',
   }),
-  run: async ({ run, epoch, tables }, world) => {
+  run: async ({ run, epoch, tables, isHeld }, world) => {
     const { cluster, record } = await openSide(run, world);
     // The mark goes with the record, before a rollback can bring the clients back. A run that was reset finds none then.
     if ((await record.readMark(epoch))?.decision !== 'cut-over')
       throw new Failure('cutover.failed', `Attempt ${epoch} of run ${run.runId} has no mark that says cut-over.`);
-    const changed = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async (table) => {
-      const found = await cluster.readTable(table);
-      if (found === undefined) return false;
-      if (!found.readOnly) await cluster.alterTable(table, { readOnly: true });
-      await waitUntilFenced({ ctx: world.ctx, cluster, table, fence: 'readonly' });
-      return !found.readOnly;
-    });
-    return { changed: changed.includes(true) };
+    if (isHeld) await sealMoved({ run, epoch, tables, side: { cluster, record } }, world);
+    return { changed: isHeld ?? (await makeReadOnly({ cluster, tables, ctx: world.ctx })) };
   },
 });

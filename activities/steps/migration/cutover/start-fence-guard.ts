@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../../workflows/contract/quantities.ts';
-import type { FenceInput, ArmedGuard } from '../../../../workflows/contract/migration/fencing.ts';
+import { type ArmedGuard, type FenceInput, reopensRegions } from '../../../../workflows/contract/migration/fencing.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { StepDeps } from '../../../step/deps.ts';
 import { toSupervised } from '../../../ssh/supervised-command.ts';
@@ -66,7 +66,8 @@ function toOrder(input: GuardInput, { markPath, deps }: { markPath: string; deps
     epoch,
     markPath,
     deadlineMs,
-    tables: fence === 'command' ? [] : tables.map((table) => ({ ...table, fence })),
+    // The servers of a hold watch the mark themselves.
+    tables: reopensRegions(fence) ? tables.map((table) => ({ ...table, fence })) : [],
     ...(fence === 'command' ? { unfenceCommand: toUnfenceCommand(input, deps) } : {}),
   };
 }
@@ -130,7 +131,7 @@ async function armNew(input: GuardInput, arming: Arming): Promise<ArmedGuard> {
 
 /** A fence that would have to wait for someone is not begun. */
 async function requireFreeTables({ run, fence, tables }: GuardInput, { ctx, deps }: StepWorld): Promise<void> {
-  if (fence === 'command') return;
+  if (!reopensRegions(fence)) return;
   const source = await deps.cluster(run.source);
   await requireFree(
     source,

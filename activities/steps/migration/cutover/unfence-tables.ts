@@ -1,4 +1,5 @@
 import type { FenceInput, UnfencedTables } from '../../../../workflows/contract/migration/fencing.ts';
+import { releaseWrites } from '../../../migration/hold/hold-writes.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
 import type { HBaseCluster } from '../../../hbase/cluster.ts';
 import type { FenceNote } from '../../../run-record/note-values.ts';
@@ -45,6 +46,10 @@ async function unfence(asked: FenceInput, { cluster, record, world }: Parts) {
     return { changed: true, regions: 0 };
   }
   const { fence } = input;
+  if (fence === 'hold') {
+    await releaseWrites({ ...input, side: { cluster, record }, tables: input.tables.map(({ table }) => table) }, world);
+    return { changed: true, regions: 0 };
+  }
   const opened = await inParallel({ items: input.tables, limit: TABLES_AT_ONCE }, ({ table, readOnlyBefore }) => {
     const one: TableFence = { ctx: world.ctx, cluster, table, fence };
     return giveBack(one, noted.get(table)?.readOnlyBefore ?? readOnlyBefore, record.markPath(input.epoch));

@@ -4,6 +4,7 @@ import type { TableFacts } from '../../../facts/facts.ts';
 import { readSide, readTables } from '../../../facts/read-facts.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { withCommands } from '../../../inventory/digest.ts';
+import { requireHoldable } from '../../../migration/hold/require-holdable.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { withCutoverChange } from '../../../migration/planning/change-cutover.ts';
@@ -20,6 +21,12 @@ export const planCutoverChange = defineActivity({
     const cutover = withCutoverChange(input, inventory);
     // A reset can make a workflow forget its mark.
     await requireNotCutOver((await openSide(run, world)).record, run);
+    if (settings.fence === 'hold' || settings.rollbackWindow !== undefined) {
+      // A hold that is in force has had its warnings accepted.
+      const ofHold = request.cutover.fence === 'hold' ? ['hold.clients'] : [];
+      const acceptWarnings = [...request.acceptWarnings, ...ofHold, ...(settings.acceptWarnings ?? [])];
+      await requireHoldable({ ...request, cutover, acceptWarnings }, input.tables ?? [], world);
+    }
     const commands = [cutover.switchClients, cutover.fenceCommand, wayBack?.fenceCommand];
     const changed = { cutover, inventoryDigest: withCommands(inventory, run.inventoryDigest, commands) };
     const { rollbackWindowMs } = cutover;

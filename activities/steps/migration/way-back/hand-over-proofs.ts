@@ -29,7 +29,7 @@ export const handOverProofs = defineActivity({
     const sinceMs = Number((await source.record.readKept(HELD_SINCE))?.value ?? 0);
     const fenced = await readFencedWals((await openSide(run, world, 'target')).record, epoch);
     // An application's fence proves nothing about the days that follow, and a disabled table shows no files.
-    const isGuarded = plan.wayBack?.fenceCommand === undefined && plan.request.cutover.fence === 'readonly';
+    const isGuarded = plan.wayBack?.fenceCommand === undefined && plan.request.cutover.fence !== 'disable';
     const proofs = await inParallel({ items: plan.tables, limit: 4 }, async ({ table }) => {
       const proof = toCutoverProof(table);
       if (isGuarded) {

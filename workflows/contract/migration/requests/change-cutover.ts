@@ -19,9 +19,9 @@ export const CUTOVER_CHANGE = defineRequest({
   }),
   example: { maxWritePause: '2m' },
   findContradictions: (change) =>
-    problem(change.acceptWarnings.length > 0 && change.rollbackWindow === undefined, {
+    problem(change.acceptWarnings.length > 0 && change.rollbackWindow === undefined && change.fence !== 'hold', {
       field: 'acceptWarnings',
-      message: `${JSON.stringify(change.acceptWarnings)} has no effect without "rollbackWindow"`,
+      message: `${JSON.stringify(change.acceptWarnings)} has no effect without "rollbackWindow" or "fence": "hold"`,
     }),
   toRequest: ({ maxWritePause: maxWritePauseMs, rollbackWindow: rollbackWindowMs, ...names }) => ({
     ...names,

@@ -58,9 +58,12 @@ export const cutoverSchema = z.strictObject({
     .describe('Only an approval whose "by" is one of these names counts (default: any name).'),
   approvalExpires: durationSchema({ least: '1m', most: '30d' }).default(86_400_000),
   maxWritePause: durationSchema({ least: '1s', most: '1h' }).default(30_000),
-  fence: oneOf(['readonly', 'disable', 'command'])
+  fence: oneOf(['readonly', 'disable', 'command', 'hold'])
     .default('readonly')
-    .describe('How writes to the source are stopped.'),
+    .describe('How writes to the source are stopped. "hold" runs a coprocessor in its region servers.'),
+  redirect: flag
+    .optional()
+    .describe('With "hold": after the cutover, the source sends running clients to the target (default: false).'),
   fenceCommand: named('a command')
     .optional()
     .describe('Command of the clusters file that fences and unfences the application; needed with "command".'),
@@ -253,6 +256,14 @@ export function findCutoverContradictions(
     ...problem(cutover.readOnlyAfterMark === true && cutover.fence !== 'command', {
       field: 'cutover.readOnlyAfterMark',
       message: `true has no effect with "fence": "${cutover.fence}", which leaves the tables READONLY; leave it out`,
+    }),
+    ...problem(cutover.redirect === true && cutover.fence !== 'hold', {
+      field: 'cutover.redirect',
+      message: `true needs "fence": "hold", not "${cutover.fence}"`,
+    }),
+    ...problem(cutover.redirect === true && cutover.switchClients !== undefined, {
+      field: 'cutover.switchClients',
+      message: `"${cutover.switchClients}" has no effect with "redirect": true, which moves the clients; leave one of them out`,
     }),
     ...problem(cutover.approval === 'automatic' && cutover.approvers !== undefined, {
       field: 'cutover.approvers',

@@ -35,6 +35,7 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
     () => attempt.time('clocks', () => waitForClocks(run, leftMs())),
     () => attempt.time('compare', () => compareFenced(run, leftMs())),
   );
+  if (attempt.fence.fence === 'hold') await attempt.time('confirm', () => confirmHold(pause));
   // The watch's blockers count too, since READONLY stops no bulk load.
   const seen = watchBlockers(run.tracker.status);
   if (seen.length > 0) throw failWith('cutover.failed', `This happened while writes were fenced: ${seen.join('; ')}.`);
@@ -138,6 +139,10 @@ function toCompareInput(run: Run): CompareInsideFenceInput {
   const reading = { peerIds: getPeerIds(run), rowsPerSecond: run.requests.copyLimits.compareRowsPerSecond };
   const window = { held: getOldestNeededHolder(run) };
   return { run: run.ref, epoch, window, tables, level, fullInsideFenceCells, showKeys, loadedUntilMs, ...reading };
+}
+
+function confirmHold({ attempt, leftMs }: Pause): Promise<unknown> {
+  return step('confirmHold', attempt.fence, { summary: 'every region still holds its writes', withinMs: leftMs() });
 }
 
 async function disable(run: Run, { attempt, leftMs }: Pause): Promise<void> {

@@ -1,6 +1,9 @@
+import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
+import { endAfterRedirect, showRedirect } from '../hold/redirect.ts';
 import { showStoppedSenders } from '../monitor/other-peers.ts';
+import { MUST_FINISH } from '../retry-on-resume.ts';
 import type { Ending, Run } from '../run.ts';
-import { takeOverProofs, offerWayBack, turnAround } from '../way-back/turn-around.ts';
+import { offerWayBack, takeOverProofs, turnAround } from '../way-back/turn-around.ts';
 import { openTargetAndSwitchClients } from './open-target-and-switch-clients.ts';
 import { removePeerAndCleanUp } from './remove-peer-and-clean-up.ts';
 
@@ -8,11 +11,14 @@ import { removePeerAndCleanUp } from './remove-peer-and-clean-up.ts';
 export async function finishCutover(run: Run): Promise<Ending> {
   const offer = offerWayBack(run);
   showStoppedSenders(run);
+  showRedirect(run);
   await openTargetAndSwitchClients(run);
+  if (hasUnneededHold(run)) await removeCoprocessors(run, MUST_FINISH);
   const handedOver = await takeOverProofs(run);
   await removePeerAndCleanUp(run, handedOver?.plan.runId);
   await run.recorder.stop();
   if ((await offer.isStillOpen()) && handedOver !== undefined) return { next: turnAround(run, handedOver) };
+  if (run.tracker.status.redirect !== undefined) return endAfterRedirect(run);
   run.tracker.enter('done');
   return { report: run.tracker.toReport() };
 }

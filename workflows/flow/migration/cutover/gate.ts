@@ -1,6 +1,7 @@
 /** The gate is open while every table is proven and the run would accept an approval. */
 import { CancellationScope, condition } from '@temporalio/workflow';
 import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
+import { wantsRedirect } from '../../../contract/migration/hold.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { formatDuration, toIso } from '../../../contract/quantities.ts';
@@ -120,6 +121,7 @@ function openGate(run: Run, digest: string): number {
     canCutOver: true,
     approvalExpiresAt,
     switchClients,
+    willRedirect: wantsRedirect(plan.request.cutover) || undefined,
     ...foreseeRollback(run),
     ...(approvers && { approvers }),
   });

@@ -1,5 +1,6 @@
 import { CancellationScope, condition, patched } from '@temporalio/workflow';
 import { describeOpenTarget } from '../../../contract/migration/describe-switch.ts';
+import { wantsRedirect } from '../../../contract/migration/hold.ts';
 import type { TableName } from '../../../contract/names.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { toIso } from '../../../contract/quantities.ts';
@@ -8,6 +9,7 @@ import { isDryRun, noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { isCancelled } from '../../workflow-failure.ts';
+import { waitForRedirect } from '../hold/redirect.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run, getLiveWave } from '../run.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
@@ -29,12 +31,15 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     tables: live.map(({ table }) => table),
     ...(renamed.length > 0 && { renamed }),
     ...toUnfence(plan),
+    ...(tracker.status.holds?.includes(ref.target) && { endsRedirect: true as const }),
   };
   await retryOnResume(tracker, { what: 'open the target', policy }, () =>
     attempt.time('open', () => step('openTarget', input, { summary: `open ${ref.target} for writes` })),
   );
   for (const table of tables) tracker.setTable(table, { phase: 'cut-over' });
-  await attempt.time('switch', () => switchClients(run, { tables, command: plan.request.cutover.switchClients }));
+  const { cutover } = plan.request;
+  const clients = { tables, command: cutover.switchClients };
+  await attempt.time('switch', () => (wantsRedirect(cutover) ? waitForRedirect(run) : switchClients(run, clients)));
   attempt.endPause();
   attempt.reportPause();
   setUrgentTaskQueue(undefined);
@@ -42,14 +47,18 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     step('stopFenceGuard', { run: ref, epoch }, { summary: 'stop the fence guard' }),
   );
   for (const why of silent) tracker.notice(`a fence guard of attempt ${epoch} may still run: ${why}; it does no harm`);
-  if (plan.request.cutover.readOnlyAfterMark) await setReadOnly(run, input.tables);
+  if (cutover.readOnlyAfterMark || cutover.fence === 'hold') await setReadOnly(run, input.tables);
 }
 
 /** The last drain follows, and ships what a client that the application's fence has missed wrote until now. */
-async function setReadOnly({ tracker, ref, state }: Run, tables: TableName[]): Promise<void> {
+async function setReadOnly({ tracker, ref, state, plan }: Run, tables: TableName[]): Promise<void> {
   const summary = `make ${tables.length} tables of ${ref.source} READONLY`;
   await retryOnResume(tracker, { what: summary, policy }, () =>
-    step('setReadOnlyAfterMark', { run: ref, epoch: state.epoch, tables }, { summary }),
+    step(
+      'setReadOnlyAfterMark',
+      { run: ref, epoch: state.epoch, tables, ...(plan.request.cutover.fence === 'hold' && { isHeld: true }) },
+      { summary },
+    ),
   );
 }
 

@@ -33,6 +33,9 @@ export async function predictPause(run: Run, purpose: Purpose = {}): Promise<Cut
 
 export function rehearsePause(run: Run, purpose: Purpose = {}): Promise<CutoverForecast> {
   const { request } = run.plan;
+  const { rehearsedPause } = run.state;
+  const isRehearsed =
+    rehearsedPause?.fence === request.cutover.fence && rehearsedPause.tables === getLiveWave(run).length;
   return step(
     'predictCutover',
     {
@@ -43,6 +46,7 @@ export function rehearsePause(run: Run, purpose: Purpose = {}): Promise<CutoverF
       peerIds: getPeerIds(run),
       ...run.proofs.getCost(provenTables(run.tracker.status)),
       ...purpose,
+      ...(isRehearsed && { rehearsedPause }),
     },
     { summary: `predict the write pause; its limit is ${formatDuration(request.cutover.maxWritePauseMs)}` },
   );

@@ -3,8 +3,9 @@ import { NOTE_KINDS } from '../../../contract/notes.ts';
 import { describeOpenWork } from '../../open-work.ts';
 import { failWith, isCancelled, isStopped } from '../../workflow-failure.ts';
 import type { Phase } from '../define-phase.ts';
+import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
 import { restartWatch, startWatch } from '../monitor/watch.ts';
-import { retryOnResume } from '../retry-on-resume.ts';
+import { BEFORE_MARK, retryOnResume } from '../retry-on-resume.ts';
 import { waitForOpenSteps } from '../undo/open-steps.ts';
 import type { Run } from '../run.ts';
 import { isProven } from '../status/readiness.ts';
@@ -57,6 +58,7 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   startWatch(run);
   await takeBack?.(run);
   await dropUnusedWayBack(run);
+  if (hasUnneededHold(run)) await removeCoprocessors(run, BEFORE_MARK);
   run.bandwidth.isLifted = false;
   return false;
 }

@@ -1,14 +1,15 @@
 import { COPY_LIMITS } from '../../../contract/copy.ts';
 import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
-import type {
-  Approval,
-  CancelMigration,
-  ChangeCopyLimits,
-  CutOverWithout,
-  Rejection,
-  Remark,
-  Resume,
-  RetryTable,
+import {
+  type Approval,
+  type CancelMigration,
+  type ChangeCopyLimits,
+  type CutOverWithout,
+  REHEARSAL_PREFIX,
+  type Rejection,
+  type Remark,
+  type Resume,
+  type RetryTable,
 } from '../../../contract/migration/messages.ts';
 import type { FailBack, FailOver, StartCutover } from '../../../contract/migration/moves.ts';
 import { parseInstant } from '../../../contract/parse-time.ts';
@@ -25,12 +26,23 @@ type Fields = Record<string, unknown>;
 
 const LIMITS = Object.entries(COPY_LIMITS satisfies Record<keyof Omit<ChangeCopyLimits, 'by'>, object>);
 
+const plainApproval = body<Approval>(
+  { by: 'your name', digest: 'evidenceDigest of status' },
+  (raw) =>
+    hasText(raw, 'by', 'digest') &&
+    (raw['notAfter'] === undefined || isTime(raw['notAfter'])) &&
+    mayHaveFlag(raw, 'rehearse'),
+);
+
+function readApproval(raw: unknown): Approval | undefined {
+  const approval = plainApproval.read(raw);
+  if (approval?.digest.startsWith(REHEARSAL_PREFIX) !== true) return approval;
+  return { ...approval, digest: approval.digest.slice(REHEARSAL_PREFIX.length), rehearse: true };
+}
+
 /** The bodies are checked by hand, so that no schema library is loaded into Temporal's sandbox. */
 export const readBody = {
-  approval: body<Approval>(
-    { by: 'your name', digest: 'evidenceDigest of status' },
-    (raw) => hasText(raw, 'by', 'digest') && (raw['notAfter'] === undefined || isTime(raw['notAfter'])),
-  ),
+  approval: { example: plainApproval.example, read: readApproval },
   rejection: body<Rejection>(
     { by: 'your name', reason: 'why' },
     (raw) => hasText(raw, 'by') && mayHaveText(raw, 'reason'),

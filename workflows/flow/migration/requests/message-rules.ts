@@ -34,6 +34,10 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     refuse: refuseApproval,
     accept: (requests, approval) => {
       const { status } = requests.tracker;
+      if (approval.rehearse === true) {
+        requests.approval ??= approval;
+        return `approved by ${approval.by}: the rehearsal begins. Writes pause, and the clients stay on ${status.source}`;
+      }
       if (isSameApproval(requests, approval)) {
         const advice = describeSwitch(toShownStatus(status, approval));
         return `approved by ${approval.by} already: the cutover continues${advice === undefined ? '' : `; ${advice}`}`;
@@ -123,11 +127,15 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     accept: (requests, change) => requests.changeCopyLimits(change, who(change)),
   }),
   clientsSwitched: defineRule<Remark>({
-    description: 'Say that the clients use the target now, when no command does it.',
+    description: 'Say that the clients use the target now, when no command does it. It also ends a redirect.',
     body: readBody.remark,
-    refuse: (requests) =>
-      requests.tracker.isBlockedBy('clients') ? undefined : 'the migration does not wait for the clients now',
+    refuse: refuseSwitched,
     accept: (requests, remark) => {
+      const { redirect } = requests.tracker.status;
+      if (redirect !== undefined && !requests.tracker.isBlockedBy('clients')) {
+        requests.tracker.update({ redirect: { endedBy: who(remark), ...redirect } });
+        return `the redirect ends: a client that still looks its tables up on ${redirect.from} reads old rows, and cannot write`;
+      }
       requests.clientsSwitchedBy = who(remark);
       return 'noted: the clients use the target';
     },
@@ -135,8 +143,8 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
 };
 
 /** An operator whose answer was lost sends the same approval again. */
-function isSameApproval({ approval }: OperatorRequests, { by, digest }: Approval): boolean {
-  return approval?.by === by && approval.digest === digest;
+function isSameApproval({ approval }: OperatorRequests, { by, digest, rehearse = false }: Approval): boolean {
+  return approval?.by === by && approval.digest === digest && (approval.rehearse ?? false) === rehearse;
 }
 
 function refuseApproval(requests: OperatorRequests, approval: Approval): string | undefined {
@@ -165,6 +173,13 @@ function refuseApproval(requests: OperatorRequests, approval: Approval): string 
   if (!status.canCutOver || !isProven(status))
     return `too early: ${status.blockers.map(({ message }) => message).join('; ')}`;
   return undefined;
+}
+
+function refuseSwitched({ tracker }: OperatorRequests): string | undefined {
+  const { redirect, requested } = tracker.status;
+  if (tracker.isBlockedBy('clients')) return undefined;
+  if (redirect === undefined) return 'the migration does not wait for the clients now';
+  return requested && `the ${requested.move} needs the redirect; end it afterwards`;
 }
 
 function refuseCancel(requests: OperatorRequests, cancel: CancelMigration): string | undefined {

@@ -111,6 +111,7 @@ function refuseReturn(requests: OperatorRequests): string | undefined {
   const { status } = requests.tracker;
   const refused = refuseClosed(requests) ?? refuseSecondMove(requests) ?? refuseLostPeer(requests);
   if (refused !== undefined) return refused;
+  if (status.redirect?.endedBy !== undefined) return 'too early: the redirect is being removed';
   if (status.phase !== 'way-back') {
     const waits = status.blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
     return [`too early: the cutover has not ended, its phase is ${status.phase}`, ...waits].join('; ');

@@ -9,6 +9,7 @@ import {
   withOutage,
 } from '../../../contract/migration/describe-switch.ts';
 import { describeWayBack, describeWayBackAhead } from '../../../contract/migration/describe-way-back.ts';
+import { describeRedirect } from '../../../contract/migration/hold.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
 import type { Blocker } from '../../../contract/findings.ts';
 import { andMore, failure, lastNotice, refusedSignal, seconds, toDetails } from '../../details.ts';
@@ -28,6 +29,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
     failure,
     clients,
     wayBack,
+    redirect,
     failover,
     approval,
     cutoverChange,
@@ -66,6 +68,12 @@ function wayBack(status: MigrationStatus): string {
   const message = status.wayBack?.isRolledBack === true ? 'startCutover' : 'rollBack';
   const isOpen = status.phase === 'way-back';
   return `**${toMarkdownText(offer, 300)}**${isOpen ? `\n\nSend \`${message}\` to move the clients, or \`completeMigration\`.` : ''}`;
+}
+
+function redirect(status: MigrationStatus): string {
+  return describeRedirect(status.redirect, 3)
+    .map((line) => toMarkdownText(line, 200))
+    .join('\n\n');
 }
 
 function failover(status: MigrationStatus): string {
@@ -147,7 +155,7 @@ function cutover({ cutovers }: MigrationStatus): string {
   });
   const pause = last.writePauseMs === undefined ? '' : ` · writes paused ${seconds(last.writePauseMs)}`;
   const why = last.failure === undefined ? '' : `\n\n${toMarkdownText(last.failure.message, 200)}`;
-  return `**Cutover ${last.epoch}** ${last.outcome ?? 'running'}${pause}\n\n${steps.join(' · ')}${why}`;
+  return `**${last.isRehearsal ? 'Rehearsal' : 'Cutover'} ${last.epoch}** ${last.outcome ?? 'running'}${pause}\n\n${steps.join(' · ')}${why}`;
 }
 
 const WATCHED: ReadonlySet<string> = new Set([

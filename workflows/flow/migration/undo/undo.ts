@@ -1,4 +1,5 @@
 import { CancellationScope, CancelledFailure } from '@temporalio/workflow';
+import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { DURING_UNDO as policy, retryOnResume, waitForResume } from '../retry-on-resume.ts';
 import type { OperatorRequests } from '../requests/operator-requests.ts';
@@ -49,6 +50,7 @@ async function undoUnlessCutOver(run: Run, error: unknown): Promise<Error | unde
   tracker.enter(isClosing ? 'completing' : 'undoing');
   await endForgottenCopies(run, found.forgottenCopies);
   const leaks = await undoAll(run);
+  if (leaks === undefined && hasUnneededHold(run)) await removeCoprocessors(run, policy);
   // This needs the target, so it comes after the source has released its WALs.
   await dropWayBack(run, policy);
   if (isClosing) return leaks === undefined ? new WayBackIsClosed() : toEnding(requests, leaks);

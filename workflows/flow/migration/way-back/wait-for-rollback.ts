@@ -1,9 +1,9 @@
 import { CancelledFailure, condition } from '@temporalio/workflow';
-import type { MigrationReport } from '../../../contract/migration/status.ts';
 import { step } from '../../step-proxies.ts';
 import { definePhase, type Phase } from '../define-phase.ts';
+import { endAfterRedirect, followRedirect, isRedirectEnded, removeRedirect } from '../hold/redirect.ts';
 import { checkClustersNow } from '../monitor/watch.ts';
-import type { Run } from '../run.ts';
+import type { Ending, Run } from '../run.ts';
 
 /** Ends the work of a way back. Its undo is the normal end of the workflow. */
 export class WayBackIsClosed extends CancelledFailure {
@@ -29,15 +29,19 @@ export const waitForRollback: Phase = definePhase({ what: 'keep the way back' },
     if (isClosed()) throw new WayBackIsClosed();
     tracker.enter('way-back');
     history.stopIfLong();
+    if (isRedirectEnded(run)) await removeRedirect(run);
+    else if (tracker.status.redirect !== undefined) followRedirect(run);
     await checkClustersNow(run);
-    const isOver = (): boolean => tracker.status.requested !== undefined || isClosed() || history.isLong;
+    const isOver = (): boolean =>
+      tracker.status.requested !== undefined || isClosed() || history.isLong || isRedirectEnded(run);
     const waitMs = Math.max(1, Math.min(untilMs - Date.now(), FIGURES_EVERY_MS));
     await condition(isOver, waitMs, { summary: 'reads the size of the WALs, or closes the way back' });
   }
 });
 
 /** The report is that of the last cutover or rollback, which says where the clients are. Call it after an audit without leaks. */
-export function toLastMoveReport({ tracker }: Run): MigrationReport {
+export function endWithLastMove(run: Run): Ending | Promise<Ending> {
+  const { tracker } = run;
   const { moves = [] } = tracker.status;
   tracker.update({
     leftBehind: undefined,
@@ -47,6 +51,7 @@ export function toLastMoveReport({ tracker }: Run): MigrationReport {
     heldWals: undefined,
     leaks: [],
   });
+  if (tracker.status.redirect !== undefined) return endAfterRedirect(run);
   tracker.enter('done');
-  return tracker.toReport();
+  return { report: tracker.toReport() };
 }

@@ -1,0 +1,17 @@
+import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { readSide, readTables } from '../../facts/read-facts.ts';
+import { requireAcceptable } from '../../facts/require-acceptable.ts';
+import type { StepWorld } from '../../step/define-step.ts';
+import { judgeHold } from '../preflight/judge-hold.ts';
+
+/** The preflight of a hold that is asked for after the plan. @throws Failure `preflight.failed` with all reasons at once. */
+export async function requireHoldable(request: MigrationRequest, wave: TableName[], world: StepWorld): Promise<void> {
+  if (request.cutover.fence !== 'hold') return;
+  const [source, target] = await Promise.all([readSide(request.source, world), readSide(request.target, world)]);
+  const existing = wave.filter((table) => source.tableNames.includes(table));
+  const tables = await readTables({ tables: existing, source, target, families: request.families }, world);
+  // The redirect that a rollback leads back through is the run's own.
+  const findings = judgeHold({ request, source, target, tables }).filter(({ code }) => code !== 'redirect.open');
+  requireAcceptable(findings, { refusal: `The writes of ${request.source} cannot be held`, ...request });
+}

@@ -1,0 +1,33 @@
+import { Failure } from '../../workflows/contract/failure.ts';
+import { type Hold, type HoldOrder, readOrder, toHold } from '../migration/hold/orders.ts';
+import type { NoteValues } from '../run-record/note-values.ts';
+import { judgeQueue } from './settle-scope.ts';
+import { alterAsOwn, type Look } from './settling.ts';
+
+/** The coprocessor goes, however the run ends. A table that has moved is READONLY then, so that it stays fenced (H9). */
+export const lookAtHold: Look<NoteValues['hold']> = async ({ subject: table }, settling) => {
+  const { cluster } = settling;
+  const hold = toHold(settling);
+  // The locks come first: a change that is no longer queued then shows in the descriptor.
+  const [locks] = await cluster.readTableLocks([table]);
+  const found = await cluster.readTable(table);
+  if (found === undefined) return { state: 'settled', action: 'the table is gone' };
+  if (found.holds?.includes(hold.folder) !== true)
+    return judgeQueue(table, { waitsFor: locks?.waitsFor ?? [], settling });
+  const act = async (): Promise<void> => {
+    const order = await readOrder(hold);
+    await requireConcluded(hold, order);
+    const isFenced = order.moved.includes(table) || (order.mark !== undefined && order.tables.includes(table));
+    await alterAsOwn(settling, table, { removeHold: hold.folder, ...(isFenced && { readOnly: true }) });
+  };
+  return { state: 'there', action: 'remove the coprocessor', act };
+};
+
+/** Only the run of an attempt can say where the clients are. If someone has deleted its record, the tables stay fenced. */
+async function requireConcluded({ cluster }: Hold, { mark }: HoldOrder): Promise<void> {
+  const folder = mark?.slice(0, mark.lastIndexOf('/'));
+  if (folder === undefined || (await cluster.files.list(folder)).length === 0) return;
+  const runId = folder.slice(folder.lastIndexOf('/') + 1);
+  const message = `The hold on ${cluster.name} is the fence of run ${runId}. First run: temporal-hbase clean ${runId}`;
+  throw new Failure('run.active', message, { cluster: cluster.name });
+}

@@ -1,0 +1,18 @@
+import { holdWrites } from '../../../migration/hold/hold-writes.ts';
+import { defineActivity, openSide } from '../../../step/define-step.ts';
+
+/** A region may have opened without the coprocessor since the fence, and would then take writes behind the drain. */
+export const confirmHold = defineActivity({
+  name: 'confirmHold',
+  on: ({ run }) => run.source,
+  plan: () => ({
+    command: 'a Get to each region, which its coprocessor answers',
+    undo: 'none needed: it only looks',
+    doneWhen: 'every region still holds its writes',
+  }),
+  run: async ({ run, epoch, tables }, world) => {
+    const side = await openSide(run, world);
+    await holdWrites({ run, epoch, side, tables: tables.map(({ table }) => table) }, world);
+    return { changed: false };
+  },
+});

@@ -1,0 +1,49 @@
+/** The coprocessors of the fence `hold` come after an approval, and go as soon as no attempt and no client needs them. */
+import { toHoldId, wantsRedirect } from '../../../contract/migration/hold.ts';
+import type { Approval } from '../../../contract/migration/messages.ts';
+import type { ClusterName } from '../../../contract/names.ts';
+import type { RunRef } from '../../../contract/run.ts';
+import { removeHold } from '../../remove-hold.ts';
+import { step } from '../../step-proxies.ts';
+import { endsTheRun } from '../../workflow-failure.ts';
+import { openAttempt } from '../cutover/cutover-attempt.ts';
+import { BEFORE_MARK, type ResumePolicy, retryOnResume } from '../retry-on-resume.ts';
+import { getLiveWave, type Run } from '../run.ts';
+
+export function toHoldRef({ ref, plan }: Run, cluster: ClusterName): RunRef {
+  return { ...ref, runId: toHoldId(plan), source: cluster, target: cluster };
+}
+
+/** @returns false if the servers cannot run them. That counts as a failed attempt, so an operator can choose another fence. */
+export async function prepareHold(run: Run, { by }: Approval): Promise<boolean> {
+  const { tracker, plan, ref } = run;
+  const { cutover } = plan.request;
+  tracker.enter('preparing');
+  tracker.update({ holds: [...new Set([...(tracker.status.holds ?? []), ref.source])] });
+  const tables = getLiveWave(run).map(({ table, regions, replicas }) => ({ table, regions, replicas }));
+  const input = { run: ref, tables, redirect: wantsRedirect(cutover) };
+  try {
+    await step('installHold', input, { summary: `add the coprocessor of the hold to ${tables.length} tables` });
+    return true;
+  } catch (error) {
+    if (endsTheRun(error)) throw error;
+    openAttempt(run, by).fail(error);
+    if (hasUnneededHold(run)) await removeCoprocessors(run, BEFORE_MARK);
+    return false;
+  }
+}
+
+/** A run that was reset may have forgotten that it has installed them. While a redirect lasts, all of them stay. */
+export function hasUnneededHold({ tracker: { status }, plan }: Run): boolean {
+  return status.redirect === undefined && (status.holds !== undefined || plan.request.cutover.fence === 'hold');
+}
+
+/** Call it only while no attempt is open. */
+export async function removeCoprocessors(run: Run, policy: ResumePolicy): Promise<void> {
+  const { tracker, ref } = run;
+  for (const cluster of new Set([ref.source, ...(tracker.status.holds ?? [])]))
+    await retryOnResume(tracker, { what: `remove the coprocessors from ${cluster}`, policy }, () =>
+      removeHold(toHoldRef(run, cluster), { provenBy: ref.runId }),
+    );
+  tracker.update({ holds: undefined });
+}
