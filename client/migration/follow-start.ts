@@ -34,5 +34,5 @@ export async function followStart(
 
 /** Such a run continues for days or years, with nothing left to wait for. */
 function hasArrived({ phase }: MigrationStatus): boolean {
-  return phase === 'replicating' || phase === 'way-back';
+  return phase === 'replicating' || phase === 'way-back' || phase === 'redirecting';
 }

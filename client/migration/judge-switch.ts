@@ -3,7 +3,7 @@ import { isSwitchedByPerson } from '../../workflows/contract/migration/describe-
 import type { CutoverAttempt, MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toCommands } from '../render/migration/to-commands.ts';
 
-const PAST_SWITCH: ReadonlySet<MigrationPhase> = new Set(['completing', 'failed-over', 'done']);
+const PAST_SWITCH: ReadonlySet<MigrationPhase> = new Set(['completing', 'redirecting', 'failed-over', 'done']);
 /** The run ends with a failure of its own. */
 const ENDING: ReadonlySet<MigrationPhase> = new Set(['cancelling', 'undoing', 'cancelled', 'failed']);
 
@@ -13,11 +13,16 @@ const ENDING: ReadonlySet<MigrationPhase> = new Set(['cancelling', 'undoing', 'c
  * @param before is the status right before the approval was sent.
  * @throws Failure if the clients must stay on the source, or if the run cannot move them by itself.
  */
-export function judgeSwitch(status: MigrationStatus, before: MigrationStatus): 'wait' | 'switch-now' | 'switched' {
+export function judgeSwitch(
+  status: MigrationStatus,
+  before: MigrationStatus,
+): 'wait' | 'switch-now' | 'switched' | 'rehearsed' {
   const { phase, cutovers, moves = [] } = status;
   const attempt = cutovers.at(-1);
   // A way back begins with an empty list of attempts.
   if (moves.length > (before.moves?.length ?? 0)) return 'switched';
+  const ended = listFailed(cutovers).slice(listFailed(before.cutovers).length).at(-1);
+  if (ended?.isRehearsal && ended.failure === undefined) return 'rehearsed';
   if (isSwitchedByPerson(status)) return 'switch-now';
   if (attempt?.steps.some(({ name, outcome }) => name === 'switch' && outcome === 'ok')) return 'switched';
   if (attempt?.outcome === 'cut-over' || status.failover?.confirmed !== undefined) {

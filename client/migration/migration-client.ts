@@ -3,11 +3,12 @@ import { WorkflowExecutionAlreadyStartedError, WorkflowIdConflictPolicy } from '
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { ChangeCutover } from '../../workflows/contract/migration/cutover-change.ts';
 import {
-  MESSAGES,
   type Approval,
   type CancelMigration,
   type ChangeCopyLimits,
   type CutOverWithout,
+  MESSAGES,
+  REHEARSAL_PREFIX,
   type Rejection,
   type Resume,
 } from '../../workflows/contract/migration/messages.ts';
@@ -105,7 +106,8 @@ export class MigrationClient extends ClusterClient {
    * @throws `message.refused` when it is too early, or when the digest is out of date.
    */
   approveCutover(workflowId: string, approval: Approval): Promise<string> {
-    return this.#update(workflowId, MESSAGES.approveCutover, approval);
+    const digest = approval.rehearse === true ? `${REHEARSAL_PREFIX}${approval.digest}` : approval.digest;
+    return this.#update(workflowId, MESSAGES.approveCutover, { ...approval, digest });
   }
 
   /** Forbids the cutover until `resume` with the code `rejected`. */

@@ -108,7 +108,7 @@ export const cancelCommand = defineMessage<CancelFlags>({
 });
 
 export const switchedCommand = defineMessage({
-  brief: 'Confirm that the clients now write to the target (if there is no switch command)',
+  brief: 'Confirm that the clients now write to the target (if there is no switch command); ends a redirect',
   examples: ['temporal-hbase switched migrate-dc-exit-1'],
   flags: {},
   send: (client, { workflowId, by }) => client.clientsSwitched(workflowId, by),

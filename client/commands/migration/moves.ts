@@ -12,7 +12,7 @@ import { REQUEST_FLAGS, type RequestFlags } from './request-flags.ts';
 
 type CutoverFlags = Pick<
   RequestFlags,
-  'input' | 'maxWritePause' | 'fence' | 'switchClients' | 'rollbackWindow' | 'approvers' | 'acceptWarnings'
+  'input' | 'maxWritePause' | 'fence' | 'redirect' | 'switchClients' | 'rollbackWindow' | 'approvers' | 'acceptWarnings'
 > & { wait?: boolean };
 
 const WAIT_FOR_GATE = flag('Follow it until it asks for the approval; Ctrl-C leaves it running');
@@ -21,6 +21,7 @@ const CUTOVER_FLAGS = {
   input: text('JSON file with "cutover" and "acceptWarnings", - for standard input (default: flags only)', 'file'),
   maxWritePause: REQUEST_FLAGS.maxWritePause,
   fence: REQUEST_FLAGS.fence,
+  redirect: REQUEST_FLAGS.redirect,
   switchClients: REQUEST_FLAGS.switchClients,
   rollbackWindow: REQUEST_FLAGS.rollbackWindow,
   approvers: REQUEST_FLAGS.approvers,
@@ -87,7 +88,8 @@ export const completeCommand = defineMessage({
 
 async function readCutover({ input: file, acceptWarnings, approvers, ...flags }: CutoverFlags): Promise<CutoverInput> {
   const { maxWritePause, fence, switchClients, rollbackWindow } = flags;
-  const cutover = { maxWritePause, fence, switchClients, rollbackWindow, approvers: splitList(approvers) };
+  const redirect = flags.redirect === true ? true : undefined;
+  const cutover = { maxWritePause, fence, redirect, switchClients, rollbackWindow, approvers: splitList(approvers) };
   const settings = readFields({ file, options: { cutover, acceptWarnings: splitList(acceptWarnings) } });
   const { parseCutover } = await import('../../../workflows/contract/migration/requests/start-cutover.ts');
   parseCutover(settings);

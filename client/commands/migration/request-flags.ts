@@ -14,7 +14,8 @@ export interface RequestFlags {
   name?: string;
   via?: CopyWay;
   maxWritePause?: string;
-  fence?: 'readonly' | 'disable' | 'command';
+  fence?: 'readonly' | 'disable' | 'command' | 'hold';
+  redirect?: boolean;
   switchClients?: string;
   rollbackWindow?: string;
   acceptWarnings?: string;
@@ -37,10 +38,11 @@ export const REQUEST_FLAGS: FlagParametersForType<RequestFlags, AppContext> = {
   maxWritePause: text('Longest allowed write pause (default: 30s)', '30s'),
   fence: {
     kind: 'enum',
-    values: ['readonly', 'disable', 'command'],
+    values: ['readonly', 'disable', 'command', 'hold'],
     brief: 'How writes are stopped (default: readonly)',
     optional: true,
   },
+  redirect: flag('With --fence hold: after the cutover, the source sends running clients to the target'),
   switchClients: text(
     'Command of the clusters file that switches the clients (default: a person switches them)',
     'name',
@@ -88,6 +90,7 @@ export async function readMigration(flags: RequestFlags): Promise<MigrateTablesI
     cutover: {
       maxWritePause,
       fence,
+      redirect: flags.redirect === true ? true : undefined,
       switchClients,
       rollbackWindow: flags.rollbackWindow,
       approvers: splitList(flags.approvers),

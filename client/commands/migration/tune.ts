@@ -61,14 +61,17 @@ export const tuneCommand = defineMessage<Limits & SettingFlags>({
     maxWritePause: text('Longest allowed write pause (default: as it is)', '2m'),
     fence: {
       kind: 'enum',
-      values: ['readonly', 'disable', 'command'],
+      values: ['readonly', 'disable', 'command', 'hold'],
       brief: 'How writes are stopped (default: as it is)',
       optional: true,
     },
     fenceCommand: text('Command of the clusters file that fences the application (default: as it is)', 'name'),
     switchClients: text('Command of the clusters file that switches the clients (default: as it is)', 'name'),
     rollbackWindow: text('How long a rollback stays possible after the cutover (default: as it is)', '48h'),
-    acceptWarnings: text('Codes of warnings about the way back you accept, comma-separated (default: none)', 'codes'),
+    acceptWarnings: text(
+      'Codes of warnings you accept, of the way back or a hold, comma-separated (default: none)',
+      'codes',
+    ),
   },
   async send(client, sending) {
     const { workflowId, by, flags } = sending;

@@ -1,6 +1,7 @@
 /** The card of one open migration or replication. */
 import { needsPerson } from '../../../workflows/contract/findings.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
+import { describeRedirect } from '../../../workflows/contract/migration/hold.ts';
 import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { MigrationPhase, MigrationStatus, TableStatus } from '../../../workflows/contract/migration/status.ts';
 import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
@@ -36,13 +37,17 @@ const MIGRATION: Recipe = [
   ['cutover', 'cutting-over'],
   ['clean up', 'completing', 'done'],
 ];
+const AFTER_CUTOVER: readonly Recipe[] = [
+  [...MIGRATION, ['way back', 'way-back']],
+  [...MIGRATION, ['redirect', 'redirecting']],
+];
 /** The first one that has the phase is shown. An undo is in none. */
 const RECIPES: Record<'migration' | 'replication', readonly Recipe[]> = {
-  migration: [MIGRATION, [...MIGRATION, ['way back', 'way-back']]],
+  migration: [MIGRATION, ...AFTER_CUTOVER],
   replication: [
     [...COPY, ['replicate', 'replicating']],
     [...COPY, ['replicate'], ['failover', 'failing-over', 'failed-over']],
-    [...MIGRATION, ['way back', 'way-back']],
+    ...AFTER_CUTOVER,
   ],
 };
 
@@ -112,7 +117,13 @@ function renderFigures(view: StatusView, { run, toTyped }: { run: JudgedRun; toT
   const hasLag = SHIPPING.has(phase) || run.lags.length > 0;
   return [
     ...advice.map((text) => renderTrouble(toTyped(text))),
-    ...[describeWayBack(status) ?? [], passing].flat().map((text) => `<p>${escapeHtml(text)}</p>`),
+    ...[
+      describeWayBack(status) ?? [],
+      describeRedirect(status.redirect, MOST_TROUBLES).map((line) => toCommands(line, status)),
+      passing,
+    ]
+      .flat()
+      .map((text) => `<p>${escapeHtml(text)}</p>`),
     renderFacts([
       ['Progress', renderProgress(view)],
       ['Now', renderWork(view.progress)],

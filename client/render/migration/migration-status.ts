@@ -3,6 +3,7 @@ import { describeFailover } from '../../../workflows/contract/migration/describe
 import { describeLocality } from '../../../workflows/contract/migration/describe-locality.ts';
 import { describeSwitch, warnOfOutage } from '../../../workflows/contract/migration/describe-switch.ts';
 import { describeWayBack, describeWayBackAhead } from '../../../workflows/contract/migration/describe-way-back.ts';
+import { describeRedirect } from '../../../workflows/contract/migration/hold.ts';
 import { formatFailed } from '../failed.ts';
 import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
 import type {
@@ -43,6 +44,7 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     `${status.workflowId}: ${describePhase(status, nowMs)}${status.paused ? ' (paused)' : ''}`,
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
     ...formatWayBack(status),
+    ...describeRedirect(status.redirect, 20).map((line) => `  ${toCommands(line, status)}`),
     ...formatFailover(status),
     ...(status.changedCutover ? [`  ${describeCutoverChange(status.changedCutover)}`] : []),
     ...formatCopyForecast(status, progress),

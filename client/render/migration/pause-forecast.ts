@@ -20,11 +20,14 @@ export function formatPause(status: MigrationStatus): string[] {
 /** The forecast of a plan, with the options that would make it fit. */
 export function formatPlannedPause({ plan: { pauseForecast }, waves = [] }: Omit<PlanReport, 'steps'>): string[] {
   if (pauseForecast === undefined) return [];
-  const { neededBoundMs, reason } = pauseForecast;
+  const { neededBoundMs, holdPauseMs, reason } = pauseForecast;
   return [
     describeForecast(pauseForecast),
     reason,
     'this is an estimate: the run measures the clusters, and shows its forecast before the approval',
+    ...(holdPauseMs === undefined
+      ? []
+      : [`recommended: --fence hold reopens no region, and pauses writes for about ${formatDuration(holdPauseMs)}`]),
     ...(neededBoundMs === undefined ? [] : [`one wave fits with --max-write-pause ${formatBound(neededBoundMs)}`]),
     ...(waves.length === 0 ? [] : [`or migrate ${waves.length} waves, one after another:`, ...waves.map(formatWave)]),
   ];
