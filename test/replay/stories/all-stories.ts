@@ -1,5 +1,6 @@
 import { BACKUP_STORIES } from './backup-stories.ts';
 import { CHANGE_STORIES } from './change-stories.ts';
+import { HOLD_STORIES } from './hold-stories.ts';
 import { MIGRATION_STORIES } from './migration-stories.ts';
 import { MOVE_STORIES } from './move-stories.ts';
 import { ROOT_COPY_STORIES } from './root-copy-stories.ts';
@@ -14,6 +15,7 @@ export const STORIES = [
   WAIT_STORIES,
   MOVE_STORIES,
   CHANGE_STORIES,
+  HOLD_STORIES,
   BACKUP_STORIES,
   SNAPSHOT_STORIES,
   SMALL_STORIES,

@@ -1,4 +1,5 @@
 import type { CommandCall, CommandResult } from '../../../activities/step/deps.ts';
+import { lookUp } from '../../model/holds.ts';
 import { createLedger, type Ledger } from '../../model/ledger.ts';
 import { FENCE_COMMAND } from '../../model/model-deps.ts';
 import type { ModelClock } from '../../model/clock.ts';
@@ -47,7 +48,7 @@ export function startClients({ world, clock, random, scenario }: ClientsOptions)
   const hidden: string[] = [];
   const loads: Clients['loads'] = [];
   const homes = new Map<string, string>();
-  const homeOf = (table: string): string => homes.get(table) ?? 'old';
+  const homeOf = (table: string): string => lookUp(world.member(homes.get(table) ?? 'old').state, table);
   let fenced = new Set<string>();
   let pauseMs = scenario.writePauseMs;
   const writer = startModelWriter({

@@ -86,6 +86,10 @@ export async function clean(schedule: Schedule): Promise<Cleaned> {
   const runs = await findLeaksEverywhere(schedule);
   if (runs instanceof Error) return { broken: [`I5: findLeaks: ${runs.message}`], residues: [] };
   for (const { run } of runs as RunOverview[]) {
+    // The clean-up of a migration takes a hold with it, unless clients need that.
+    const isHold = run.runId.startsWith('h') && !run.runId.startsWith('hold_');
+    if (isHold && !((await findLeaksEverywhere(schedule)) as RunOverview[]).some((one) => one.run.runId === run.runId))
+      continue;
     const report = await cleanUntilClean(schedule, run.runId);
     if (report instanceof Error) cleaned.broken.push(`I5: cleanRun: ${report.message}`);
     else cleaned.residues.push(...(report as CleanReport).residues.map(describeResidue));

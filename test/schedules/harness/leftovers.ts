@@ -17,6 +17,9 @@ function listMember({ state }: ModelMember): [string, string][] {
   ];
   const files = [...state.fileSystem.nodes.keys()];
   return [
+    ...[...(state.metaHolds ?? []), ...[...state.tables.values()].flatMap(({ holds = [] }) => holds)].map((folder) =>
+      line('coprocessor', folder),
+    ),
     ...[...state.namespaces].map((name) => line('namespace', name)),
     ...[...state.peers.values()].map(({ id, enabled, tables }) =>
       line('peer', id, JSON.stringify({ enabled, tables })),

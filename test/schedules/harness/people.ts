@@ -86,6 +86,10 @@ function act(options: PersonOptions, memory: Memory, status: MigrationStatus): v
     handle.signal('clientsSwitched', {});
     return;
   }
+  if (status.phase === 'redirecting') {
+    for (const table of scenario.tables) clients.switchOver([table], clients.homeOf(table));
+    return handle.signal('clientsSwitched', {});
+  }
   if (hasCutOver || scenario.person.isAway) return;
   // Also into a pause, a rejection or quiet hours, where the status says that it cannot cut over.
   if (status.canCutOver || status.blockers.some(({ code }) => code === 'approval')) decide(options, memory, status);

@@ -1,4 +1,5 @@
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
+import { isHeld } from '../../model/holds.ts';
 import { readCells } from '../../model/row-verbs.ts';
 import { requireTable } from '../../model/state.ts';
 import type { ModelMember, ModelWorld } from '../../model/world.ts';
@@ -52,7 +53,7 @@ function isByCommand({ input }: Pick<Scenario, 'input'>, on: string): boolean {
 
 function judgeFence({ state }: ModelMember, name: string): string[] {
   const table = state.tables.get(name);
-  if (!table?.enabled) return [];
+  if (!table?.enabled || isHeld(state, table)) return [];
   const open = table.regions.filter((region) => !region.readOnly && region.server !== undefined);
   return open.length === 0 ? [] : [`${open.length} regions of ${name} on the source take writes`];
 }

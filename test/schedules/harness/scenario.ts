@@ -99,7 +99,28 @@ const ACCIDENTS = [
 ] as const;
 export type AccidentKind = (typeof ACCIDENTS)[number];
 
+/** The seeds from here on have the fence `hold`, so that each earlier one keeps its story. */
+export const FIRST_SEED_OF_HOLD = 5_000_000;
+export const HOLD_WARNINGS = ['hold.clients', 'redirect.clients'];
+
 export function createScenario(seed: number, random: Random): Scenario {
+  const scenario = drawScenario(seed, random);
+  if (seed < FIRST_SEED_OF_HOLD) return scenario;
+  const { input, traits } = scenario;
+  const { fenceCommand: _command, readOnlyAfterMark: _readOnly, ...cutover } = input.cutover!;
+  const redirect = random.fork('redirect').chance(0.6) && { redirect: true, switchClients: undefined };
+  return {
+    ...scenario,
+    traits: { ...traits, old: { ...traits['old'], lineOne: false, version: '2.6.6' } },
+    input: {
+      ...input,
+      cutover: { ...cutover, fence: 'hold', ...redirect },
+      acceptWarnings: [...input.acceptWarnings!, ...HOLD_WARNINGS],
+    },
+  };
+}
+
+function drawScenario(seed: number, random: Random): Scenario {
   const tables = ['shop:orders', 'shop:items', 'audit'].slice(0, random.between(1, 3));
   return {
     seed,

@@ -1,4 +1,5 @@
 import type { VirtualClock } from '../../model/clock.ts';
+import { isHeld } from '../../model/holds.ts';
 import type { TableState } from '../../model/state.ts';
 import { LOCK_OF_OTHERS } from '../../model/tables.ts';
 import type { ModelMember, ModelWorld } from '../../model/world.ts';
@@ -90,6 +91,7 @@ function isFenced(
   { table, pause }: { table: TableState; pause: Pause | undefined },
 ): boolean {
   if (state.name === 'old' && clients.isFenced(table.name)) return true;
+  if (table.holds && isHeld(state, table)) return true;
   if (table.regions.some(({ readOnly, server }) => readOnly && server !== undefined)) return true;
   return pause !== undefined && (table.readOnly || !table.enabled);
 }
