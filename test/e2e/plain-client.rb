@@ -111,6 +111,11 @@ rescue java.util.concurrent.ExecutionException, java.io.IOException => e
   e.message
 end
 
+def split_at(name, key)
+  row = key.to_java_bytes
+  plain_admin.splitRegionAsync(regions(name).find { |region| region.containsRow(row) }.getRegionName, row).get
+end
+
 def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end

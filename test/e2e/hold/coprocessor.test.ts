@@ -1,0 +1,233 @@
+/** The rules of docs/internals/hold.md, on the coprocessors alone. HBase's shell is the client and the judge. */
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
+import { type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
+import { runShell } from '../migrate/run-shell.ts';
+import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { listAborts, listTraces } from './traces.ts';
+
+const META = 'hbase:meta';
+const WRITES = 'put unlogged batch delete increment append check atomic';
+const OPEN = `ok: get scan ${WRITES}`;
+const HELD = `ok: get scan; held: ${WRITES}`;
+const SOON = { timeout: 90_000 };
+
+let sandbox: StartedSandbox;
+let opened: OpenedClusters;
+let onOld: PlainClient;
+let onNew: PlainClient;
+let tables = 0;
+
+beforeAll(async () => {
+  sandbox = await startSandbox({ acl: true, pinnedTemporal: true });
+  opened = openClusters(sandbox.clustersFile);
+  [onOld, onNew] = [openPlainClient(sandbox.clusters.old), openPlainClient(sandbox.clusters.new)];
+  const commands = `instance_eval(File.read('${path.join(import.meta.dirname, 'coprocessor.rb')}'))`;
+  await Promise.all([onOld.run(commands, "create 'other', 'd'"), onNew.run(commands)]);
+});
+afterEach(async () => {
+  expect([await listAborts(sandbox), await onOld.run("try_calls 'other'")]).toEqual([[], OPEN]);
+});
+afterAll(async () => {
+  for (const one of [onOld, onNew, opened, sandbox]) await one?.[Symbol.asyncDispose]();
+});
+
+async function createHold({ target }: { target?: string } = {}) {
+  const cluster = opened.cluster('old');
+  const table = `t${(tables += 1)}`;
+  const folder = `/user/hbase/holds/${table}`;
+  const mark = `${folder}-run/mark-1.json`;
+  let number = 0;
+  const order = (more: object) => {
+    const content = { number: (number += 1), tables: [table], moved: [], target, ...more };
+    return cluster.files.create(`${folder}/order-00000${number}.json`, JSON.stringify(content));
+  };
+  await onOld.run(`create '${table}', 'd', SPLITS => ['r010']`, `fill '${table}', 'd', 1..20`);
+  await cluster.placeHoldJar(folder);
+  await order({});
+  const probe = () => cluster.probeHold(table, folder);
+  const until = (stage: string) =>
+    expect.poll(async () => Object.keys(await probe()), SOON).toEqual([`${number} ${stage}`]);
+  const altered = target === undefined ? [table] : [table, META];
+  return {
+    cluster,
+    table,
+    folder,
+    mark,
+    order,
+    probe,
+    until,
+    async install() {
+      for (const one of altered) await cluster.alterTable(one, { addHold: folder });
+    },
+    fence: () => order({ mark }).then(() => until('HOLDING')),
+    decide: (decision: string, file = mark) => cluster.files.create(file, JSON.stringify({ decision })),
+    calls: () => onOld.run(`try_calls '${table}'`),
+    async [Symbol.asyncDispose]() {
+      for (const one of altered) await cluster.alterTable(one, { removeHold: folder });
+    },
+  };
+}
+
+async function restartServer() {
+  await sandbox.clusters.old.killRegionServer(1);
+  await sandbox.clusters.old.startRegionServer(1);
+  await expect.poll(() => onOld.run("try_calls 'other'"), SOON).toBe(OPEN);
+}
+
+test('it holds each way of writing, also in regions that reopen or split, until a mark alone gives writes back', async () => {
+  await using hold = await createHold();
+  await hold.install();
+  await hold.until('OPEN');
+  expect(await hold.calls()).toBe(OPEN);
+  await onOld.run(`load_rows '${hold.table}', 1..2, 'early'`);
+  await hold.fence();
+  const cells = await onOld.readCells(hold.table);
+  const loading = onOld.run(`load_rows '${hold.table}', 15..16, 'late'`);
+  expect(await hold.calls()).toBe(HELD);
+  await onOld.run(`reopen_regions '${hold.table}'`, `split_at '${hold.table}', 'r005'`);
+  await hold.cluster.files.create(hold.mark, '{"decision":"unf');
+  await hold.until('HOLDING');
+  expect([await hold.calls(), await onOld.readCells(hold.table)]).toEqual([HELD, cells]);
+
+  await hold.decide('unfence', `${hold.mark}.settled`);
+  await expect.poll(hold.calls, SOON).toBe(OPEN);
+  await loading;
+  expect((await onOld.readCells(hold.table)).filter((cell) => cell.endsWith('=late'))).toHaveLength(2);
+});
+
+test('no cell of busy writers comes after the confirmation', async () => {
+  await using hold = await createHold();
+  await hold.install();
+  await hold.until('OPEN');
+  const writing = Array.from({ length: 4 }, () =>
+    onOld.run(`20.times { fill '${hold.table}', 'd', 1..4000, rand.to_s }`),
+  );
+  await expect.poll(() => onOld.run(`count '${hold.table}'`), SOON).toBe('4000');
+  await hold.fence();
+  const digest = await onOld.run(`digest_cells '${hold.table}'`);
+  expect([await hold.calls(), await onOld.run(`digest_cells '${hold.table}'`)]).toEqual([HELD, digest]);
+  await hold.decide('unfence');
+  await Promise.all(writing);
+  expect(await onOld.run(`digest_cells '${hold.table}'`)).not.toBe(digest);
+});
+
+test('after the mark the source takes no write: not after a restart, and not when the hold is deleted', async () => {
+  await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
+  const { cluster, table, folder } = hold;
+  await onNew.run(`create '${table}', 'd'`);
+  await hold.install();
+  await hold.fence();
+  const readOwn = () => cluster.digestRange({ table, startRow: '', stopRow: '', limit: 100 });
+  const own = await readOwn();
+  await hold.decide('cut-over');
+  await restartServer();
+  await expect.poll(hold.calls, SOON).toBe(OPEN);
+  expect(await onOld.readCells(table)).toEqual(await onNew.readCells(table));
+
+  await cluster.alterTable(table, { readOnly: true });
+  await hold.order({ tables: [], moved: [table] });
+  await hold.until('MOVED');
+  // This fills the shell's cache with the regions of the source, which are READONLY now.
+  await onOld.run(
+    `plain_connection.clearRegionLocationCache`,
+    `plain_connection.getRegionLocator(table_name('${table}')).getAllRegionLocations`,
+    `fill '${table}', 'd', 30..30`,
+  );
+  expect((await onNew.readCells(table)).at(-1)).toMatch(/^r030/);
+
+  await cluster.files.remove(folder, { recursive: true });
+  await restartServer();
+  await expect.poll(hold.calls, SOON).toBe(`ok: get scan; readonly: ${WRITES}`);
+  expect(await readOwn()).toEqual(own);
+});
+
+test('a target that cannot be reached delays no look-up, and gets no client a stale row', async () => {
+  await using hold = await createHold({ target: `${sandbox.clusters.new.zkQuorum}:/no-cluster` });
+  await hold.install();
+  await hold.fence();
+  await hold.decide('cut-over');
+  await expect
+    .poll(() => hold.cluster.probeRedirect(hold.folder), SOON)
+    .toMatchObject({ redirected: [hold.table], problem: expect.any(String) });
+  expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([`held: get scan ${WRITES}`, OPEN]);
+});
+
+test.each([
+  ['is missing', 'hdfs.delete(hdfs_path(JAR), false)'],
+  ['cannot be read', "hdfs.setPermission(hdfs_path(JAR), org.apache.hadoop.fs.permission.FsPermission.new('000'))"],
+  ['is damaged', "overwrite_file JAR, 'no jar'"],
+  ...['Internals', 'Orders', 'View$Stage', 'TargetRegions'].map((name) => [
+    `lacks ${name}`,
+    `remove_class JAR, '${name}'`,
+  ]),
+])('a jar that %s stops no server and no table, and confirms nothing', async (_what, damage) => {
+  await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
+  await onOld.run(damage.replace('JAR', `'${hold.folder}/hold.jar'`));
+  await hold.install();
+  expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([OPEN, OPEN]);
+  expect(await hold.cluster.probeRedirect(hold.folder)).toBeUndefined();
+  if (!damage.includes('TargetRegions')) expect(await hold.probe()).toEqual({ ABSENT: 2 });
+});
+
+test("our snapshots lack it, and a user's snapshot restores on both clusters as an open table", async () => {
+  await using hold = await createHold();
+  const { cluster, table } = hold;
+  const { holds: _none, ...before } = (await cluster.readTable(table))!;
+  await hold.install();
+  await hold.fence();
+  expect(await cluster.readTable(table)).toEqual({ ...before, holds: [hold.folder] });
+  await cluster.takeSnapshot('thb_test_own', table);
+  await onOld.run(
+    `snapshot '${table}', 'users'`,
+    "clone_snapshot 'users', 'clone'",
+    "clone_snapshot 'thb_test_own', 'own'",
+  );
+  expect([await listTraces(onOld, ['own']), await onOld.run("try_calls 'clone'")]).toEqual([[], OPEN]);
+
+  const tool = 'org.apache.hadoop.hbase.snapshot.ExportSnapshot.new';
+  const words = `%w[-snapshot users -copy-to ${sandbox.clusters.new.rootDir}].to_java(:string)`;
+  expect(
+    await onOld.run(
+      `org.apache.hadoop.util.ToolRunner.run(org.apache.hadoop.hbase.HBaseConfiguration.create, ${tool}, ${words})`,
+    ),
+  ).toBe('0');
+  await onNew.run(`clone_snapshot 'users', '${table}'`, `set_read_only '${table}', false`);
+  expect(await onNew.run(`try_calls '${table}'`)).toBe(OPEN);
+});
+
+test('two holds share hbase:meta, and the settings of a table come back with the last one', async () => {
+  const target = sandbox.clusters.new.clusterKey;
+  const [first, second] = [await createHold({ target }), await createHold({ target })];
+  await first.cluster.alterTable(first.table, { attributes: { 'hbase.coprocessor.abortonerror': 'true' } });
+  await first.install();
+  await second.install();
+  await first[Symbol.asyncDispose]();
+  await expect.poll(() => second.cluster.probeRedirect(second.folder), SOON).toMatchObject({ order: 1 });
+  expect(await onOld.run(`setting '${META}', 'hbase.coprocessor.abortonerror'`)).toBe('false');
+  await second[Symbol.asyncDispose]();
+  expect(await listTraces(onOld, [META, second.table])).toEqual([]);
+  expect(await onOld.run(`setting '${first.table}', 'hbase.coprocessor.abortonerror'`)).toBe('true');
+});
+
+test('another user can neither give an order nor pass the permissions of the table', async () => {
+  await using hold = await createHold();
+  await hold.install();
+  const order = `org.apache.hadoop.fs.Path.new('${hold.folder}/order-000009.json')`;
+  const create = `${order}.getFileSystem(@hbase.configuration).create(${order})`;
+  await expect(runShell(sandbox.clusters.old, [create], 'guest')).rejects.toThrow(/Permission denied/);
+  await expect(runShell(sandbox.clusters.old, [`scan '${hold.table}'`], 'guest')).rejects.toThrow(
+    /Insufficient permissions/,
+  );
+});
+
+test('the lines of the manual remove it by hand', async () => {
+  const hold = await createHold({ target: sandbox.clusters.new.clusterKey });
+  await hold.install();
+  const manual = await readFile(path.join(import.meta.dirname, '../../../docs/hold.md'), 'utf8');
+  const lines = /```ruby\n([^`]+)\n```/.exec(manual)![1]!.replaceAll('shop:orders', hold.table);
+  await onOld.run(...lines.split('\n'));
+  expect([await listTraces(onOld, [META, hold.table]), await hold.calls()]).toEqual([[], OPEN]);
+});

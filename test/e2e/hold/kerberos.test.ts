@@ -1,0 +1,6 @@
+import { test } from 'vitest';
+import { expectUnnoticedMoves } from './move-stock-clients.ts';
+
+test('stock clients notice no cutover and no rollback: Kerberos', { timeout: 1_200_000 }, () =>
+  expectUnnoticedMoves({ kerberos: true }),
+);

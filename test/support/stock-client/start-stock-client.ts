@@ -1,0 +1,98 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import type { SandboxDescription } from '../../../sandbox/index.ts';
+import { waitUntil } from '../wait-until.ts';
+
+type Cluster = 'old' | 'new';
+
+export interface ClientReport {
+  errors: string[];
+  /** Answers and cells that differ from what was acknowledged. */
+  wrong: string[];
+  rounds: number[];
+  longestCallMs: number;
+}
+
+interface ClientOptions {
+  table: string;
+  /** The cluster whose jars it uses. */
+  jarsOf?: Cluster;
+  pauseMs?: number;
+}
+
+export const UNHARMED = { errors: [], wrong: [] };
+
+/** A line for HBase's shell. With several versions, a write that was applied twice shows. */
+export function toCreate(table: string, regions: number, versions = 3): string {
+  return `create '${table}', {NAME => 'a', VERSIONS => ${versions}}, {NUMREGIONS => ${regions}, SPLITALGO => 'HexStringSplit'}`;
+}
+
+/** Runs StockClient.java, which knows only `old`, and resolves when each kind of call has succeeded. */
+export async function startStockClient(sandbox: SandboxDescription, options: ClientOptions) {
+  const { table, jarsOf = 'old', pauseMs = 400 } = options;
+  const { clusters } = sandbox;
+  const args = ['StockClient', clusters.old.clusterKey, table, jarsOf, String(pauseMs)];
+  const env = { ...process.env, HBASE_CLASSPATH: await compileClients(sandbox) };
+  const child = spawn(path.join(clusters[jarsOf].binDir, 'hbase'), args, { env });
+  const closed = once(child, 'close');
+  let log = '';
+  child.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-3_000)));
+  child.stdin.on('error', (error) => (log += `\n${error.message}`));
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  let longestCallMs = 0;
+
+  async function ask(question: string): Promise<ClientReport> {
+    child.stdin.write(`${question}\n`);
+    for (let line = await lines.next(); !line.done; line = await lines.next()) {
+      if (!line.value.startsWith('REPORT ')) continue;
+      const report = JSON.parse(line.value.slice('REPORT '.length)) as ClientReport;
+      longestCallMs = Math.max(longestCallMs, report.longestCallMs);
+      return { ...report, longestCallMs };
+    }
+    throw new Error(`The client has ended: ${log}`);
+  }
+
+  /** Resolves when each kind of call has begun and ended once more. `longestCallMs` is that since the last such wait. */
+  async function waitForProgress(): Promise<ClientReport> {
+    const before = await ask('report');
+    let last = before;
+    const hasAdvanced = async () => {
+      last = await ask('report');
+      if (last.errors.length > 0) throw new Error(last.errors.join('\n'));
+      return last.rounds.every((rounds, at) => rounds >= before.rounds[at]! + 2);
+    };
+    await waitUntil(`the client of ${table} has made further calls`, hasAdvanced, 180_000);
+    longestCallMs = 0;
+    return last;
+  }
+
+  await waitForProgress();
+  return {
+    waitForProgress,
+    /** Stops it, and reads all that it has written directly from this cluster. */
+    check: (cluster: Cluster) => ask(`check ${clusters[cluster].clusterKey}`),
+    async [Symbol.asyncDispose]() {
+      child.kill();
+      await closed;
+    },
+  };
+}
+
+export async function compileClients({ stateDir, clusters }: SandboxDescription): Promise<string> {
+  const folder = path.join(stateDir, `stock-client-${process.pid}`);
+  if (existsSync(folder)) return folder;
+  await mkdir(folder);
+  const classPath = await runProgramOrFail([path.join(clusters.old.binDir, 'hbase'), 'classpath'], {
+    timeoutMs: 30_000,
+  });
+  const sources = ['StockClient.java', 'WriteRates.java'].map((name) => path.join(import.meta.dirname, name));
+  const flags = ['-proc:none', '-cp', classPath.trim(), '-d', folder];
+  await runProgramOrFail([getJavaTools().javac, ...flags, ...sources], { timeoutMs: 120_000 });
+  return folder;
+}
