@@ -36,7 +36,7 @@ export const ROWS = 500;
 /** Operations a second on each table. */
 const RATE = 100;
 /** An operator reads the evidence first. The JVM of the fence guard starts in that time. */
-const READING_MS = 8_000;
+export const READING_MS = 8_000;
 const GATE_LIMIT_MS = 15 * 60_000;
 
 export async function measureDefaultFence(stage: PauseStage, twins: Twins): Promise<MeasuredCutover> {
@@ -104,7 +104,7 @@ async function migrateToGate(stage: PauseStage, { table }: Twins, cutover: objec
 }
 
 /** It asks once a second, as `status --watch` does. More queries would take the worker's time while writers wait. */
-function waitForStatus(what: string, holds: () => Promise<boolean>): Promise<unknown> {
+export function waitForStatus(what: string, holds: () => Promise<boolean>): Promise<unknown> {
   return waitUntil(what, () => sleep(1_000).then(holds), GATE_LIMIT_MS);
 }
 

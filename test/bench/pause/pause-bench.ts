@@ -4,9 +4,10 @@ import { openPlainClient } from '../../e2e/plain-client.ts';
 import { moveGatewaysAway } from '../far-gateways.ts';
 import { startMigrator } from '../migration.ts';
 import { measureCommandFence, measureDefaultFence, type PauseStage, ROWS } from './measure-cutover.ts';
+import { measureHold, measureOverheads } from './measure-hold.ts';
 import { type PauseBenchResult, type Samples, type SeriesName, toPauseBenchResult } from './pause-figures.ts';
 
-export const PAUSE_PARTS = ['readonly20', 'readonly400', 'command'] as const;
+export const PAUSE_PARTS = ['readonly20', 'readonly400', 'command', 'hold'] as const;
 type PausePart = (typeof PAUSE_PARTS)[number];
 
 interface Series {
@@ -23,6 +24,7 @@ const SERIES: Record<PausePart, Series[]> = {
     { name: 'command20', regions: 20, cutovers: 3, measure: measureCommandFence },
     { name: 'command400', regions: 400, cutovers: 3, measure: measureCommandFence },
   ],
+  hold: [],
 };
 
 export interface PauseBenchOptions {
@@ -46,6 +48,13 @@ export async function runPauseBench({ parts, cutovers = Infinity, note, keep }: 
     await using migrator = await startMigrator({ ...sandbox, environment });
     await using shell = openPlainClient(sandbox.clusters.old);
     const stage: PauseStage = { sandbox, migrator, shell, application, note };
+    if (part === 'hold') {
+      const overheads = await measureOverheads(stage);
+      note(JSON.stringify(overheads));
+      const on20 = await measureHold(stage, { regions: 20 });
+      const on400 = await measureHold(stage, { regions: 400, withReadOnly: true });
+      keep(toPauseBenchResult(samples, sandbox.pair, { ...overheads, on20, on400 }));
+    }
     for (const { name, regions, measure, ...series } of SERIES[part]) {
       const twin = `${name}:twin`;
       const tables = Array.from({ length: Math.min(cutovers, series.cutovers) }, (_, at) => `${name}:rows${at}`);
