@@ -44,6 +44,8 @@ export interface WriterOptions {
   tables: readonly WriterTable[];
   /** Operations a second, all tables together. @default 100 */
   rate?: number;
+  /** HBase's client repeats a refused call, as it does in an application. Otherwise each call is one attempt. @default false */
+  hasStockRetries?: boolean;
   /** Same seed, same choices. @default 42 */
   seed?: number;
 }
@@ -148,11 +150,12 @@ function assertNames(name: string, { tables }: WriterOptions): void {
   );
 }
 
-function formatConfig({ cluster, other, tables, seed }: WriterOptions): string {
+function formatConfig({ cluster, other, tables, seed, hasStockRetries = false }: WriterOptions): string {
   const clusters = other === undefined ? [cluster] : [cluster, other];
   return [
     `start\t${cluster.name}`,
     `seed\t${seed ?? 42}`,
+    `stock-retries\t${hasStockRetries}`,
     ...clusters.map((each) => `cluster\t${each.name}\t${each.clusterKey}`),
     ...tables.map(({ name, preloadedRows }) => `table\t${name}\t${preloadedRows ?? 0}`),
     '',

@@ -60,15 +60,40 @@ export function listPausesOf(table: string, writes: readonly SeenWrite[]): Write
   return pauses;
 }
 
+/** A redirected client does not know that it has moved. Its pause is its longest call that has met the cutover's. */
+export function listHeldWrites(
+  ledger: Ledger,
+  move: Pick<WritePause, 'from' | 'to' | 'startedMs' | 'pauseMs'>,
+): WritePause[] {
+  const { from, to, startedMs, pauseMs } = move;
+  const met = ledger.ops.filter((op) => op.triedMs <= startedMs + pauseMs && getEndMs(op) >= startedMs);
+  return groupByTable(met).map((ops) => {
+    const op = ops.reduce((longest, one) => (getDurationMs(one) > getDurationMs(longest) ? one : longest));
+    return {
+      table: op.table,
+      from,
+      to,
+      startedMs: op.triedMs,
+      lastMs: op.triedMs,
+      firstMs: getEndMs(op),
+      pauseMs: getDurationMs(op),
+    };
+  });
+}
+
 /** Goes back from the last acknowledged write, until the client had a calm time. */
 function findStartMs(writes: readonly SeenWrite[], lastMs: number): number {
   let startedMs = lastMs;
   for (const write of writes.toReversed()) {
     if (getEndMs(write) < startedMs - CALM_MS) break;
-    const isTroubled = write.outcome !== 'ACK' || getEndMs(write) - write.triedMs >= DELAYED_MS;
+    const isTroubled = write.outcome !== 'ACK' || getDurationMs(write) >= DELAYED_MS;
     if (isTroubled) startedMs = Math.min(startedMs, write.triedMs);
   }
   return startedMs;
+}
+
+function getDurationMs(write: SeenWrite): number {
+  return getEndMs(write) - write.triedMs;
 }
 
 function getEndMs({ endedMs, triedMs }: SeenWrite): number {

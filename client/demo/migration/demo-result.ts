@@ -9,7 +9,9 @@ export interface DemoResult {
   acknowledgedWrites: number;
   lostWrites: number;
   resurrectedCells: number;
-  /** For each table, from its first refused or delayed write to its first acknowledged one on the target, by the ledgers. */
+  /** Calls of the writer that have failed. */
+  clientErrors: number;
+  /** For each table, how long the write took that the cutover has held, by the ledgers. */
   writePauseMs: number[];
   tables: string[];
   verifiedCells: number;
@@ -31,6 +33,7 @@ export interface DemoResult {
 /** A writer's ledger, compared with the clusters by a plain client. */
 export interface JudgedWriter {
   pauses: WritePause[];
+  errors?: number;
   onNew: LedgerCheck[];
   /** Only a writer that has returned to the old cluster has it. */
   onOld?: LedgerCheck;
@@ -54,6 +57,7 @@ export function toDemoResult(evidence: DemoEvidence): DemoResult {
   const onOld = writers.flatMap((writer) => writer.onOld ?? []);
   const lostWrites = sum(onNew, ({ lost }) => lost.length);
   const resurrectedCells = sum([...onNew, ...onOld], ({ resurrected }) => resurrected.length);
+  const clientErrors = sum(writers, ({ errors = 0 }) => errors);
   const rollback = evidence.wantsRollback ? judgeRollback(writers) : undefined;
   const leaks = [...reports.flatMap((report) => report.leaks ?? []), ...leftRuns.map((run) => `run record of ${run}`)];
   const lastChecks = writers.flatMap((writer) => writer.onOld ?? writer.onNew);
@@ -66,6 +70,7 @@ export function toDemoResult(evidence: DemoEvidence): DemoResult {
       verifiedCells > 0 &&
       workerKills > 0 &&
       lostWrites === 0 &&
+      clientErrors === 0 &&
       resurrectedCells === 0 &&
       leaks.length === 0 &&
       (rollback === undefined || (rollback.rolledBack && rollback.lostWritesAfterRollback === 0)) &&
@@ -73,6 +78,7 @@ export function toDemoResult(evidence: DemoEvidence): DemoResult {
     acknowledgedWrites,
     lostWrites,
     resurrectedCells,
+    clientErrors,
     writePauseMs: listPausesMs(writers, 'new'),
     tables: reports.flatMap((report) => report.tables.map(({ table }) => table)),
     verifiedCells,
@@ -114,8 +120,9 @@ export function formatDemoResult(result: DemoResult): string[] {
     `  acknowledged writes  ${result.acknowledgedWrites}`,
     `  lost writes          ${result.lostWrites}`,
     `  deleted cells back   ${result.resurrectedCells}`,
+    `  errors of the writer ${result.clientErrors}`,
     `  verified cells       ${result.verifiedCells}`,
-    `  writes paused for    ${pauses} (per table, from its first refused or delayed write)`,
+    `  writes paused for    ${pauses} (per table, its longest call)`,
     ...formatRollback(result),
     `  worker kills         ${result.workerKills}`,
     ...(result.kerberos ? [`  tickets that ended   ${result.ticketsExpired}`] : []),

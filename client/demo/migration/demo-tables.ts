@@ -21,8 +21,8 @@ export function toDemoRequest({ hasWayBack }: { hasWayBack: boolean }): MigrateT
     source: 'old',
     target: 'new',
     tables: ['orders', 'events', 'shop:*'],
-    cutover: { switchClients: 'switch-writers', ...(hasWayBack && { rollbackWindow: '1h' }) },
+    cutover: { fence: 'hold', redirect: true, ...(hasWayBack && { rollbackWindow: '1h' }) },
     // End-of-life lines have bugs without a fix; every cell is compared before the cutover.
-    acceptWarnings: ['bug.HBASE-29987', ...(hasWayBack ? ['bug.HBASE-28850'] : [])],
+    acceptWarnings: ['hold.clients', 'redirect.clients', 'bug.HBASE-29987', ...(hasWayBack ? ['bug.HBASE-28850'] : [])],
   };
 }

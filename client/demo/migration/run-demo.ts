@@ -8,6 +8,8 @@ import {
   type StartedWriter,
   type WritePause,
 } from '../../../sandbox/index.ts';
+import { listHeldWrites } from '../../../sandbox/writer/write-pauses.ts';
+import type { MigrationReport } from '../../../workflows/contract/migration/status.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
@@ -34,7 +36,7 @@ async function migrate(
   { description, startedMs, sandboxMs }: DemoSandbox,
 ): Promise<FinishedDemo> {
   const { output, context } = options;
-  output.note('loading three tables, and starting a writer and a worker');
+  output.note('loading three tables, and starting a worker and a writer, which knows only the source');
   const [writer, connected, firstWorker] = await Promise.all([
     loadAndWrite(description),
     connectClient(resolveTarget({}, { ...context.env, ...description.environment })),
@@ -44,9 +46,14 @@ async function migrate(
   const workers = createWorkerSlot(description, firstWorker);
   const request = toDemoRequest({ hasWayBack: options.rollback === true });
   const mayCutOver = options.kerberos ? createTicketCheck(options, description) : undefined;
-  const reports = [await runWave({ ...options, request, connected, replaceWorker: workers.replace, mayCutOver })];
-  output.note('stopping the writer and comparing its ledger with the target');
-  const [judged, leftRuns] = await Promise.all([judgeWriter(writer, description.clusters), listLeftRuns(connected)]);
+  const hooks = { replaceWorker: workers.replace, mayCutOver, stopWriter: () => writer.stop() };
+  const report = await runWave({ ...options, ...hooks, request, connected });
+  const reports = [report];
+  output.note("comparing the writer's ledger with the target");
+  const [judged, leftRuns] = await Promise.all([
+    judgeWriter(writer, report, description.clusters),
+    listLeftRuns(connected),
+  ]);
   if (!options.keep) await workers.stop();
   const evidence = {
     reports,
@@ -62,15 +69,23 @@ async function migrate(
 }
 
 /** After a rollback the new cluster has to be as it was when each table left it, and the old one has to have everything. */
-async function judgeWriter(writer: StartedWriter, clusters: SandboxDescription['clusters']): Promise<JudgedWriter> {
-  await writer.stop();
-  const pauses = await writer.readPauses();
+async function judgeWriter(
+  writer: StartedWriter,
+  report: MigrationReport,
+  clusters: SandboxDescription['clusters'],
+): Promise<JudgedWriter> {
+  const ledger = await writer.readLedger();
+  const errors = ledger.ops.filter(({ outcome }) => outcome !== 'ACK').length;
+  const pauses = [...(report.moves ?? []), report].flatMap(({ source: from, target: to, cutovers }) => {
+    const { pausedAt = '', writePauseMs: pauseMs = 0 } = cutovers.at(-1) ?? {};
+    return listHeldWrites(ledger, { from, to, startedMs: Date.parse(pausedAt), pauseMs });
+  });
   const returns = pauses.filter(({ to }) => to === clusters.old.name);
-  if (returns.length === 0) return { pauses, onNew: [await writer.check(clusters.new)] };
+  if (returns.length === 0) return { pauses, errors, onNew: [await writer.check(clusters.new)] };
   const checkAtReturn = ({ table, firstMs }: WritePause): Promise<LedgerCheck> =>
     checkLedger({ ledger: writer.ledgerFile, cluster: clusters.new, tables: [table], asOfMs: firstMs - 1 });
   const [onOld, onNew] = await Promise.all([writer.check(clusters.old), Promise.all(returns.map(checkAtReturn))]);
-  return { pauses, onNew, onOld };
+  return { pauses, errors, onNew, onOld };
 }
 
 /** A real migration takes days, and outlives many tickets. So the cutover waits until one has ended. */
@@ -86,7 +101,7 @@ function createTicketCheck({ output }: DemoOptions, { stateDir }: SandboxDescrip
 async function loadAndWrite({ stateDir, clusters }: SandboxDescription): Promise<StartedWriter> {
   await loadTables(clusters.old, [...DEMO_TABLES]);
   const tables = DEMO_TABLES.map(({ name, rows }) => ({ name, preloadedRows: rows }));
-  return startWriter({ stateDir, cluster: clusters.old, other: clusters.new, tables, rate: WRITES_PER_SECOND });
+  return startWriter({ stateDir, cluster: clusters.old, hasStockRetries: true, tables, rate: WRITES_PER_SECOND });
 }
 
 async function listLeftRuns({ client, target }: ConnectedClient): Promise<string[]> {

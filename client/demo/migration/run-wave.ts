@@ -22,6 +22,7 @@ export interface WaveRun {
   yes: boolean;
   /** Kills the worker and starts another one. */
   replaceWorker(): Promise<void>;
+  stopWriter(): Promise<void>;
   /** The approval waits until this is true. @default at once */
   mayCutOver?: (() => Promise<boolean>) | undefined;
 }
@@ -45,6 +46,7 @@ export async function runWave(run: WaveRun): Promise<ReportedWave> {
     const back = await accompanyMove(run, { ...move, source, verb: 'Roll back', killsWorker: false });
     if (back.phase === 'way-back') await client.completeMigration(workflowId, 'demo');
   }
+  await endRedirect(run, move);
   const report = await client.waitForMigration(workflowId);
   return { ...report, requestCurves: await readRequestCurves(connected.client, workflowId) };
 }
@@ -58,7 +60,7 @@ interface Move {
   killsWorker: boolean;
 }
 
-/** Shows the run, kills the worker when asked to, and gets the approval. It returns at the end, or with the next way back. */
+/** Shows the run, kills the worker when asked to, and gets the approval. It returns with the redirect, or with the next way back. */
 async function accompanyMove(run: WaveRun, move: Move): Promise<MigrationStatus> {
   const { connected, context, output } = run;
   const readNews = createWaveNews();
@@ -72,10 +74,24 @@ async function accompanyMove(run: WaveRun, move: Move): Promise<MigrationStatus>
       output.note(`  killing the worker ${moment} (kill -9), and starting another one`);
       await run.replaceWorker();
     } else if (isApprovalDue(status) && (await run.mayCutOver?.()) !== false) await approve(status);
-    return status.phase === 'way-back' && status.source !== move.source;
+    return isRedirecting(status) || (status.phase === 'way-back' && status.source !== move.source);
   };
   const watch = { connected, workflowId: move.workflowId, context, output };
   return (await followMigration(watch, { until, isQuiet: true, comeBack: undefined })).status;
+}
+
+const isRedirecting = ({ phase }: MigrationStatus): boolean => phase === 'redirecting';
+
+/** The writer still knows only the source, so it stops before the redirect does. */
+async function endRedirect(run: WaveRun, { client, workflowId }: Pick<Move, 'client' | 'workflowId'>): Promise<void> {
+  const { connected, context, output } = run;
+  const watch = { connected, workflowId, context, output };
+  const { redirect } = (await followMigration(watch, { until: isRedirecting, isQuiet: true, comeBack: undefined }))
+    .status;
+  if (redirect === undefined) return;
+  output.note('stopping the writer, and ending the redirect');
+  await run.stopWriter();
+  await client.clientsSwitched(workflowId, 'demo');
 }
 
 /** A copy may pass between two looks. The worker is then killed later, since the demo proves nothing without a kill. */

@@ -19,7 +19,7 @@ const PHASE_LINES: Partial<Record<MigrationPhase, string>> = {
 };
 
 /** Every healthy migration has these blockers for a while. */
-const ROUTINE_BLOCKERS: ReadonlySet<string> = new Set(['approval', 'lag', 'clients']);
+const ROUTINE_BLOCKERS: ReadonlySet<string> = new Set(['approval', 'lag', 'redirect']);
 
 /** Returns a function that takes each status of one wave, and answers the lines that it has not answered before. */
 export function createWaveNews(): (state: WaveState) => string[] {

@@ -80,7 +80,8 @@ class Row
 end
 
 class Clusters
-  def initialize(keys)
+  def initialize(keys, has_stock_retries)
+    @has_stock_retries = has_stock_retries
     @keys = keys
     @open = {}
     @lock = Mutex.new
@@ -100,6 +101,7 @@ class Clusters
     conf.set('hbase.zookeeper.quorum', quorum)
     conf.set('hbase.zookeeper.property.clientPort', port)
     conf.set('zookeeper.znode.parent', znode)
+    return CL.ConnectionFactory.createConnection(conf) if @has_stock_retries
     # One attempt each: with retries inside the client an operation's outcome would be that of several attempts.
     # HBase 1.x counts attempts here, 2.x what comes after the first.
     conf.setInt('hbase.client.retries.number', HB.util.VersionInfo.getVersion.start_with?('1.') ? 1 : 0)

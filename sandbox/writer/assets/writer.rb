@@ -1,7 +1,7 @@
 # Writes to several tables of one cluster until told to stop or to move to the other cluster, and keeps a ledger.
 # Usage: hbase client-script writer.rb FOLDER
 #
-# FOLDER/config holds tab-separated lines (cluster NAME KEY, table NAME PRELOADED_ROWS, start CLUSTER, seed N).
+# FOLDER/config holds tab-separated lines (cluster NAME KEY, table NAME PRELOADED_ROWS, start CLUSTER, seed N, stock-retries BOOLEAN).
 # FOLDER/{rate,stop,request} are written by others; FOLDER/{status,answer,pid,ended} are ours. A request is a line
 # "ID switch CLUSTER [TABLE…]", "ID fence", "ID unfence" or "ID probe [TABLE…]"; the answer is "ID ok …" or "ID failed …".
 require_relative 'writer-parts'
@@ -19,7 +19,7 @@ trap('TERM') { $stop = true }
 put_file('pid', java.lang.management.ManagementFactory.getRuntimeMXBean.getName.split('@').first)
 
 start = setting.('start')
-clusters = Clusters.new(keys)
+clusters = Clusters.new(keys, setting.('stock-retries') == 'true')
 ledger = Ledger.new("#{FOLDER}/ledger")
 admin = clusters.connection(start).getAdmin
 session = now_ms.to_s(36)
