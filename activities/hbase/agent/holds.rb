@@ -9,7 +9,7 @@ module TemporalHBase
       @files = files
     end
 
-    # A server must never find half a jar.
+    # A server must never find half a jar. Servers run what is in this folder, so no umask of the site may open it to others.
     def place_hold_jar(request)
       path, files = @files.writable("#{request.fetch('folder')}/hold.jar")
       return nil if files.exists(path)
@@ -17,6 +17,9 @@ module TemporalHBase
       request.change do
         bytes = java.io.ByteArrayInputStream.new(HOLD_JAR.unpack('m')[0].to_java_bytes)
         Java::OrgApacheHadoopIo::IOUtils.copyBytes(bytes, files.create(draft, false), @cluster.conf)
+        { path.getParent => '750', draft => '640' }.each do |one, mode|
+          files.setPermission(one, Java::OrgApacheHadoopFsPermission::FsPermission.new(mode))
+        end
         raise Java::JavaIo::IOException.new("cannot rename #{draft} to #{path}") unless files.rename(draft, path) || files.exists(path)
       end
       nil

@@ -58,7 +58,7 @@ def outcome_of(call)
   call.call
   'ok'
 rescue java.io.IOException => e
-  text = org.apache.hadoop.util.StringUtils.stringifyException(e)
+  text = e.respond_to?(:getExhaustiveDescription) ? e.getExhaustiveDescription : org.apache.hadoop.util.StringUtils.stringifyException(e)
   return 'readonly' if text.include?('is read only')
   text.include?('is held by a cutover') ? 'held' : text[0, 300]
 end
