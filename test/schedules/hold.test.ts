@@ -137,8 +137,8 @@ test('servers that cannot load the jar fail the attempt before any fence, and RE
 });
 
 test('a region that loses the coprocessor during the pause prevents the mark', async () => {
-  const compareInsideFence = (input, real) => real(input).finally(() => (run.old.state.failsToLoadHolds = true));
-  const run = await start({ fence: 'hold' }, { sabotage: { compareInsideFence } });
+  const proveDrained = (input, real) => real(input).finally(() => (run.old.state.failsToLoadHolds = true));
+  const run = await start({ fence: 'hold' }, { sabotage: { proveDrained } });
   await run.approve();
   const { cutovers } = await run.until(({ cutovers: [first] }) => first?.outcome);
   expect(cutovers).toMatchObject([{ outcome: 'unfenced', failure: { code: 'cutover.failed' } }]);

@@ -217,10 +217,8 @@ test('another user can neither give an order nor pass the permissions of the tab
   await hold.install();
   const order = `org.apache.hadoop.fs.Path.new('${hold.folder}/order-000009.json')`;
   const create = `${order}.getFileSystem(@hbase.configuration).create(${order})`;
-  await expect(runShell(sandbox.clusters.old, [create], 'guest')).rejects.toThrow(/Permission denied/);
-  await expect(runShell(sandbox.clusters.old, [`scan '${hold.table}'`], 'guest')).rejects.toThrow(
-    /Insufficient permissions/,
-  );
+  const lines = [create, `scan '${hold.table}'`].map((line) => `begin; ${line}; rescue => e; puts e.message; end`);
+  expect(await runShell(sandbox.clusters.old, lines, 'guest')).toMatch(/Permission denied.*Insufficient permissions/s);
 });
 
 test('the lines of the manual remove it by hand', async () => {

@@ -34,8 +34,8 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
   await runSideBySide(
     () => attempt.time('clocks', () => waitForClocks(run, leftMs())),
     () => attempt.time('compare', () => compareFenced(run, leftMs())),
+    ...(attempt.fence.fence === 'hold' ? [() => attempt.time('confirm', () => confirmHold(pause))] : []),
   );
-  if (attempt.fence.fence === 'hold') await attempt.time('confirm', () => confirmHold(pause));
   // The watch's blockers count too, since READONLY stops no bulk load.
   const seen = watchBlockers(run.tracker.status);
   if (seen.length > 0) throw failWith('cutover.failed', `This happened while writes were fenced: ${seen.join('; ')}.`);
