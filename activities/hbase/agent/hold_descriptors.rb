@@ -19,7 +19,9 @@ module TemporalHBase
       return {} if folders(attributes).value?(folder)
       number = attributes.keys.map { |key| key[/\Acoprocessor\$(\d+)\z/i, 1].to_i }.max.to_i + 1
       name = CLASSES[table == 'hbase:meta' ? 1 : 0]
-      entry = "#{folder}/hold.jar|temporalhbase.hold.#{name}|0|temporal-hbase.folder=#{folder},temporal-hbase.table=#{table}"
+      # The arguments also reach an instance that a reload of the configuration has made (HB179).
+      arguments = "temporal-hbase.folder=#{folder},temporal-hbase.table=#{table},hbase.coprocessor.abortonerror=false"
+      entry = "#{folder}/hold.jar|temporalhbase.hold.#{name}|0|#{arguments}"
       SWITCHED_OFF.inject("coprocessor$#{number}" => entry) do |change, key|
         change[BEFORE + key] = attributes[key] if folders(attributes).empty?
         change.update(key => 'false')

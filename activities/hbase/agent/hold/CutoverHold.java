@@ -2,6 +2,7 @@ package temporalhbase.hold;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,10 +38,18 @@ import temporalhbase.hold.View.Stage;
  * stock client looks the region up again and repeats the call. docs/internals/hold.md has the argument.
  */
 public final class CutoverHold extends HoldCoprocessor implements EndpointObserver {
+  private static final Map<Region, Set<Thread>> WRITERS = new ConcurrentHashMap<>();
+
   /** The handlers that were allowed to write, and have not finished. */
-  private final Set<Thread> writers = ConcurrentHashMap.newKeySet();
+  private Set<Thread> writers;
   private final long loadedNanos = System.nanoTime();
-  private volatile boolean isReadOnly;
+  private boolean isReadOnly;
+
+  @Override
+  void begin() {
+    writers = WRITERS.computeIfAbsent(region.getRegion(), opened -> ConcurrentHashMap.newKeySet());
+    isReadOnly = region.getRegion().getTableDescriptor().isReadOnly() && region.getRegionInfo().getReplicaId() == 0;
+  }
 
   @Override
   public Optional<EndpointObserver> getEndpointObserver() {
@@ -50,13 +59,13 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
   /** A table that has moved is READONLY, in case a region opens without this class. With it, clients are sent away instead. */
   @Override
   public void postOpen(ObserverContext<RegionCoprocessorEnvironment> context) {
-    isReadOnly = region.getRegion().getTableDescriptor().isReadOnly() && region.getRegionInfo().getReplicaId() == 0;
     if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), false));
   }
 
   @Override
   public void stop(CoprocessorEnvironment environment) {
     if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), true));
+    WRITERS.remove(region.getRegion());
     super.stop(environment);
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.CellComparator;
 import org.apache.hadoop.hbase.CoprocessorEnvironment;
@@ -18,6 +19,7 @@ import org.apache.hadoop.hbase.client.Scan;
 import org.apache.hadoop.hbase.coprocessor.ObserverContext;
 import org.apache.hadoop.hbase.coprocessor.RegionCoprocessorEnvironment;
 import org.apache.hadoop.hbase.ipc.RpcServer;
+import org.apache.hadoop.hbase.regionserver.Region;
 import org.apache.hadoop.hbase.regionserver.RegionScanner;
 import org.apache.hadoop.hbase.util.Bytes;
 
@@ -28,19 +30,22 @@ import org.apache.hadoop.hbase.util.Bytes;
  */
 public final class CutoverRedirect extends HoldCoprocessor {
   private static final int MOST_CLIENTS = 1_000;
+  private static final Map<Region, TargetRegions> TARGETS = new ConcurrentHashMap<>();
 
   /** The time of the last look-up, by "address user". */
   private final Map<String, Long> clients = new ConcurrentHashMap<>();
-  private volatile TargetRegions target;
+  private TargetRegions target;
 
   @Override
-  public void postOpen(ObserverContext<RegionCoprocessorEnvironment> context) {
-    attempt(() -> target = new TargetRegions(orders, region.getConnection().getConfiguration()));
+  void begin() {
+    Configuration ofServer = region.getConnection().getConfiguration();
+    attempt(() -> target = TARGETS.computeIfAbsent(region.getRegion(), opened -> new TargetRegions(orders, ofServer)));
   }
 
   @Override
   public void stop(CoprocessorEnvironment environment) {
     if (target != null) target.close();
+    TARGETS.remove(region.getRegion());
     super.stop(environment);
   }
 

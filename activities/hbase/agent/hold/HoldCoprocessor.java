@@ -26,6 +26,12 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
   /** It is null in a clone of the table, for which HBase then calls no hook. */
   Orders orders;
 
+  /**
+   * A reload of the configuration can replace the instance of an open region, with neither a stop nor the hooks of an opening (HB179).
+   * So this takes over what the instance before had.
+   */
+  abstract void begin();
+
   abstract String answerProbe();
 
   @Override
@@ -34,11 +40,12 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
     table = region.getRegionInfo().getTable().getNameAsString();
     if (!table.equals(region.getConfiguration().get("temporal-hbase.table"))) return;
     orders = Orders.join(region);
+    begin();
   }
 
   @Override
   public void stop(CoprocessorEnvironment environment) {
-    if (orders != null) orders.leave();
+    if (orders != null) orders.leave(region.getRegion());
   }
 
   @Override

@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -12,6 +14,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.client.Get;
 import org.apache.hadoop.hbase.coprocessor.RegionCoprocessorEnvironment;
+import org.apache.hadoop.hbase.regionserver.Region;
 import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.io.IOUtils;
 import org.apache.hbase.thirdparty.com.google.gson.Gson;
@@ -36,7 +39,7 @@ final class Orders {
   private final String folder;
   private final FileSystem files;
   private final Semaphore news = new Semaphore(0);
-  private volatile int regions;
+  private final Set<Region> regions = ConcurrentHashMap.newKeySet();
   private volatile View view = View.unread();
 
   private Orders(String folder, FileSystem files) {
@@ -49,15 +52,15 @@ final class Orders {
     FileSystem files = new Path(folder).getFileSystem(region.getConnection().getConfiguration());
     synchronized (BY_FOLDER) {
       Orders orders = BY_FOLDER.computeIfAbsent(folder, key -> new Orders(key, files));
-      if (orders.regions++ == 0) startDaemon("temporal-hbase orders", orders::follow);
+      if (orders.regions.add(region.getRegion()) && orders.regions.size() == 1) startDaemon("temporal-hbase orders", orders::follow);
       orders.news.release();
       return orders;
     }
   }
 
-  void leave() {
+  void leave(Region region) {
     synchronized (BY_FOLDER) {
-      if (--regions == 0) BY_FOLDER.remove(folder);
+      if (regions.remove(region) && regions.isEmpty()) BY_FOLDER.remove(folder);
     }
     news.release();
   }
@@ -83,18 +86,17 @@ final class Orders {
     }
   }
 
-  static Thread startDaemon(String name, Runnable work) {
+  static void startDaemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     thread.setContextClassLoader(Get.class.getClassLoader());
     // The handler that a region server sets for its own threads aborts the server.
     thread.setUncaughtExceptionHandler((ended, error) -> LOG.error("{} has ended", name, error));
     thread.start();
-    return thread;
   }
 
   private void follow() {
-    for (long pauseMs = 0; regions > 0;) {
+    for (long pauseMs = 0; !regions.isEmpty();) {
       try {
         news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
         news.drainPermits();
