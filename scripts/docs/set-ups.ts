@@ -82,6 +82,18 @@ export const SET_UPS: Record<string, SetUp[]> = {
       ],
     },
   ],
+  'The hold and the redirect, under stock clients': [
+    {
+      title: '2.4.17 to 2.6.1 and back, on three servers, with a split on each side',
+      files: own('hold/three-servers'),
+    },
+    { title: '2.5.13 to 2.6.4 and back', files: own('hold/line-2.5') },
+    { title: 'There and back with Kerberos', files: own('hold/kerberos') },
+    { title: 'Damaged jars, restarts and a lost target, with permissions', files: own('hold/coprocessor') },
+    { title: 'Killed workers, gateways, masters and region servers', files: own('hold/kills') },
+    { title: "HBase's `pe` and `IntegrationTestBigLinkedList`", files: own('hold/hbase-tools') },
+    { title: 'Twelve tables of 11 regions, and a busy table, with all defaults', files: own('hold/ordinary-jvms') },
+  ],
   'The way back, under a writer': [
     {
       title: 'A cutover, a rollback and a second cutover',

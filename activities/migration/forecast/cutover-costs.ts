@@ -48,7 +48,7 @@ export const UNREHEARSED: Rehearsed = { reopenMs: 0, drainMs: 1_500, clocksMs: 0
 /** The command of an application, until a rehearsal has timed it. */
 const COMMAND_MS = 2_000;
 /** Fixed cost of a hold, which is one file and two probes, and the cost of each table. */
-const HOLD_COSTS = [400, 20] as const;
+const HOLD_COSTS = [1_000, 20] as const;
 /** Both sides, one after the other, at half the measured speed of a warm agent. */
 const COMPARED_CELLS_PER_SECOND = 40_000;
 const COMPARED_BYTES_PER_SECOND = 50 * 1024 ** 2;

@@ -7,7 +7,13 @@ const PHOENIX = { coprocessor$1: '|org.apache.phoenix.coprocessor.ScanRegionObse
 
 /** @param regions of each table, by its name. All of them are on one server. */
 function forecast(regions, { cutover = {}, ofPhoenix = [], disabled = [] } = {}) {
-  const sourceFacts = { settings: {}, version: '2.4.17', liveServers: ['rs1'] };
+  const sourceFacts = {
+    settings: {},
+    version: '2.4.17',
+    liveServers: ['rs1'],
+    rootDir: 'hdfs://nn/hbase',
+    homeDir: 'hdfs://nn/user/hbase',
+  };
   const source = {
     readFacts: async () => sourceFacts,
     listRegions: async (table) => Array.from({ length: regions[table] }, () => ({ server: 'rs1' })),
@@ -32,6 +38,14 @@ test('a wave that fits gets no advice, and its disabled tables do not count', as
   const { pauseForecast, waves, busiestServer } = await forecast({ a: 20, off: 5_000 }, { disabled: ['off'] });
   expect(pauseForecast).toMatchObject({ fits: true, tables: 1, isMeasured: false, maxWritePauseMs: 30_000 });
   expect([pauseForecast.neededBoundMs, waves, busiestServer.regions]).toEqual([undefined, undefined, 20]);
+});
+
+test('a wave that does not fit is offered the hold, where that can run', async () => {
+  const { holdPauseMs } = (await forecast({ a: 5_000 })).pauseForecast;
+  const held = await forecast({ a: 5_000 }, { cutover: { fence: 'hold' } });
+  expect(held.pauseForecast).toMatchObject({ fits: true, predictedPauseMs: holdPauseMs });
+  for (const { pauseForecast } of [await forecast({ a: 5_000 }, { ofPhoenix: ['a'] }), await forecast({ a: 20 })])
+    expect(pauseForecast.holdPauseMs).toBeUndefined();
 });
 
 test('the fence of an application reopens nothing', async () => {

@@ -71,11 +71,16 @@ test('formatPlan: a pause that does not fit comes with the bound that would, and
     { tables: ['a', 'b'], fits: true, predictedPauseMs: 9_000 },
     { tables: ['c'], fits: false, predictedPauseMs: 33_000, neededBoundMs: 85_000 },
   ];
-  const text = formatPlan({ plan: { ...plan, pauseForecast: { ...pauseForecast, reason: 'why' } }, steps: [], waves });
+  const text = formatPlan({
+    plan: { ...plan, pauseForecast: { ...pauseForecast, reason: 'why', holdPauseMs: 3_000 } },
+    steps: [],
+    waves,
+  });
   expect(text.slice(text.indexOf('write pause') + 1, text.indexOf('steps'))).toEqual([
     expect.stringMatching(/predicted write pause 41\.0 s.*does not fit maxWritePause \(30\.0 s\)/),
     '  why',
     expect.stringContaining('this is an estimate'),
+    expect.stringMatching(/recommended: --fence hold .* 3\.0 s/),
     '  one wave fits with --max-write-pause 2m',
     '  or migrate 2 waves, one after another:',
     '    pause 9.0 s: --tables a,b',
