@@ -156,6 +156,19 @@ test('after the mark the source takes no write: not after a restart, and not whe
   expect(await readOwn()).toEqual(own);
 });
 
+test('an open scan misses no row on a target whose sequence IDs are higher', async () => {
+  await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
+  const { table } = hold;
+  await onNew.run(`create '${table}', 'd'`, `50.times { fill '${table}', 'd', 1..1 }`, `fill '${table}', 'd', 2..20`);
+  await hold.install();
+  await hold.fence();
+  const scan = 'org.apache.hadoop.hbase.client.Scan.new.setCaching(1)';
+  await onOld.run(`@open = plain_connection.getTable(table_name('${table}')).getScanner(${scan})`, '@open.next');
+  await hold.decide('cut-over');
+  await hold.until('MARKED');
+  expect(await onOld.run('@open.next(100).size')).toBe('19');
+});
+
 test('a target that cannot be reached delays no look-up, and gets no client a stale row', async () => {
   await using hold = await createHold({ target: `${sandbox.clusters.new.zkQuorum}:/no-cluster` });
   await hold.install();

@@ -55,6 +55,15 @@ export async function expectUnnoticedMoves(options: SandboxOptions): Promise<voi
     const compare = { source: 'old', target: 'new', tables: ['quiet'], agentCompareCells };
     expect(await runWorkflow(bench, 'compareTables', compare)).toMatchObject({ result: 'different' });
   }
+  const copy = {
+    source: 'old',
+    target: 'old',
+    tables: ['quiet'],
+    targetTable: 'copied',
+    acceptWarnings: ['copy.not-in-use'],
+  };
+  await runWorkflow(bench, 'copyTables', copy);
+  expect([(await onOld.readCells('copied')).length, await listTraces(onOld, ['copied'])]).toEqual([9, []]);
 
   await operator.run('rollback');
   await approve();

@@ -42,7 +42,7 @@ test.each([
   ['status a --wach', 'there is no option --wach; did you mean --watch?'],
   ['status a -x', 'there is no option -x'],
   ['status a --watch=5', '--watch takes no value, but "5" is given'],
-  ['migrate --fence hope', '--fence "hope" must be one of readonly, disable, command'],
+  ['migrate --fence hope', '--fence "hope" must be one of readonly, disable, command, hold'],
   ['migrate --source a --source b', '--source must be given once, not as "a" and "b"'],
   ['migrate --source --target', '--source needs a value, before --target'],
   ['backup list --cluster old', '--root is needed, with a value'],

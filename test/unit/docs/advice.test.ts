@@ -41,6 +41,7 @@ inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
 peer.slow peer.too-old peer.unknown-sender phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
+hold.clients hold.unsupported redirect.clients redirect.open redirect.unsupported
 rename.planned rename.refused request.expired request.invalid request.too-large
 restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.moved restore.newer-backup restore.older-line restore.other-cluster restore.outdated-copy
