@@ -2,11 +2,12 @@ import type { RunOverview } from './run-overview.ts';
 import { toShellWord } from '../shell-words.ts';
 import { toScheduleId } from '../backup/schedule-parts.ts';
 
-type RunFacts = Pick<RunOverview, 'run' | 'workflow' | 'marks'>;
+type RunFacts = Pick<RunOverview, 'run' | 'workflow' | 'marks'> & Partial<Pick<RunOverview, 'notes'>>;
 
 /** The command for a run whose workflow is still running: past the mark there is nothing to cancel. */
-export function commandForLiving({ run, marks }: RunFacts): string {
-  const isPastMark = marks.some(({ decision }) => decision === 'cut-over');
+export function commandForLiving({ run, marks, notes = [] }: RunFacts): string {
+  // The record of a hold has no marks, and may outlast them.
+  const isPastMark = marks.some(({ decision }) => decision === 'cut-over') || notes.some(({ kind }) => kind === 'hold');
   return `temporal-hbase ${isPastMark ? 'status' : 'cancel'} ${toShellWord(run.workflowId)}`;
 }
 

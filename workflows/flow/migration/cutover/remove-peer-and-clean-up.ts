@@ -2,6 +2,7 @@ import type { RunId } from '../../../contract/names.ts';
 import { toLateResidues } from '../../late-loads.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
+import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
 import { endForgottenCopies, listPossibleCopies } from '../reset/forgotten-copies.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
@@ -36,6 +37,7 @@ export async function removePeerAndCleanUp(run: Run, wayBackId?: RunId): Promise
 export async function cleanUpAfterFailover(run: Run): Promise<void> {
   run.tracker.enter('completing');
   await retryOnResume(run.tracker, { what: 'clean up', policy }, () => cleanUp(run));
+  if (hasUnneededHold(run)) await removeCoprocessors(run, policy);
 }
 
 async function cleanUp({ tracker, ref }: Run, provenBy?: RunId): Promise<void> {
