@@ -20,8 +20,8 @@ export interface PlainClient extends AsyncDisposable {
   readCells(table: string): Promise<string[]>;
 }
 
-export function openPlainClient({ binDir }: { binDir: string }): PlainClient {
-  const shell = spawn(path.join(binDir, 'hbase'), ['shell', '-n', SCRIPT], { stdio: 'pipe' });
+export function openPlainClient({ binDir }: { binDir: string }, options: string[] = []): PlainClient {
+  const shell = spawn(path.join(binDir, 'hbase'), ['shell', '-n', ...options, SCRIPT], { stdio: 'pipe' });
   const closed = once(shell, 'close');
   let log = '';
   shell.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-2_000)));

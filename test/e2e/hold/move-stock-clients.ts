@@ -8,12 +8,17 @@ import { createOperator, isOfferedFrom } from '../way-back/operator.ts';
 import { listAborts, listTraces, REDIRECTED } from './traces.ts';
 
 const TABLE = 'orders';
+/** HBase reads these only under Kerberos, and fills in the values from the sandbox's configuration. */
+const LOGGED_IN = [
+  `-Dhbase.client.keytab.principal=\${sandbox.writer.principal}`,
+  `-Dhbase.client.keytab.file=\${sandbox.writer.keytab}`,
+];
 
 /** A rehearsal, a cutover and a rollback under clients of both lines, which know only `old`. */
 export async function expectUnnoticedMoves(options: SandboxOptions): Promise<void> {
   await using sandbox = await startSandbox({ ...options, pinnedTemporal: true });
-  await using onOld = openPlainClient(sandbox.clusters.old);
-  await using onNew = openPlainClient(sandbox.clusters.new);
+  await using onOld = openPlainClient(sandbox.clusters.old, LOGGED_IN);
+  await using onNew = openPlainClient(sandbox.clusters.new, LOGGED_IN);
   await using bench = await openBench(sandbox.description, 'hold');
   await onOld.run(toCreate(TABLE, 6), "create 'quiet', 'd'", "fill 'quiet', 'd', 1..9");
   await using older = await startStockClient(bench.sandbox, { table: TABLE, jarsOf: 'old' });

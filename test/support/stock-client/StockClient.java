@@ -55,11 +55,13 @@ public final class StockClient {
     Runtime.getRuntime().halt(0);
   }
 
-  /** The sandbox's own clients retry sooner. */
+  /** The sandbox's own clients give up sooner. */
   private static Configuration configure(String clusterKey) throws Exception {
     Configuration conf = HBaseConfiguration.createClusterConf(HBaseConfiguration.create(), clusterKey);
-    conf.setInt("hbase.client.pause", 100);
     conf.setInt("hbase.client.retries.number", 15);
+    if (conf.get("sandbox.writer.principal") == null) return conf;
+    conf.set("hbase.client.keytab.principal", conf.get("sandbox.writer.principal"));
+    conf.set("hbase.client.keytab.file", conf.get("sandbox.writer.keytab"));
     return conf;
   }
 
