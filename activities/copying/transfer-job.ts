@@ -31,7 +31,9 @@ export async function toTransferJob(
   { run, step, table, generation, bytes, args, settings = {} }: Transfer,
   cluster: HBaseCluster,
 ): Promise<JobSpec> {
-  const [facts, found] = await Promise.all([cluster.readFacts(), cluster.readTable(table)]);
+  const facts = await cluster.readFacts();
+  // Only an export reads the live table. A copy reads a clone, which has no hold.
+  const mayBeRedirected = step === 'exportTable' && (await cluster.readTable(table))?.holds !== undefined;
   const isSmall = bytes < SHARED_JVM_BYTES || isYarn(facts);
   return {
     key: `${run.runId}/${step}/${mintScratchName(table)}/${generation}`,
@@ -41,7 +43,7 @@ export async function toTransferJob(
     args,
     settings: {
       // A redirect takes a job with the default codec for an application (HB176). This codec has no tags either.
-      ...(found?.holds && { 'hbase.client.rpc.codec': 'org.apache.hadoop.hbase.codec.CellCodec' }),
+      ...(mayBeRedirected && { 'hbase.client.rpc.codec': 'org.apache.hadoop.hbase.codec.CellCodec' }),
       ...settings,
       'mapreduce.map.speculative': 'false',
       'mapreduce.job.name': `temporal-hbase-${run.runId}-${step}-${splitTableName(table).qualifier}`,

@@ -3,7 +3,7 @@ import { type SandboxOptions, startSandbox } from '../../../sandbox/index.ts';
 import { startStockClient, toCreate, UNHARMED } from '../../support/stock-client/start-stock-client.ts';
 import { tellCutover } from '../bound/waves.ts';
 import { openPlainClient } from '../plain-client.ts';
-import { openBench, runWorkflow } from '../support.ts';
+import { BACKUP_ROOT, openBench, runWorkflow } from '../support.ts';
 import { createOperator, isOfferedFrom } from '../way-back/operator.ts';
 import { listAborts, listTraces, REDIRECTED } from './traces.ts';
 
@@ -60,15 +60,8 @@ export async function expectUnnoticedMoves(options: SandboxOptions): Promise<voi
     const compare = { source: 'old', target: 'new', tables: ['quiet'], agentCompareCells };
     expect(await runWorkflow(bench, 'compareTables', compare)).toMatchObject({ result: 'different' });
   }
-  const copy = {
-    source: 'old',
-    target: 'old',
-    tables: ['quiet'],
-    targetTable: 'copied',
-    acceptWarnings: ['copy.not-in-use'],
-  };
-  await runWorkflow(bench, 'copyTables', copy);
-  expect([(await onOld.readCells('copied')).length, await listTraces(onOld, ['copied'])]).toEqual([9, []]);
+  const exported = { cluster: 'old', root: BACKUP_ROOT, tables: ['quiet'], chain: 'stale' };
+  expect(await runWorkflow(bench, 'exportTables', exported)).toMatchObject({ rows: 9 });
 
   await operator.run('rollback');
   await approve();

@@ -19,6 +19,7 @@ export function describeSwitch(status: MigrationStatus): string | undefined {
     return isOpen ? undefined : describeNotYet(toFailoverSwitch(status));
   }
   if (cutovers.at(-1)?.steps.some(({ name }) => name === 'switch')) return undefined;
+  if (phase === 'cutting-over' && cutovers.at(-1)?.isRehearsal) return `${NOT_YET}: this is a rehearsal`;
   if (approvedBy !== undefined || phase === 'cutting-over') return describeNotYet(status);
   if (!canCutOver || status.willRedirect) return undefined;
   const warning = warnOfOutage(status);
