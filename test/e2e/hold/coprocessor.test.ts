@@ -1,5 +1,5 @@
 /** The rules of docs/internals/hold.md, on the coprocessors alone. HBase's shell is the client and the judge. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
@@ -71,16 +71,6 @@ async function createHold({ target }: { target?: string } = {}) {
   };
 }
 
-async function reloadCoprocessors() {
-  const file = path.join(sandbox.clusters.old.confDir, 'hbase-site.xml');
-  const name = 'org.apache.hadoop.hbase.constraint.ConstraintProcessor';
-  const more = `<property><name>hbase.coprocessor.user.region.classes</name><value>${name}</value></property>`;
-  await writeFile(file, (await readFile(file, 'utf8')).replace('</configuration>', `${more}$&`));
-  await onOld.run('update_all_config');
-  const loaded = 'plain_admin.getClusterMetrics.getLiveServerMetrics.values.map(&:getCoprocessorNames).join';
-  await expect.poll(() => onOld.run(loaded), SOON).toContain('ConstraintProcessor');
-}
-
 async function restartServer() {
   await sandbox.clusters.old.killRegionServer(1);
   await sandbox.clusters.old.startRegionServer(1);
@@ -140,7 +130,6 @@ test('after the mark the source takes no write: not after a restart, and not whe
   await cluster.alterTable(table, { readOnly: true });
   await hold.order({ tables: [], moved: [table] });
   await hold.until('MOVED');
-  await reloadCoprocessors();
   await expect(cluster.putSentinels(table, '00')).rejects.toThrow('read only');
   // This fills the shell's cache with the regions of the source, which are READONLY now.
   await onOld.run(

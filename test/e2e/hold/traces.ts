@@ -20,10 +20,14 @@ export async function listTraces(shell: PlainClient, tables: string[]): Promise<
 }
 
 /** The lines by which servers have said that they abort. */
-export async function listAborts({ clusters }: Pick<StartedSandbox, 'clusters'>): Promise<string[]> {
+export function listAborts(sandbox: Pick<StartedSandbox, 'clusters'>): Promise<string[]> {
+  return searchLogs(sandbox, /ABORTING .*/g);
+}
+
+export async function searchLogs({ clusters }: Pick<StartedSandbox, 'clusters'>, pattern: RegExp): Promise<string[]> {
   const found: string[] = [];
   for (const { logsDir } of Object.values(clusters))
     for (const name of (await readdir(logsDir)).filter((one) => one.endsWith('.log')))
-      found.push(...((await readFile(path.join(logsDir, name), 'utf8')).match(/ABORTING .*/g) ?? []));
+      found.push(...((await readFile(path.join(logsDir, name), 'utf8')).match(pattern) ?? []));
   return found;
 }
