@@ -1,14 +1,31 @@
-import { type ProbedGateway, probeGateway } from '../activities/facts/probe-gateway.ts';
-import type { ClusterConfig } from '../activities/inventory/inventory.ts';
-import { createConnectionPool } from '../activities/ssh/connection-pool.ts';
-
 /** What `init` needs of the access to hosts. Every other command asks a worker instead. */
-export { readHostKey } from '../activities/ssh/read-host-key.ts';
+import { type ProbedGateway, probeGateway } from '../activities/facts/probe-gateway.ts';
+import type { ClusterConfig, SshTarget } from '../activities/inventory/inventory.ts';
+import { type ConnectionPool, createConnectionPool, forward } from '../activities/ssh/connection-pool.ts';
+import { readHostKey, type ShownHostKey } from '../activities/ssh/read-host-key.ts';
 
-export async function connectAndProbe(cluster: ClusterConfig): Promise<ProbedGateway> {
+export function fetchHostKey(target: SshTarget, knownHostsFiles: string[]): Promise<ShownHostKey> {
+  const { jump } = target;
+  if (jump === undefined) return readHostKey(target, { knownHostsFiles });
+  return withPool((pool) =>
+    pool.use(jump, async (via) =>
+      readHostKey(target, { knownHostsFiles, socket: await forward(via, { jump, target }) }),
+    ),
+  );
+}
+
+export function tryLogin(target: SshTarget): Promise<void> {
+  return withPool((pool) => pool.use(target, () => Promise.resolve()));
+}
+
+export function connectAndProbe(cluster: ClusterConfig): Promise<ProbedGateway> {
+  return withPool((pool) => probeGateway(pool, cluster));
+}
+
+async function withPool<T>(work: (pool: ConnectionPool) => Promise<T>): Promise<T> {
   const pool = createConnectionPool();
   try {
-    return await probeGateway(pool, cluster);
+    return await work(pool);
   } finally {
     await pool.close();
   }

@@ -139,7 +139,10 @@ class Pool implements ConnectionPool {
 }
 
 /** A `direct-tcpip` channel; it does not count towards `MaxSessions`. */
-function forward({ client }: Connection, { jump, target }: { jump: SshTarget; target: SshTarget }): Promise<Duplex> {
+export function forward(
+  { client }: Connection,
+  { jump, target }: { jump: SshTarget; target: SshTarget },
+): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const fail = (error: unknown): void =>
       reject(toSshFailure(error, { target, phase: 'connecting', tried: [`jump host ${jump.host}`] }));

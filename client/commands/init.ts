@@ -12,7 +12,10 @@ export const initCommand = defineCommand<InitFlags>({
     'temporal-hbase init old=ops@gw1.example.org new=ops@gw2.example.org',
     'temporal-hbase init old=ops@gw1.example.org:2222 --key-file ~/.ssh/hbase --fingerprints SHA256:…',
   ],
-  repeatedArgument: { placeholder: 'name=user@host', brief: 'A name for a cluster, and the SSH login of its gateway' },
+  repeatedArgument: {
+    placeholder: 'name=user@host',
+    brief: 'A name for a cluster, and the SSH login or alias of its gateway',
+  },
   flags: {
     file: text('File to write (default: clusters.yaml)', 'file'),
     keyFile: text('Private key of the logins (default: the keys in ~/.ssh, then the ssh agent)', 'file'),

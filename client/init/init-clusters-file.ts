@@ -4,10 +4,10 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { describeFileError } from '../../activities/inventory/file-error.ts';
-import type { ClusterConfig } from '../../activities/inventory/inventory.ts';
+import type { ClusterConfig, SshTarget } from '../../activities/inventory/inventory.ts';
 import { formatFingerprint } from '../../activities/inventory/known-hosts.ts';
 import { parseInventory } from '../../activities/inventory/load-inventory.ts';
-import { connectAndProbe, readHostKey } from '../../worker/gateway-probes.ts';
+import { connectAndProbe, fetchHostKey, tryLogin } from '../../worker/gateway-probes.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { Problem } from '../../workflows/contract/failures.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
@@ -15,6 +15,7 @@ import { confirm, isAsked } from '../terminal/confirm.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { splitList } from '../terminal/flags.ts';
 import { type Login, parseLogins } from './parse-logins.ts';
+import { type Hop, resolveLogin } from './resolve-login.ts';
 
 export interface InitFlags {
   file?: string;
@@ -34,16 +35,12 @@ export async function initClustersFile(call: InitCall): Promise<void> {
     output,
   } = call;
   const { logins, problems } = parseLogins(call.arguments);
-  const credentials = listCredentials(call);
-  requireNone([...problems, ...judgeFile(file), ...judgeCredentials(credentials, call)]);
+  requireNone([...problems, ...judgeFile(file), ...judgeKeyFile(call)]);
   const clusters: Record<string, object> = {};
   const failures: Failure[] = [];
   for (const login of logins) {
     try {
-      clusters[login.name] = await probeCluster(
-        { login, hostKey: await confirmHostKey(login, call), credentials },
-        call,
-      );
+      clusters[login.name] = await probeCluster(login, call);
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       failures.push(error);
@@ -57,6 +54,8 @@ export async function initClustersFile(call: InitCall): Promise<void> {
         ...failures.map(({ message }) => message),
         `${file} was not written. To write it by hand, see docs/inventory.md.`,
       ].join('\n'),
+      {},
+      { problems: failures.flatMap((failure) => failure.problems) },
     );
   await createFile(file, HEADER + stringify({ clusters }, { lineWidth: 0, aliasDuplicateObjects: false }));
   output.document({ file: path.resolve(file), clusters });
@@ -84,19 +83,21 @@ function judgeFile(file: string): Problem[] {
 }
 
 /** A key file comes before the agent, since a service has no agent. */
-function listCredentials({ flags: { keyFile }, context: { env } }: InitCall): Credential[] {
-  if (keyFile !== undefined) return [{ keyFile: keyFile.startsWith('~/') ? keyFile : path.resolve(keyFile) }];
-  const keys = USUAL_KEYS.filter((name) => existsSync(path.join(homedir(), '.ssh', name)));
-  return [
-    ...keys.map((name) => ({ keyFile: `~/.ssh/${name}` })),
-    ...(env['SSH_AUTH_SOCK'] ? [{ useAgent: true as const }] : []),
-  ];
+function listCredentials({ keyFiles }: Hop, { context: { env } }: InitCall): Credential[] {
+  const keys = [...keyFiles, ...USUAL_KEYS.map((name) => `~/.ssh/${name}`)].filter(exists);
+  return [...keys.map(toCredential), ...(env['SSH_AUTH_SOCK'] ? [{ useAgent: true as const }] : [])];
 }
 
-function judgeCredentials(credentials: Credential[], { flags: { keyFile } }: InitCall): Problem[] {
-  if (credentials.length === 0)
-    return [{ field: '--key-file', message: 'is needed, since ~/.ssh has no key and no ssh agent is running' }];
-  const isMissing = keyFile !== undefined && !existsSync(keyFile.replace(/^~(?=\/)/, homedir()));
+function toCredential(keyFile: string): Credential {
+  return { keyFile: keyFile.startsWith('~/') ? keyFile : path.resolve(keyFile) };
+}
+
+function exists(file: string): boolean {
+  return existsSync(file.replace(/^~(?=\/)/, homedir()));
+}
+
+function judgeKeyFile({ flags: { keyFile } }: InitCall): Problem[] {
+  const isMissing = keyFile !== undefined && !exists(keyFile);
   return isMissing ? [{ field: `--key-file ${JSON.stringify(keyFile)}`, message: 'does not exist' }] : [];
 }
 
@@ -120,12 +121,20 @@ function requireValid(login: Login, entry: object): void {
   }
 }
 
+function toTarget(login: Login, ssh: object): SshTarget {
+  const [target] = toConfig(login, { ssh }).gateways;
+  if (target === undefined) throw new Failure('internal', `${login.name} has no gateway.`);
+  return target;
+}
+
 /** @returns the line that pins the key. */
-async function confirmHostKey(login: Login, { flags, context, output }: InitCall): Promise<string> {
-  const { name, host, user } = login;
-  const [target] = toConfig(login, { ssh: { host, user, useAgent: true } }).gateways;
-  if (target === undefined) throw new Failure('internal', `${name} has no gateway.`);
-  const { key, isKnown } = await readHostKey(target);
+async function confirmHostKey(
+  { login, hop, jump }: { login: Login; hop: Hop; jump: object | undefined },
+  { flags, context, output }: InitCall,
+): Promise<string> {
+  const { name } = login;
+  const { host, user, knownHostsFiles } = hop;
+  const { key, isKnown } = await fetchHostKey(toTarget(login, { host, user, useAgent: true, jump }), knownHostsFiles);
   const fingerprint = formatFingerprint(key);
   output.note(
     `${name}: ${host} has the ${key.type} host key ${fingerprint}${isKnown ? ', as in your known_hosts' : ''}`,
@@ -139,18 +148,41 @@ async function confirmHostKey(login: Login, { flags, context, output }: InitCall
   throw new Failure('ssh.host-key', message);
 }
 
-async function probeCluster(
-  { login, hostKey, credentials }: { login: Login; hostKey: string; credentials: Credential[] },
-  { output }: InitCall,
+async function probeCluster(login: Login, call: InitCall): Promise<object> {
+  const ssh = await findSshEntry({ login, hop: await resolveLogin(login), isJump: false }, call);
+  const { settings, remarks } = await connectAndProbe(toConfig(login, { ssh }));
+  for (const remark of remarks) call.output.note(`${login.name}: ${remark}`);
+  requireValid(login, { ssh, ...settings });
+  return { ssh, ...settings };
+}
+
+/** @returns an `ssh` or a `jump` of the clusters file with which a login has worked. */
+async function findSshEntry(
+  { login, hop, isJump }: { login: Login; hop: Hop; isJump: boolean },
+  call: InitCall,
 ): Promise<object> {
+  const given = call.flags.keyFile === undefined ? [] : [toCredential(call.flags.keyFile)];
+  // A jump host often has a key of its own.
+  const credentials = given.length > 0 && !isJump ? given : [...given, ...listCredentials(hop, call)];
+  if (credentials.length === 0)
+    requireNone([
+      {
+        field: '--key-file',
+        message: `is needed for ${hop.host}, since ~/.ssh has no key and no ssh agent is running`,
+      },
+    ]);
+  if (hop.hasProxyCommand)
+    call.output.note(
+      `${login.name}: a worker runs no ProxyCommand, so ${hop.host} is tried directly; ProxyJump is followed`,
+    );
+  const jump = hop.jump && (await findSshEntry({ login, hop: hop.jump, isJump: true }, call));
+  const hostKeys = [await confirmHostKey({ login, hop, jump }, call)];
   const refusals: string[] = [];
   for (const credential of credentials) {
-    const ssh = { host: login.host, user: login.user, ...credential, hostKeys: [hostKey] };
+    const ssh = { host: hop.host, user: hop.user, ...credential, hostKeys, jump };
     try {
-      const { settings, remarks } = await connectAndProbe(toConfig(login, { ssh }));
-      for (const remark of remarks) output.note(`${login.name}: ${remark}`);
-      requireValid(login, { ssh, ...settings });
-      return { ssh, ...settings };
+      await tryLogin(toTarget(login, ssh));
+      return ssh;
     } catch (error) {
       if (!(error instanceof Failure && error.code === 'ssh.auth')) throw error;
       refusals.push(`${login.name}: ${error.message}`);

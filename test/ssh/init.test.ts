@@ -160,3 +160,46 @@ test('check names a sudo that fails, and not the path of hbase', async () => {
     [],
   ]);
 });
+
+/** OpenSSH finds its configuration by the password file and not by HOME, so it gets one by its option. */
+function configureOpenSsh(home: string, lines: string[]) {
+  writeFileSync(join(home, 'config'), lines.join('\n'));
+  writeFileSync(join(home, 'ssh'), `#!/bin/sh\nPATH=\${PATH#*:} exec ssh -F "${home}/config" "$@"\n`, { mode: 0o755 });
+  vi.stubEnv('PATH', `${home}:${process.env['PATH']}`);
+}
+
+test('an alias is reached through its two jump hosts, each with its own key, and known by the file of the host', async () => {
+  const { home, file, sshd } = await startGateway(PLAIN);
+  const [outer, inner] = [await startTestSshd(), await startTestSshd()];
+  onTestFinished(async () => void (await Promise.all([outer.stop(), inner.stop()])));
+  const hosts = Object.entries({ outer, inner, gw1: sshd });
+  writeFileSync(join(home, 'known'), hosts.map(([, one]) => `[127.0.0.1]:${one.port} ${one.hostKey}\n`).join(''));
+  configureOpenSsh(home, [
+    `GlobalKnownHostsFile ${home}/known`,
+    'HostName 127.0.0.1',
+    ...hosts.flatMap(([alias, one]) => [`Host ${alias}`, `Port ${one.port}`, `IdentityFile ${one.keyFile}`]),
+    'ProxyJump outer,inner',
+  ]);
+  expect(await runCli(['init', 'old=gw1', '--file', file])).toMatchObject({ exitCode: 0 });
+  expect(loadInventory(file).clusters.get('old').gateways).toEqual([
+    sshd.target({ jump: inner.target({ jump: outer.target() }) }),
+  ]);
+});
+
+test.each([
+  [['Colour blue'], /Bad configuration option: colour/],
+  [['HostName 127.0.0.1', 'Host gw1', 'ProxyJump other', 'Host other', 'ProxyJump gw1'], /within 5 jumps/],
+])('the configuration %j is refused with its fault', async (lines, fault) => {
+  const { home, file } = await startGateway(PLAIN);
+  configureOpenSsh(home, lines);
+  expect(await runCli(['init', 'old=gw1', '--file', file])).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(fault),
+  });
+});
+
+test('init needs no OpenSSH', async () => {
+  const { init, home, trusted } = await startGateway(PLAIN);
+  vi.stubEnv('PATH', home);
+  expect(await init(trusted)).toMatchObject({ exitCode: 0 });
+});

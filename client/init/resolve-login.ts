@@ -1,0 +1,70 @@
+/** Asks OpenSSH what a login means, so that `init` reaches the host that `ssh` reaches. */
+import { execFile } from 'node:child_process';
+import { isIPv6 } from 'node:net';
+import { userInfo } from 'node:os';
+import { promisify } from 'node:util';
+import { Failure } from '../../workflows/contract/failure.ts';
+import { type Destination, parseDestination } from './parse-logins.ts';
+
+export interface Hop {
+  user: string;
+  /** With its port, unless that is 22. */
+  host: string;
+  /** Those that the configuration names. They need not exist. */
+  keyFiles: string[];
+  knownHostsFiles: string[];
+  hasProxyCommand: boolean;
+  jump?: Hop;
+}
+
+/** `ProxyJump` under `Host *` makes a jump host its own jump host. */
+const MOST_JUMPS = 5;
+const DEFAULT_KEY = /^~\/\.ssh\/id_(?:rsa|dsa|xmss|ecdsa|ed25519)(?:_sk)?$/;
+
+export function resolveLogin(destination: Destination): Promise<Hop> {
+  return resolveHop(destination, { through: [], depth: 0 });
+}
+
+async function resolveHop(
+  destination: Destination,
+  { through, depth }: { through: string[]; depth: number },
+): Promise<Hop> {
+  const lines = await askOpenSsh(destination, through);
+  const read = (key: string): string[] =>
+    lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
+  const [name = destination.host] = read('hostname');
+  const [port = destination.port ?? '22'] = read('port');
+  const [user = destination.user ?? userInfo().username] = read('user');
+  const hop: Hop = {
+    user,
+    host: (isIPv6(name) ? `[${name}]` : name) + (port === '22' ? '' : `:${port}`),
+    keyFiles: read('identityfile')
+      .filter((file) => !DEFAULT_KEY.test(file))
+      .map((file) => file.replace(/^%d/, '~').replaceAll('%h', name).replaceAll('%r', user)),
+    knownHostsFiles: ['userknownhostsfile', 'globalknownhostsfile'].flatMap(read).flatMap((files) => files.split(' ')),
+    hasProxyCommand: read('proxycommand').length > 0,
+  };
+  const jumps = read('proxyjump').flatMap((list) => list.split(','));
+  const nearest = jumps.pop();
+  if (nearest === undefined) return hop;
+  const jump = parseDestination(nearest);
+  if (jump === undefined || depth === MOST_JUMPS) {
+    const rule = `must be [user@]host[:port], and lead to the gateway within ${MOST_JUMPS} jumps`;
+    throw new Failure('request.invalid', `ProxyJump ${nearest} of ${destination.host} ${rule}`);
+  }
+  return { ...hop, jump: await resolveHop(jump, { through: jumps, depth: depth + 1 }) };
+}
+
+/** @returns no line on a host without OpenSSH, where a login means what it says. */
+async function askOpenSsh({ user, host, port }: Destination, through: string[]): Promise<string[]> {
+  const given = Object.entries({ '-l': user, '-p': port, '-J': through.join(',') });
+  const options = given.flatMap(([option, value]) => (value ? [option, value] : []));
+  try {
+    const { stdout } = await promisify(execFile)('ssh', ['-G', '-T', ...options, '--', host], { timeout: 30_000 });
+    return stdout.split(/\r?\n/);
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return [];
+    throw new Failure('request.invalid', `OpenSSH cannot say how ${host} is reached. ${message.trim()}`, {}, { cause });
+  }
+}
