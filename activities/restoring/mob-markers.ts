@@ -9,6 +9,7 @@ import type { RewriteMobInput } from '../../workflows/contract/operation.ts';
 import type { HBaseCluster, RegionInfo } from '../hbase/cluster.ts';
 import type { RunSide } from '../step/define-step.ts';
 import { PURGE_HOLD } from './restored-state.ts';
+import { toRubyString } from '../../workflows/contract/shell-words.ts';
 
 export interface MobMarkers {
   /**
@@ -66,7 +67,7 @@ function toKeptMarkers(
   const advice =
     run.source === run.target
       ? 'Restore it on HBase 2.4 or earlier.'
-      : `Run \`alter '${table}', {NAME => '${family}', KEEP_DELETED_CELLS => false}\` on both clusters. Its deleted cells are then lost; what a plain read returns stays the same.`;
+      : `Run \`alter '${table}', {NAME => ${toRubyString(family)}, KEEP_DELETED_CELLS => false}\` on both clusters. Its deleted cells are then lost; what a plain read returns stays the same.`;
   const message = `${table} on ${name} cannot get MOB files of its own: its family ${family} has KEEP_DELETED_CELLS, and delete markers of HBase 2.4 or earlier on which a major compaction fails. ${advice}`;
   return new Failure('hbase.refused', message, { cluster: name, table });
 }

@@ -2,6 +2,7 @@ import { type PreflightFinding, preflightFinding } from '../../../workflows/cont
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { NAMESPACE_LIMIT } from './judge-room.ts';
+import { toRubyString } from '../../../workflows/contract/shell-words.ts';
 
 /** What the source has and the target lacks, beside the tables, each with the command that sets it. */
 export function judgeParity(facts: PreflightFacts): PreflightFinding[] {
@@ -16,7 +17,7 @@ function judgeNamespaces({ source, target, surroundings }: PreflightFacts): Pref
     const isRaised = (key: string): boolean =>
       key.startsWith(NAMESPACE_LIMIT) && Number(there[key]) > Number(properties[key]);
     const lacking = Object.entries(properties).filter(([key, value]) => there[key] !== value && !isRaised(key));
-    const values = lacking.map(([key, value]) => `'${key}' => '${value}'`).join(', ');
+    const values = lacking.map(([key, value]) => `${toRubyString(key)} => ${toRubyString(value)}`).join(', ');
     // One that the run creates gets them.
     return findingIf(lacking.length > 0 && target.namespaces.includes(name), () =>
       preflightFinding('namespace.properties', {

@@ -8,6 +8,7 @@ import { ensureNamespace } from '../../../restoring/ensure-namespace.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
 import { keepReopenMs } from '../../../migration/forecast/reopen-times.ts';
+import { toRubyString } from '../../../../workflows/contract/shell-words.ts';
 
 /**
  * Makes the table on the target what the snapshot says, whatever an earlier attempt left behind: only the last change
@@ -67,12 +68,12 @@ function toEarly({ group, grants }: PlannedTable): CarriedLimits {
 
 function toCommand({ table: planned, snapshot, again }: RestoreTableInput): string {
   const { table, targetBefore, group, grants = [], leftOut = [] } = planned;
-  const dropping = leftOut.map((name) => `; alter '${table}', 'delete' => '${name}'`).join('');
+  const dropping = leftOut.map((name) => `; alter '${table}', 'delete' => ${toRubyString(name)}`).join('');
   const moving = group === undefined ? '' : `; move_tables_rsgroup '${group}', ['${table}']`;
   const granting = grants.map(({ subject, user, family, qualifier, actions }) => {
     const [kind, name = ''] = subject.split(' ');
     const place = [kind === 'namespace' ? `@${name}` : name, family, qualifier].filter((part) => part !== undefined);
-    return `; grant '${user}', '${actions}', ${place.map((part) => `'${part}'`).join(', ')}`;
+    return `; grant ${toRubyString(user)}, '${actions}', ${place.map(toRubyString).join(', ')}`;
   });
   const restoring =
     again || targetBefore !== 'absent'

@@ -66,3 +66,10 @@ test('other settings for flushes and compactions: are told with both values', ()
   expect(found?.level).toBe('info');
   expect(found?.message).toContain('hbase.hregion.majorcompaction=default (old: 0)');
 });
+
+test('an apostrophe in a property stays text in the command', () => {
+  const [{ fix }] = findingsAfter(({ surroundings }) =>
+    surroundings.source.namespaces.push({ name: 'shop', properties: { owner: "the shop's team" } }),
+  );
+  expect(fix).toContain(String.raw`'owner' => 'the shop\'s team'}`);
+});
