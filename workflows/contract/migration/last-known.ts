@@ -24,7 +24,18 @@ export interface LastKnown {
   fencedUntil?: string;
 }
 
-/** Memos come from Temporal as anything. */
+/** Whoever may start a workflow can give it any memo. */
 export function isLastKnown(value: unknown): value is LastKnown {
-  return typeof value === 'object' && value !== null && 'formatVersion' in value && value.formatVersion === 1;
+  if (!hasFields(value, 'string', ['phase', 'since', 'asOf', 'source', 'target'])) return false;
+  const { formatVersion, tables, waitsFor } = value;
+  return (
+    formatVersion === 1 &&
+    hasFields(tables, 'number', ['total', 'done']) &&
+    Array.isArray(waitsFor) &&
+    waitsFor.every((wait) => hasFields(wait, 'string', ['code', 'since', 'message']))
+  );
+}
+
+function hasFields(value: unknown, type: 'string' | 'number', names: string[]): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && names.every((name) => typeof Reflect.get(value, name) === type);
 }
