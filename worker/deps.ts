@@ -24,6 +24,7 @@ import type { ClusterName } from '../workflows/contract/names.ts';
 import { createRuntimeMetrics } from './metrics.ts';
 import { runNamedCommand } from './named-command.ts';
 import { readWaitAttribute } from './read-wait-attribute.ts';
+import { formatKnownNames } from '../activities/inventory/known-names.ts';
 
 /** Steps' view of the world, wired to real clusters. Nothing connects before it is used. */
 export interface ConnectedDeps extends StepDeps {
@@ -88,7 +89,7 @@ export function createDeps(inventory: Inventory): ConnectedDeps {
 function requireCluster(inventory: Inventory, name: ClusterName): ClusterConfig {
   const config = inventory.clusters.get(name);
   if (config !== undefined) return config;
-  const known = [...inventory.clusters.keys()].join(', ') || 'none';
+  const known = formatKnownNames(inventory, 'clusters');
   throw new Failure('cluster.unknown', `${inventory.file} has no cluster "${name}"; known clusters: ${known}`, {
     cluster: name,
   });

@@ -7,6 +7,7 @@ import type { ExecResult } from '../activities/ssh/exec.ts';
 import { GRACE_SECONDS, type SupervisedCall, toEnding, toSupervised } from '../activities/ssh/supervised-command.ts';
 import { formatDuration } from '../workflows/contract/quantities.ts';
 import type { ClusterName } from '../workflows/contract/names.ts';
+import { formatKnownNames } from '../activities/inventory/known-names.ts';
 
 interface NamedCommandCall {
   inventory: Inventory;
@@ -27,7 +28,7 @@ const TIMED_OUT: ReadonlySet<number | undefined> = new Set([124, 137]);
 export async function runNamedCommand({ inventory, name, call, gatewayOf }: NamedCommandCall): Promise<CommandResult> {
   const command = inventory.commands.get(name);
   if (command === undefined) {
-    const known = [...inventory.commands.keys()].join(', ') || 'none';
+    const known = formatKnownNames(inventory, 'commands');
     throw new Failure('request.invalid', `${inventory.file} has no command "${name}"; known commands: ${known}`);
   }
   const argv = call.check === true ? (command.check ?? []) : [...command.argv, ...toActionArgument(call)];

@@ -12,6 +12,7 @@ import type { StepDeps } from '../step/deps.ts';
 import { judgeStatePlace } from './judge-side.ts';
 import { requireFittingPlan } from './plan-size.ts';
 import { findWrongRoot, readSeenRoot, ROOT_FIX } from './seen-root.ts';
+import { formatKnownNames } from '../inventory/known-names.ts';
 
 /** What is known of every operation before it is planned. */
 export interface OperationPlace {
@@ -71,14 +72,12 @@ export async function sealPlan<P extends OperationPlan>(
 }
 
 /** A name that the clusters file does not define. */
-export function findUnknownName(
-  field: 'cluster' | 'root' | 'command',
-  name: string,
-  { file, clusters, storageRoots, commands }: Inventory,
-): Problem[] {
-  const known = { cluster: clusters, root: storageRoots, command: commands }[field];
-  if (known.has(name)) return [];
-  return [{ field, message: `"${name}" is not in ${file}; known names: ${[...known.keys()].join(', ') || 'none'}` }];
+export function findUnknownName(field: 'cluster' | 'root' | 'command', name: string, inventory: Inventory): Problem[] {
+  const kind = ({ cluster: 'clusters', root: 'storageRoots', command: 'commands' } as const)[field];
+  if (inventory[kind].has(name)) return [];
+  return [
+    { field, message: `"${name}" is not in ${inventory.file}; known names: ${formatKnownNames(inventory, kind)}` },
+  ];
 }
 
 /** @throws Failure `request.invalid` with every problem, if there is any. `noun`: what it is a problem of. */

@@ -13,6 +13,7 @@ import { toInvalidMessage } from '../../../workflows/contract/requests/problems.
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { InventoryUse } from '../../inventory/digest.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
+import { formatKnownNames, type NamedKind } from '../../inventory/known-names.ts';
 
 const DEFAULT_STAGING = 'staging';
 
@@ -63,8 +64,9 @@ function withStaging(request: MigrationRequest, { storageRoots }: Inventory): Mi
   return staging === undefined ? request : { ...request, copy: { ...request.copy, staging } };
 }
 
-function findUnknownClusters({ source, target }: MigrationRequest, { clusters, file }: Inventory): Problem[] {
-  const known = [...clusters.keys()].join(', ');
+function findUnknownClusters({ source, target }: MigrationRequest, inventory: Inventory): Problem[] {
+  const { clusters, file } = inventory;
+  const known = formatKnownNames(inventory, 'clusters');
   return Object.entries({ source, target })
     .filter(([, name]) => !clusters.has(name))
     .map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` }));
@@ -89,31 +91,30 @@ export function findProtected({ source, target, cutover }: MigrationRequest, { c
 }
 
 function findUnknownNames({ copy, cutover, alerts }: MigrationRequest, inventory: Inventory): Problem[] {
-  const { storageRoots, file } = inventory;
   const noStaging = copy.via === 'staging' && copy.staging === undefined;
   return [
-    ...(noStaging ? [{ field: 'copy.staging', message: `is missing; name a storage root of ${file}` }] : []),
-    ...findUnknown('copy.staging', copy.staging, { known: storageRoots, file }),
+    ...(noStaging ? [{ field: 'copy.staging', message: `is missing; name a storage root of ${inventory.file}` }] : []),
+    ...findUnknown('copy.staging', copy.staging, { inventory, kind: 'storageRoots' }),
     ...findUnknownCommands(cutover, inventory),
-    ...(alerts?.to ?? []).flatMap((name) => findUnknown('alerts.to', name, { known: inventory.alerts, file })),
+    ...(alerts?.to ?? []).flatMap((name) => findUnknown('alerts.to', name, { inventory, kind: 'alerts' })),
   ];
 }
 
-export function findUnknownCommands(cutover: MigrationRequest['cutover'], { commands, file }: Inventory): Problem[] {
+export function findUnknownCommands(cutover: MigrationRequest['cutover'], inventory: Inventory): Problem[] {
   return [
-    ...findUnknown('cutover.fenceCommand', cutover.fenceCommand, { known: commands, file }),
-    ...findUnknown('cutover.switchClients', cutover.switchClients, { known: commands, file }),
+    ...findUnknown('cutover.fenceCommand', cutover.fenceCommand, { inventory, kind: 'commands' }),
+    ...findUnknown('cutover.switchClients', cutover.switchClients, { inventory, kind: 'commands' }),
   ];
 }
 
 function findUnknown(
   field: string,
   name: string | undefined,
-  { known, file }: { known: Map<string, unknown>; file: string },
+  { inventory, kind }: { inventory: Inventory; kind: NamedKind },
 ): Problem[] {
-  return problem(name !== undefined && !known.has(name), {
+  return problem(name !== undefined && !inventory[kind].has(name), {
     field,
-    message: `"${name}" is not in ${file}; known names: ${[...known.keys()].join(', ') || 'none'}`,
+    message: `"${name}" is not in ${inventory.file}; known names: ${formatKnownNames(inventory, kind)}`,
   });
 }
 

@@ -2,6 +2,7 @@ import { METRICS } from '../../../workflows/contract/metrics.ts';
 import { defineActivity } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { deliverAlert } from '../../alerts/deliver-alert.ts';
+import { formatKnownNames } from '../../inventory/known-names.ts';
 
 /** Targets are named in the clusters file only (H32): an input brings no URL and no command line. */
 export const sendAlert = defineActivity({
@@ -16,7 +17,7 @@ export const sendAlert = defineActivity({
     const { alerts, file } = deps.inventory;
     const target = alerts.get(name);
     if (target === undefined) {
-      const known = [...alerts.keys()].join(', ') || 'none';
+      const known = formatKnownNames(deps.inventory, 'alerts');
       throw new Failure('request.invalid', `${file} has no alert target "${name}"; known targets: ${known}`);
     }
     const count = (outcome: string): void => deps.metrics?.record(METRICS.alerts, 1, { target: name, outcome });

@@ -14,6 +14,7 @@ import { judgeLags, judgeMetrics, judgeNearlyFull, judgeSide, judgeStateStore } 
 import { readRootFindings, requireRootFolder } from '../../root-copy/root-directory.ts';
 import { toStateDir } from '../../run-record/state-folder.ts';
 import { readPhoenixFacts } from '../../facts/phoenix.ts';
+import { formatKnownNames } from '../../inventory/known-names.ts';
 
 /** Every fact of each cluster, and what the preflight would find; one that does not answer hides no other. */
 export const checkClusters = defineActivity({
@@ -30,7 +31,7 @@ export const checkClusters = defineActivity({
 function requireKnown(names: ClusterName[], { deps: { inventory } }: StepWorld): void {
   const unknown = names.filter((name) => !inventory.clusters.has(name));
   if (unknown.length === 0) return;
-  const known = [...inventory.clusters.keys()].join(', ');
+  const known = formatKnownNames(inventory, 'clusters');
   throw new Failure('cluster.unknown', `${unknown.join(', ')} is not in ${inventory.file}; known clusters: ${known}.`);
 }
 

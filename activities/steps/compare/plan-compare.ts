@@ -18,6 +18,7 @@ import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { digestUse } from '../../inventory/digest.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
+import { formatKnownNames } from '../../inventory/known-names.ts';
 
 const READERS = 8;
 
@@ -58,7 +59,7 @@ function checkRequest(input: unknown, { deps: { inventory } }: StepWorld): Compa
   const parsed = COMPARE.parse(input);
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   const { source, target } = parsed.request;
-  const known = [...inventory.clusters.keys()].join(', ');
+  const known = formatKnownNames(inventory, 'clusters');
   const unknown = Object.entries({ source, target }).filter(([, name]) => !inventory.clusters.has(name));
   refuse(
     unknown.map(([field, name]) => ({

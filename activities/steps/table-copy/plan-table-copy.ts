@@ -23,6 +23,7 @@ import { scratchNamespace } from '../../names/own-names.ts';
 import { nameRestored } from '../../restoring/name-restored.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
 import { type CopyFacts, judgeCopy, listCopied, listCreated, type TableToCopy } from '../../table-copy/judge-copy.ts';
+import { formatKnownNames } from '../../inventory/known-names.ts';
 
 const READERS = 8;
 /** Each has some 40 events in the one history, and a server ends a workflow at 51,200 (H35). */
@@ -66,12 +67,13 @@ async function plan({ request: given, workflowId }: PlanOperationInput, world: S
 }
 
 /** @throws Failure `request.invalid` with all problems at once. */
-function requireRequest(given: unknown, { clusters, file }: Inventory): CopyTablesRequest {
+function requireRequest(given: unknown, inventory: Inventory): CopyTablesRequest {
+  const { clusters, file } = inventory;
   const parsed = COPY_TABLES.parse(given);
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   const { source, target } = parsed.request;
   const unknown = Object.entries({ source, target }).filter(([, name]) => !clusters.has(name));
-  const known = [...clusters.keys()].join(', ');
+  const known = formatKnownNames(inventory, 'clusters');
   refuse(unknown.map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` })));
   return parsed.request;
 }

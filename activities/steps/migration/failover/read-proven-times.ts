@@ -5,6 +5,7 @@ import { digestOf } from '../../../digest.ts';
 import { findChangedSinceProof } from '../../../migration/proof/outside-wals/replaced-tables.ts';
 import { readArrivals } from '../../../migration/failover/arrivals.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
+import { formatKnownNames } from '../../../inventory/known-names.ts';
 
 /** A time is the later one of the last compare and the last proof that the queues were shipped (H66). */
 export const readProvenTimes = defineActivity({
@@ -14,7 +15,7 @@ export const readProvenTimes = defineActivity({
   run: async ({ run, tables: asked, switchClients }, world) => {
     const { commands, file } = world.deps.inventory;
     if (switchClients !== undefined && !commands.has(switchClients)) {
-      const known = [...commands.keys()].join(', ') || 'none';
+      const known = formatKnownNames(world.deps.inventory, 'commands');
       throw new Failure(
         'request.invalid',
         `switchClients: "${switchClients}" is not in ${file}; known names: ${known}`,
