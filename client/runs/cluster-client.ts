@@ -106,6 +106,8 @@ export function toClientOptions(connected: ConnectedClient, output: Output): Cli
   const beside: Beside = async ({ workflowId, result }) => {
     const { tellPickup } = await import('./tell-pickup.ts');
     await tellPickup({ connected, workflowId, output, result });
+    const { tellTroubles } = await import('./tell-troubles.ts');
+    await tellTroubles({ connected, workflowId, output, result });
   };
   return { client: connected.client, taskQueue: connected.target.taskQueue, beside };
 }

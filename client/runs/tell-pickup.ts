@@ -11,7 +11,7 @@ import { toWorkerCommand } from '../temporal/silence.ts';
 const LOOKS = 20;
 const LOOK_MS = 500;
 
-interface Pickup {
+export interface Pickup {
   connected: ConnectedClient;
   workflowId: string;
   output: Output;
@@ -41,7 +41,7 @@ async function isSilent(client: Client, taskQueue: string): Promise<boolean> {
   return (await findSilentQueues(client, { taskQueues: [taskQueue], nowMs: Date.now() })).has(taskQueue);
 }
 
-async function hasEndedWithin(ms: number, result: Promise<unknown>): Promise<boolean> {
+export async function hasEndedWithin(ms: number, result: Promise<unknown>): Promise<boolean> {
   const waiting = new AbortController();
   const ended = result.then(
     () => true,
@@ -64,7 +64,7 @@ function describeUnpicked({ workflowId, taskQueue, stuck }: UnpickedRun): string
   if (stuck === undefined) {
     return [
       `warning: no worker has taken ${workflowId} yet; it waits until one polls "${taskQueue}"`,
-      `  do:      ${toWorkerCommand(taskQueue)}, or check whether the worker is busy or hangs`,
+      `  do:      ${toWorkerCommand(taskQueue)}, or start serve again, or check whether the worker is busy or hangs`,
     ];
   }
   return [

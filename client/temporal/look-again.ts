@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { toStatus } from './grpc-status.ts';
+import { DEADLINE_EXCEEDED, toStatus } from './grpc-status.ts';
 
 /** What a busy server needs to get over it; the client itself tries again only what never reached the server. */
 const PAUSES_MS = [100, 300, 1_000, 3_000];
 
-const DEADLINE_EXCEEDED = 4;
 const FAILED_PRECONDITION = 9;
 
 interface Look {

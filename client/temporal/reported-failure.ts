@@ -18,7 +18,7 @@ import {
   ValueError,
 } from '@temporalio/common';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { toStatus } from './grpc-status.ts';
+import { DEADLINE_EXCEEDED, toStatus } from './grpc-status.ts';
 import { NoWorkerFailure } from './no-worker-failure.ts';
 import { isTooLarge } from './request-size.ts';
 import {
@@ -39,6 +39,9 @@ export interface ReportedFailure extends FailureDetails {
 /** The ID of a migration or a schedule, or one that ends in random digits. Others may be names given to `migrate`. */
 const IS_WHOLE_ID = /^migrate-|\/|-[0-9a-f]{8}$/;
 
+/** The command has connected by then, so the address is right. */
+const SLOW_HINT = 'The worker or Temporal is slow, or the worker has just ended. Check that it runs, and try again.';
+
 /** Follows Temporal's wrappers to what really failed. */
 export function toReportedFailure(error: unknown): ReportedFailure {
   if (error instanceof NoWorkerFailure) return { ...toReport(error), hint: error.hint };
@@ -49,7 +52,8 @@ export function toReportedFailure(error: unknown): ReportedFailure {
     return report('workflow.not-found', `no running workflow with the id "${workflowId}": ${message}${guess}`);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) {
-    return report('temporal.unreachable', 'the worker did not answer in time; it may still have received the message');
+    const message = 'the worker did not answer in time; it may still have received the message';
+    return { ...report('temporal.unreachable', message), hint: SLOW_HINT };
   }
   if (error instanceof NamespaceNotFoundError) {
     return report('temporal.unreachable', `this Temporal server has no namespace "${error.namespace}"`);
@@ -89,7 +93,8 @@ function fromServiceError(error: Error): ReportedFailure {
   // The server refuses queries after a workflow task has failed several times.
   if (/Workflow Task in failed state/i.test(why))
     return report('workflow.stuck', `the workflow task of this run fails again and again: ${why}`);
-  return report('temporal.unreachable', `Temporal did not carry out the request: ${why}`);
+  const failure = report('temporal.unreachable', `Temporal did not carry out the request: ${why}`);
+  return toStatus(error).code === DEADLINE_EXCEEDED ? { ...failure, hint: SLOW_HINT } : failure;
 }
 
 function isWrapper(error: unknown): error is Error {

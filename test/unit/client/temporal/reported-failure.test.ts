@@ -120,3 +120,11 @@ describe('toReportedFailure', () => {
       expect(toReportedFailure(new Failure(code, 'm')).hint).not.toMatch(/\bthe step\b.*\b(again|continues|waits)\b/i);
   });
 });
+
+test.each([
+  [4, 'is slow'],
+  [14, 'Check the address'],
+])('the gRPC status %i gets the advice "%s"', (code, advice) => {
+  const error = new ServiceError('Failed to query Workflow', { cause: Object.assign(new Error('late'), { code }) });
+  expect(toReportedFailure(error)).toMatchObject({ exitCode: 13, hint: expect.stringContaining(advice) });
+});

@@ -1,0 +1,51 @@
+import type { Client } from '@temporalio/client';
+import { formatTrying, isTryingAgain } from '../render/pending.ts';
+import { findSilentQueues } from '../temporal/read-last-poll.ts';
+import { describeRun } from '../temporal/read-pending.ts';
+import { askBriefly } from '../temporal/read-workflow.ts';
+import { toReportedFailure } from '../temporal/reported-failure.ts';
+import { describeStandstill } from '../temporal/silence.ts';
+import { hasEndedWithin, type Pickup } from './tell-pickup.ts';
+
+const LOOK_MS = 5_000;
+
+interface Trouble {
+  /** It stays the same while the trouble lasts, although the lines have times in them. */
+  key: string;
+  lines: string[];
+}
+
+/** Says why a workflow of seconds takes longer, each reason once, until its result arrives. */
+export async function tellTroubles(wait: Pickup & { result: Promise<unknown> }): Promise<void> {
+  const {
+    connected: { client },
+    workflowId,
+    output,
+    result,
+    lookMs = LOOK_MS,
+  } = wait;
+  const said = new Set<string>();
+  while (!(await hasEndedWithin(lookMs, result))) {
+    // The result may still arrive, so a look that fails does not end the command.
+    const troubles = await askBriefly(client, () => listTroubles(client, workflowId)).catch((error: unknown) => [
+      { key: 'temporal', lines: [`warning: ${toReportedFailure(error).message}`] },
+    ]);
+    for (const { key, lines } of troubles) {
+      if (!said.has(key)) for (const line of lines) output.note(line);
+      said.add(key);
+    }
+  }
+}
+
+async function listTroubles(client: Client, workflowId: string): Promise<Trouble[]> {
+  const { described, pending } = await describeRun(client, workflowId);
+  const nowMs = Date.now();
+  const silent = await findSilentQueues(client, { taskQueues: [described.taskQueue], nowMs });
+  return [
+    ...pending.filter(isTryingAgain).map((step) => ({
+      key: `${step.step} ${step.lastFailure?.code}`,
+      lines: [`warning: ${formatTrying(step, nowMs)}`],
+    })),
+    ...[...silent].map((queue) => ({ key: 'worker', lines: describeStandstill(queue, `the steps of ${workflowId}`) })),
+  ];
+}
