@@ -173,10 +173,9 @@ test.each([
   ['is missing', 'hdfs.delete(hdfs_path(JAR), false)'],
   ['cannot be read', "hdfs.setPermission(hdfs_path(JAR), org.apache.hadoop.fs.permission.FsPermission.new('000'))"],
   ['is damaged', "overwrite_file JAR, 'no jar'"],
-  ...['Internals', 'Orders', 'View$Stage', 'TargetRegions'].map((name) => [
-    `lacks ${name}`,
-    `remove_class JAR, '${name}'`,
-  ]),
+  ...['Internals', 'Orders', 'View', 'View$Stage', 'HoldCoprocessor', 'HoldCoprocessor$Action', 'TargetRegions'].map(
+    (name) => [`lacks ${name}`, `remove_class JAR, '${name}'`],
+  ),
 ])('a jar that %s stops no server and no table, and confirms nothing', async (_what, damage) => {
   await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
   await onOld.run(damage.replace('JAR', `'${hold.folder}/hold.jar'`));

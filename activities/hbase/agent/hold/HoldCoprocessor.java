@@ -36,6 +36,8 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
 
   @Override
   public void start(CoprocessorEnvironment environment) throws IOException {
+    // HBase does the same later, where a class that the jar lacks would abort the server (HB180).
+    for (Class<?> type = getClass(); type != Object.class; type = type.getSuperclass()) type.getDeclaredMethods();
     region = (RegionCoprocessorEnvironment) environment;
     table = region.getRegionInfo().getTable().getNameAsString();
     if (!table.equals(region.getConfiguration().get("temporal-hbase.table"))) return;
