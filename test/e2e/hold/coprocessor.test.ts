@@ -173,9 +173,10 @@ test.each([
   ['is missing', 'hdfs.delete(hdfs_path(JAR), false)'],
   ['cannot be read', "hdfs.setPermission(hdfs_path(JAR), org.apache.hadoop.fs.permission.FsPermission.new('000'))"],
   ['is damaged', "overwrite_file JAR, 'no jar'"],
-  ...['Internals', 'Orders', 'View', 'View$Stage', 'HoldCoprocessor', 'HoldCoprocessor$Action', 'TargetRegions'].map(
-    (name) => [`lacks ${name}`, `remove_class JAR, '${name}'`],
-  ),
+  ...['Internals', 'Orders', 'View', 'View$Stage', 'HoldCoprocessor$Action', 'TargetRegions'].map((name) => [
+    `lacks ${name}`,
+    `remove_class JAR, '${name}'`,
+  ]),
 ])('a jar that %s stops no server and no table, and confirms nothing', async (_what, damage) => {
   await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
   await onOld.run(damage.replace('JAR', `'${hold.folder}/hold.jar'`));
@@ -183,6 +184,13 @@ test.each([
   expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([OPEN, OPEN]);
   expect(await hold.cluster.probeRedirect(hold.folder)).toBeUndefined();
   if (!damage.includes('TargetRegions')) expect(await hold.probe()).toEqual({ ABSENT: 2 });
+});
+
+test('a jar that lacks the superclass of the coprocessors is refused by the master', async () => {
+  await using hold = await createHold();
+  await onOld.run(`remove_class '${hold.folder}/hold.jar', 'HoldCoprocessor'`);
+  await expect(hold.install()).rejects.toThrow('NoClassDefFoundError');
+  expect([await hold.calls(), await listTraces(onOld, [hold.table])]).toEqual([OPEN, []]);
 });
 
 test("our snapshots lack it, and a user's snapshot restores on both clusters as an open table", async () => {
