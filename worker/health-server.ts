@@ -1,7 +1,8 @@
 /** Serves `/healthz` and `/readyz` beside `/metrics`. The SDK's exporter has no other pages, so it listens on loopback behind this. */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import type { NativeConnection, Worker } from '@temporalio/worker';
 import { Failure } from '../workflows/contract/failure.ts';
 
@@ -50,8 +51,12 @@ export async function startHealthServer(address: string): Promise<HealthServer> 
 }
 
 async function readMetrics(exporterAddress: string): Promise<Answer> {
-  const response = await fetch(`http://${exporterAddress}/metrics`, { signal: AbortSignal.timeout(ANSWER_MS) });
-  return [response.status, await response.text(), response.headers.get('content-type') ?? 'text/plain'];
+  // With NODE_USE_ENV_PROXY, `fetch` and the default agent would ask the proxy.
+  const options = { agent: false, signal: AbortSignal.timeout(ANSWER_MS) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(`http://${exporterAddress}/metrics`, options, resolve).on('error', reject);
+  });
+  return [response.statusCode ?? 503, await readText(response), response.headers['content-type'] ?? 'text/plain'];
 }
 
 async function listen(server: Server, address: string): Promise<void> {

@@ -8,7 +8,7 @@ import { isAlive, type ProcessRecord, signal } from '../../sandbox/host/processe
 import { readLogTail } from '../../sandbox/host/read-log-tail.ts';
 import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../sandbox/host/wait-until.ts';
-import { launchServer, stopServer } from '../../sandbox/temporal/start-temporal.ts';
+import { launchServer, stopServer, WITHOUT_PROXY } from '../../sandbox/temporal/start-temporal.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { RETENTION_DAYS } from '../temporal/retention.ts';
 import { ensureSearchAttributes, hasSearchAttributes } from '../temporal/search-attributes.ts';
@@ -93,7 +93,9 @@ async function launch({ folder, program, port, uiPort }: ServerSettings, dbFile:
       ['--dynamic-config-value', `frontend.httpAllowedHosts=["${LOOPBACK}:*","localhost:*"]`],
       help.includes(NO_NEWS) ? [NO_NEWS] : [],
     ];
-    return await launchServer({ program, stateDir: folder, dbFile, port, uiPort, options: options.flat() });
+    // The server runs in the folder. It puts this path into a URI, where a `#` or `?` of the folder's name would end it.
+    const inFolder = path.relative(folder, dbFile);
+    return await launchServer({ program, stateDir: folder, dbFile: inFolder, port, uiPort, options: options.flat() });
   } catch (cause) {
     throw cause instanceof Failure ? new Failure('serve.failed', cause.message, {}, { cause }) : cause;
   }
@@ -101,7 +103,7 @@ async function launch({ folder, program, port, uiPort }: ServerSettings, dbFile:
 
 /** The options of the server act only on a new namespace, so this is done at each start. A longer retention stays. */
 async function prepareNamespace(address: string): Promise<void> {
-  const connection = await Connection.connect({ address });
+  const connection = await Connection.connect({ address, channelArgs: WITHOUT_PROXY });
   try {
     const { config } = await connection.workflowService.describeNamespace({ namespace: NAMESPACE });
     const retentionMs = RETENTION_DAYS * 86_400_000;

@@ -7,6 +7,8 @@ import type { ConnectedClient, ConnectionFlags, TemporalTarget } from './connect
 
 /** One page of a history can exceed the 4 MiB that gRPC takes by default. Temporal ends a whole history at 50 MiB. */
 const CHANNEL_ARGS = { 'grpc.max_receive_message_length': 128 * 2 ** 20 };
+/** gRPC would send these through the proxy of the environment too, which has another loopback. */
+const LOOPBACK_ADDRESS = /^(?:localhost|127(?:\.\d+){3}|\[::1\])?(?::\d+)?$/i;
 
 export function resolveTarget(flags: ConnectionFlags, env: NodeJS.ProcessEnv): TemporalTarget {
   const config = loadConfig(flags.profile, env);
@@ -46,7 +48,8 @@ function definedOnly(env: NodeJS.ProcessEnv): Record<string, string> {
 
 /** @throws Failure `temporal.unreachable` naming the address, after at most ten seconds. */
 export async function connectClient(target: TemporalTarget): Promise<ConnectedClient> {
-  const options = { ...target.connectionOptions, channelArgs: CHANNEL_ARGS };
+  const channelArgs = { ...CHANNEL_ARGS, 'grpc.enable_http_proxy': LOOPBACK_ADDRESS.test(target.address) ? 0 : 1 };
+  const options = { ...target.connectionOptions, channelArgs };
   const connection = await Connection.connect({ ...options, connectTimeout: '10s' }).catch((cause: unknown) => {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new Failure('temporal.unreachable', `no Temporal server answers at ${target.address}: ${why}`, {}, { cause });

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
 import path from 'node:path';
 
 import { Connection } from '@temporalio/client';
@@ -15,6 +17,9 @@ const STOP_GRACE_MS = 30_000;
 
 /** Without this setting a server sends its version and its ID to Temporal's makers, at its start and then daily. */
 export const NO_VERSION_CHECK = 'frontend.enableServerVersionCheck=false';
+
+/** gRPC sends even a connection to loopback through the proxy of the environment. */
+export const WITHOUT_PROXY = { 'grpc.enable_http_proxy': 0 };
 
 /** As fast as memory. A power loss can drop the last commits, which a sandbox can afford. */
 const FAST_COMMITS = ['--sqlite-pragma', 'synchronous=1'];
@@ -158,15 +163,18 @@ async function waitForServer(server: ProcessRecord, { stateDir, port, uiPort }: 
 
 /** The UI answers 503 in its first second, so a connection to its port proves nothing. */
 async function assertWebUi(port: number): Promise<void> {
-  const response = await fetch(`http://127.0.0.1:${port}/api/v1/namespaces/default`, {
+  // With NODE_USE_ENV_PROXY, `fetch` and the default agent would ask the proxy.
+  const request = get(`http://127.0.0.1:${port}/api/v1/namespaces/default`, {
+    agent: false,
     signal: AbortSignal.timeout(5000),
   });
-  await response.body?.cancel();
-  if (response.status !== 200) throw new Error(`the Web UI answers ${response.status}`);
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  response.destroy();
+  if (response.statusCode !== 200) throw new Error(`the Web UI answers ${response.statusCode}`);
 }
 
 async function assertNamespace(address: string): Promise<void> {
-  const connection = await Connection.connect({ address, connectTimeout: '5s' });
+  const connection = await Connection.connect({ address, connectTimeout: '5s', channelArgs: WITHOUT_PROXY });
   try {
     await connection.workflowService.describeNamespace({ namespace: 'default' });
   } finally {
