@@ -9,6 +9,8 @@ const FLUSH_MS = 1_000;
 // If the reader of the output has left, there is no one to inform: the program ends without a stack trace.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
+    // A closed terminal also sends SIGHUP, on which `serve` still has to stop its server.
+    if (error.code === 'EIO' && stream.isTTY && process.argv[2] === 'serve') return;
     if (error.code !== 'EPIPE') throw error;
     process.exit(EXIT_CODE);
   });

@@ -140,7 +140,8 @@ function installRuntime(
   const writeLine = logFormat === 'json' ? writeJsonLine : writeTextLine;
   const log = (entry: LogEntry): void => {
     if (entry.message === 'Worker failed' && entry.meta?.['taskQueue'] === taskQueue) onFailed(entry.meta['error']);
-    writeLine(entry);
+    // The worker of the urgent steps runs activities only, by design.
+    if (!entry.message.startsWith('No workflows registered')) writeLine(entry);
   };
   Runtime.install({
     logger: new DefaultLogger(logLevel ?? 'INFO', log),

@@ -8,6 +8,8 @@ import { stopRecordedProcesses } from '../../sandbox/host/processes.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { confirm, isAsked } from '../terminal/confirm.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
+import { hasDatabase } from './embedded-server.ts';
+import { findNetworkFileSystem } from './network-folder.ts';
 
 export interface ServeFolder extends AsyncDisposable {
   path: string;
@@ -25,6 +27,7 @@ export async function openServeFolder(
 ): Promise<ServeFolder> {
   // A folder that was copied to another host has other users.
   const trusted = path.join(folder, `${TRUSTED}-on-${hostname()}`);
+  await requireLocalDisk({ folder, trusted }, call.output.note);
   if (!existsSync(trusted)) {
     await requireTrust(call);
     await createFolder(folder);
@@ -35,6 +38,22 @@ export async function openServeFolder(
   if (lock === undefined) throw new Failure('serve.failed', `Another serve is running on ${folder}. Stop it first.`);
   await stopRecordedProcesses(folder);
   return { path: folder, [Symbol.asyncDispose]: () => lock.release() };
+}
+
+/** Neither SQLite's write-ahead log nor our lock works between hosts. The one host of an existing database may finish its runs. */
+async function requireLocalDisk(
+  { folder, trusted }: { folder: string; trusted: string },
+  note: (line: string) => void,
+): Promise<void> {
+  const fileSystem = await findNetworkFileSystem(folder);
+  if (fileSystem === undefined) return;
+  const risk = `${folder} is on ${fileSystem}, where the database can be damaged.`;
+  if (!hasDatabase(folder)) throw new Failure('request.invalid', `${risk} Give --state-dir a folder on a local disk.`);
+  const advice = 'Stop serve on every host, move the folder to a local disk, and give it to --state-dir.';
+  const hosts = (await readdir(folder)).filter((name) => name.startsWith(TRUSTED));
+  if (hosts.some((name) => name !== path.basename(trusted)))
+    throw new Failure('serve.failed', `${risk} Another host has used it. ${advice}`);
+  note(`warning: ${risk} ${advice}`);
 }
 
 async function requireTrust({ flags, context, output }: CommandCall<{ trustLocalUsers?: boolean }>): Promise<void> {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { isatty } from 'node:tty';
 import { loadInventory } from '../../activities/inventory/load-inventory.ts';
 import { defaultServeDir } from '../../sandbox/host/folders.ts';
 import { startWorker } from '../../worker/start-worker.ts';
@@ -44,8 +45,7 @@ export async function serve(call: ServeCall): Promise<void> {
   const program = await ensureTemporalProgram(folder.path, source);
   // From here on Ctrl-C must not end this process before it has stopped the server.
   const { interrupted } = context;
-  // A closed terminal would leave the server running, without a login.
-  process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
+  handleHangUp();
   await using server = await startEmbeddedServer({ folder: folder.path, program, ...ports });
   const target = toTarget(ports, flags.taskQueue ?? context.env['TEMPORAL_HBASE_TASK_QUEUE'] ?? DEFAULT_TASK_QUEUE);
   await using page = await startOverviewServer({
@@ -70,6 +70,17 @@ export async function serve(call: ServeCall): Promise<void> {
     worker.stop();
     await worker.stopped;
   }
+}
+
+/**
+ * A closed terminal must not leave the server running alone, without a login. Node.js forgets that `nohup` has set the
+ * signal to be ignored, so the lack of a terminal is the sign of `nohup`.
+ */
+function handleHangUp(): void {
+  const hasTerminal = [0, 1, 2].some(isatty);
+  // A shell and the kernel each send one, and a second SIGTERM would not wait for the server.
+  process.on('SIGHUP', () => undefined);
+  if (hasTerminal) process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
 }
 
 function requireValid({ flags }: ServeCall, ports: Ports): void {

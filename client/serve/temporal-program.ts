@@ -48,9 +48,9 @@ export async function ensureTemporalProgram(folder: string, source: ProgramSourc
       `The database in ${folder} belongs to the Temporal server ${needed}, but ${what} is ${serverVersion}. ${advice}`,
     );
   };
-  if (source.named !== undefined)
-    requireSameServer(await readServerVersion(path.resolve(source.named)), `TEMPORAL_CLI, ${source.named},`);
   if (kept !== undefined && existsSync(program) && hasDatabase(folder)) {
+    if (source.named !== undefined)
+      source.note(`TEMPORAL_CLI is not used, since ${folder} keeps the server ${kept.serverVersion} of its database`);
     if ((await hashFile(program)) === kept.sha256) return program;
     throw new Failure(
       'serve.failed',

@@ -10,6 +10,8 @@ import { isAlive, listRecordedProcesses, stopRecordedProcesses } from '../../../
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { createPlace, ROOT } from '../../package/foreign-project.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { startRefusingProxy } from '../../support/refusing-proxy.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 
 const CLUSTERS = "clusters: { old: { ssh: { host: '127.0.0.1:1', user: ops, useAgent: true } } }";
 
@@ -17,7 +19,7 @@ async function openHost() {
   const place = await createPlace();
   await place.write({ 'clusters.yaml': CLUSTERS });
   const [port, uiPort, pagePort] = await findFreePorts(3);
-  const folder = path.join(place.folder, 'state');
+  const folder = path.join(place.folder, 'state #1?');
   const options = ['--state-dir', folder, '--port', port, '--ui-port', uiPort, '--page-port', pagePort].map(String);
   const toCommand = (more: string[]): [string, ...string[]] => [
     'node',
@@ -30,12 +32,13 @@ async function openHost() {
     place,
     folder,
     port,
+    toCommand,
     run: (more: string[], environment = {}) => place.run(toCommand(more), { TEMPORAL_CLI: '', ...environment }),
     // The variable is that of another server, which must not matter.
-    start: (more: string[] = []) =>
+    start: (more: string[] = [], environment = {}) =>
       place.start(toCommand(more), {
         ready: /^serving/m,
-        environment: { TEMPORAL_CLI: '', TEMPORAL_NAMESPACE: 'other' },
+        environment: { TEMPORAL_CLI: '', TEMPORAL_NAMESPACE: 'other', ...environment },
       }),
     async [Symbol.asyncDispose]() {
       await stopRecordedProcesses(folder);
@@ -119,16 +122,18 @@ test('serve keeps its runs, schedules and program over kill -9, stays on loopbac
 
   process.kill((await listRecordedProcesses(folder))[0].pid, 'SIGKILL');
   expect([await second.ended, second.output()]).toEqual([14, expect.stringContaining('Temporal has ended')]);
-  await using third = await host.start();
+  const newer = path.join(host.place.folder, 'newer');
+  await writeFile(newer, '#!/bin/sh\necho "temporal version 9.0.0 (Server 1.99.0, UI 9)"\n', { mode: 0o755 });
+  await using third = await host.start([], { TEMPORAL_CLI: newer });
   expect((await run.describe()).status.name).toBe('RUNNING');
   process.kill(third.pid, 'SIGINT');
   expect([await third.ended, await listRecordedProcesses(folder)]).toEqual([0, []]);
 
-  const newer = path.join(host.place.folder, 'newer');
-  await writeFile(newer, '#!/bin/sh\necho "temporal version 9.0.0 (Server 1.99.0, UI 9)"\n', { mode: 0o755 });
+  await rename(path.join(folder, 'temporal'), path.join(folder, 'kept'));
   expect(await host.run([], { TEMPORAL_CLI: newer })).toMatchObject(
     refusal(14, 'belongs to the Temporal server 1.31.0'),
   );
+  await rename(path.join(folder, 'kept'), path.join(folder, 'temporal'));
   await rename(path.join(folder, 'database'), path.join(folder, 'aside'));
   await mkdir(path.join(folder, 'database'));
   expect(await host.run([])).toMatchObject(refusal(14, 'temporal.db is missing'));
@@ -136,15 +141,33 @@ test('serve keeps its runs, schedules and program over kill -9, stays on loopbac
   expect(await host.run([])).toMatchObject(refusal(14, 'has changed since it was installed'));
 });
 
-test('serve starts after a kill that has left an empty database, and takes its server along when its terminal closes', async () => {
+test('serve starts behind a proxy and on an empty database, survives a hang-up, and ends with a terminal of its own', async () => {
   await using host = await openHost();
   await host.run(['--trust-local-users', '--temporal-archive', 'none']);
   await mkdir(path.join(host.folder, 'database.new'));
   await writeFile(path.join(host.folder, 'database.new/temporal.db'), '');
   const archive = path.join(host.place.folder, 'temporal.conda');
   await writeFile(archive, (await fetch(PACKAGE.url)).body);
-  await using started = await host.start(['--temporal-archive', archive]);
-  expect(started.output()).not.toContain('downloading');
+  await using proxy = await startRefusingProxy();
+  await using started = await host.start(['--temporal-archive', archive], proxy.environment);
   process.kill(started.pid, 'SIGHUP');
+  const check = ['backup', 'list', '--cluster', 'old', '--root', 'added', '--address', `127.0.0.1:${host.port}`];
+  await appendFile(
+    path.join(host.place.folder, 'clusters.yaml'),
+    '\nstorageRoots: { added: { uri: hdfs://127.0.0.1:1/b } }',
+  );
+  const { stderr } = await host.place.run(['node', path.join(ROOT, 'client/bin.ts'), ...check], proxy.environment);
+  expect(stderr).toContain('the file has changed since the worker read it: restart');
+  expect(started.output()).not.toMatch(/downloading|No workflows registered/);
+  process.kill(started.pid, 'SIGTERM');
   expect([await started.ended, await listRecordedProcesses(host.folder)]).toEqual([0, []]);
+
+  const typed = `exec ${host.toCommand([]).map(toShellWord).join(' ')}`;
+  await using terminal = await host.place.start(['script', '-qfc', typed, '/dev/null'], {
+    ready: /serving/,
+    environment: {},
+  });
+  const [server] = await listRecordedProcesses(host.folder);
+  process.kill(terminal.pid, 'SIGKILL');
+  await expect.poll(() => isAlive(server), { timeout: 60_000 }).toBe(false);
 });
