@@ -3,9 +3,14 @@
 FROM node:24-bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*
 COPY temporal-hbase-*.tgz /tmp/temporal-hbase.tgz
-RUN npm install --global /tmp/temporal-hbase.tgz && npm cache clean --force
+# An older SDK cannot continue a run that a newer one has worked on, so every build must get the same one.
+ARG SDK=1.24.0
+WORKDIR /opt/temporal-hbase
+RUN npm install --save-exact /tmp/temporal-hbase.tgz $(printf "@temporalio/%s@$SDK " activity client common envconfig plugin worker workflow) && npm cache clean --force
+ENV PATH=/opt/temporal-hbase/node_modules/.bin:$PATH
 USER node
 EXPOSE 9464
-HEALTHCHECK --start-period=60s CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+HEALTHCHECK --start-period=60s CMD ["node", "-e", "http.get('http://127.0.0.1:9464/healthz', { agent: false }, ({ statusCode }) => process.exit(statusCode === 200 ? 0 : 1))"]
+# A worker may need 20 s to end, so run it with `--stop-timeout 30`.
 # Mount the clusters file and the SSH key at /etc/temporal-hbase. The key must belong to the user 1000, with the mode 0600.
 CMD ["temporal-hbase", "worker", "--clusters", "/etc/temporal-hbase/clusters.yaml", "--metrics", "0.0.0.0:9464", "--log", "json"]

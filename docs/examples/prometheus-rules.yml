@@ -2,12 +2,18 @@
 groups:
   - name: temporal-hbase
     rules:
+      # Without a worker the other rules lose their series, and no webhook is sent. Put in the name of your scrape job.
+      - alert: HBaseWorkersDown
+        expr: absent(up{job="temporal-hbase"} == 1)
+        for: 1m
+        annotations: { summary: 'No worker answers: runs and backups stand still, while their peers keep WALs' }
+      # A restarted worker has no series for a watch that has stopped, so this rule looks back.
+      - alert: HBaseBackupWatchSilent
+        expr: time() - max by (set) (max_over_time(temporal_hbase_backup_watch_timestamp_seconds[1d])) > 3600
+        annotations: { summary: 'No worker has checked this set for an hour' }
       - alert: HBaseBackupOverdue
         expr: time() - max by (set, root) (temporal_hbase_backup_last_complete_timestamp_seconds) > max by (set, root) (temporal_hbase_backup_objective_seconds)
         annotations: { summary: 'The last complete backup is older than its objective' }
-      - alert: HBaseBackupWatchSilent
-        expr: time() - max by (set) (temporal_hbase_backup_watch_timestamp_seconds) > 3600
-        annotations: { summary: 'No worker has checked this set for an hour' }
       - alert: HBaseWalArchiveGap
         expr: max by (set, root) (temporal_hbase_backup_wal_chain_gap) > 0
         annotations: { summary: 'The archived WALs have a gap' }
@@ -15,8 +21,8 @@ groups:
         expr: time() - (max by (migration) (temporal_hbase_migration_blocked_since_timestamp_seconds{kind="approval"}) > 0) > 3600
         annotations: { summary: 'A migration has waited an hour for its approval' }
       - alert: HBaseMigrationBlocked
-        expr: max by (migration, kind) (temporal_hbase_migration_blockers{kind=~"watch-blind|held|disk"}) > 0
-        annotations: { summary: 'A step fails, the watch cannot see, or the disk is too full' }
+        expr: max by (migration, kind) (temporal_hbase_migration_blockers{kind=~"watch-blind|held|disk|link|verification|peer-changed|old-source"}) > 0
+        annotations: { summary: 'A migration needs a person; the label kind says why' }
       - alert: HBaseDiskFilling
         expr: (max by (migration) (temporal_hbase_migration_disk_full_timestamp_seconds) > 0) - time() < 86400
         annotations: { summary: 'The disk of the source will be full within a day' }

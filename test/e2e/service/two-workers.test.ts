@@ -13,6 +13,7 @@ import { startTemporal } from '../../../sandbox/temporal/start-temporal.ts';
 import { METRICS } from '../../../workflows/contract/metrics.ts';
 import { createPlace, type Place, ROOT } from '../../package/foreign-project.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { startRefusingProxy } from '../../support/refusing-proxy.ts';
 
 const toExample = (name: string) => path.join(ROOT, 'docs/examples', name);
 const RULES = toExample('prometheus-rules.yml');
@@ -31,7 +32,7 @@ const CLUSTERS = stringify({
 async function startPrometheus(place: Place, ports: number[]) {
   const { prometheus } = await requirePrograms({ prometheus: 'prometheus' });
   const [port] = await findFreePorts(1);
-  const scrape = { job_name: 'workers', static_configs: [{ targets: ports.map((one) => `127.0.0.1:${one}`) }] };
+  const scrape = { job_name: 'temporal-hbase', static_configs: [{ targets: ports.map((one) => `127.0.0.1:${one}`) }] };
   const global = { scrape_interval: '2s', evaluation_interval: '1s' };
   await place.write({ 'prometheus.yml': stringify({ global, rule_files: [RULES], scrape_configs: [scrape] }) });
   const started = await place.start(
@@ -45,6 +46,14 @@ async function startPrometheus(place: Place, ports: number[]) {
     (await query('ALERTS')).map(({ metric }) => metric.alertname).toSorted();
   return { query, listFiring, [Symbol.asyncDispose]: () => started[Symbol.asyncDispose]() };
 }
+
+test('the image pins each package of the SDK to the version that is tested', () => {
+  const { peerDependencies, devDependencies } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
+  const [, version, names] = /ARG SDK=(\S+).*@\$SDK " ([a-z ]+)\)/s.exec(DOCKERFILE);
+  expect(names.split(' ').map((name) => [`@temporalio/${name}`, version])).toEqual(
+    Object.keys(peerDependencies).map((name) => [name, devDependencies[name]]),
+  );
+});
 
 test('systemd accepts the unit', async () => {
   await using place = await createPlace();
@@ -73,15 +82,21 @@ test('each documented rule fires on bad values of our metrics, and none on good 
     [METRICS.arrivedUntil.name, ofRun, 0, nowSeconds - 3_600],
   ];
   let isBad = true;
+  let isUp = true;
   await using exporter = createServer((_, response) => {
     const lines = series.map(([name, labels, good, bad]) => `${name}{${labels}} ${isBad ? bad : good}\n`);
-    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4' }).end(lines.join(''));
+    response.writeHead(isUp ? 200 : 503, { 'content-type': 'text/plain; version=0.0.4' }).end(lines.join(''));
   }).listen(0, '127.0.0.1');
   await once(exporter, 'listening');
   await using place = await createPlace();
   await using prometheus = await startPrometheus(place, [(exporter.address() as AddressInfo).port]);
   const all = parse(readFileSync(RULES, 'utf8')).groups[0].rules.map(({ alert }) => alert);
-  await expect.poll(prometheus.listFiring, { timeout: 60_000 }).toEqual(all.toSorted());
+  await expect
+    .poll(prometheus.listFiring, { timeout: 60_000 })
+    .toEqual(all.filter((name) => name !== 'HBaseWorkersDown').toSorted());
+  isUp = false;
+  await expect.poll(prometheus.listFiring, { timeout: 60_000 }).toEqual(['HBaseBackupWatchSilent', 'HBaseWorkersDown']);
+  isUp = true;
   isBad = false;
   await expect.poll(prometheus.listFiring, { timeout: 60_000 }).toEqual([]);
 });
@@ -94,7 +109,12 @@ test('two workers as the unit and the image start them: the alert of a held run 
   const ports = await findFreePorts(2);
   const toLocal = (words: string[], port: number) =>
     words.map((word) => word.replace('/etc/temporal-hbase/', '').replace(/[\d.]+:9464/, `127.0.0.1:${port}`));
-  const environment = { TEMPORAL_ADDRESS: temporal.address, TEMPORAL_HBASE_WORKFLOW_BUNDLE: inject('workflowBundle') };
+  await using proxy = await startRefusingProxy();
+  const environment = {
+    ...proxy.environment,
+    TEMPORAL_ADDRESS: temporal.address,
+    TEMPORAL_HBASE_WORKFLOW_BUNDLE: inject('workflowBundle'),
+  };
   const startWorker = ([, ...words]: string[], port: number) =>
     place.start(['node', path.join(ROOT, 'client/bin.ts'), ...toLocal(words, port)], { ready: /polling/, environment });
   const readCodes = () =>
@@ -107,7 +127,7 @@ test('two workers as the unit and the image start them: the alert of a held run 
 
   await using first = await startWorker(OF_UNIT, ports[0]);
   expect(await readCodes()).toEqual([200, 200]);
-  await place.runOrFail(toLocal(HEALTHCHECK, ports[0]) as [string]);
+  await place.runOrFail(toLocal(HEALTHCHECK, ports[0]) as [string], proxy.environment);
   const connection = await Connection.connect({ address: temporal.address });
   await using _ = { [Symbol.asyncDispose]: () => connection.close() };
   const args = [{ source: 'old', target: 'new', tables: ['orders'] }];
