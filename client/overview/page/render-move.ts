@@ -10,6 +10,7 @@ import {
   formatDuration,
   formatShortTime,
   formatSince,
+  formatSome,
   plural,
 } from '../../../workflows/contract/quantities.ts';
 import { escapeHtml } from '../../render/html.ts';
@@ -53,6 +54,7 @@ const RECIPES: Record<'migration' | 'replication', readonly Recipe[]> = {
 
 const SHIPPING: ReadonlySet<MigrationPhase> = new Set(['catching-up', 'verifying', 'awaiting-approval', 'replicating']);
 const MOST_TROUBLES = 5;
+const MOST_TABLES = 20;
 const MOST_STEPS = 4;
 
 export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; toTyped: ToTyped }): string {
@@ -115,7 +117,9 @@ function renderFigures(view: StatusView, { run, toTyped }: { run: JudgedRun; toT
   const advice = pauseForecast?.fits === false && !canCutOver ? formatPause(status) : [];
   const passing = blockers.filter(({ code }) => !needsPerson(code) && code !== 'lag').map(({ message }) => message);
   const hasLag = SHIPPING.has(phase) || run.lags.length > 0;
+  const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined).map(({ table }) => table);
   return [
+    wave.length === 0 ? '' : `<p>Tables: ${escapeHtml(formatSome(wave, MOST_TABLES))}</p>`,
     ...advice.map((text) => renderTrouble(toTyped(text))),
     ...[
       describeWayBack(status) ?? [],

@@ -6,7 +6,7 @@ import { renderLagCurve } from '../../../../client/overview/page/lag-curve.ts';
 import { listStretches } from '../../../../client/render/backup/restorable-bar.ts';
 import { renderMove } from '../../../../client/overview/page/render-move.ts';
 import { renderOverview } from '../../../../client/overview/page/render-overview.ts';
-import { status } from '../../workflows/flow/status-fixture.ts';
+import { status, tableStatus } from '../../workflows/flow/status-fixture.ts';
 
 const toTables = (tables: number[][][]) => ({
   tables: tables.map((intervals, at) => ({
@@ -142,4 +142,11 @@ test.each([
   expect(card).toContain(`<small>${words}</small>`);
   expect(card).toMatch(/now: reading .*b.*, \d/);
   expect(card).not.toContain('reading <b>');
+});
+
+test('the card names the tables that an approval moves', () => {
+  const tables = [tableStatus('orders'), tableStatus('old', { leftOutBy: 'ann' }), tableStatus('shop:a')];
+  const run = { ...toMigration({ phase: 'awaiting-approval', tables }), lags: [], detailsLink: '' };
+  Object.assign(run.answer.view, { nowMs: 0, progress: [] });
+  expect(renderMove(judgeRun(run, 0), { nowMs: 0, toTyped: String })).toContain('<p>Tables: orders, shop:a</p>');
 });
