@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Application, buildApplication, buildRouteMap, text_en } from '@stricli/core';
+import { type Application, buildApplication, text_en } from '@stricli/core';
 import { auditCommand } from './commands/audit.ts';
 import { backupRoutes } from './commands/backup.ts';
 import { checkCommand } from './commands/check.ts';
@@ -40,54 +40,61 @@ import { toPlainLine } from '../workflows/contract/plain-text.ts';
 import { initCommand } from './commands/init.ts';
 import { serveCommand } from './commands/serve.ts';
 import { uiCommand } from './commands/ui.ts';
+import { buildGroupedRoutes } from './terminal/grouped-routes.ts';
 
-const routes = buildRouteMap<string, AppContext>({
-  routes: {
+const GROUPS = {
+  'SET UP': {
+    demo: demoCommand,
     init: initCommand,
     check: checkCommand,
     serve: serveCommand,
-    ui: uiCommand,
+    worker: workerCommand,
+    completion: completionCommand,
+    sandbox: sandboxRoutes,
+  },
+  MIGRATE: {
     advise: adviseCommand,
     plan: planCommand,
     migrate: migrateCommand,
-    status: statusCommand,
     approve: approveCommand,
     reject: rejectCommand,
+    switched: switchedCommand,
+  },
+  'CHANGE A RUN': {
     pause: pauseCommand,
     resume: resumeCommand,
-    cancel: cancelCommand,
+    tune: tuneCommand,
     retry: retryCommand,
     without: withoutCommand,
-    tune: tuneCommand,
-    switched: switchedCommand,
-    rollback: rollbackCommand,
-    complete: completeCommand,
+    cancel: cancelCommand,
+  },
+  'AFTER A CUTOVER': { rollback: rollbackCommand, complete: completeCommand },
+  'KEEP A STANDBY': {
     replicate: replicateCommand,
     cutover: cutoverCommand,
     failover: failoverCommand,
     failback: failbackCommand,
-    compare: compareCommand,
-    copy: copyCommand,
-    leaks: leaksCommand,
-    clean: cleanCommand,
-    unfence: unfenceCommand,
+  },
+  'BACK UP': { backup: backupRoutes, snapshot: snapshotRoutes },
+  'COPY AND COMPARE': { copy: copyCommand, root: rootRoutes, compare: compareCommand },
+  LOOK: {
+    status: statusCommand,
     list: listCommand,
+    ui: uiCommand,
     report: reportCommand,
     audit: auditCommand,
-    backup: backupRoutes,
-    snapshot: snapshotRoutes,
-    root: rootRoutes,
     input: inputCommand,
-    worker: workerCommand,
-    sandbox: sandboxRoutes,
-    demo: demoCommand,
-    completion: completionCommand,
   },
+  REPAIR: { leaks: leaksCommand, clean: cleanCommand, unfence: unfenceCommand },
+};
+
+const routes = buildGroupedRoutes({
+  groups: GROUPS,
   docs: {
     brief: 'Online migration and backup of HBase tables as durable Temporal workflows',
     fullDescription:
-      'Moves HBase tables to another cluster while clients keep writing. No acknowledged write is lost, and there is no ' +
-      'cutover on unproven data.\n\nStart with: temporal-hbase demo. Then: init, check, serve, plan, migrate, status --watch, approve.',
+      'Moves HBase tables to another cluster while clients keep writing, and backs them up.\n' +
+      'No acknowledged write is lost, and there is no cutover on unproven data.\n\nStart with: temporal-hbase demo. Then: init, check, serve, plan, migrate, status --watch, approve.',
   },
 });
 

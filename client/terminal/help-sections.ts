@@ -24,12 +24,11 @@ export function withHelpSections(command: Command<AppContext>, sections: HelpSec
   return {
     ...command,
     formatHelp: (args) => {
-      const title = (text: string) => (args.ansiColor ? `\x1B[4m${text}\x1B[24m` : text);
       const lines = [
-        title('EXAMPLES'),
+        toTitle('EXAMPLES', args),
         ...sections.examples.map((example) => `  ${example}`),
         '',
-        title('EXIT CODES'),
+        toTitle('EXIT CODES', args),
         ...listExits(sections).map(([exit, meaning]) => `  ${String(exit).padStart(5)}  ${meaning}`),
         '  other  a failure; look up its code in docs/troubleshooting.md',
       ];
@@ -49,4 +48,8 @@ function listExits({ exits = {}, isLocal = false }: HelpSections): [exit: number
     ...exits,
   };
   return Object.entries(all).flatMap(([exit, meaning]) => (meaning === undefined ? [] : [[Number(exit), meaning]]));
+}
+
+export function toTitle(text: string, { ansiColor }: { ansiColor: boolean }): string {
+  return ansiColor ? `\x1B[4m${text}\x1B[24m` : text;
 }

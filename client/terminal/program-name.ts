@@ -48,7 +48,10 @@ export const COMMAND_WORDS = [
   'worker',
 ] as const;
 
-const COMMAND = new RegExp(`(?<![\\w/-])${WRITTEN} (?=(?:--help|--version|${COMMAND_WORDS.join('|')})\\b)`, 'g');
+const COMMAND = new RegExp(
+  `(?<![\\w/-])${WRITTEN} (?=(?:<command|--help|--version|${COMMAND_WORDS.join('|')})\\b)`,
+  'g',
+);
 
 /** How a person who typed this would type the next command. In a clone too, where `npm run` would write into the answer. */
 export function findProgramName({ argv, env }: Pick<NodeJS.Process, 'argv' | 'env'>): string {

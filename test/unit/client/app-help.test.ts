@@ -80,9 +80,11 @@ test.each(COMMANDS)('%s --help: its examples use options that it has', async (na
   }
 });
 
-test('--help: names every command, and none that is not there', async () => {
-  const listed = (await readHelp('')).get('COMMANDS')?.map((line) => line.trim().split(' ')[0]);
-  expect(listed?.toSorted()).toEqual([...new Set(NAMES.map((name) => name.split(' ', 1).join('')))].toSorted());
+test('--help: names every command once, in a group, and none that is not there', async () => {
+  const [, ...groups] = await readHelp('');
+  expect(groups.map(([title]) => title)).toEqual(expect.arrayContaining(['SET UP', 'MIGRATE', 'BACK UP', 'REPAIR']));
+  const listed = groups.flatMap(([, lines]) => lines).map((line) => line.trim().split(' ')[0]);
+  expect(listed.toSorted()).toEqual([...new Set(NAMES.map((name) => name.split(' ', 1).join('')))].toSorted());
 });
 
 test('--help at a terminal: underlines its titles, and with NO_COLOR nothing', async () => {
