@@ -6,7 +6,7 @@ import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
 import { runShell } from '../migrate/run-shell.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
-import { listAborts, listTraces } from './traces.ts';
+import { listAborts, listTraces, searchLogs } from './traces.ts';
 
 const META = 'hbase:meta';
 const WRITES = 'put unlogged batch delete increment append check atomic';
@@ -127,9 +127,15 @@ test('after the mark the source takes no write: not after a restart, and not whe
   await expect.poll(hold.calls, SOON).toBe(OPEN);
   expect(await onOld.readCells(table)).toEqual(await onNew.readCells(table));
 
-  await cluster.alterTable(table, { readOnly: true });
+  // A table with a list of its own gets new coprocessors at each reload of the configuration (HB179).
+  const attributes = {
+    'hbase.coprocessor.user.region.classes': 'org.apache.hadoop.hbase.constraint.ConstraintProcessor',
+  };
+  await cluster.alterTable(table, { readOnly: true, attributes });
   await hold.order({ tables: [], moved: [table] });
   await hold.until('MOVED');
+  await onOld.run('update_all_config');
+  expect(await searchLogs(sandbox, /HRegion: Update the system coprocessors/g)).not.toEqual([]);
   await expect(cluster.putSentinels(table, '00')).rejects.toThrow('read only');
   // This fills the shell's cache with the regions of the source, which are READONLY now.
   await onOld.run(

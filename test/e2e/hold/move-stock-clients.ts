@@ -5,7 +5,7 @@ import { tellCutover } from '../bound/waves.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { BACKUP_ROOT, openBench, runWorkflow } from '../support.ts';
 import { createOperator, isOfferedFrom } from '../way-back/operator.ts';
-import { listAborts, listTraces, REDIRECTED, searchLogs } from './traces.ts';
+import { listAborts, listTraces, REDIRECTED } from './traces.ts';
 
 const TABLE = 'orders';
 /** HBase reads these only under Kerberos, and fills in the values from the sandbox's configuration. */
@@ -14,11 +14,8 @@ const LOGGED_IN = [
   `-Dhbase.client.keytab.file=\${sandbox.writer.keytab}`,
 ];
 
-/**
- * A rehearsal, a cutover and a rollback under clients of both lines, which know only `old`.
- * `reloads` says that `update_config` replaces the coprocessors of open regions on `new` (HB179).
- */
-export async function expectUnnoticedMoves(options: SandboxOptions, { reloads = false } = {}): Promise<void> {
+/** A rehearsal, a cutover and a rollback under clients of both lines, which know only `old`. */
+export async function expectUnnoticedMoves(options: SandboxOptions): Promise<void> {
   await using sandbox = await startSandbox({ ...options, pinnedTemporal: true });
   await using onOld = openPlainClient(sandbox.clusters.old, LOGGED_IN);
   await using onNew = openPlainClient(sandbox.clusters.new, LOGGED_IN);
@@ -71,9 +68,6 @@ export async function expectUnnoticedMoves(options: SandboxOptions, { reloads = 
   const back = await operator.until('the way forward', isOfferedFrom('old'));
   expect(back.notices.filter(({ message }) => message.includes('compared whole'))).toEqual([]);
   await expectUnharmed('the rollback');
-  await onNew.run('update_all_config', "fill 'quiet', 'd', 11..11");
-  if (reloads) expect(await searchLogs(sandbox, /HRegion: Update the system coprocessors/g)).not.toEqual([]);
-  expect(await onOld.run("count 'quiet'")).toBe('11');
   await operator.run('complete');
   await operator.until('the redirect alone', ({ phase }) => phase === 'redirecting');
   await operator.run('switched');
