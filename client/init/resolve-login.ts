@@ -1,8 +1,7 @@
 /** Asks OpenSSH what a login means, so that `init` reaches the host that `ssh` reaches. */
-import { execFile } from 'node:child_process';
 import { isIPv6 } from 'node:net';
 import { userInfo } from 'node:os';
-import { promisify } from 'node:util';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { type Destination, parseDestination } from './parse-logins.ts';
 
@@ -60,11 +59,11 @@ async function askOpenSsh({ user, host, port }: Destination, through: string[]):
   const given = Object.entries({ '-l': user, '-p': port, '-J': through.join(',') });
   const options = given.flatMap(([option, value]) => (value ? [option, value] : []));
   try {
-    const { stdout } = await promisify(execFile)('ssh', ['-G', '-T', ...options, '--', host], { timeout: 30_000 });
+    const stdout = await runProgramOrFail(['ssh', '-G', '-T', ...options, '--', host], { timeoutMs: 30_000 });
     return stdout.split(/\r?\n/);
   } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return [];
-    throw new Failure('request.invalid', `OpenSSH cannot say how ${host} is reached. ${message.trim()}`, {}, { cause });
+    if (!(cause instanceof Failure)) throw cause;
+    if (cause.code === 'sandbox.missing-tool') return [];
+    throw new Failure('request.invalid', `OpenSSH cannot say how ${host} is reached: ${cause.message}`, {}, { cause });
   }
 }

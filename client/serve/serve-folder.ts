@@ -16,6 +16,7 @@ export interface ServeFolder extends AsyncDisposable {
 }
 
 const TRUSTED = 'local-users-are-trusted';
+const TRUSTED_HERE = `${TRUSTED}-on-${hostname()}`;
 const NO_LOGIN =
   'serve has no login. Everyone who can open a port of 127.0.0.1 on this host can migrate, restore and expire with the rights of HBase, ' +
   'and so can a hostile page in a browser here. Use a host of your own.';
@@ -25,9 +26,10 @@ export async function openServeFolder(
   folder: string,
   call: CommandCall<{ trustLocalUsers?: boolean }>,
 ): Promise<ServeFolder> {
+  const fileSystem = await findNetworkFileSystem(folder);
+  if (fileSystem !== undefined) call.output.note(await judgeNetworkFolder(folder, fileSystem));
   // A folder that was copied to another host has other users.
-  const trusted = path.join(folder, `${TRUSTED}-on-${hostname()}`);
-  await requireLocalDisk({ folder, trusted }, call.output.note);
+  const trusted = path.join(folder, TRUSTED_HERE);
   if (!existsSync(trusted)) {
     await requireTrust(call);
     await createFolder(folder);
@@ -40,20 +42,15 @@ export async function openServeFolder(
   return { path: folder, [Symbol.asyncDispose]: () => lock.release() };
 }
 
-/** Neither SQLite's write-ahead log nor our lock works between hosts. The one host of an existing database may finish its runs. */
-async function requireLocalDisk(
-  { folder, trusted }: { folder: string; trusted: string },
-  note: (line: string) => void,
-): Promise<void> {
-  const fileSystem = await findNetworkFileSystem(folder);
-  if (fileSystem === undefined) return;
+/** Neither SQLite's write-ahead log nor our lock works between hosts. The one host of an existing database gets a warning, so that it can finish its runs. */
+export async function judgeNetworkFolder(folder: string, fileSystem: string): Promise<string> {
   const risk = `${folder} is on ${fileSystem}, where the database can be damaged.`;
   if (!hasDatabase(folder)) throw new Failure('request.invalid', `${risk} Give --state-dir a folder on a local disk.`);
   const advice = 'Stop serve on every host, move the folder to a local disk, and give it to --state-dir.';
   const hosts = (await readdir(folder)).filter((name) => name.startsWith(TRUSTED));
-  if (hosts.some((name) => name !== path.basename(trusted)))
+  if (hosts.some((name) => name !== TRUSTED_HERE))
     throw new Failure('serve.failed', `${risk} Another host has used it. ${advice}`);
-  note(`warning: ${risk} ${advice}`);
+  return `warning: ${risk} ${advice}`;
 }
 
 async function requireTrust({ flags, context, output }: CommandCall<{ trustLocalUsers?: boolean }>): Promise<void> {

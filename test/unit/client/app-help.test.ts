@@ -83,7 +83,7 @@ test.each(COMMANDS)('%s --help: its examples use options that it has', async (na
 test('--help: names every command once, in a group, and none that is not there', async () => {
   const [, ...groups] = await readHelp('');
   expect(groups.map(([title]) => title)).toEqual(expect.arrayContaining(['SET UP', 'MIGRATE', 'BACK UP', 'REPAIR']));
-  const listed = groups.flatMap(([, lines]) => lines).map((line) => line.trim().split(' ')[0]);
+  const listed: string[] = groups.flatMap(([, lines]) => lines).map((line) => line.trim().split(' ')[0]);
   expect(listed.toSorted()).toEqual([...new Set(NAMES.map((name) => name.split(' ', 1).join('')))].toSorted());
 });
 
