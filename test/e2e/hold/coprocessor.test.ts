@@ -133,6 +133,8 @@ test('after the mark the source takes no write: not after a restart, and not whe
   };
   await cluster.alterTable(table, { readOnly: true, attributes });
   await hold.order({ tables: [], moved: [table] });
+  // A region that has reopened on its server hears of no reload.
+  await restartServer();
   await hold.until('MOVED');
   await onOld.run('update_all_config');
   expect(await searchLogs(sandbox, /HRegion: Update the system coprocessors/g)).not.toEqual([]);
