@@ -36,12 +36,13 @@ disk.staging-full disk.target-full disk.target-tight disk.wal-growth export.new-
 family.keep-deleted-cells family.left-out family.new-version-behavior family.unknown gate.expired gate.rejected
 gateway.ends-jobs gateway.job-fails gateway.kerberos gateway.no-kdc gateway.small-heap gateway.sudo
 gateway.work-folder group.carried hbase.failed
-hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client import.has-data internal inventory.invalid
+hbase.not-found hbase.unsupported hdfs.failed hdfs.harmful-client
+hold.clients hold.unsupported import.has-data internal inventory.invalid
 inventory.mismatch job.conflict job.failed job.unknown marker.groups marker.left-out message.refused
 metrics.unreadable namespace.created network.server-unreachable network.target-unreachable path.inside-hbase
 path.not-readable path.not-writable path.owner-refused peer.changed peer.lags peer.ships-nowhere peer.ships-table
 peer.slow peer.too-old peer.unknown-sender phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
-hold.clients hold.unsupported redirect.clients redirect.open redirect.unsupported
+redirect.clients redirect.open redirect.unsupported
 rename.planned rename.refused request.expired request.invalid request.too-large
 restore.codec restore.differs restore.disproved restore.in-use restore.instant restore.loses-writes
 restore.mixed-times restore.moved restore.newer-backup restore.older-line restore.other-cluster restore.outdated-copy
