@@ -42,7 +42,10 @@ export async function openServeFolder(
   return { path: folder, [Symbol.asyncDispose]: () => lock.release() };
 }
 
-/** Neither SQLite's write-ahead log nor our lock works between hosts. The one host of an existing database gets a warning, so that it can finish its runs. */
+/**
+ * Neither SQLite's write-ahead log nor our lock works between hosts. The one host of an existing database gets a warning,
+ * so that it can finish its runs.
+ */
 export async function judgeNetworkFolder(folder: string, fileSystem: string): Promise<string> {
   const risk = `${folder} is on ${fileSystem}, where the database can be damaged.`;
   if (!hasDatabase(folder)) throw new Failure('request.invalid', `${risk} Give --state-dir a folder on a local disk.`);

@@ -78,7 +78,7 @@ export async function serve(call: ServeCall): Promise<void> {
  */
 function handleHangUp(): void {
   const hasTerminal = [0, 1, 2].some(isatty);
-  // A shell and the kernel each send one, and a second SIGTERM would not wait for the server.
+  // A shell and the kernel each send SIGHUP, and a second SIGTERM would not wait for the server.
   process.on('SIGHUP', () => undefined);
   if (hasTerminal) process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
 }

@@ -112,10 +112,10 @@ function findUnknown(
   name: string | undefined,
   { inventory, kind }: { inventory: Inventory; kind: NamedKind },
 ): Problem[] {
-  return problem(name !== undefined && !inventory[kind].has(name), {
-    field,
-    message: `"${name}" is not in ${inventory.file}; known names: ${formatKnownNames(inventory, kind)}`,
-  });
+  if (name === undefined || inventory[kind].has(name)) return [];
+  return [
+    { field, message: `"${name}" is not in ${inventory.file}; known names: ${formatKnownNames(inventory, kind)}` },
+  ];
 }
 
 /** The entries of the clusters file that every worker of the run must agree on. */
