@@ -66,10 +66,12 @@ function withStaging(request: MigrationRequest, { storageRoots }: Inventory): Mi
 
 function findUnknownClusters({ source, target }: MigrationRequest, inventory: Inventory): Problem[] {
   const { clusters, file } = inventory;
-  const known = formatKnownNames(inventory, 'clusters');
   return Object.entries({ source, target })
     .filter(([, name]) => !clusters.has(name))
-    .map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` }));
+    .map(([field, name]) => ({
+      field,
+      message: `"${name}" is not in ${file}; known clusters: ${formatKnownNames(inventory, 'clusters')}`,
+    }));
 }
 
 function findInventoryProblems(request: MigrationRequest, inventory: Inventory): Problem[] {

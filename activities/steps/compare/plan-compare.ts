@@ -59,12 +59,11 @@ function checkRequest(input: unknown, { deps: { inventory } }: StepWorld): Compa
   const parsed = COMPARE.parse(input);
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   const { source, target } = parsed.request;
-  const known = formatKnownNames(inventory, 'clusters');
   const unknown = Object.entries({ source, target }).filter(([, name]) => !inventory.clusters.has(name));
   refuse(
     unknown.map(([field, name]) => ({
       field,
-      message: `"${name}" is not in ${inventory.file}; known clusters: ${known}`,
+      message: `"${name}" is not in ${inventory.file}; known clusters: ${formatKnownNames(inventory, 'clusters')}`,
     })),
   );
   const isProtected = parsed.request.repair === true && inventory.clusters.get(target)?.protected === true;

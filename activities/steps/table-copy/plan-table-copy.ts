@@ -73,8 +73,12 @@ function requireRequest(given: unknown, inventory: Inventory): CopyTablesRequest
   if ('problems' in parsed) throw new Failure('request.invalid', parsed.message, {}, { problems: parsed.problems });
   const { source, target } = parsed.request;
   const unknown = Object.entries({ source, target }).filter(([, name]) => !clusters.has(name));
-  const known = formatKnownNames(inventory, 'clusters');
-  refuse(unknown.map(([field, name]) => ({ field, message: `"${name}" is not in ${file}; known clusters: ${known}` })));
+  refuse(
+    unknown.map(([field, name]) => ({
+      field,
+      message: `"${name}" is not in ${file}; known clusters: ${formatKnownNames(inventory, 'clusters')}`,
+    })),
+  );
   return parsed.request;
 }
 
