@@ -80,7 +80,7 @@ async function exportTable(run: TableRun<BackupSettings>, planned: PlannedBackup
       table,
       snapshot,
       generation: 1,
-      mappers: copy.mappers,
+      mappers: planned.mappers ?? copy.mappers,
       bandwidthMb: copy.bandwidthMb,
       totalBytes: taken.bytes,
       fromRoot: rootDir,

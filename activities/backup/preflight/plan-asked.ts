@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { PlanOperationInput } from '../../../workflows/contract/operation.ts';
 import type { RootPlan } from '../../../workflows/contract/backup/plans.ts';
 import type { ParsedRequest } from '../../../workflows/contract/requests/parse-request.ts';
@@ -10,7 +11,11 @@ export interface AskedOperation<Request> extends ResolvedRequest<Request>, Opera
   nominalAt?: string;
   /** Only the plan is asked for. */
   dryRun?: true | undefined;
+  /** The user has set `copy.mappers`. The parsed request has a number in any case. */
+  hasMapperLimit: boolean;
 }
+
+const withMapperLimit = z.object({ copy: z.object({ mappers: z.union([z.number(), z.string()]) }) });
 
 type RequestPlan = RootPlan & { request: { cluster: string; root: string } };
 
@@ -33,7 +38,8 @@ export function planAsked<P extends RequestPlan>({ operation, parse, plan }: Pla
     const { deps } = world;
     const { request, root } = requireRequest(parse(given), deps.inventory);
     const place = await openPlace(request.cluster, deps);
-    const own = await plan({ request, root, dryRun, ...place, ...(nominalAt && { nominalAt }) }, world);
+    const hasMapperLimit = withMapperLimit.safeParse(given).success;
+    const own = await plan({ request, root, dryRun, hasMapperLimit, ...place, ...(nominalAt && { nominalAt }) }, world);
     // Just what `OwnPlan` leaves out; the compiler cannot see that of a plan that it does not know.
     const whole = { operation, workflowId, request, root, ...own } as unknown as P;
     return sealPlan<P>(whole, place, deps);

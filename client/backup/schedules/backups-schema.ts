@@ -4,7 +4,13 @@ import { keepSchema, root, setName, tags } from '../../../workflows/contract/bac
 import { copiesShape } from '../../../workflows/contract/backup/requests/copy-backups.ts';
 import { remind } from '../../../workflows/contract/backup/requests/watch-backups.ts';
 import { durationSchema } from '../../../workflows/contract/requests/duration.ts';
-import { cluster, copyLimits, flag, named, someBackupTables } from '../../../workflows/contract/requests/fields.ts';
+import {
+  cluster,
+  handedCopyLimits,
+  flag,
+  named,
+  someBackupTables,
+} from '../../../workflows/contract/requests/fields.ts';
 import { timingShape, wholeSeconds } from './timing-schema.ts';
 
 const object = <T extends z.ZodRawShape>(shape: T) =>
@@ -15,7 +21,7 @@ const timing = () => object(timingShape);
 /** If `keep` has no time zone of its own, that of the set is used. */
 const keepOfSet = object({ ...keepSchema.shape, timezone: timingShape.timezone });
 
-const copySchema = object(copyLimits);
+const copySchema = object(handedCopyLimits);
 
 const copiesSchema = object({ ...copiesShape, keep: keepOfSet.optional() });
 

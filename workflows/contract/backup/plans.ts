@@ -62,6 +62,8 @@ export interface PlannedBackupTable {
   sizeBytes: number;
   /** The newest backup in the root that has digests of its files. */
   knownBy?: BackupId;
+  /** Its share of the run's mappers. @default `copy.mappers` of the request */
+  mappers?: number;
 }
 
 export interface RestorePlan extends RootPlan {
@@ -121,6 +123,8 @@ export interface PlannedBringIn {
   /** Snapshot on the cluster, with a name of this run. */
   snapshot: SnapshotName;
   sizeBytes: number;
+  /** Its share of the run's mappers. @default `copy.mappers` of the request */
+  mappers?: number;
 }
 
 export interface PlannedRestore extends PlannedBringIn, TablePublication {

@@ -80,6 +80,9 @@ export const copyLimits = {
   parallelTables: wholeNumber(COPY_LIMITS.parallelTables).default(4).describe('Tables copied at the same time.'),
 };
 
+/** For limits that are handed on to a backup, which shares its mappers by size only if no number is set. */
+export const handedCopyLimits = { ...copyLimits, mappers: copyLimits.mappers.unwrap().optional() };
+
 export const compareMappers = wholeNumber(COPY_LIMITS.compareMappers)
   .default(32)
   .describe('Mappers that read each cluster at the same time, of all tables that are being compared together.');

@@ -54,7 +54,15 @@ export async function openImport(
 /** Into the cluster's own root, where neither a table nor a client sees it. */
 export async function importTable(
   { ref, live, settings: { root, backupId, rootDir, copy } }: TableRun<ImportSettings>,
-  { table, from, snapshot, exported, sizeBytes, schemaChange }: PlannedBringIn & Pick<PlannedRestore, 'schemaChange'>,
+  {
+    table,
+    from,
+    snapshot,
+    exported,
+    sizeBytes,
+    mappers,
+    schemaChange,
+  }: PlannedBringIn & Pick<PlannedRestore, 'schemaChange'>,
 ): Promise<CopyResult> {
   live.setTable(table, { phase: 'copying' });
   const copied = await step(
@@ -68,7 +76,7 @@ export async function importTable(
       from,
       schemaChange,
       generation: 1,
-      mappers: copy.mappers,
+      mappers: mappers ?? copy.mappers,
       bandwidthMb: copy.bandwidthMb,
       totalBytes: sizeBytes,
       fromRoot: root.uri,

@@ -6,6 +6,7 @@ import type { BackupRequest } from '../../../../workflows/contract/backup/reques
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { FailedTable } from '../../../../workflows/contract/operation.ts';
 import { chooseTables, withoutAwaited } from '../../../backup/preflight/choose-tables.ts';
+import { shareMappers } from '../../../backup/preflight/share-mappers.ts';
 import { readUnused } from '../../../facts/unused-tables.ts';
 import { hasMovedHere } from '../../../backup/preflight/has-moved-here.ts';
 import { findPhoenixLeftOut } from '../../../facts/phoenix.ts';
@@ -57,7 +58,7 @@ async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Pro
     backupId: toSortedId({ runId, createdAt }),
     ...(follows && { request }),
     ...(nominalAt === undefined ? {} : { nominalAt, request: { ...request, cause: 'schedule' } }),
-    tables: planned,
+    tables: shareMappers(planned, asked),
     unused,
     missing: withoutAwaited(missing, { backups, clusterId: place.clusterId }),
     ...(deps.inventory.storageRoots.get(root.name)?.protect && { isProtected: true }),

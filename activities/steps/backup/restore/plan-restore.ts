@@ -6,6 +6,7 @@ import type { RootRef } from '../../../../workflows/contract/operation.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
 import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
+import { shareMappers } from '../../../backup/preflight/share-mappers.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
@@ -43,7 +44,7 @@ export const planRestore = defineActivity({
 });
 
 async function plan(
-  { request, root: asked, cluster, facts: own, runId, dryRun }: AskedOperation<RestoreRequest>,
+  { request, root: asked, cluster, facts: own, runId, dryRun, hasMapperLimit }: AskedOperation<RestoreRequest>,
   world: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
   const { deps } = world;
@@ -77,9 +78,10 @@ async function plan(
   }
   const findings = [...judgeRestore(judged), ...ofPlaces, ...judgeReadOnly(root, cluster.name)];
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
+  const planned = known.tables.map((table) => toPlanned({ request, runId, facts, isOwnBackup }, table));
   return {
     ...chosen,
-    tables: known.tables.map((table) => toPlanned({ request, runId, facts, isOwnBackup }, table)),
+    tables: shareMappers(planned, { request, facts, hasMapperLimit }),
     claims: known.tables.map(({ as }) => as),
     findings,
   };

@@ -5,6 +5,7 @@ import {
   findTableContradictions,
   flag,
   group,
+  handedCopyLimits,
   oneOf,
   someBackupTables,
 } from '../../requests/fields.ts';
@@ -36,7 +37,9 @@ const requestSchema = z.strictObject({
 });
 
 /** What a backup that another run starts takes over from its set. */
-export const baseSchema = requestSchema.pick({ owner: true, copy: true, digests: true, allowOtherCluster: true });
+export const baseSchema = requestSchema
+  .pick({ owner: true, digests: true, allowOtherCluster: true })
+  .extend({ copy: group(copySchema.extend(handedCopyLimits)) });
 
 /** What `backUpTables` is started with. */
 export type BackUpTablesInput = z.input<typeof requestSchema>;

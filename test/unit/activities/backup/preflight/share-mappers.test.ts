@@ -1,0 +1,41 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { shareMappers } from '../../../../../activities/backup/preflight/share-mappers.ts';
+
+const GB = 1024 ** 3;
+const ESTATE = [...Array(79).fill(38), 2_000];
+
+function share(sizesGb, { servers = 30, copy = {}, hasMapperLimit = false, framework = 'yarn' } = {}) {
+  const facts = { liveServers: Array(servers).fill('rs'), settings: { 'mapreduce.framework.name': framework } };
+  const request = { copy: { mappers: 4, parallelTables: 4, bandwidthMb: 0, ...copy } };
+  const tables = sizesGb.map((size) => ({ sizeBytes: size * GB }));
+  return shareMappers(tables, { request, facts, hasMapperLimit }).map(({ mappers }) => mappers);
+}
+
+test('the large table of an estate comes first, with its share of two mappers for each server', () => {
+  expect(share(ESTATE)).toEqual([24, ...Array(79).fill(12)]);
+  expect(share([2_000])).toEqual([60]);
+  expect(share([2_000], { servers: 3 })).toEqual([16]);
+  expect(share([0, 10])).toEqual([10, 4]);
+});
+
+test('a bandwidth keeps the total that four mappers for each table have', () => {
+  expect(share([2_000], { copy: { bandwidthMb: 10 } })).toEqual([4]);
+  expect(share([1, 2_000], { copy: { bandwidthMb: 10 } })).toEqual([7, 1]);
+});
+
+test("the request's number counts if the user has set it, if MapReduce is local, and for small tables", () => {
+  expect(share([2_000], { hasMapperLimit: true })).toEqual([undefined]);
+  expect(share([2_000], { framework: 'local' })).toEqual([undefined]);
+  expect(share([4, 0])).toEqual([undefined, undefined]);
+});
+
+test('each table has a mapper, and no tables that can run together exceed the budget', () => {
+  fc.assert(
+    fc.property(fc.array(fc.nat(5_000)), fc.integer({ min: 1, max: 12 }), (sizes, parallelTables) => {
+      const mappers = share([5, ...sizes], { copy: { parallelTables } }).toSorted((a, b) => b - a);
+      expect(mappers.at(-1)).toBeGreaterThanOrEqual(1);
+      expect(mappers.slice(0, parallelTables).reduce((a, b) => a + b)).toBeLessThanOrEqual(15 * parallelTables);
+    }),
+  );
+});
