@@ -30,6 +30,7 @@ const SHARED = [
   'looping_snapshots',
   'snapshots',
   'manifests',
+  'storage_classes',
   'snapshot_files',
   'snapshot_pages',
   'snapshot_schemas',

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 
 export interface HttpServer extends Disposable {
   port: number;
@@ -34,6 +35,8 @@ export function formatFault({ code, message = code }: Fault): string {
 export interface FaultProxy extends HttpServer {
   /** Is asked before each request is passed on. */
   decide(asked: IncomingMessage): Fault | undefined | Promise<Fault | undefined>;
+  /** Changes the objects of a listing of S3, each of which is an element `Contents`. */
+  relist?: ((objects: string[]) => string[]) | undefined;
 }
 
 /** Stands in front of a storage server of this machine. It passes the header `Host` on, since S3's clients sign it. */
@@ -49,11 +52,19 @@ export async function startFaultProxy(port: number): Promise<FaultProxy> {
         return;
       }
       const { method, url: path, headers } = asked;
-      const passed = request({ host: '127.0.0.1', port, method, path, headers }, (told) =>
-        told.pipe(answer.writeHead(told.statusCode, told.rawHeaders)),
-      );
+      const passed = request({ host: '127.0.0.1', port, method, path, headers }, (told) => {
+        if (proxy.relist && path.includes('prefix=')) void passListing(told, answer, proxy.relist);
+        else told.pipe(answer.writeHead(told.statusCode, told.rawHeaders));
+      });
       asked.pipe(passed.on('error', () => answer.destroy()));
     })),
   };
   return proxy;
+}
+
+async function passListing(listing: IncomingMessage, answer: ServerResponse, relist: FaultProxy['relist']) {
+  const changed = (await text(listing)).replace(/<Contents>.*<\/Contents>/s, (all) =>
+    relist(all.split(/(?=<Contents>)/)).join(''),
+  );
+  answer.writeHead(listing.statusCode, { 'content-type': 'application/xml' }).end(changed);
 }

@@ -93,7 +93,7 @@ export interface WalArchive {
   /** 0 when nothing has gone. */
   readHorizon(): Promise<number>;
   /** The index goes first: a WAL without it is nobody's, an index without its WAL would be a lie. */
-  removeWals(wals: readonly HeldName[]): Promise<void>;
+  removeWals(wals: readonly StoredName[]): Promise<void>;
   removeTick(name: string): Promise<void>;
   /** Everything but the notes of the holders. */
   removeAll(): Promise<void>;
@@ -247,15 +247,18 @@ async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files
   return { wals: found.flatMap(({ value }) => value ?? []), damaged: found.flatMap(({ damaged }) => damaged ?? []) };
 }
 
-async function removeWals(files: FileStore, paths: WalArchivePaths, wals: readonly HeldName[]): Promise<void> {
-  // A tick that was killed may have left the other form.
-  const listForms = (wal: HeldName): string[] => [false, true].map((gzip) => paths.wal({ ...wal, gzip }));
+type StoredName = HeldName & Pick<ArchivedWal, 'gzip'>;
+
+async function removeWals(files: FileStore, paths: WalArchivePaths, wals: readonly StoredName[]): Promise<void> {
   for (let done = 0; done < wals.length; done += REMOVED_AT_ONCE) {
     const items = wals.slice(done, done + REMOVED_AT_ONCE);
-    const entries = items.map((wal) => paths.entry(wal));
-    if ((await files.removeInBulk(entries)) && (await files.removeInBulk(items.flatMap(listForms)))) continue;
+    const isRemoved =
+      (await files.removeInBulk(items.map((wal) => paths.entry(wal)))) &&
+      (await files.removeInBulk(items.map((wal) => paths.wal(wal))));
     await inParallel({ items, limit: REMOVED_AT_ONCE }, async (wal) => {
-      for (const path of [paths.entry(wal), ...listForms(wal)]) await files.remove(path);
+      if (!isRemoved) for (const path of [paths.entry(wal), paths.wal(wal)]) await files.remove(path);
+      // A tick that was killed may have left the other form. In bulk, a versioned bucket would get a delete marker for it in any case.
+      await files.remove(paths.wal({ ...wal, gzip: !wal.gzip }));
     });
   }
 }

@@ -2,18 +2,27 @@ module TemporalHBase
   # Lists a folder of very many files in groups, by the beginning of their names. A group that the caller knows already is
   # answered by its digest alone, so the reply stays small however large the folder is.
   class FileGroups
-    # Their clients list page by page, in the order of the names. Any other folder is listed whole, and sorted here.
-    LISTED_IN_ORDER = %w[hdfs s3a]
+    # Their clients list page by page, and mostly in the order of the names: a directory bucket of S3 has no order. Any other folder
+    # is listed whole, and sorted here.
+    LISTED_IN_PAGES = %w[hdfs s3a]
 
     def initialize(files)
       @files = files
     end
 
     def list_file_groups(request)
+      path = request.fetch('path')
+      catch(:unsorted) { return describe(request, list(path, true)) }
+      describe(request, list(path, false))
+    end
+
+    private
+
+    def describe(request, listed)
       known = request.fetch('known')
       groups = []
       room = request.fetch('limit')
-      each_group(request) do |prefix, statuses|
+      each_group(request, listed) do |prefix, statuses|
         return { 'groups' => groups, 'last' => groups.last['prefix'] } if room <= 0
         group = { 'prefix' => prefix, 'digest' => digest(statuses) }
         unless known[prefix] == group['digest']
@@ -25,17 +34,17 @@ module TemporalHBase
       { 'groups' => groups }
     end
 
-    private
-
-    def each_group(request)
+    def each_group(request, listed)
       length = request.fetch('prefixLength')
       after = request['after'] || ''
       prefix = nil
       statuses = []
-      listed = list(request.fetch('path'))
+      name = ''
       while listed.hasNext
         status = listed.next
-        own = status.getPath.getName[0, length]
+        throw :unsorted if status.getPath.getName < name
+        name = status.getPath.getName
+        own = name[0, length]
         next if own <= after || own[0, 1] == '.'
         unless own == prefix
           request.stop_if_cancelled
@@ -48,9 +57,10 @@ module TemporalHBase
       yield prefix, statuses if prefix
     end
 
-    def list(name)
+    def list(name, may_page)
       path, files = @files.resolve(name)
-      return in_pages(files, path) if LISTED_IN_ORDER.include?(files.getUri.getScheme) && files.respond_to?(:listStatusIterator)
+      has_pages = LISTED_IN_PAGES.include?(files.getUri.getScheme) && files.respond_to?(:listStatusIterator)
+      return in_pages(files, path) if may_page && has_pages
       java.util.ArrayList.new(files.listStatus(path).to_a.sort_by { |status| status.getPath.getName }).iterator
     rescue Java::JavaIo::FileNotFoundException => e
       Storages.require_absent(files, path, e)

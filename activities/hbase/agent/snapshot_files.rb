@@ -64,7 +64,7 @@ module TemporalHBase
     # An object in an archive class shows its length, and refuses to be read (HB164).
     def find_unreadable(request)
       root = Root.new(@cluster, request.fetch('rootUri'))
-      @cluster.fan_out.map(request.fetch('paths')) do |path|
+      @cluster.fan_out.map(StorageClasses.new(root).doubtful(request.fetch('paths'), request)) do |path|
         request.stop_if_cancelled
         why = refusal_to_read(root.files, HadoopFs::Path.new(root.path, path))
         why && { 'path' => path, 'why' => why }

@@ -18,7 +18,7 @@ beforeAll(async () => {
   proxy = await startFaultProxy(Number(new URL(storage.coreSite['fs.s3a.endpoint']).port));
   settings = { ...storage.coreSite, 'fs.s3a.endpoint': `http://127.0.0.1:${proxy.port}` };
 });
-beforeEach(() => void (proxy.decide = () => undefined));
+beforeEach(() => void Object.assign(proxy, { decide: () => undefined, relist: undefined }));
 afterAll(async () => {
   proxy[Symbol.dispose]();
   await storage[Symbol.asyncDispose]();
@@ -32,16 +32,44 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
   );
   afterAll(() => site[Symbol.asyncDispose]());
 
-  test('an archived object shows its length, and is found by a read of one byte', async () => {
-    const paths = ['archive/cold', 'archive/warm'];
+  test('only objects whose class may be an archive are read, and one of the others; all if the listing is refused', async () => {
+    const paths = ['a', 'b', 'c', 'cold', 'thawed', 'tiered-cold'].map((name) => `archive/${name}`);
     for (const file of paths) await site.files.create(`${rootUri}/${file}`, 'cells');
+    const classes = { cold: 'GLACIER', thawed: 'GLACIER', 'tiered-cold': 'INTELLIGENT_TIERING' };
+    proxy.relist = (objects) =>
+      objects.map((object) =>
+        object.replace('STANDARD', classes[/(?:\/|%2F)([a-z-]+)<\/Key>/.exec(object)?.[1]] ?? 'STANDARD'),
+      );
     const message = "The operation is not valid for the object's storage class";
-    proxy.decide = ({ method, url }) =>
-      method === 'GET' && url.includes('/cold') ? { status: 403, code: 'InvalidObjectState', message } : undefined;
-    expect(await site.files.list(`${rootUri}/archive`)).toMatchObject([{ bytes: 5 }, { bytes: 5 }]);
-    expect(await site.call('findUnreadable', { rootUri, paths })).toEqual([
-      { path: 'archive/cold', why: expect.stringContaining('storage class') },
-    ]);
+    const read = new Set();
+    const refuseCold = ({ method, url }) => {
+      if (method !== 'GET' || url.includes('?')) return undefined;
+      read.add(path.basename(url));
+      return url.endsWith('cold') ? { status: 403, code: 'InvalidObjectState', message } : undefined;
+    };
+    const found = ['archive/cold', 'archive/tiered-cold'].map((file) => ({
+      path: file,
+      why: expect.stringContaining('storage class'),
+    }));
+
+    proxy.decide = refuseCold;
+    expect(await site.call('findUnreadable', { rootUri, paths })).toEqual(found);
+    expect(read).toEqual(new Set(['a', ...Object.keys(classes)]));
+
+    proxy.decide = (asked) =>
+      /start-after=|marker=/.test(asked.url) ? { status: 400, code: 'InvalidRequest' } : refuseCold(asked);
+    expect(await site.call('findUnreadable', { rootUri, paths })).toEqual(found);
+    expect(read.size).toBe(paths.length);
+  });
+
+  test('a folder that is listed in no order, as by a directory bucket, has the same groups', async () => {
+    const folder = `${rootUri}/unsorted`;
+    const page = { prefixLength: 1, known: {}, limit: 100 };
+    for (const name of ['a1', 'a2', 'b1', 'b2']) await site.files.create(`${folder}/${name}`, name);
+    const sorted = await site.files.listGroups(folder, page);
+    expect(sorted.groups).toHaveLength(2);
+    proxy.relist = ([first, ...others]) => [...others, first];
+    expect(await site.files.listGroups(folder, page)).toEqual(sorted);
   });
 
   test('a delete that is throttled fails, and does not act later', async () => {
@@ -71,8 +99,17 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
     expect(await readAll()).toEqual(Array(6).fill('kept'));
 
     const asked = [];
+    const bulk = [];
+    const removeInBulk = (named) => (bulk.push(...named), site.files.removeInBulk(named));
     proxy.decide = (request) => void asked.push(request);
-    await remove();
+    await createWalArchive({
+      files: { ...site.files, removeInBulk },
+      rootUri,
+      set: 'shop',
+      nowMs: Date.now,
+    }).removeWals(wals.slice(0, 2));
+    // A versioned bucket would get a delete marker for each key that never existed.
+    expect(bulk.filter((file) => !paths.includes(file))).toEqual([]);
     expect(asked.filter(isDelete)).toHaveLength(line === '2.6.1' ? 2 : 4);
     await remove();
     expect(await readAll()).toEqual([...Array(4).fill(undefined), 'kept', 'kept']);
