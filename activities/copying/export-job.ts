@@ -57,11 +57,10 @@ export async function readExportFacts({ run }: CopyInput, place: ExportPlace, wo
 
 /** Equal for every attempt of one generation, so that a retry attaches. */
 export function toExportJob(input: CopyInput, place: ExportPlace, facts: ExportFacts): JobSpec {
-  const { run } = input;
   const { here, isLiveRoot, owner } = facts;
   const runIn = input.totalBytes < SHARED_JVM_BYTES || isYarn(here) ? 'shared' : 'own';
   return {
-    key: `${run.runId}/${place.step}/${input.snapshot}/${toJobGeneration(input)}`,
+    key: toExportKey(input, place),
     timeLimitMs: toCopyLimitMs(input.totalBytes),
     kind: 'tool',
     className: EXPORT_SNAPSHOT,
@@ -69,6 +68,10 @@ export function toExportJob(input: CopyInput, place: ExportPlace, facts: ExportF
     settings: toJobSettings(input, { ...place, isLiveRoot }),
     runIn,
   };
+}
+
+export function toExportKey(input: CopyInput, { step }: ExportPlace): string {
+  return `${input.run.runId}/${step}/${input.snapshot}/${toJobGeneration(input)}`;
 }
 
 /** The last part of a job's key: a job that was stopped to go on with other limits is another one. */
@@ -101,11 +104,6 @@ export function toExportArgs(
   ];
 }
 
-/** Whether an export into this backup root keeps its manifest in `.tmp` until its end. */
-export function usesTmp(toRoot: string): boolean {
-  return getStorageKind(toRoot) === 'files';
-}
-
 const STORE_SETTINGS = {
   // Beside the buffers of the store's client, those of ExportSnapshot (HB49) fill the heap: jobs fail, or hang (HB107).
   'snapshot.export.buffer.size': String(4 << 20),
@@ -122,7 +120,7 @@ function toJobSettings(
   input: CopyInput,
   { fromRoot, toRoot, isLiveRoot }: Pick<ExportPlace, 'fromRoot' | 'toRoot'> & { isLiveRoot: boolean },
 ): Record<string, string> {
-  const skipTmp = isLiveRoot || !usesTmp(toRoot);
+  const skipTmp = isLiveRoot || getStorageKind(toRoot) !== 'files';
   const usesStore = [fromRoot, toRoot].some((root) => getStorageKind(root) === 'objects');
   return {
     ...(usesStore ? STORE_SETTINGS : {}),

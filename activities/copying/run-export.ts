@@ -1,24 +1,15 @@
 import type { CopyResult } from '../../workflows/contract/copy.ts';
 import { toFixState } from '../hbase/versions.ts';
-import { inParallel } from '../in-parallel.ts';
-import type { JobSpec, MapperWork } from '../jobs/jobs.ts';
-import { toExitFailure, toMapperJob } from '../step/mapper-jobs.ts';
+import { toExitFailure } from '../step/mapper-jobs.ts';
 import { runJob } from '../step/run-job.ts';
-import {
-  type ExportFacts,
-  type ExportPlace,
-  readExportFacts,
-  toCopyLimitMs,
-  toExportJob,
-  toJobGeneration,
-} from './export-job.ts';
+import { type ExportFacts, type ExportPlace, readExportFacts, toExportJob } from './export-job.ts';
 import { type Copy, runCopy } from './run-copy.ts';
+import { readCopiedBytes, toStoreFileJob } from './store-file-copies.ts';
 
 /** The first releases whose ExportSnapshot copies what a reference stands for, and copies it once (HB44). */
 const EXPORTS_REFERENCES = ['2.5.14', '2.6.3'];
-const READERS = 8;
 
-interface Export extends Pick<Copy, 'input' | 'world' | 'phase' | 'findCause' | 'meanwhile'> {
+export interface Export extends Pick<Copy, 'input' | 'world' | 'phase' | 'findCause' | 'meanwhile'> {
   place: ExportPlace;
 }
 
@@ -29,16 +20,15 @@ export async function runExport(wanted: Export): Promise<CopyResult> {
   const job = toExportJob(input, place, facts);
   const copy = { ...wanted, cluster: place.cluster, toRoot: place.toRoot, job };
   if (toFixState(facts.here.version, EXPORTS_REFERENCES) === 'fixed') return runCopy(copy);
-  const folder = await toResultFolder(wanted);
-  const copied = await runCopy({ ...copy, prepare: () => copyReferred(wanted, { facts, folder }) });
-  return { ...copied, copiedBytes: copied.copiedBytes + (await readCopiedBytes(wanted, folder)) };
+  const copied = await runCopy({ ...copy, prepare: () => copyReferred(wanted, facts) });
+  return { ...copied, copiedBytes: copied.copiedBytes + (await readCopiedBytes({ ...wanted, purpose: 'referred' })) };
 }
 
 /**
  * Older releases leave out the files of merged regions, or let three mappers write the file of a split at once. They skip a file
  * that is there already, so the files that references stand for are copied first.
  */
-async function copyReferred(wanted: Export, { facts, folder }: { facts: ExportFacts; folder: string }): Promise<void> {
+async function copyReferred(wanted: Export, facts: ExportFacts): Promise<void> {
   const { input, world, place, phase } = wanted;
   const { fromRoot, toRoot, exported } = place;
   const { snapshot, table } = input;
@@ -47,45 +37,11 @@ async function copyReferred(wanted: Export, { facts, folder }: { facts: ExportFa
   const paths = (files ?? []).filter(({ isReferred }) => isReferred).map(({ path }) => path);
   if (paths.length === 0) return;
   if (facts.isLiveRoot) await cluster.placeManifest({ name: snapshot, exported, fromRoot, toRoot, owner: facts.owner });
-  const job = toCopyJob(wanted, { paths, folder, owner: facts.owner });
+  const job = await toStoreFileJob({ ...wanted, purpose: 'referred' }, paths, facts.owner);
   const finished = await runJob({ world, cluster: place.cluster, job, table, phase: `${phase} of split files` });
   if (finished.exitCode === 0) return;
   const what = `${phase} of ${table} on ${place.cluster}: the job that copies the files of split regions`;
   throw (
     (await wanted.findCause?.(finished.logTail)) ?? toExitFailure(what, finished, { cluster: place.cluster, table })
   );
-}
-
-function toCopyJob(
-  { input, place: { step, fromRoot, toRoot } }: Export,
-  { paths, folder, owner }: { paths: string[]; folder: string; owner: string | undefined },
-): JobSpec {
-  const { run, snapshot, mappers, bandwidthMb, totalBytes } = input;
-  const work: MapperWork = {
-    mapper: 'StoreFileCopies',
-    folder,
-    own: { from: fromRoot, to: toRoot, bandwidthMb: String(bandwidthMb), ...(owner !== undefined && { owner }) },
-    tasks: paths.map((path, at) => ({ name: `file-${at}`, words: [path] })),
-    mappers,
-    tasksPerMapper: Math.ceil(paths.length / mappers),
-  };
-  return toMapperJob(run.runId, work, {
-    key: `${step}/${snapshot}/referred-${toJobGeneration(input)}`,
-    name: `${snapshot}-referred`,
-    timeLimitMs: toCopyLimitMs(totalBytes),
-    uris: [fromRoot, toRoot],
-  });
-}
-
-/** Each task leaves there how many bytes it has copied. */
-async function toResultFolder({ input, world, place }: Export): Promise<string> {
-  const record = (await world.deps.runs(place.cluster)).of(input.run.runId);
-  return record.digestsPath(`referred ${place.step} ${input.snapshot} ${toJobGeneration(input)}`);
-}
-
-async function readCopiedBytes({ world, place }: Export, folder: string): Promise<number> {
-  const { files } = await world.deps.cluster(place.cluster);
-  const names = (await files.list(folder)).map(({ name }) => name).filter((name) => name.startsWith('file-'));
-  const told = await inParallel({ items: names, limit: READERS }, (name) => files.read(`${folder}/${name}`));
-  return told.reduce((sum, text) => sum + Number(text ?? 0), 0);
 }

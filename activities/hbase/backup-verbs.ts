@@ -12,7 +12,7 @@ export interface BackupVerbs {
    * references that splits and merges have left, MOB (H49). undefined when there is no such snapshot.
    * @throws Failure `backup.damaged` for a manifest that cannot be read whole, never an empty list.
    */
-  listSnapshotFiles(snapshot: SnapshotPlace & { look?: FileLook }): Promise<SnapshotFile[] | undefined>;
+  listSnapshotFiles(snapshot: FileQuestion): Promise<SnapshotFile[] | undefined>;
   /** The table as the snapshot holds it. undefined and `backup.damaged` as above. */
   describeSnapshot(snapshot: SnapshotPlace): Promise<SnapshotDescription | undefined>;
   /**
@@ -260,6 +260,12 @@ export interface SnapshotPlace {
  * which an export writes. `lengths`, the default: wherever HBase would find the file. `blocks`: also whether it is `lost`.
  */
 export type FileLook = 'none' | 'archive' | 'lengths' | 'blocks';
+
+export interface FileQuestion extends SnapshotPlace {
+  look?: FileLook;
+  /** With the look `archive`: the URI of another root, in which the files are looked for. */
+  archiveOf?: string;
+}
 
 const manifestEntry = z.object({
   /**

@@ -2,21 +2,14 @@
 
 import type { SnapshotName } from '../../workflows/contract/names.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
-import type {
-  FileLook,
-  ManifestEntry,
-  RootListing,
-  RootManifest,
-  SnapshotFile,
-  SnapshotPlace,
-} from './backup-verbs.ts';
+import type { FileLook, FileQuestion, ManifestEntry, RootListing, RootManifest, SnapshotFile } from './backup-verbs.ts';
 import type { SnapshotFiles } from './snapshot-verbs.ts';
 import type { Call } from './verbs.ts';
 
 const ENTRIES_IN_A_PAGE = 5_000;
 const ROOT_FILES_IN_A_PAGE = 10_000;
 
-interface EntriesQuestion extends SnapshotPlace {
+interface EntriesQuestion extends FileQuestion {
   look: FileLook;
   /** A folder without its first file counts as absent, and not as damaged. */
   needsInfo?: true;
@@ -41,7 +34,7 @@ async function listEntries(call: Call, question: EntriesQuestion): Promise<Manif
 /** A file that a region names itself is copied as such, whatever else refers to it. In the order of the paths. */
 export async function listSnapshotFiles(
   call: Call,
-  { look = 'lengths', ...place }: SnapshotPlace & { look?: FileLook },
+  { look = 'lengths', ...place }: FileQuestion,
 ): Promise<SnapshotFile[] | undefined> {
   const entries = await listEntries(call, { ...place, look });
   if (entries === undefined) return undefined;

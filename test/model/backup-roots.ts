@@ -1,6 +1,6 @@
 import type {
   FileDigest,
-  FileLook,
+  FileQuestion,
   RootListing,
   SnapshotDescription,
   SnapshotFile,
@@ -42,17 +42,17 @@ export function findManifest(
 
 export function listSnapshotFiles(
   world: SnapshotWorld,
-  { look, ...place }: SnapshotPlace & { look?: FileLook },
+  { look, archiveOf, ...place }: FileQuestion,
 ): SnapshotFile[] | undefined {
   const found = findManifest(world, place);
   const { fileSystem, path: root } = world.fileSystems.locate(
     world.state.fileSystem.uri,
-    place.rootUri ?? world.state.rootDir,
+    archiveOf ?? place.rootUri ?? world.state.rootDir,
   );
   return found?.manifest.files.map(({ path, bytes, isReference }) => ({
     path: path.slice(1),
     bytes,
-    missing: look !== 'none' && found.read(path) === undefined,
+    missing: look !== 'none' && fileSystem.nodes.get(root + path)?.payload === undefined,
     kind: isReference ? 'reference' : 'hfile',
     ...(isReference && { isReferred: true }),
     ...(look === 'blocks' && fileSystem.nodes.get(root + path)?.isLost && { lost: true }),

@@ -3,7 +3,6 @@
 import type { ExportToRootInput } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackedUpFile } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
-import { usesTmp } from '../../copying/export-job.ts';
 import type { SnapshotFile } from '../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
@@ -26,6 +25,8 @@ const LEAST_PAUSE_MS = 2_000;
 const PAUSE_PER_LISTING = 10;
 
 export interface ExportProof {
+  /** The files that an earlier backup has proven, by path. */
+  known: ReadonlyMap<string, BackedUpFile>;
   /** Proves some of the files that have arrived. It decides nothing: a file that differs is left to the end. */
   proveArrived(this: void): Promise<void>;
   /** After the export: whether HDFS has the checksum of the original for each file that no earlier backup has proven. */
@@ -55,6 +56,7 @@ export async function openExportProof(input: ExportToRootInput, world: StepWorld
   let dueMs = ctx.nowMs() + LEAST_PAUSE_MS;
   let arrived: SnapshotFile[] = [];
   return {
+    known: proving.known,
     proveArrived: async () => {
       const startedMs = ctx.nowMs();
       if (startedMs >= dueMs) {
@@ -87,14 +89,8 @@ async function open(input: ExportToRootInput, world: StepWorld): Promise<Proving
 }
 
 async function listArrived({ input: { snapshot, toRoot }, cluster }: Proving): Promise<SnapshotFile[]> {
-  const place = { name: snapshot, rootUri: toRoot, temporary: usesTmp(toRoot), look: 'archive' } as const;
-  try {
-    return ((await cluster.listSnapshotFiles(place)) ?? []).filter(({ missing }) => !missing);
-  } catch (error) {
-    // The export is writing or moving its manifest. Whether that is whole is judged after its end.
-    if (error instanceof Failure && ['backup.damaged', 'hbase.failed'].includes(error.code)) return [];
-    throw error;
-  }
+  const files = await cluster.listSnapshotFiles({ name: snapshot, look: 'archive', archiveOf: toRoot });
+  return (files ?? []).filter(({ missing }) => !missing);
 }
 
 function needsChecksum({ hasChecksums, known, knownUntilMs, same }: Proving, file: SnapshotFile): boolean {

@@ -92,6 +92,10 @@ module TemporalHBase
       @manifest.getTableDescriptor
     end
 
+    def archive_folder
+      @archive_folder ||= "archive/data/#{@table.getNamespaceAsString}/#{@table.getQualifierAsString}"
+    end
+
     # Of the table itself: not the one that stands for its MOB files, nor a split's parent.
     def regions
       @regions ||= infos.reject { |_, info| info.getEncodedName == mob_region || parent?(info) }.map { |_, info| info }
@@ -181,6 +185,8 @@ module TemporalHBase
   # split or a merge has left to the parent's.
   class StoreFile
     PATH = %r{\Aarchive/data/([^/]+)/([^/]+)/([^/]+)/([^/]+)/([^/]+)\z}
+    # Neither a link nor a reference, so its path needs none of HBase's slow parsing.
+    PLAIN_NAME = /\A[0-9a-f]+\z/
 
     # Wherever HBase would find what an archive has at this path.
     def self.link(root, path)
@@ -198,6 +204,7 @@ module TemporalHBase
       @name = name
       @told_bytes = told_bytes
       @mob = mob
+      @plain = !(name =~ PLAIN_NAME).nil?
     end
 
     def kind
@@ -206,25 +213,25 @@ module TemporalHBase
     end
 
     def reference?
-      Java::OrgApacheHadoopHbaseRegionserver::StoreFileInfo.isReference(@name)
+      !@plain && Java::OrgApacheHadoopHbaseRegionserver::StoreFileInfo.isReference(@name)
     end
 
     # The file that holds the bytes, where an export puts it and where the archive of a root keeps it.
     def archive_path
-      @archive_path ||= @manifest.root.relative(link.getArchivePath)
+      @archive_path ||= @plain ? "#{@manifest.archive_folder}/#{@region}/#{@family}/#{@name}" : @manifest.root.relative(link.getArchivePath)
     end
 
     # Where the file is most likely. HBase looks in three other places before the archive, each of which takes an object store
     # several requests.
-    def likely_path
-      @manifest.root.exported? ? link.getArchivePath : link.getOriginPath
+    def likely_path(root)
+      root.exported? ? HadoopFs::Path.new(root.path, archive_path) : link.getOriginPath
     end
 
     # Wherever HBase would find it; nil if it is nowhere.
     def find_status
       link.getFileStatus(@manifest.root.files)
     rescue Java::JavaIo::FileNotFoundException => e
-      Storages.require_absent(@manifest.root.files, likely_path, e)
+      Storages.require_absent(@manifest.root.files, likely_path(@manifest.root), e)
       nil
     end
 

@@ -19,18 +19,19 @@ module TemporalHBase
       manifest = Manifest.find(root, name, request['temporary'] == true)
       return nil if manifest.nil?
       entries, next_region = manifest.store_files(request.fetch('fromRegion'), request.fetch('limit'))
-      { 'files' => describe_all(request, root, entries), 'nextRegion' => next_region }
+      searched = request['archiveOf'] ? Root.new(@cluster, request['archiveOf']) : root
+      { 'files' => describe_all(request, searched, entries), 'nextRegion' => next_region }
     end
 
     private
 
     def describe_all(request, root, entries)
       return entries.map { |entry| entry.describe(nil).merge('missing' => false) } if request['look'] == 'none'
-      folders = entries.group_by { |entry| entry.likely_path.getParent.to_s }.values
+      folders = entries.group_by { |entry| File.dirname(entry.archive_path) }.values
       @cluster.bulk_fan_out.map(folders) do |neighbours|
         request.stop_if_cancelled
         listed = list_likely(request, root, neighbours)
-        neighbours.map { |entry| describe(request, root, entry, listed[entry.likely_path.getName]) }
+        neighbours.map { |entry| describe(request, root, entry, listed[File.basename(entry.archive_path)]) }
       end.flatten(1)
     end
 
@@ -39,10 +40,10 @@ module TemporalHBase
     end
 
     def read_likely(request, root, entries)
-      folder = entries.first.likely_path.getParent
+      folder = entries.first.likely_path(root).getParent
       return list_with_blocks(root, folder) if blocks?(request, root)
       return root.children(folder) if entries.size >= LISTED_FROM
-      entries.map { |entry| Storages.status(root.files, entry.likely_path) }.compact
+      entries.map { |entry| Storages.status(root.files, entry.likely_path(root)) }.compact
     end
 
     def blocks?(request, root)

@@ -31,14 +31,15 @@ module TemporalHBase
       replace(*with_descriptor(own_name(request)) { |descriptor| HoldDescriptors.without(descriptor) })
     end
 
-    # Puts the manifest of an export in its place before the export runs, so that the cleaner keeps the files that come first
-    # (HB98). One that is there already stays. The export writes it again.
+    # Copies a manifest without its files. One that is whole already stays. In a live root it comes before the export, so that the
+    # cleaner keeps the files that come first (HB98).
     def place_manifest(request)
       name = own_name(request)
       from = Root.new(@cluster, request.fetch('fromRoot'))
       to = Root.new(@cluster, request.fetch('toRoot'))
       folder = HadoopFs::Path.new(to.snapshots, name)
-      return nil if Manifest.complete?(to, folder)
+      written = to.children(folder).select { |status| status.getLen > 0 }.map { |status| status.getPath.getName }
+      return nil if ([Manifest::INFO, Manifest::DATA] - written).empty?
       exported = request['exported'] || name
       original = Manifest.find(from, exported) || raise(Refusal.new('not-found', "snapshot #{exported} does not exist"))
       request.change do

@@ -66,6 +66,18 @@ function toRows(figures: EstateFigures): Row[] {
       const target = part !== 'model' && OF_TICKS.includes(what) ? 2 : 12;
       return { figure: `${part}: growth of ${what}, to ${(ms / 1_000).toFixed(1)} s`, value: growth, target, unit: '' };
     }),
+    ...Object.entries(figures.growth).flatMap(([part, { large }]): Row[] =>
+      part.endsWith('-files')
+        ? [
+            {
+              figure: `${part}: second ÷ first backup`,
+              value: large.secondBackup / large.backup,
+              target: 0.1,
+              unit: '',
+            },
+          ]
+        : [],
+    ),
     ...Object.entries(memory).flatMap(([part, { workerMb, agentMb }]): Row[] => [
       { figure: `${part}: memory of the worker`, value: workerMb, target: 300, unit: ' MB' },
       { figure: `${part}: memory of the agent`, value: agentMb, unit: ' MB' },

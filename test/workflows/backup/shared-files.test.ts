@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { WRITER_FAMILIES } from '../../model/writer.ts';
 import { type ModelEnvironment, startModelEnvironment } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
 import { backUp, exportedFiles, PLACE, show, write } from './backup-site.ts';
@@ -62,6 +63,24 @@ describe.concurrent('files that backups share', () => {
       );
       expect(message).toContain(`s3a://bucket${path} is in an archive class`);
       expect((await site.run('listBackups', BUCKET)).backups).toHaveLength(1);
+    });
+  });
+
+  test('of a table with many files, a later backup copies only the new ones, and needs no job if there are none', async () => {
+    await env.withWorld(async (site) => {
+      const rows = Array.from({ length: 210 }, (_, at) => (16 + at).toString(16));
+      site.source.state.namespaces.add('shop');
+      await site.source.cluster.createTable({ table: 'shop:a', families: WRITER_FAMILIES, splitKeys: rows.slice(1) });
+      for (const row of rows) write(site.source, 'shop:a', [row, 'ff']);
+      await backUp(site);
+      const jobs = [];
+      watchCalls(site, ({ verb, args }) => verb.endsWith('ensure') && jobs.push(args[0]));
+      await backUp(site);
+      expect(jobs).toEqual([]);
+
+      write(site.source, 'shop:a', ['10', 'aa']);
+      expect((await show(site, await backUp(site))).record).toMatchObject({ files: 210, skippedFiles: 209 });
+      expect(jobs).toMatchObject([{ kind: 'mapper', work: { tasks: [{ name: 'file-0' }] } }]);
     });
   });
 

@@ -7,6 +7,7 @@ import java.io.Writer;
 import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.io.HFileLink;
@@ -23,20 +24,27 @@ public final class StoreFileCopies extends TaskMapper {
     conf.set("hbase.rootdir", from);
     FileSystem source = new Path(from).getFileSystem(conf);
     HFileLink link = FileDigests.toLink(words[0], conf);
-    long bytes = link.getFileStatus(source).getLen();
+    FileStatus original = link.getFileStatus(source);
+    long bytes = original.getLen();
     Path to = new Path(conf.get(PREFIX + "to"), words[0]);
     FileSystem target = to.getFileSystem(conf);
     String owner = conf.get(PREFIX + "owner");
     boolean isThere = target.exists(to) && target.getFileStatus(to).getLen() == bytes;
     if (!isThere) {
       makeFolder(target, to.getParent(), owner);
-      try (InputStream in = link.open(source); OutputStream copy = target.create(to, true)) {
+      try (InputStream in = link.open(source); OutputStream copy = create(target, to, original, context)) {
         copy(in, copy, conf.getLong(PREFIX + "bandwidthMb", 0), context);
       }
       if (target.getFileStatus(to).getLen() != bytes) throw new IOException(to + " does not have " + bytes + " bytes");
     }
     if (owner != null) target.setOwner(to, owner, null);
     out.write(String.valueOf(isThere ? 0 : bytes));
+  }
+
+  /** No one may read the copy who cannot read the original. The upload of a large file reports that the task is alive. */
+  private static OutputStream create(FileSystem files, Path path, FileStatus original, Context context) throws IOException {
+    return files.create(
+        path, original.getPermission(), true, 65536, files.getDefaultReplication(path), files.getDefaultBlockSize(path), context);
   }
 
   /** HBase writes into these folders when it clones the file. */

@@ -1,5 +1,6 @@
 import type { CopyOf, ExportToRootInput } from '../../../../workflows/contract/backup/back-up.ts';
 import type { CopyResult } from '../../../../workflows/contract/copy.ts';
+import { exportIncrement } from '../../../copying/export-increment.ts';
 import type { NoteValues } from '../../../run-record/note-values.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
@@ -34,7 +35,10 @@ async function run(input: ExportToRootInput, world: StepWorld): Promise<CopyResu
     return runExport({ input, world, place, phase: 'export', findCause });
   }
   const proof = await openExportProof(input, world);
-  const copied = await runExport({ input, world, place, phase: 'export', meanwhile: proof.proveArrived });
+  const copied = await exportIncrement(
+    { input, world, place, phase: 'export', meanwhile: proof.proveArrived },
+    proof.known,
+  );
   return (await proof.hasSameChecksums()) ? { ...copied, checksum: 'composite-crc' } : copied;
 }
 

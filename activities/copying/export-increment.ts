@@ -1,0 +1,93 @@
+/** ExportSnapshot makes several requests for each file that it skips. A listing of the root finds the same files much sooner. */
+import type { CopyResult } from '../../workflows/contract/copy.ts';
+import type { SnapshotFile } from '../hbase/backup-verbs.ts';
+import { reasonIn, runJob } from '../step/run-job.ts';
+import { toExportKey } from './export-job.ts';
+import { type Export, runExport } from './run-export.ts';
+import { readCopiedBytes, toStoreFileJob } from './store-file-copies.ts';
+
+/** Our mapper needs a JVM of its own. ExportSnapshot skips fewer files before that has started. */
+const LEAST_SHARED_FILES = 200;
+/** The claim of a job has the path of each file, and an agent reads files of some megabytes. */
+const MOST_NEW_FILES = 10_000;
+
+/** The files of an earlier backup, by path. */
+type KnownFiles = ReadonlyMap<string, { bytes: number }>;
+
+interface Increment {
+  newPaths: string[];
+  sharedFiles: number;
+}
+
+/** Exports a snapshot of the cluster into a root that may have most of its files already. */
+export async function exportIncrement(wanted: Export, known: KnownFiles): Promise<CopyResult> {
+  if (known.size === 0) return runExport(wanted);
+  const { input, world, place } = wanted;
+  const startedMs = world.ctx.nowMs();
+  const record = (await world.deps.runs(place.cluster)).of(input.run.runId);
+  // Each attempt has to describe the same job, although files arrive meanwhile.
+  const increment = await record.keepFirst(`increment-${input.snapshot}`, () => findIncrement(wanted, known));
+  if (increment === false) return runExport(wanted);
+
+  const copiedBytes = await copyIncrement(wanted, increment);
+  // This checks every file, and starts ExportSnapshot only if something is missing.
+  const rest = await runExport(wanted);
+  const durationMs = world.ctx.nowMs() - startedMs;
+  return {
+    ...rest,
+    changed: true,
+    copiedBytes: copiedBytes + rest.copiedBytes,
+    skippedFiles: increment.sharedFiles,
+    durationMs,
+  };
+}
+
+/** False if ExportSnapshot is the better tool. */
+async function findIncrement({ input, world, place }: Export, known: KnownFiles): Promise<Increment | false> {
+  // A worker of an earlier release may have started it.
+  const jobs = await world.deps.jobs(place.cluster);
+  if ((await jobs.poll(toExportKey(input, place))).phase !== 'absent') return false;
+  const cluster = await world.deps.cluster(place.cluster);
+  const files = await cluster.listSnapshotFiles({ name: input.snapshot, look: 'archive', archiveOf: place.toRoot });
+  if (files === undefined) return false;
+  // A manifest lacks the length of a file that a reference stands for, so only the earlier backup shows that it is whole.
+  const fresh = files.filter(({ path, bytes, missing }) => missing || known.get(path)?.bytes !== bytes);
+  const sharedFiles = files.length - fresh.length;
+  const isWorthJob = sharedFiles >= LEAST_SHARED_FILES && fresh.length <= Math.min(sharedFiles, MOST_NEW_FILES);
+  return (fresh.length === 0 || isWorthJob) && { newPaths: dealToMappers(fresh, input.mappers), sharedFiles };
+}
+
+/** Neighbours share a mapper, so the large files must be far apart. */
+function dealToMappers(files: SnapshotFile[], mappers: number): string[] {
+  const hands = Map.groupBy(
+    files.toSorted((a, b) => b.bytes - a.bytes),
+    (_, rank) => rank % mappers,
+  );
+  return [...hands.values()].flat().map(({ path }) => path);
+}
+
+/** Copies the new files, and then the manifest. @returns the bytes that were copied. */
+async function copyIncrement(wanted: Export, { newPaths }: Increment): Promise<number> {
+  const { input, world, place, phase, meanwhile } = wanted;
+  const { snapshot, table, totalBytes } = input;
+  const copies = { ...wanted, purpose: 'increment' } as const;
+  if (newPaths.length > 0) {
+    const job = await toStoreFileJob(copies, newPaths);
+    const { exitCode, logTail } = await runJob({
+      world,
+      cluster: place.cluster,
+      job,
+      table,
+      totalBytes,
+      phase,
+      meanwhile,
+    });
+    if (exitCode !== 0) {
+      world.ctx.log(`${table}: job ${job.key} has failed, so ExportSnapshot copies the rest. ${reasonIn(logTail)}`);
+      return readCopiedBytes(copies);
+    }
+  }
+  const cluster = await world.deps.cluster(place.cluster);
+  await cluster.placeManifest({ name: snapshot, fromRoot: place.fromRoot, toRoot: place.toRoot });
+  return readCopiedBytes(copies);
+}
