@@ -66,7 +66,7 @@ export function isAgentJob(job: JobSpec): job is AgentJob {
 
 function toAgentInput(job: AgentJob, cluster: ClusterConfig): object {
   if (job.kind !== 'mapper') return job.settings;
-  return { ...job.work, settings: Object.fromEntries(toSettings(job.settings, cluster)) };
+  return { ...job.work, settings: { ...BUCKET_UPLOAD, ...Object.fromEntries(toSettings(job.settings, cluster)) } };
 }
 
 /**
