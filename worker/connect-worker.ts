@@ -1,6 +1,7 @@
 import { NativeConnection, type NativeConnectionOptions } from '@temporalio/worker';
 import { Failure } from '../workflows/contract/failure.ts';
 import type { FailureCode } from '../workflows/contract/failures.ts';
+import { findProxy } from './find-proxy.ts';
 
 /** The SDK would wait for minutes for a port that accepts connections and never answers. */
 const ANSWER_SECONDS = 30;
@@ -22,7 +23,33 @@ interface TemporalPlace {
  *
  * @throws Failure `temporal.unreachable`, `temporal.tls`, `temporal.denied`, or `request.invalid` for a malformed address.
  */
-export async function connectWorker(place: TemporalPlace): Promise<NativeConnection> {
+export async function connectWorker(
+  place: TemporalPlace,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<NativeConnection> {
+  const proxy = place.connection.proxy === undefined ? findProxy(getAddress(place), env) : undefined;
+  try {
+    // The direct way comes first, since many hosts have a proxy that knows no server of their own network.
+    return await connectInTime(place);
+  } catch (direct) {
+    if (proxy === undefined || !isUnreachable(direct)) throw direct;
+    return connectInTime({ ...place, connection: { ...place.connection, proxy } }).catch((cause: unknown) => {
+      if (!isUnreachable(cause)) throw cause;
+      throw new Failure(
+        direct.code,
+        `${direct.message}\nthrough the proxy ${proxy.targetHost}: ${cause.message}`,
+        {},
+        { cause },
+      );
+    });
+  }
+}
+
+function isUnreachable(error: unknown): error is Failure {
+  return error instanceof Failure && error.code === 'temporal.unreachable';
+}
+
+async function connectInTime(place: TemporalPlace): Promise<NativeConnection> {
   const connecting = connectAndAsk(place);
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {

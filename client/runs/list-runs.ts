@@ -16,7 +16,7 @@ import { type ConnectedClient, toDetailsLink, toUiLink } from '../temporal/conne
 import { lookAgain } from '../temporal/look-again.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
 import { askBriefly, describeIfOpen, queryWorkflow } from '../temporal/read-workflow.ts';
-import { CREATE_ATTRIBUTES, isUnknownAttribute } from '../temporal/search-attributes.ts';
+import { isUnknownAttribute, toCreateCommand } from '../temporal/search-attributes.ts';
 
 export interface RunFilter {
   kind?: RunKind;
@@ -107,7 +107,7 @@ async function readRuns({ client, target }: ConnectedClient, filter: ListFilter)
     const why = `--cluster and --set need search attributes that the namespace ${target.namespace} does not have`;
     throw new Failure(
       'request.invalid',
-      `${why}. Runs get them from the time of: ${CREATE_ATTRIBUTES}`,
+      `${why}. Runs get them from the time of: ${toCreateCommand(target)}`,
       {},
       { cause: error },
     );

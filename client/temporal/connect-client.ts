@@ -2,6 +2,7 @@ import { Client, Connection } from '@temporalio/client';
 import { loadClientConnectConfig } from '@temporalio/envconfig';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { DEFAULT_TASK_QUEUE } from '../../workflows/contract/workflow-types.ts';
+import { isCloud } from './cloud.ts';
 import { toDataConverter } from './remote-codec.ts';
 import type { ConnectedClient, ConnectionFlags, TemporalTarget } from './connect.ts';
 
@@ -37,7 +38,7 @@ function loadConfig(profile: string | undefined, env: NodeJS.ProcessEnv): Return
 /** Temporal Cloud has one Web UI; a development server has it beside itself. Elsewhere TEMPORAL_UI_URL says it. */
 function guessUiUrl(address: string): string {
   const host = address.replace(/:\d+$/, '');
-  return /\.(?:tmprl\.cloud|api\.temporal\.io)$/.test(host) ? 'https://cloud.temporal.io' : `http://${host}:8233`;
+  return isCloud(host) ? 'https://cloud.temporal.io' : `http://${host}:8233`;
 }
 
 function definedOnly(env: NodeJS.ProcessEnv): Record<string, string> {

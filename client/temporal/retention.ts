@@ -1,5 +1,6 @@
 import { formatDuration } from '../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import { isCloud } from './cloud.ts';
 import type { ConnectedClient } from './connect.ts';
 
 export const RETENTION_DAYS = 90;
@@ -9,7 +10,7 @@ const SHORT_MS = 30 * 86_400_000;
 /** `status`, `report`, `audit` and `clean` need the history of a run that has ended. */
 export async function warnOfShortRetention({
   client,
-  target: { namespace },
+  target: { namespace, address },
 }: ConnectedClient): Promise<string | undefined> {
   const [answer] = await Promise.allSettled([client.connection.workflowService.describeNamespace({ namespace })]);
   // A right to start workflows may not include this one, and the check of the clusters does not need it.
@@ -18,6 +19,8 @@ export async function warnOfShortRetention({
   const { config } = answer.value;
   const retentionMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
   if (retentionMs >= SHORT_MS) return undefined;
-  const fix = `temporal operator namespace update --namespace ${toShellWord(namespace)} --retention ${RETENTION_DAYS * 24}h`;
+  const fix = isCloud(address)
+    ? `tcld namespace retention set --namespace ${toShellWord(namespace)} --retention-days ${RETENTION_DAYS}`
+    : `temporal operator namespace update --namespace ${toShellWord(namespace)} --retention ${RETENTION_DAYS * 24}h`;
   return `warning: Temporal deletes a run ${formatDuration(retentionMs)} after its end, and with it its report and its audit → ${fix}`;
 }

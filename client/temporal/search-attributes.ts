@@ -1,5 +1,7 @@
 import type { Client, Connection } from '@temporalio/client';
 import { SEARCH_ATTRIBUTES, WAIT_ATTRIBUTE } from '../../workflows/contract/run-labels.ts';
+import { toShellWord } from '../../workflows/contract/shell-words.ts';
+import { isCloud } from './cloud.ts';
 import { toStatus } from './grpc-status.ts';
 
 const INVALID_ARGUMENT = 3;
@@ -17,6 +19,13 @@ export const CREATE_ATTRIBUTES = [
   'temporal operator search-attribute create',
   ...ALL.map(({ name, type }) => `--name ${name} --type ${TYPES[type].name}`),
 ].join(' ');
+
+export function toCreateCommand({ address, namespace }: { address: string; namespace: string }): string {
+  const place = `--namespace ${toShellWord(namespace)}`;
+  if (!isCloud(address)) return `${CREATE_ATTRIBUTES} ${place}`;
+  const attributes = ALL.map(({ name, type }) => `--search-attribute ${name}=${TYPES[type].name}`);
+  return `tcld namespace search-attributes add ${place} ${attributes.join(' ')}`;
+}
 
 /** Adds those that the namespace lacks. Temporal Cloud offers no such call. */
 export async function ensureSearchAttributes(connection: Connection, namespace: string): Promise<void> {

@@ -1,0 +1,4 @@
+/** Temporal Cloud has one Web UI, and its namespaces are changed by `tcld`, not by `temporal operator`. */
+export function isCloud(address: string): boolean {
+  return /\.(?:tmprl\.cloud|api\.temporal\.io)(?::\d+)?$/.test(address);
+}
