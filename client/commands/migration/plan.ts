@@ -1,9 +1,11 @@
 import { isLive, isRenamed, type MigrationPlan, type PlanReport } from '../../../workflows/contract/migration/plan.ts';
+import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
+import { flag } from '../../terminal/flags.ts';
 import type { Output } from '../../terminal/output.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
 import { requireWorker } from '../../temporal/require-worker.ts';
-import { findUnaccepted, formatPlan } from '../../render/migration/plan.ts';
+import { findUnaccepted, formatPlan, summarizePlan } from '../../render/migration/plan.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { REQUEST_FLAGS, readMigration, type RequestFlags } from './request-flags.ts';
 import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
@@ -11,16 +13,16 @@ import { toJsonText } from '../../../workflows/contract/plain-text.ts';
 import { type TemporalTarget, toStartLink } from '../../temporal/connect.ts';
 import { newId } from '../../temporal/new-id.ts';
 
-export const planCommand = defineCommand<RequestFlags>({
-  brief: 'Show the ordered steps of a migration with their remote commands; writes nothing',
+export const planCommand = defineCommand<RequestFlags & { steps?: boolean }>({
+  brief: 'Show what a migration would move, its time, its pause and its findings; writes nothing',
   description:
-    'Shows the ordered steps of a migration with their remote commands, and what was found; writes nothing. Warnings ' +
-    'that are not accepted yet are shown beside the plan, and the exit code is then the one that `migrate` would have.',
+    'Shows what a migration would move, its time, its pause, its findings and the command that starts it; writes nothing. ' +
+    'With warnings that are not accepted yet, the exit code is the one that `migrate` would have.',
   examples: [
     "temporal-hbase plan --source old --target new --tables 'orders,shop:*'",
     'temporal-hbase plan --input wave-1.json --json',
   ],
-  flags: REQUEST_FLAGS,
+  flags: { ...REQUEST_FLAGS, steps: flag('Show every table and finding, and each step with its remote command') },
   exits: { [FAILURES['preflight.failed'].exit]: 'something stops the migration, or a warning is not accepted' },
   async run({ flags, context, output }) {
     const request = await readMigration(flags);
@@ -28,33 +30,51 @@ export const planCommand = defineCommand<RequestFlags>({
     await requireWorker(connected);
     const client = await openMigrations(connected, output);
     const report = await client.planMigration(request);
-    const exitCode = showPlan(report, output);
+    const exitCode = showPlan(report, output, flags.steps === true ? formatPlan : summarizePlan);
     if (lacksWayBack(report.plan)) output.line(NO_WAY_BACK);
-    if (exitCode === 0) showStartForm(request, { target: connected.target, output });
+    const acceptWarnings = [...report.plan.request.acceptWarnings, ...findUnaccepted(report.plan)];
+    const isAccepted = exitCode === 0;
+    output.line(isAccepted ? 'to start it:' : 'to accept the warnings and start it:');
+    output.line(
+      `  temporal-hbase migrate ${toOptions(isAccepted ? flags : { ...flags, acceptWarnings: acceptWarnings.join(',') })}`,
+    );
+    showStartForm(isAccepted ? request : { ...request, acceptWarnings }, { target: connected.target, output });
     return exitCode;
   },
 });
+
+/** The options of the request as they can be typed again. */
+function toOptions(flags: RequestFlags): string {
+  const names = Object.keys(REQUEST_FLAGS) as (keyof RequestFlags)[];
+  const options = names.flatMap((name) => {
+    const value = flags[name];
+    const option = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    if (typeof value === 'string') return [`${option} ${toShellWord(value)}`];
+    return value === true ? [option] : [];
+  });
+  return options.join(' ');
+}
 
 function showStartForm(
   request: MigrateTablesInput,
   { target, output }: { target: TemporalTarget; output: Output },
 ): void {
   const workflowId = `migrate-${request.name ?? `${request.source}-${request.target}`}-${newId()}`;
-  output.line(`to start it in the Web UI, open ${toStartLink(target, { workflowId, workflowType: 'migrateTables' })}`);
+  output.line(`or, in the Web UI, open ${toStartLink(target, { workflowId, workflowType: 'migrateTables' })}`);
   output.line('and paste this as its input:');
   output.verbatim(toJsonText(request));
 }
 
 const NO_WAY_BACK =
-  'recommended: --rollback-window 48h. Without it, writes after the cutover cannot be brought back to the source';
+  'recommended: plan again with --rollback-window 48h. Without it, writes after the cutover cannot be brought back to the source';
 
 function lacksWayBack({ request, tables }: MigrationPlan): boolean {
   return request.cutover.rollbackWindowMs === undefined && !tables.some(isRenamed) && tables.some(isLive);
 }
 
 /** The exit code is the one that the start would have. */
-export function showPlan(result: PlanReport, output: Output): number {
+export function showPlan(result: PlanReport, output: Output, format = formatPlan): number {
   output.document(result);
-  for (const line of formatPlan(result)) output.line(line);
+  for (const line of format(result)) output.line(line);
   return findUnaccepted(result.plan).length === 0 ? 0 : FAILURES['preflight.failed'].exit;
 }

@@ -1,35 +1,81 @@
 import type { BusiestServer, MigrationPlan, PlanReport } from '../../../workflows/contract/migration/plan.ts';
 import { formatSteps } from '../steps.ts';
 import { formatPlannedPause } from './pause-forecast.ts';
-import { findBlocking, formatFinding } from '../../../workflows/contract/findings.ts';
-import { formatBytes } from '../../../workflows/contract/quantities.ts';
+import { findBlocking, type Finding, formatFinding } from '../../../workflows/contract/findings.ts';
+import { formatBytes, formatSome, plural } from '../../../workflows/contract/quantities.ts';
+
+const MOST_TABLES = 8;
 
 /** The signed-off document: what runs where, how it is undone, and how the step sees that it was done already. */
 export function formatPlan({ steps, ...report }: PlanReport): string[] {
   const { plan, busiestServer } = report;
-  const pause = formatPlannedPause(report).map((line) => `  ${line}`);
-  const unaccepted = findUnaccepted(plan);
-  const tables = plan.tables.map(
-    ({ table, regions, sizeBytes, targetBefore, adopted }) =>
-      `  ${table}: ${regions} regions, ${formatBytes(sizeBytes)}, target ${adopted ? 'adopted' : targetBefore}`,
-  );
   return [
-    `plan ${plan.digest}`,
-    `  ${plan.source.name} (${plan.source.version}) → ${plan.target.name} (${plan.target.version})`,
-    ...tables,
-    ...(plan.findings.length === 0 ? [] : ['findings', ...plan.findings.map((one) => `  ${formatFinding(one)}`)]),
-    ...(pause.length === 0 ? [] : ['write pause', ...pause]),
+    ...formatWave(plan, Infinity),
+    ...toSection('findings', plan.findings.map(formatFinding)),
+    ...toSection('write pause', formatPlannedPause(report)),
     ...(busiestServer === undefined ? [] : formatFence(busiestServer)),
     'steps',
     ...formatSteps(steps),
     'nothing was written',
-    ...(unaccepted.length === 0
-      ? []
-      : [
-          `not accepted yet: ${unaccepted.join(', ')}`,
-          `  \`${plan.request.standing ? 'replicate' : 'migrate'}\` refuses until each is fixed or accepted: --accept-warnings ${[...plan.request.acceptWarnings, ...unaccepted].join(',')}`,
-        ]),
+    ...formatUnaccepted(plan),
   ];
+}
+
+/** One screen, however many tables move. The findings come last, beside the command that accepts them. */
+export function summarizePlan({ steps, ...report }: PlanReport): string[] {
+  const { plan, busiestServer } = report;
+  const time = plan.findings.find(({ code }) => code === 'time.forecast');
+  const kinds = Map.groupBy(
+    plan.findings.filter((one) => one !== time),
+    ({ code }) => code,
+  );
+  return [
+    ...formatWave(plan, MOST_TABLES),
+    ...toSection('time', [time?.message ?? 'copying and comparing take less than 10 min at usual rates']),
+    ...toSection('write pause', formatPlannedPause(report)),
+    ...(busiestServer === undefined || plan.pauseForecast?.fits !== false ? [] : formatFence(busiestServer)),
+    ...toSection('findings', [...kinds.values()].flatMap(summarizeKind)),
+    `nothing was written; --steps shows every table, every finding and the ${plural(steps.length, 'step')}`,
+    ...formatUnaccepted(plan).slice(0, 1),
+  ];
+}
+
+/** Findings without a table differ in more than a name, so each of them is shown. */
+function summarizeKind(findings: Finding[]): string[] {
+  const shown = findings.filter(({ table }, at) => at === 0 || table === undefined);
+  const others = [...new Set(findings.slice(1).flatMap(({ table }) => table ?? []))];
+  return [
+    ...shown.map(formatFinding),
+    ...(others.length === 0 ? [] : [`  more of this kind: ${formatSome(others, MOST_TABLES)}`]),
+  ];
+}
+
+function formatWave({ digest, source, target, tables }: MigrationPlan, mostTables: number): string[] {
+  const rest = tables.slice(mostTables);
+  const restBytes = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return toSection(`plan ${digest}`, [
+    `${source.name} (${source.version}) → ${target.name} (${target.version})`,
+    ...tables
+      .slice(0, mostTables)
+      .map(
+        ({ table, regions, sizeBytes, targetBefore, adopted }) =>
+          `${table}: ${plural(regions, 'region')}, ${formatBytes(sizeBytes)}, target ${adopted ? 'adopted' : targetBefore}`,
+      ),
+    ...(rest.length === 0 ? [] : [`and ${rest.length} more, with ${formatBytes(restBytes)}`]),
+  ]);
+}
+
+function formatUnaccepted(plan: MigrationPlan): string[] {
+  const unaccepted = findUnaccepted(plan);
+  if (unaccepted.length === 0) return [];
+  const { standing, acceptWarnings } = plan.request;
+  return toSection(`not accepted yet: ${unaccepted.join(', ')}`, [
+    `\`${standing ? 'replicate' : 'migrate'}\` refuses until each is fixed or accepted: --accept-warnings ${[...acceptWarnings, ...unaccepted].join(',')}`,
+  ]);
+}
+
+function toSection(heading: string, lines: string[]): string[] {
+  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
 }
 
 function formatFence({ server, regions, balancedRegions, limitingSettings }: BusiestServer): string[] {

@@ -15,7 +15,15 @@ test('a writer loses nothing through a cutover, a rollback and a second cutover'
   await using onNew = openPlainClient(clusters.new);
   const describe = `plain_admin.getDescriptor(table_name('${table}'))`;
   const readState = `[${describe}.isReadOnly, ${describe}.getColumnFamilies.map(&:getScope).uniq].inspect`;
-  const plan = await runCli(bench, ['plan', '--source=old', '--target=new', '--tables', table, '--rollback-window=1h']);
+  const plan = await runCli(bench, [
+    'plan',
+    '--steps',
+    '--source=old',
+    '--target=new',
+    '--tables',
+    table,
+    '--rollback-window=1h',
+  ]);
   expect(plan.stdout).toContain('keep the way back for 1 h');
   const { workflowId } = await bench.hbase.startMigration({
     source: 'old',

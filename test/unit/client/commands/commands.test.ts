@@ -257,7 +257,12 @@ describe('plan', () => {
 
   test('a warning that is not accepted: stands beside the plan, and the exit code is that of migrate', async () => {
     const { stdout, exitCode } = await runWith(['plan', ...REQUEST], { answers: answers([]) });
-    expect(stdout).toMatch(/^plan d1\n[^]*nothing was written\nnot accepted yet: clock\.skew\n/);
+    expect(stdout).toMatch(/^plan d1\n[^]*nothing was written.*\nnot accepted yet: clock\.skew\n/);
+    expect(stdout).toMatch(
+      /temporal-hbase migrate --source old --target new --tables \S+ .*--accept-warnings clock.skew\n.*open http/,
+    );
+    expect(JSON.parse(stdout.trimEnd().split('\n').at(-1)).acceptWarnings).toEqual(['clock.skew']);
+    expect((await runWith(['plan', '--steps', ...REQUEST], { answers: answers([]) })).stdout).toContain('\nsteps\n');
     expect(exitCode).toBe(5);
   });
 

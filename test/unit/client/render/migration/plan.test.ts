@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatPlan } from '../../../../../client/render/migration/plan.ts';
+import { formatPlan, summarizePlan } from '../../../../../client/render/migration/plan.ts';
 import type { MigrationPlan } from '../../../../../workflows/contract/migration/plan.ts';
 
 const CLUSTER = { clusterId: 'i', clusterKey: 'k', rootDir: 'r', regionServers: 1 };
@@ -86,4 +86,19 @@ test('formatPlan: a pause that does not fit comes with the bound that would, and
     '    pause 9.0 s: --tables a,b',
     '    pause 33.0 s: --tables c --max-write-pause 85s',
   ]);
+});
+
+test('summarizePlan: 80 tables with a warning each fit on one screen, with their time', () => {
+  const tables = Array.from({ length: 80 }, (_, at) => ({ ...TABLE, table: `t${at}` }));
+  const findings = [
+    ...tables.map(({ table }) => ({ ...FINDING, code: 'table.mob', table })),
+    FINDING,
+    { ...FINDING, message: '9 s apart.' },
+    { code: 'time.forecast', level: 'info', message: 'About 14 h.' },
+  ];
+  const lines = summarizePlan({ plan: { ...plan, tables, findings }, steps: Array(900) });
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.join('\n')).toMatch(
+    /and 72 more, with 72.0 KiB\ntime\n  About 14 h.*table.mob \(t0\).*of this kind: t1, .*6 s apart.*9 s apart.*900 steps/s,
+  );
 });
