@@ -1,4 +1,5 @@
-import type { Blocker } from '../../workflows/contract/findings.ts';
+import type { OperationStatus } from '../../workflows/contract/operation-status.ts';
+import { formatSome } from '../../workflows/contract/quantities.ts';
 import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import { isAttended, readAnyView } from '../migration/watch-migration.ts';
 import type { ListedRun } from '../runs/list-runs.ts';
@@ -7,6 +8,8 @@ import { readStatus } from '../temporal/read-status.ts';
 import { toStuckFailure } from '../temporal/read-unattended.ts';
 import { queryWorkflow } from '../temporal/read-workflow.ts';
 import { isMove, type RunAnswer } from './overview.ts';
+
+const MOST_TABLES = 3;
 
 /** Reads a run as `status` does. */
 export async function askRun(connected: ConnectedClient, run: ListedRun): Promise<RunAnswer> {
@@ -17,7 +20,17 @@ export async function askRun(connected: ConnectedClient, run: ListedRun): Promis
     return { of: 'no-one', why: toStuckFailure(view)?.message ?? 'no worker answers' };
   }
   const { client } = connected;
-  const ask = () => queryWorkflow<{ phase: string; blockers?: Blocker[] }>(client, workflowId, STATUS_QUERY);
+  const ask = () =>
+    queryWorkflow<{ phase: string } & Partial<Pick<OperationStatus, 'blockers' | 'cluster' | 'tables'>>>(
+      client,
+      workflowId,
+      STATUS_QUERY,
+    );
   const { status, pending } = await readStatus(client, { workflowId, ask });
-  return { of: 'operation', phase: status.phase, blockers: status.blockers ?? [], pending };
+  const tables = formatSome(
+    (status.tables ?? []).map(({ table }) => table),
+    MOST_TABLES,
+  );
+  const subject = [tables, status.cluster].filter(Boolean).join(' on ');
+  return { of: 'operation', phase: status.phase, subject, blockers: status.blockers ?? [], pending };
 }

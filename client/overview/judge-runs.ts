@@ -30,7 +30,7 @@ export interface JudgedRun extends OpenRun {
 }
 
 /** With these blockers a run is as it should be, and only asks for a decision. */
-const DECISIONS: ReadonlySet<string> = new Set(['approval', 'paused', 'rejected']);
+const DECISIONS: ReadonlySet<string> = new Set(['approval', 'paused', 'rejected', 'clients']);
 /** The alert `disk-forecast` has the same limit. */
 const DISK_FULL_SOON_MS = 86_400_000;
 

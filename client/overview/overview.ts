@@ -36,7 +36,7 @@ export interface OpenRun extends ListedRun {
 /** What a run has said when it was asked. */
 export type RunAnswer =
   | { of: 'migration'; view: AttendedMigration }
-  | { of: 'operation'; phase: string; blockers: Blocker[]; pending: PendingStep[] }
+  | { of: 'operation'; phase: string; subject?: string; blockers: Blocker[]; pending: PendingStep[] }
   | { of: 'no-one'; why: string };
 
 export interface LagSample {

@@ -40,6 +40,7 @@ body { max-width: 60rem; margin: 2rem auto; padding: 0 1rem; }
 .figures li.good { border-left-color: #2a8; }
 .figures b { display: block; font-size: 1.6rem; }
 time { white-space: nowrap; } table { border-collapse: collapse; width: 100%; } td, th { text-align: left; padding: .25rem .75rem .25rem 0; border-bottom: 1px solid #8883; }
+.axis { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 1rem; margin: 0; font-size: .8rem; }
 svg { width: 100%; height: auto; } svg text { font: 12px system-ui, sans-serif; fill: currentColor; }
 `;
 

@@ -63,13 +63,18 @@ export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; 
   const about = known === undefined ? 'starting' : `${known.source} → ${known.target} · ${describePhase(known, nowMs)}`;
   const troubles = [...(view === undefined ? [] : listTableTroubles(view.status)), ...run.troubles];
   const more = troubles.length > MOST_TROUBLES ? [`and ${troubles.length - MOST_TROUBLES} more`] : [];
+  // The last comparison after an approval is part of the cutover.
+  const isApproved = view?.status.approvedBy !== undefined && SHIPPING.has(view.status.phase);
   const lines = view && formatStatus(view).map((line) => escapeHtml(toTyped(line)));
   return [
     `<article id="${toId('run', run.workflowId)}" class="card ${run.state}">`,
     `<h3>${renderBadge(run.state)} ${renderLink(run.detailsLink, run.workflowId)} <small>${escapeHtml(about)}</small></h3>`,
     known === undefined
       ? ''
-      : renderRecipe(run.kind === 'replication' ? RECIPES.replication : RECIPES.migration, known.phase),
+      : renderRecipe(
+          run.kind === 'replication' ? RECIPES.replication : RECIPES.migration,
+          isApproved ? 'cutting-over' : known.phase,
+        ),
     ...[...troubles.slice(0, MOST_TROUBLES), ...more].map((text) => renderTrouble(toTyped(text))),
     view === undefined ? renderLastKnown(run) : renderFigures(view, { run, toTyped }),
     lines === undefined ? '' : `<details><summary>All of its status</summary><pre>${lines.join('\n')}</pre></details>`,
@@ -154,8 +159,9 @@ function renderSafeTime({ arrivedUntil }: MigrationStatus, nowMs: number): strin
   return `${formatShortTime(arrivedUntil)}<small>${formatSince(arrivedUntil, nowMs)} ago</small>`;
 }
 
-function renderProgress({ status, progress }: StatusView): string {
+function renderProgress({ status, progress }: StatusView): string | undefined {
   const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined);
+  if (wave.length === 0) return undefined;
   const equal = wave.filter(({ phase }) => phase === 'verified' || phase === 'cut-over').length;
   if (status.phase !== 'copying')
     return `${equal} of ${plural(wave.length, 'table')} equal${toBar(equal, wave.length)}`;

@@ -106,6 +106,7 @@ function renderOthers(others: JudgedRun[], nowMs: number): string {
     renderBadge(state),
     renderLink(detailsLink, workflowId),
     escapeHtml(answer?.of === 'operation' ? `${kind}: ${answer.phase}` : kind),
+    escapeHtml(answer?.of === 'operation' ? (answer.subject ?? '') : ''),
     `for ${formatDuration(Math.max(0, nowMs - startTime.getTime()))}`,
     escapeHtml(troubles[0] ?? ''),
   ]);

@@ -10,8 +10,8 @@ import { renderBadge, renderLink, renderSection, renderTrouble, toId, type ToTyp
 import { judgeSets } from './render-sets.ts';
 
 const MOST_TASKS_OF_RUN = 4;
-/** A click selects all of such advice. */
-const ONE_COMMAND = /^temporal-hbase [^;,]*$/;
+/** A click selects all of a box, so a box has a command and no prose. */
+const ENDS_WITH_COMMAND = /^(|.*?(?:, then|:) )(temporal-hbase [^;,]*)$/;
 
 interface Item {
   id: string;
@@ -89,11 +89,11 @@ function toRunItem(
 }
 
 function renderTask({ table, message, warnings = [], advice }: Task, toTyped: ToTyped): string {
+  const [, prose = advice, command] = ENDS_WITH_COMMAND.exec(advice) ?? [];
   return [
     `<p>${escapeHtml(table === undefined ? message : `${table}: ${message}`)}</p>`,
     ...warnings.map((warning) => renderTrouble(toTyped(warning))),
-    advice === ''
-      ? ''
-      : `<pre${ONE_COMMAND.test(advice) ? ' class="command"' : ''}>${escapeHtml(toTyped(advice))}</pre>`,
+    prose === '' ? '' : `<p>${escapeHtml(toTyped(prose))}</p>`,
+    command === undefined ? '' : `<pre class="command">${escapeHtml(toTyped(command))}</pre>`,
   ].join('');
 }

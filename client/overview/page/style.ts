@@ -18,9 +18,9 @@ pre { white-space: pre-wrap; background: #8881; border-radius: .3rem; padding: .
 .recipe .past { border-color: #2a8; } .recipe [aria-current] { border-color: var(--state); color: var(--state); font-weight: 700; }
 dl { display: grid; grid-template-columns: repeat(auto-fit, minmax(13rem, 1fr)); gap: .6rem 1.5rem; margin: .6rem 0; }
 dd { margin: 0; font-weight: 600; } dd small { display: block; } dd small.beside { display: inline; }
-progress { display: block; width: 100%; max-width: 13rem; accent-color: #2a8; }
+progress { display: block; width: 100%; max-width: 13rem; height: .4rem; margin: .25rem 0; appearance: none; border: 0; background: #8883; }
+progress::-webkit-progress-bar { background: none; } progress::-webkit-progress-value { background: #2a8; } progress::-moz-progress-bar { background: #2a8; }
 svg.lag { display: block; max-width: 13rem; border-bottom: 1px solid #8885; } svg.lag path { fill: none; stroke: #38b; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
-svg.restorable text { font-size: 11px; opacity: .75; }
 summary { cursor: pointer; width: fit-content; }
 .old { filter: grayscale(1); opacity: .55; }
 `;

@@ -91,10 +91,10 @@ export function renderRestorableBar({
     ...new Set(stretches.flatMap(({ cover }) => LEGEND[cover] ?? [])),
   ].join(' · ');
   return [
-    `<svg class="restorable" viewBox="0 0 ${WIDTH} 44" role="img" aria-label="Times that can be restored">`,
+    `<svg class="restorable" viewBox="0 0 ${WIDTH} 28" role="img" aria-label="Times that can be restored">`,
     `<path d="M5 19H${WIDTH - 5}" stroke="#8886"/>${shapes.join('')}<path d="${marks.join('')}" fill="#38b"/>`,
-    `<text x="5" y="41">${formatShortTime(fromMs)}</text><text x="${WIDTH / 2}" y="41" text-anchor="middle">${legend}</text>`,
-    `<text x="${WIDTH - 5}" y="41" text-anchor="end">${formatShortTime(untilMs)}</text></svg>`,
+    // Text inside of the picture would shrink with it on a phone.
+    `</svg><p class="axis"><span>${formatShortTime(fromMs)}</span> <span>${legend}</span> <span>${formatShortTime(untilMs)}</span></p>`,
     ...gaps.slice(-MOST_NAMED_GAPS).map((gap) => `<p>No restore from ${describe(gap)}.</p>`),
   ].join('');
 }

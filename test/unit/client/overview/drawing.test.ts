@@ -150,3 +150,36 @@ test('the card names the tables that an approval moves', () => {
   Object.assign(run.answer.view, { nowMs: 0, progress: [] });
   expect(renderMove(judgeRun(run, 0), { nowMs: 0, toTyped: String })).toContain('<p>Tables: orders, shop:a</p>');
 });
+
+const toPage = (run) => {
+  const open = [{ lags: [], detailsLink: '', startTime: new Date(0), ...run }];
+  const runs = { readAtMs: 2, open, ended: [], silent: new Map() };
+  return renderOverview(
+    { target: { uiUrl: '' }, nowMs: 2, runs, backups: { readAtMs: 2, sets: [], unread: [] } },
+    String,
+  );
+};
+const toMigrationPage = (more) => {
+  const run = toMigration(more);
+  Object.assign(run.answer.view, { nowMs: 0, progress: [] });
+  return toPage(run);
+};
+
+test('"switch now" is a wait, and its box has only the command', () => {
+  const fix = 'switch the clients, then send clientsSwitched';
+  const blockers = [{ code: 'clients', message: 'switch now', since: new Date(0).toISOString(), fix }];
+  const page = toMigrationPage({ phase: 'cutting-over', blockers });
+  expect(page).toContain('<p>switch the clients, then </p><pre class="command">temporal-hbase switched run</pre>');
+  expect(page).not.toContain('ERROR');
+});
+
+test('an approved run that compares again is drawn at its cutover, and a run without tables has no progress', () => {
+  const page = toMigrationPage({ phase: 'verifying', approvedBy: 'ann', tables: [] });
+  expect(page).toContain('<li class="past">approval</li><li aria-current="step">cutover</li>');
+  expect(page).not.toContain('<progress');
+});
+
+test('a restore names its tables and its cluster', () => {
+  const answer = { of: 'operation', phase: 'working', subject: 'orders on new', blockers: [], pending: [] };
+  expect(toPage({ workflowId: 'run', kind: 'restore', answer })).toContain('<td>orders on new</td>');
+});
