@@ -35,7 +35,7 @@ export async function followMove(
     if (refused === undefined) return isThere(status);
     // Workers before 0.4.0 give the words only.
     const { code, message } = refused.failure ?? { code: 'message.refused', message: refused.message };
-    throw new Failure(code, message);
+    throw new Failure(code, toCommands(message, { workflowId }));
   };
   return (await followMigration(move, { until, isQuiet: !isShown })).status;
 }

@@ -57,7 +57,10 @@ const COMMAND = new RegExp(
 export function findProgramName({ argv, env }: Pick<NodeJS.Process, 'argv' | 'env'>): string {
   const program = argv[1] ?? '';
   const isOfProject = program.endsWith('.ts') || program.includes(`${path.sep}node_modules${path.sep}.bin${path.sep}`);
-  return isOfProject || env['npm_command'] !== undefined ? `npx ${WRITTEN}` : WRITTEN;
+  const isOnPath =
+    path.basename(program) === WRITTEN && (env['PATH'] ?? '').split(path.delimiter).includes(path.dirname(program));
+  // npm puts the folder on the PATH for one command only.
+  return (isOfProject && !isOnPath) || env['npm_command'] !== undefined ? `npx ${WRITTEN}` : WRITTEN;
 }
 
 /** A text with its commands in the form in which the program was called. */

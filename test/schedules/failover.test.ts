@@ -45,7 +45,10 @@ test('the write that never arrived is exported, and the failback makes the old t
   loseSource(run);
   await failOver(run);
   expect([run.clients.homeOf('shop:orders'), run.new.state.peers.size]).toEqual(['new', 0]);
-  await expect(run.send('failBack')).rejects.toThrow('old has not answered yet');
+  await expect(run.send('failBack')).rejects.toMatchObject({
+    type: 'message.refused',
+    message: expect.stringContaining('old has not answered yet'),
+  });
   await expect(run.send('cancelMigration', { dropTargetTables: true })).rejects.toThrow('only goes forward');
   const { failover, residues } = await bringSourceBack(run);
   expect(failover!.returned!.wasCutOff).toBe(true);

@@ -76,7 +76,8 @@ export function defineMessage<Flags extends object>({
 async function explain(error: unknown, { client }: Call['connected'], workflowId: string): Promise<unknown> {
   const { toReportedFailure } = await import('../../temporal/reported-failure.ts');
   const { code, message } = toReportedFailure(error);
-  if (code === 'message.refused') return new Failure(code, toCommands(message, { workflowId }));
+  if (code === 'message.refused' || code === 'cutover.past-no-return')
+    return new Failure(code, toCommands(message, { workflowId }));
   if (code !== 'temporal.unreachable') return error;
   // It throws too when it is Temporal that does not answer.
   const { readFailingTask } = await import('../../temporal/read-stuck-task.ts');

@@ -60,7 +60,11 @@ async function askForFailover(client: MigrationClient, sending: Sending<Failover
   const { followMove } = await import('../../migration/follow-move.ts');
   const status = await followMove(
     { ...call, workflowId, isThere: hasTimes, isShown: false, refusal: FAILOVER_REFUSED },
-    () => client.failOver(workflowId, { by, switchClients: flags.switchClients }),
+    async () => {
+      await client.failOver(workflowId, { by, switchClients: flags.switchClients });
+      // The run's own answer is for a person who has to send the digest by hand.
+      return 'asking the target up to when it has all writes';
+    },
   );
   const { source, target, failover } = status;
   const id = toShellWord(workflowId);

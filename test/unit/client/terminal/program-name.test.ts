@@ -19,6 +19,12 @@ test.each([
   ['by npx', '/home/me/.npm/_npx/1/node_modules/.bin/temporal-hbase', { npm_command: 'exec' }, 'npx temporal-hbase'],
   ['of a project', '/home/me/project/node_modules/.bin/temporal-hbase', {}, 'npx temporal-hbase'],
   ['in a script of a project', '/x/main.js', { npm_command: 'run' }, 'npx temporal-hbase'],
+  [
+    'of a project, by the PATH',
+    '/p/node_modules/.bin/temporal-hbase',
+    { PATH: '/p/node_modules/.bin:/bin' },
+    'temporal-hbase',
+  ],
   ['installed for all', '/usr/local/bin/temporal-hbase', {}, 'temporal-hbase'],
 ])('the program, called %s: is named as it was called', (_how, program, env, expected) => {
   expect(findProgramName({ argv: ['node', program], env })).toBe(expected);

@@ -20,7 +20,8 @@ export function listenToOperators(requests: OperatorRequests): void {
       judge: (body) => withMilestone(judge(requests, body), requests),
       refuseUpdate: name === 'approveCutover' ? refuseUnclearNotAfter : undefined,
       notice: (message) => tracker.notice(message),
-      getCode: () => (requests.isPastNoReturn ? 'cutover.past-no-return' : 'message.refused'),
+      // A failback is only ever sent after the mark, so the mark is never why it is refused.
+      getCode: () => (requests.isPastNoReturn && name !== 'failBack' ? 'cutover.past-no-return' : 'message.refused'),
     });
   }
 }
