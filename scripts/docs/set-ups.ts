@@ -141,6 +141,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
       title: 'Waves of 12 and 100 tables keep to the bound: cut over, given up, and with a killed worker',
       files: own('bound/everyday-wave', 'bound/given-up-wave', 'bound/wide-wave'),
     },
+    {
+      title: 'Temporal on PostgreSQL with mutual TLS and two workers; the database is killed',
+      files: own('service/postgresql'),
+    },
     { title: 'A region server dies in a backup', files: own('faults/dead-server-in-backup') },
     {
       title:

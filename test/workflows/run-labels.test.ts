@@ -61,7 +61,7 @@ test('search attributes: runs work without them, and get them from the time that
     const refused = await cli(['list', '--cluster', 'old']);
     expect([refused.exitCode, refused.stderr]).toEqual([2, expect.stringContaining(CREATE_ATTRIBUTES)]);
 
-    expect(readPage('command-line.md')).toContain(CREATE_ATTRIBUTES);
+    expect(readPage('production.md')).toContain(CREATE_ATTRIBUTES);
     await createAttributes(CREATE_ATTRIBUTES);
     await waitUntil('the server knows them', async () => (await cli(['list', '--cluster', 'old'])).exitCode === 0);
     const schedule = client.schedule.getHandle('hbase-backup/nightly');
