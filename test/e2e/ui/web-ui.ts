@@ -69,7 +69,9 @@ export class WebUi implements AsyncDisposable {
 
   /** What the pages have asked of other hosts. */
   listForeignRequests(): string[] {
-    return this.#requests.filter((url) => url.startsWith('http') && new URL(url).hostname !== '127.0.0.1');
+    return this.#requests.filter(
+      (url) => url.startsWith('http') && !['127.0.0.1', 'localhost'].includes(new URL(url).hostname),
+    );
   }
 
   async openLink(link: string): Promise<void> {
