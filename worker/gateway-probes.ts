@@ -2,7 +2,8 @@
 import { type ProbedGateway, probeGateway } from '../activities/facts/probe-gateway.ts';
 import type { ClusterConfig, SshTarget } from '../activities/inventory/inventory.ts';
 import { type ConnectionPool, createConnectionPool, forward } from '../activities/ssh/connection-pool.ts';
-import { readHostKey, type ShownHostKey } from '../activities/ssh/read-host-key.ts';
+import { findAuthorityFile, readHostKey, type ShownHostKey } from '../activities/ssh/read-host-key.ts';
+import { Failure } from '../workflows/contract/failure.ts';
 
 export function fetchHostKey(target: SshTarget, knownHostsFiles: string[]): Promise<ShownHostKey> {
   const { jump } = target;
@@ -16,6 +17,20 @@ export function fetchHostKey(target: SshTarget, knownHostsFiles: string[]): Prom
 
 export function tryLogin(target: SshTarget): Promise<void> {
   return withPool((pool) => pool.use(target, () => Promise.resolve()));
+}
+
+/** The known_hosts file with an authority by which a worker would trust the host, if there is one. */
+export async function findVouchingFile(target: SshTarget, knownHostsFiles: string[]): Promise<string | undefined> {
+  const knownHostsFile = await findAuthorityFile(target, knownHostsFiles);
+  if (knownHostsFile === undefined) return undefined;
+  try {
+    await tryLogin({ ...target, knownHostsFile });
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'ssh.host-key') return undefined;
+    // A login is only tried on a trusted host.
+    if (!(error instanceof Failure && error.code === 'ssh.auth')) throw error;
+  }
+  return knownHostsFile;
 }
 
 export function connectAndProbe(cluster: ClusterConfig): Promise<ProbedGateway> {

@@ -47,6 +47,12 @@ export async function readHostKey(
   return { key, isKnown: refusal === undefined };
 }
 
+/** The first of these files that names an authority for the host. */
+export async function findAuthorityFile(target: SshTarget, files: string[]): Promise<string | undefined> {
+  const policies = await Promise.all(files.map((knownHostsFile) => readHostKeyPolicy({ ...target, knownHostsFile })));
+  return policies.find(({ authorities }) => authorities.length > 0)?.source;
+}
+
 /** OpenSSH takes the user's files and those of the host together. */
 async function readJointPolicy(target: SshTarget, files: string[]): Promise<HostKeyPolicy> {
   const own = await readHostKeyPolicy(target);

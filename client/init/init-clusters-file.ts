@@ -7,7 +7,7 @@ import { describeFileError } from '../../activities/inventory/file-error.ts';
 import type { ClusterConfig, SshTarget } from '../../activities/inventory/inventory.ts';
 import { formatFingerprint } from '../../activities/inventory/known-hosts.ts';
 import { parseInventory } from '../../activities/inventory/load-inventory.ts';
-import { connectAndProbe, fetchHostKey, tryLogin } from '../../worker/gateway-probes.ts';
+import { connectAndProbe, fetchHostKey, findVouchingFile, tryLogin } from '../../worker/gateway-probes.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { Problem } from '../../workflows/contract/failures.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
@@ -176,10 +176,17 @@ async function findSshEntry(
       `${login.name}: a worker runs no ProxyCommand, so ${hop.host} is tried directly; ProxyJump is followed`,
     );
   const jump = hop.jump && (await findSshEntry({ login, hop: hop.jump, isJump: true }, call));
-  const hostKeys = [await confirmHostKey({ login, hop, jump }, call)];
+  const place = { host: hop.host, user: hop.user };
+  // A certified host may get a new key at any time, so its key is not pinned.
+  const knownHosts = await findVouchingFile(
+    toTarget(login, { ...place, ...credentials[0], jump }),
+    hop.knownHostsFiles,
+  );
+  const trust =
+    knownHosts === undefined ? { hostKeys: [await confirmHostKey({ login, hop, jump }, call)] } : { knownHosts };
   const refusals: string[] = [];
   for (const credential of credentials) {
-    const ssh = { host: hop.host, user: hop.user, ...credential, hostKeys, jump };
+    const ssh = { ...place, ...credential, ...trust, jump };
     try {
       await tryLogin(toTarget(login, ssh));
       return ssh;

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
@@ -19,13 +20,13 @@ import { runCli } from '../unit/client/run-cli.ts';
 const { username } = userInfo();
 
 /** A real sshd whose sessions find these shell scripts first, and a home without keys on the side of the operator. */
-async function startGateway(programs: Record<string, string>, folder = 'bin') {
+async function startGateway(programs: Record<string, string>, folder = 'bin', config = []) {
   const home = mkdtempSync(join(tmpdir(), 'thb-init-'));
   const bin = join(home, folder);
   for (const one of [bin, join(home, '.ssh')]) mkdirSync(one);
   for (const [name, script] of Object.entries(programs))
     writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  const sshd = await startTestSshd({ config: [`SetEnv SHLVL=1 "PATH=${bin}:/usr/bin:/bin"`] });
+  const sshd = await startTestSshd({ config: [`SetEnv SHLVL=1 "PATH=${bin}:/usr/bin:/bin"`, ...config] });
   vi.stubEnv('HOME', home);
   onTestFinished(async () => {
     vi.unstubAllEnvs();
@@ -196,6 +197,20 @@ test.each([
     exitCode: 2,
     stderr: expect.stringMatching(fault),
   });
+});
+
+test('a certified host is trusted by its authority and not pinned, and one without a certificate is asked about', async () => {
+  const plain = await startGateway(PLAIN);
+  const [authority, key, known] = ['authority', 'host', 'known'].map((name) => join(plain.home, name));
+  for (const file of [authority, key]) execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
+  execFileSync('ssh-keygen', ['-q', '-s', authority, '-I', 'gw', '-h', '-n', '127.0.0.1', `${key}.pub`]);
+  writeFileSync(known, `@cert-authority * ${readFileSync(`${authority}.pub`, 'utf8')}`);
+  configureOpenSsh(plain.home, [`GlobalKnownHostsFile ${known}`]);
+  expect((await plain.init([])).stderr).toContain('was not confirmed');
+
+  const { init, file } = await startGateway(PLAIN, 'bin', [`HostKey ${key}`, `HostCertificate ${key}-cert.pub`]);
+  expect(await init([])).toMatchObject({ exitCode: 0 });
+  expect(loadInventory(file).clusters.get('old').gateways).toMatchObject([{ hostKeys: [], knownHostsFile: known }]);
 });
 
 test('init needs no OpenSSH', async () => {
