@@ -25,16 +25,21 @@ export function formatPlan({ steps, ...report }: PlanReport): string[] {
 export function summarizePlan({ steps, ...report }: PlanReport): string[] {
   const { plan, busiestServer } = report;
   const time = plan.findings.find(({ code }) => code === 'time.forecast');
+  // These matter only when replication stops.
+  const bugs = plan.findings.filter(({ level, code }) => level === 'info' && code.startsWith('bug.'));
   const kinds = Map.groupBy(
-    plan.findings.filter((one) => one !== time),
+    plan.findings.filter((one) => one !== time && !bugs.includes(one)),
     ({ code }) => code,
   );
+  const named = bugs.length === 0 ? [] : [`info: ${bugs.map(({ code }) => code).join(', ')}`];
+  const isTooLong = plan.pauseForecast?.fits === false;
+  const pause = formatPlannedPause(report).filter((line) => isTooLong || line !== plan.pauseForecast?.reason);
   return [
     ...formatWave(plan, MOST_TABLES),
     ...toSection('time', [time?.message ?? 'copying and comparing take less than 10 min at usual rates']),
-    ...toSection('write pause', formatPlannedPause(report)),
-    ...(busiestServer === undefined || plan.pauseForecast?.fits !== false ? [] : formatFence(busiestServer)),
-    ...toSection('findings', [...kinds.values()].flatMap(summarizeKind)),
+    ...toSection('write pause', pause),
+    ...(busiestServer === undefined || !isTooLong ? [] : formatFence(busiestServer)),
+    ...toSection('findings', [...[...kinds.values()].flatMap(summarizeKind), ...named]),
     `nothing was written; --steps shows every table, every finding and the ${plural(steps.length, 'step')}`,
     ...formatUnaccepted(plan).slice(0, 1),
   ];
