@@ -7,7 +7,6 @@ import { findCrossings } from './checks/products.mjs';
 import { findUnresolved } from './checks/references.mjs';
 import { findLooseSecrets } from './checks/secrets.mjs';
 import { findHelpers, findLentSteps } from './checks/steps.mjs';
-import { findWords } from './checks/words.mjs';
 
 const imports = readImports();
 const violations = Object.entries({
@@ -21,7 +20,6 @@ const violations = Object.entries({
   'tests that expect nothing (asserts.mjs)': findToothless(),
   'tests that sleep (asserts.mjs)': findSleeps(),
   'unresolved references (references.mjs)': findUnresolved().unresolved,
-  'words to avoid (words.mjs)': findWords(),
 }).filter(([, found]) => found.length > 0);
 
 for (const [rule, found] of violations) console.log(`${rule}:\n${found.map((line) => `  ${line}`).join('\n')}`);

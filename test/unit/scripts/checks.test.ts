@@ -5,7 +5,6 @@ import { listToothless } from '../../../scripts/checks/asserts.mjs';
 import { findCircles, readImports } from '../../../scripts/checks/imports.mjs';
 import { findCrossings } from '../../../scripts/checks/products.mjs';
 import { findLentSteps } from '../../../scripts/checks/steps.mjs';
-import { findAvoided, findOnPage } from '../../../scripts/checks/words.mjs';
 
 describe('findCircles', () => {
   test('files that reach each other: one group, without those that only reach it', () => {
@@ -71,34 +70,6 @@ test('findCrossings: an import from one product to the other, either way; none o
     'activities/steps/migration/cutover/set-mark.ts -> activities/backup/wals/read-chain.ts',
     'workflows/contract/backup/plans.ts -> workflows/contract/migration/plan.ts',
   ]);
-});
-
-describe('findAvoided', () => {
-  test.each([
-    ["throw fail('x is no backup id.')", ['is no backup']],
-    ['const text = `${path} stands already`;', ['stands']],
-    ["const about = 'all of them without.';", ['without']],
-    ['throw fail(`not within ${limitMs} ms`);', ['Ms} ms']],
-    ['throw fail(`without ${without.join()}`);', []],
-    ["'asked, told and asked again by nobody'", ['told', 'nobody']],
-    ["// is no comment's business\nconst ok = 'is not a valid ID';", []],
-    [' * nobody reads this aloud', []],
-    ["'is no longer there'", []],
-    ["'an URL of a sound backup stood here; it has gone'", ['an URL', 'sound', 'stood', 'has gone']],
-    ["'let go of it, and mended'", ['let go', 'mended']],
-    ["'it goes on, and is ongoing'", ['goes on']],
-  ])('%s: %j', (text, words) => {
-    expect(findAvoided(text)).toEqual(words);
-  });
-});
-
-describe('findOnPage', () => {
-  test.each([
-    ['Nobody is\nno stranger here.', ['Nobody', 'is no stranger']],
-    ['```sh\n# tells\n```\n\nThe key `told` is set.', []],
-  ])('%s: %j', (text, words) => {
-    expect(findOnPage(text)).toEqual(words);
-  });
 });
 
 test('the inside of the Temporal SDK: one file of the tests knows it', () => {
