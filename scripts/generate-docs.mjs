@@ -1,12 +1,12 @@
-// Writes what is generated below docs/ and in README.md, so that pages and code cannot drift apart: some whole pages, and the
+// Writes what is generated below docs/, so that pages and code cannot drift apart: some whole pages, and the
 // blocks of the other pages (scripts/docs/blocks.ts).
 //   node scripts/generate-docs.mjs            writes it
 //   node scripts/generate-docs.mjs --check    exits 1 when something is out of date
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { fillBlocks, readTranscripts } from './docs/blocks.ts';
-import { formatCompatibility, formatEvidence } from './docs/compatibility.ts';
-import { formatHeadlines } from './docs/headlines.ts';
-import { formatNames } from './docs/names.mjs';
+import { formatCompatibility } from './docs/compatibility.ts';
+import { formatMetrics } from './docs/metrics.ts';
+import { formatNames } from './docs/names.ts';
 import { formatSvg } from './docs/picture.mjs';
 import {
   formatBackupFindings,
@@ -31,10 +31,9 @@ const blocks = {
   'copy findings': formatCopyFindings(),
   'root findings': formatRootFindings(),
   'watched events': formatWatchedEvents(),
-  measured: formatHeadlines(read('docs/sizing.md')),
-  proven: formatEvidence(results),
+  metrics: formatMetrics(),
 };
-const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root });
+const pages = globSync('docs/**/*.md', { cwd: root });
 const wanted = {
   ...Object.fromEntries(pages.map((page) => [page, fillBlocks(read(page), blocks, transcripts)])),
   'docs/troubleshooting.md': formatTroubleshooting(),

@@ -1,10 +1,11 @@
 /**
- * Types the commands of README and the guides on real clusters, keeps what they print in docs/transcripts.json, and puts it
+ * Types the commands of the guides on real clusters, keeps what they print in docs/transcripts.json, and puts it
  * into the pages.
  *
  *   node scripts/record-transcripts.ts            all of these
  *   node scripts/record-transcripts.ts guides     the scenes of scripts/docs/scenes.ts, in one sandbox
  *   node scripts/record-transcripts.ts way-back   its scenes that move the clients, in another one
+ *   node scripts/record-transcripts.ts tutorial   the tutorial, in an empty one
  *   node scripts/record-transcripts.ts demo       the demo, which starts a sandbox of its own
  */
 import { execFileSync } from 'node:child_process';
@@ -14,19 +15,20 @@ import path from 'node:path';
 import { connectClient, resolveTarget } from '../client/temporal/connect-client.ts';
 import { loadTables, startSandbox, startWorkerProcess } from '../sandbox/index.ts';
 import { readTranscripts, TRANSCRIPTS_FILE, type Transcripts } from './docs/blocks.ts';
-import { SCENES, type Stage, TABLES, WAY_BACK_SCENES } from './docs/scenes.ts';
+import { followTutorial, SCENES, type Stage, TABLES, WAY_BACK_SCENES } from './docs/scenes.ts';
 import { type TerminalPlace, typeCommand } from './docs/terminal.ts';
 import { ROOT } from './testing/suites.ts';
 
 const PARTS: Record<string, (place: TerminalPlace) => Promise<void>> = {
   guides: (place) => recordScenes(SCENES, place),
   'way-back': (place) => recordScenes(WAY_BACK_SCENES, place),
+  tutorial: (place) => recordScenes([followTutorial], place, []),
   demo: recordDemo,
 };
 
-async function recordScenes(scenes: typeof SCENES, { cwd, env }: TerminalPlace): Promise<void> {
+async function recordScenes(scenes: typeof SCENES, { cwd, env }: TerminalPlace, tables = TABLES): Promise<void> {
   await using sandbox = await startSandbox({ onProgress: console.log });
-  await loadTables(sandbox.description.clusters.old, TABLES);
+  if (tables.length > 0) await loadTables(sandbox.description.clusters.old, tables);
   await using _worker = await startWorkerProcess(sandbox);
   await using connected = await connectClient(resolveTarget({}, sandbox.environment));
   const place = { cwd, env: { ...env, ...sandbox.environment } };

@@ -1,8 +1,9 @@
-/** What is typed for README and the guides. The scenes share one sandbox, and later ones use what earlier ones have made. */
+/** What is typed for the guides. The scenes share one sandbox, and later ones use what earlier ones have made. */
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../sandbox/host/wait-until.ts';
 import { deleteRows, type SandboxDescription, type TableSpec } from '../../sandbox/index.ts';
 import { MigrationClient } from '../../client/migration/migration-client.ts';
@@ -46,7 +47,6 @@ export const WAY_BACK_SCENES: typeof SCENES = [failOverAndBack, moveBack];
 
 async function backUpAndRestore({ show }: Stage): Promise<void> {
   await show('backup', `backup now ${ROOT} --tables 'orders,shop:*' --set nightly --digests --wait`);
-  await show('first restore', 'backup restore --cluster new --root backups --tables orders --suffix _restored --wait');
   await show('restore', `backup restore ${ROOT} --set nightly --tables 'shop:*' --into-namespace restored --wait`);
   await show('drill', 'backup drill --cluster new --root backups --set nightly --wait');
 }
@@ -54,7 +54,6 @@ async function backUpAndRestore({ show }: Stage): Promise<void> {
 async function copyAndExpire({ show, run }: Stage): Promise<void> {
   await show('copies', `backup copy ${ROOT} --to copies --wait`);
   for (const _ of ['second', 'third']) await run(`backup now ${ROOT} --tables 'orders,shop:*' --set nightly --wait`);
-  await show('backup list', `backup list ${ROOT}`);
   await show('retention', `backup expire ${ROOT} --keep-last 1 --dry-run`);
 }
 
@@ -104,16 +103,36 @@ async function copyCells({ show }: Stage): Promise<void> {
   await show('export', `backup export ${ROOT} --chain carts --tables shop:carts --wait`);
 }
 
-async function migrate({ show, client }: Stage): Promise<void> {
-  const [start, id] = [`migrate ${OLD_TO_NEW} --tables 'shop:*' --name shop`, 'migrate-shop'];
-  await show('refused migration', start, 5);
-  await show('first migration', `${start} ${ACCEPT}`);
+async function migrate({ show, run, client }: Stage): Promise<void> {
+  const id = 'migrate-shop';
+  await run(`migrate ${OLD_TO_NEW} --tables 'shop:*' --name shop ${ACCEPT}`);
   const { evidenceDigest } = await waitForStatus(client, id, ({ canCutOver }) => canCutOver);
-  await show('first migration', `status ${id}`);
-  await show('first migration', `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
-  await show('first migration', `switched ${id} --by ops`);
-  await show('cutover', `status ${id} --watch`);
+  await run(`approve ${id} --digest ${evidenceDigest} --wait`);
+  await run(`switched ${id}`);
+  await waitForEnd(client, id);
   await show('estate', `advise ${OLD_TO_NEW} --tables '*:*'`);
+}
+
+/** It begins on empty clusters, with the page's own line that creates the table. */
+export async function followTutorial({ show, sandbox, client }: Stage): Promise<void> {
+  const page = await readFile(new URL('../../docs/tutorial.md', import.meta.url), 'utf8');
+  const create = /^echo "create .*$/m.exec(page)?.[0];
+  if (create === undefined) throw new Error('docs/tutorial.md creates no table.');
+  await runProgramOrFail(['sh', '-c', create], {
+    env: { ...process.env, SANDBOX: sandbox.stateDir },
+    timeoutMs: WAIT.timeoutMs,
+  });
+  await show('tutorial backup', `backup now ${ROOT} --tables orders --wait`);
+  await show('tutorial backup', `backup restore ${ROOT} --tables orders --suffix _restored --wait`);
+
+  const [request, id] = [`${OLD_TO_NEW} --tables orders --name orders`, 'migrate-orders'];
+  await show('tutorial plan', `plan ${request}`, 5);
+  await show('tutorial start', `migrate ${request} ${ACCEPT}`);
+  const { evidenceDigest } = await waitForStatus(client, id, ({ canCutOver }) => canCutOver);
+  await show('tutorial start', `status ${id}`);
+  await show('tutorial cutover', `approve ${id} --digest ${evidenceDigest} --by ops --wait`);
+  await show('tutorial cutover', `switched ${id} --by ops`);
+  await show('tutorial cutover', `status ${id} --watch`);
 }
 
 const BOTH_WAYS = `--accept-warnings bug.HBASE-29987,bug.HBASE-28850`;
@@ -126,7 +145,7 @@ async function moveBack({ show, run, client }: Stage): Promise<void> {
   await run(`approve ${id} --digest ${await readDigest()} --by ops --wait`);
   await waitForStatus(client, id, ({ phase }) => phase === 'way-back');
   await show('rollback', `rollback ${id} --by ops --wait`);
-  await show('rollback', `approve ${id} --digest ${await readDigest()} --by ops --wait`);
+  await run(`approve ${id} --digest ${await readDigest()} --by ops --wait`);
   await run(`complete ${id}`);
   await waitForEnd(client, id);
 }
@@ -136,7 +155,7 @@ async function failOverAndBack({ show, run, client }: Stage): Promise<void> {
   await run(`replicate ${OLD_TO_NEW} --tables orders --name orders ${BOTH_WAYS} --wait`);
   await show('failover', `failover ${id} ${SWITCH} --by ops --yes`);
   await waitForStatus(client, id, ({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined);
-  await show('failback', `failback ${id} ${SWITCH} --by ops --wait`);
+  await run(`failback ${id} ${SWITCH} --by ops --wait`);
 }
 
 /** The first example of a page is the file that its commands apply. */

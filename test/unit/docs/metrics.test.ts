@@ -67,12 +67,9 @@ test('dashboard: panels have places of their own', () => {
 });
 
 test('docs/alerts.md: has a row for every metric with kind, unit and labels, and names no other', () => {
-  const paragraphs = PAGE.split('\n\n');
   for (const { name, kind, unit, labels } of TABLE.values()) {
-    const at = paragraphs.findIndex((paragraph) => paragraph.includes(`\n| \`${name}\` |`));
-    // The sentence above a table names the labels that all its rows have, and a row begins with its further ones.
-    const own = new RegExp(`^\\| \`${name}\` \\| By ([^:]+):`, 'm').exec(PAGE)?.[1] ?? '';
-    const named = [...`${paragraphs[at - 1]} ${own}`.matchAll(/`(\w+)`/g)].map(([, label]) => label);
+    const cell = new RegExp(`^\\| \`${name}\` \\|([^|]+)`, 'm').exec(PAGE)[1];
+    const named = [...cell.matchAll(/`(\w+)`/g)].map(([, label]) => label);
     expect(named, name).toEqual(labels);
     expect(name.endsWith('_total'), name).toBe(kind === 'counter');
     expect(/(?:timestamp_)?seconds$|bytes$/.exec(name)?.[0].replace('timestamp_', 'unix ') ?? 'count', name).toBe(unit);

@@ -159,7 +159,7 @@ const ROWS = {
     failover: 'continues',
   },
   'no-twin': {
-    what: 'a cutover is near, and [another peer](migration.md#other-replication) has no twin',
+    what: 'a cutover is near, and [another peer](waves.md#other-replication) has no twin',
     blocker: 'no-twin',
     ...forAll('send resume with {"code": "no-twin"} to accept the gap'),
     failover: 'continues',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatCompatibility, formatEvidence } from '../../../../scripts/docs/compatibility.ts';
+import { formatCompatibility } from '../../../../scripts/docs/compatibility.ts';
 import { SET_UPS } from '../../../../scripts/docs/set-ups.ts';
 import { listTestFiles, toKey } from '../../../../scripts/testing/suites.ts';
 import { toResults } from '../testing/fixtures.ts';
@@ -17,38 +17,20 @@ test('every set-up names tests that exist', () => {
 });
 
 test('a set-up has passed only if each of its tests has', () => {
-  expect(readRow()).toContain('| no result |');
-  expect(readRow(migration!)).toContain('| no result | c0ffee00, 2026-01-01 | `from-1.4` (passed), `line-1.4` |');
+  expect(readRow()).toContain('| none recorded |');
+  expect(readRow(migration!)).toContain('| none recorded | `from-1.4`, `line-1.4` |');
   expect(readRow(migration!, { ...calls!, outcome: 'failed' })).toContain('| **failed** |');
-  expect(readRow(migration!, calls!)).toContain('| passed | c0ffee00, 2026-01-01 |');
+  expect(readRow(migration!, calls!)).toContain('| 2026-01-01, c0ffee00 |');
 });
 
 const NEWER = { commit: 'beef000000', tree: 'newer', at: '2026-02-01T00:00:00Z' };
-const UNIT = { project: 'unit', path: 'test/unit/a.test.ts' } as const;
 
-test('a set-up has passed on older code as soon as any test has a result on newer code', () => {
-  expect(readRow(migration!, calls!, { ...UNIT, ...NEWER })).toContain('| passed on older code | c0ffee00');
-  expect(readRow(migration!, { ...calls!, ...NEWER })).toMatch(/\| passed on older code \|.*`line-1.4` \(passed\) \|/);
+test('a set-up is as old as its oldest pass, and a newer pass hides no failure', () => {
+  expect(readRow(migration!, { ...calls!, ...NEWER })).toContain('| 2026-01-01, c0ffee00 |');
   expect(readRow({ ...migration!, outcome: 'failed' }, { ...calls!, ...NEWER })).toContain('| **failed** |');
 });
 
-test('a later commit with the same code makes no result older', () => {
-  expect(readRow(migration!, { ...calls!, ...NEWER, tree: 't' })).toContain('| passed |');
-});
-
-test('the table of layers counts both kinds of passes apart', () => {
-  const page = formatCompatibility(toResults({ ...migration!, tests: 2 }, { ...calls!, ...NEWER, tests: 5 }));
-  expect(page).toContain('| 5 tests in 1 file | 2 tests in 1 file | none |');
-});
-
-test("README's summary names the commit that it speaks of, and counts each verdict", () => {
-  const lacking = `0 failed, and ${setUps.length - 1} lack a result`;
-  const current = formatEvidence(toResults(migration!, calls!));
-  expect(current).toContain('1 passed on commit c0ffee00 (2026-01-01)');
-  expect(current).toContain(`0 passed on older code, ${lacking}`);
-  const older = formatEvidence(toResults(migration!, calls!, { ...UNIT, ...NEWER }));
-  expect(older).toContain('0 passed on commit beef0000 (2026-02-01)');
-  expect(older).toContain(
-    `1 passed on older code, ${lacking}. Their oldest result is from commit c0ffee00 (2026-01-01).`,
-  );
+test('a failure is named, also that of a test which belongs to no set-up', () => {
+  const failed = { project: 'unit', path: 'test/unit/a.test.ts', outcome: 'failed', ...NEWER } as const;
+  expect(formatCompatibility(toResults(failed))).toContain('- `test/unit/a.test.ts`: 2026-02-01, beef0000');
 });
