@@ -8,7 +8,8 @@ const READS = /\benvironment\[/;
 const HANDS_ON = /\bprocess\.env\b/;
 
 const READERS = /^activities\/(?:ssh\/credentials|hbase\/ambari-key|alerts\/(?:deliver-alert|run-alert-command))\.ts$/;
-const HANDS = /^activities\/(?:hbase\/ambari-key|ssh\/connection-pool|steps\/alerts\/send-alert)\.ts$/;
+const HANDS =
+  /^(?:activities\/(?:hbase\/ambari-key|ssh\/connection-pool|steps\/alerts\/send-alert)|worker\/connect-worker)\.ts$/;
 
 /** @returns {string[]} other files of the worker that do */
 export const findLooseSecrets = () =>
