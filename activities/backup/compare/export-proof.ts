@@ -2,7 +2,6 @@
 
 import type { ExportToRootInput } from '../../../workflows/contract/backup/back-up.ts';
 import type { BackedUpFile } from '../../../workflows/contract/backup/record.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
 import type { SnapshotFile } from '../../hbase/backup-verbs.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { isYarn } from '../../hbase/map-reduce.ts';
