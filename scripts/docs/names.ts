@@ -9,9 +9,10 @@ Scripts and programs can rely on every name on this page. New ones are added; no
 Texts for people, such as messages, can change at any time: compare codes instead.
 
 Elsewhere: [failure codes and exit codes](troubleshooting.md), [codes of findings](preflight.md), [metrics](alerts.md#metrics), and
-[fields of the clusters file](inventory.md). \`test/releases/public-names.txt\` also has the activities, the exports, the fields of requests and the nested keys.`;
+[fields of the clusters file](inventory.md). \`test/releases/public-names.txt\` also has the activities, the exports and the nested keys.`;
 
-const LISTS = { Workflows: 'workflows', Messages: 'signals, updates and queries', Blockers: 'blocker codes' };
+const LISTS = { Messages: 'signals, updates and queries', Blockers: 'blocker codes' };
+const TOP_KEY = /^(?:\[\]\.)?\w+/;
 const COMMON_OPTIONS = ['--address', '--namespace', '--profile', '--task-queue', '--json'];
 
 export function formatNames(): string {
@@ -22,10 +23,17 @@ export function formatNames(): string {
   };
   const rows = list('commands').map((command) => {
     const options = list(`options of ${command}`, /^--[\w-]+/).filter((option) => !COMMON_OPTIONS.includes(option));
-    return `| \`${command}\` | ${quote(options)} | ${quote(list(`JSON of ${command}`, /^(?:\[\]\.)?\w+/))} |`;
+    return `| \`${command}\` | ${quote(options)} | ${quote(list(`JSON of ${command}`, TOP_KEY))} |`;
   });
+  const workflows = list('workflows').map(
+    (type) =>
+      `| \`${type}\` | ${quote(list(`input of ${type}`, TOP_KEY))} | ${quote(list(`result of ${type}`, TOP_KEY))} |`,
+  );
   return [
     HEAD,
+    '## Workflows',
+    'A command with `--wait --json` prints the result of its workflow.',
+    ['| type | input | result |', '| --- | --- | --- |', ...workflows].join('\n'),
     ...Object.entries(LISTS).map(([heading, group]) => `## ${heading}\n\n${quote(list(group))}.`),
     '## Commands',
     `Commands also take ${quote(COMMON_OPTIONS)}. A failure is the document \`error\`, and a run that Ctrl-C has left has \`workflowId\` and \`left\`.`,

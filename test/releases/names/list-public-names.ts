@@ -101,7 +101,9 @@ function listOptions({ command, route: { parameters } }: ListedCommand): string[
 
 async function listTemporalNames(tree: SourceTree): Promise<string[]> {
   const prefix = await tree.find<string>('ACTIVITY_PREFIX');
-  const messages = await tree.findAll<Record<string, string> | string>('MESSAGES|CHILD_MESSAGES|STATUS_QUERY');
+  const messages = await tree.findAll<Record<string, string> | string>(
+    'MESSAGES|MOVE_MESSAGES|CHILD_MESSAGES|STATUS_QUERY|REQUEST_CURVES_QUERY',
+  );
   return [
     ...Object.values(await tree.find<Record<string, string>>('WORKFLOW_TYPES')).map((type) => `workflows: ${type}`),
     ...Object.keys(await tree.find<object>('ACTIVITIES')).map((name) => `activities: ${prefix}${name}`),
