@@ -18,33 +18,36 @@ type Sized = { sizeBytes: number; mappers?: number };
 
 /**
  * Divides a budget of mappers by the tables' sizes, so that the tables that are copied at the same time never exceed it. The largest
- * table comes first, since it would otherwise run alone at the end.
+ * table comes first, since it would otherwise run alone at the end. No table gets fewer than the default, since a small one may
+ * have the most new files.
  */
-export function shareMappers<Table extends Sized>(tables: Table[], sharing: Sharing): Table[] {
-  const { mappers: usual, parallelTables } = sharing.request.copy;
-  const countUseful = ({ sizeBytes }: Table): number => Math.max(usual, Math.ceil(sizeBytes / LEAST_MAPPER_BYTES));
-  if (sharing.hasMapperLimit || !isYarn(sharing.facts) || tables.every((table) => countUseful(table) === usual))
-    return tables;
+export function shareMappers<Table extends Sized>(
+  tables: Table[],
+  { request, facts, hasMapperLimit }: Sharing,
+): Table[] {
+  const { mappers: least, parallelTables, bandwidthMb } = request.copy;
+  // A bandwidth is that of each mapper, so more mappers would exceed the total that the user has reckoned with.
+  if (hasMapperLimit || bandwidthMb > 0 || !isYarn(facts)) return tables;
+  if (tables.every((table) => countUseful(table) <= least)) return tables;
 
   let lanes = Math.min(parallelTables, tables.length);
-  let mappersLeft = findBudget(sharing, lanes);
+  let mappersLeft = parallelTables * Math.max(least, Math.floor(facts.liveServers.length / SERVERS_PER_MAPPER));
   let bytesLeft = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   return tables
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
     .map((table) => {
-      const most = Math.min(countUseful(table), COPY_LIMITS.mappers.most);
       const fillsLane = table.sizeBytes * lanes > bytesLeft;
-      if (!fillsLane) return { ...table, mappers: Math.min(most, Math.floor(mappersLeft / lanes)) };
-      lanes -= 1;
-      const mappers = Math.min(most, Math.round((mappersLeft * table.sizeBytes) / bytesLeft), mappersLeft - lanes);
-      mappersLeft -= mappers;
-      bytesLeft -= table.sizeBytes;
+      const share = Math.floor(fillsLane ? (mappersLeft * table.sizeBytes) / bytesLeft : mappersLeft / lanes);
+      const mappers = Math.max(least, Math.min(share, countUseful(table), mappersLeft - (lanes - 1) * least));
+      if (fillsLane) {
+        lanes -= 1;
+        mappersLeft -= mappers;
+        bytesLeft -= table.sizeBytes;
+      }
       return { ...table, mappers };
     });
 }
 
-function findBudget({ request: { copy }, facts }: Sharing, lanes: number): number {
-  // A bandwidth is that of each mapper, so more mappers would exceed the total that the user has reckoned with.
-  if (copy.bandwidthMb > 0) return lanes * copy.mappers;
-  return copy.parallelTables * Math.max(copy.mappers, Math.floor(facts.liveServers.length / SERVERS_PER_MAPPER));
+function countUseful({ sizeBytes }: Sized): number {
+  return Math.min(Math.ceil(sizeBytes / LEAST_MAPPER_BYTES), COPY_LIMITS.mappers.most);
 }

@@ -13,28 +13,28 @@ function share(sizesGb, { servers = 30, copy = {}, hasMapperLimit = false, frame
 }
 
 test('the large table of an estate comes first, with its share of two mappers for each server', () => {
-  expect(share(ESTATE)).toEqual([24, ...Array(79).fill(12)]);
+  expect(share(ESTATE)).toEqual([23, ...Array(79).fill(12)]);
   expect(share([2_000])).toEqual([60]);
   expect(share([2_000], { servers: 3 })).toEqual([16]);
   expect(share([0, 10])).toEqual([10, 4]);
 });
 
-test('a bandwidth keeps the total that four mappers for each table have', () => {
-  expect(share([2_000], { copy: { bandwidthMb: 10 } })).toEqual([4]);
-  expect(share([1, 2_000], { copy: { bandwidthMb: 10 } })).toEqual([7, 1]);
+test('a cold giant leaves the busy tables their four mappers', () => {
+  expect(share([4_700, 100, 100, 100])).toEqual([48, 4, 4, 4]);
 });
 
-test("the request's number counts if the user has set it, if MapReduce is local, and for small tables", () => {
+test("the request's number counts if the user has set it or a bandwidth, if MapReduce is local, and for small tables", () => {
   expect(share([2_000], { hasMapperLimit: true })).toEqual([undefined]);
+  expect(share([2_000], { copy: { bandwidthMb: 10 } })).toEqual([undefined]);
   expect(share([2_000], { framework: 'local' })).toEqual([undefined]);
   expect(share([4, 0])).toEqual([undefined, undefined]);
 });
 
-test('each table has a mapper, and no tables that can run together exceed the budget', () => {
+test('each table has four mappers, and no tables that can run together exceed the budget', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(5_000)), fc.integer({ min: 1, max: 12 }), (sizes, parallelTables) => {
       const mappers = share([5, ...sizes], { copy: { parallelTables } }).toSorted((a, b) => b - a);
-      expect(mappers.at(-1)).toBeGreaterThanOrEqual(1);
+      expect(mappers.at(-1)).toBeGreaterThanOrEqual(4);
       expect(mappers.slice(0, parallelTables).reduce((a, b) => a + b)).toBeLessThanOrEqual(15 * parallelTables);
     }),
   );
