@@ -1,6 +1,7 @@
 /** A job of our own mapper that copies single store files of a snapshot, to the places where ExportSnapshot would put them. */
 import type { CopyInput } from '../../workflows/contract/copy.ts';
 import { inParallel } from '../in-parallel.ts';
+import { getStorageKind } from '../inventory/storage-uri.ts';
 import type { JobSpec, MapperWork } from '../jobs/jobs.ts';
 import type { StepWorld } from '../step/define-step.ts';
 import { toMapperJob } from '../step/mapper-jobs.ts';
@@ -28,11 +29,14 @@ export async function toStoreFileJob(copies: StoreFileCopies, paths: string[], o
     mappers,
     tasksPerMapper: Math.ceil(paths.length / mappers),
   };
+  const usesBucket = [fromRoot, toRoot].some((root) => getStorageKind(root) === 'objects');
   return toMapperJob(run.runId, work, {
     key: `${step}/${snapshot}/${purpose}-${toJobGeneration(input)}`,
     name: `${snapshot}-${purpose}`,
     timeLimitMs: toCopyLimitMs(totalBytes),
     uris: [fromRoot, toRoot],
+    // The client of a bucket needs the heap (HB107). The other job has to stay as an earlier release has claimed it.
+    localMappers: purpose === 'increment' && usesBucket ? 1 : undefined,
   });
 }
 

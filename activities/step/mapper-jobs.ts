@@ -12,11 +12,18 @@ interface MapperJob {
   timeLimitMs: number;
   /** Mappers have no login of their own, so the job gets a token for the file system of each of these. */
   uris?: (string | undefined)[];
+  /** Mappers at a time, where MapReduce is local. */
+  localMappers?: number | undefined;
 }
 
-export function toMapperJob(runId: RunId, work: MapperWork, { key, name, timeLimitMs, uris }: MapperJob): JobSpec {
+export function toMapperJob(
+  runId: RunId,
+  work: MapperWork,
+  { key, name, timeLimitMs, uris, localMappers }: MapperJob,
+): JobSpec {
   const tokens = uris && { 'mapreduce.job.hdfs-servers': uris.join(',') };
-  const settings = { 'mapreduce.job.name': `temporal-hbase-${runId}-${name}`, ...tokens };
+  const local = localMappers !== undefined && { 'mapreduce.local.map.tasks.maximum': String(localMappers) };
+  const settings = { 'mapreduce.job.name': `temporal-hbase-${runId}-${name}`, ...tokens, ...local };
   return { key: `${runId}/${key}`, timeLimitMs, kind: 'mapper', work, settings };
 }
 

@@ -11,12 +11,14 @@ module TemporalHBase
       @folder = "#{root.path.toUri.getPath.chomp('/')}/"[1..-1]
     end
 
-    # The paths that only a read can judge. One file of each day is among them, since no listing shows that a KMS key is disabled.
+    # The paths that only a read can judge. No listing shows that a KMS key is disabled, or that a policy denies an object. So the
+    # first and the last file of each day are among them, and one by chance.
     def doubtful(paths, request)
       return paths if paths.empty? || @files.getUri.getScheme != 's3a'
-      days = readable_days(paths.min, paths.max, request)
-      readable, others = paths.partition { |path| days[@folder + path] }
-      others + readable.group_by { |path| days[@folder + path] }.values.map(&:first)
+      times = readable_times(paths.min, paths.max, request)
+      readable, others = paths.partition { |path| times[@folder + path] }
+      days = readable.sort_by { |path| times[@folder + path] }.group_by { |path| times[@folder + path] / DAY_MS }
+      others + days.values.map { |day| [day.first, day.last, day[rand(day.size)]] }.flatten.uniq
     rescue Java::JavaLang::Exception, NameError => e
       warn "the storage classes of #{@bucket} cannot be listed, so each file is read: #{ErrorReport.clip(e.message)}"
       paths
@@ -24,18 +26,18 @@ module TemporalHBase
 
     private
 
-    # The day on which each readable object between the two paths was written, by its key.
-    def readable_days(first, last, request)
-      days = {}
+    # The time at which each readable object between the two paths was written, by its key.
+    def readable_times(first, last, request)
+      times = {}
       after = @folder + first.chop
       while after < @folder + last
         request.stop_if_cancelled
         page = @files.respond_to?(:getS3AInternals) ? list_by_sdk2(after) : list_by_sdk1(after)
         break if page.empty? || page.last.first <= after
-        page.each { |key, storage_class, written_ms| days[key] = written_ms / DAY_MS if READABLE.include?(storage_class) }
+        page.each { |key, storage_class, written_ms| times[key] = written_ms if READABLE.include?(storage_class) }
         after = page.last.first
       end
-      days
+      times
     end
 
     def list_by_sdk2(after)

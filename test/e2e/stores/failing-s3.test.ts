@@ -32,8 +32,8 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
   );
   afterAll(() => site[Symbol.asyncDispose]());
 
-  test('only objects whose class may be an archive are read, and one of the others; all if the listing is refused', async () => {
-    const paths = ['a', 'b', 'c', 'cold', 'thawed', 'tiered-cold'].map((name) => `archive/${name}`);
+  test('only objects whose class may be an archive are read, and a sample of the others; all if the listing is refused', async () => {
+    const paths = ['a', 'b', 'c', 'cold', 'd', 'e', 'f', 'g', 'thawed', 'tiered-cold'].map((name) => `archive/${name}`);
     for (const file of paths) await site.files.create(`${rootUri}/${file}`, 'cells');
     const classes = { cold: 'GLACIER', thawed: 'GLACIER', 'tiered-cold': 'INTELLIGENT_TIERING' };
     proxy.relist = (objects) =>
@@ -54,7 +54,8 @@ describe.each(['2.4.17', '2.6.1'])('S3 with the client of HBase %s', (line) => {
 
     proxy.decide = refuseCold;
     expect(await site.call('findUnreadable', { rootUri, paths })).toEqual(found);
-    expect(read).toEqual(new Set(['a', ...Object.keys(classes)]));
+    expect([...read]).toEqual(expect.arrayContaining(['a', 'g', ...Object.keys(classes)]));
+    expect(read.size).toBeLessThan(paths.length);
 
     proxy.decide = (asked) =>
       /start-after=|marker=/.test(asked.url) ? { status: 400, code: 'InvalidRequest' } : refuseCold(asked);

@@ -35,16 +35,30 @@ public final class StoreFileCopies extends TaskMapper {
       try (InputStream in = link.open(source); OutputStream copy = create(target, to, original, context)) {
         copy(in, copy, conf.getLong(PREFIX + "bandwidthMb", 0), context);
       }
-      if (target.getFileStatus(to).getLen() != bytes) throw new IOException(to + " does not have " + bytes + " bytes");
+      FileStatus copied = target.getFileStatus(to);
+      if (copied.getLen() != bytes) throw new IOException(to + " does not have " + bytes + " bytes");
+      keepRights(target, copied, original);
     }
     if (owner != null) target.setOwner(to, owner, null);
     out.write(String.valueOf(isThere ? 0 : bytes));
   }
 
-  /** No one may read the copy who cannot read the original. The upload of a large file reports that the task is alive. */
+  /** The upload of a large file reports that the task is alive. */
   private static OutputStream create(FileSystem files, Path path, FileStatus original, Context context) throws IOException {
     return files.create(
         path, original.getPermission(), true, 65536, files.getDefaultReplication(path), files.getDefaultBlockSize(path), context);
+  }
+
+  /** As in ExportSnapshot, a refusal is no failure: only a superuser may give a file away. */
+  private static void keepRights(FileSystem files, FileStatus copy, FileStatus original) {
+    try {
+      if (!original.getPermission().equals(copy.getPermission())) files.setPermission(copy.getPath(), original.getPermission());
+      boolean isSame = original.getOwner().equals(copy.getOwner()) && original.getGroup().equals(copy.getGroup());
+      boolean isKnown = !original.getOwner().isEmpty() && !original.getGroup().isEmpty();
+      if (isKnown && !isSame) files.setOwner(copy.getPath(), original.getOwner(), original.getGroup());
+    } catch (IOException refusal) {
+      System.err.println(copy.getPath() + " does not get the rights of its original: " + refusal.getMessage());
+    }
   }
 
   /** HBase writes into these folders when it clones the file. */
