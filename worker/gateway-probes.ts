@@ -19,18 +19,26 @@ export function tryLogin(target: SshTarget): Promise<void> {
   return withPool((pool) => pool.use(target, () => Promise.resolve()));
 }
 
-/** The known_hosts file with an authority by which a worker would trust the host, if there is one. */
-export async function findVouchingFile(target: SshTarget, knownHostsFiles: string[]): Promise<string | undefined> {
-  const knownHostsFile = await findAuthorityFile(target, knownHostsFiles);
-  if (knownHostsFile === undefined) return undefined;
-  try {
-    await tryLogin({ ...target, knownHostsFile });
-  } catch (error) {
-    if (error instanceof Failure && error.code === 'ssh.host-key') return undefined;
-    // A login is only tried on a trusted host.
-    if (!(error instanceof Failure && error.code === 'ssh.auth')) throw error;
+/**
+ * The known_hosts file with an authority by which a worker would trust the host, if there is one. Only a login shows that, since a key
+ * can be refused before the host was contacted.
+ *
+ * @param logins the same host, with each credential.
+ */
+export async function findVouchingFile(logins: SshTarget[], knownHostsFiles: string[]): Promise<string | undefined> {
+  for (const target of logins) {
+    const knownHostsFile = await findAuthorityFile(target, knownHostsFiles);
+    if (knownHostsFile === undefined) return undefined;
+    // This refuses a key that one of the other files has revoked.
+    await fetchHostKey(target, knownHostsFiles);
+    try {
+      await tryLogin({ ...target, knownHostsFile });
+      return knownHostsFile;
+    } catch (error) {
+      if (!(error instanceof Failure && ['ssh.auth', 'ssh.host-key'].includes(error.code))) throw error;
+    }
   }
-  return knownHostsFile;
+  return undefined;
 }
 
 export function connectAndProbe(cluster: ClusterConfig): Promise<ProbedGateway> {

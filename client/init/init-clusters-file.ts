@@ -179,7 +179,7 @@ async function findSshEntry(
   const place = { host: hop.host, user: hop.user };
   // A certified host may get a new key at any time, so its key is not pinned.
   const knownHosts = await findVouchingFile(
-    toTarget(login, { ...place, ...credentials[0], jump }),
+    credentials.map((credential) => toTarget(login, { ...place, ...credential, jump })),
     hop.knownHostsFiles,
   );
   const trust =

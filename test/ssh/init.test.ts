@@ -207,6 +207,8 @@ test('a certified host is trusted by its authority and not pinned, and one witho
   writeFileSync(known, `@cert-authority * ${readFileSync(`${authority}.pub`, 'utf8')}`);
   configureOpenSsh(plain.home, [`GlobalKnownHostsFile ${known}`]);
   expect((await plain.init([])).stderr).toContain('was not confirmed');
+  writeFileSync(plain.sshd.keyFile, 'a key that is refused before any connection');
+  expect((await plain.init([])).stderr).toContain('was not confirmed');
 
   const { init, file } = await startGateway(PLAIN, 'bin', [`HostKey ${key}`, `HostCertificate ${key}-cert.pub`]);
   expect(await init([])).toMatchObject({ exitCode: 0 });
