@@ -30,7 +30,9 @@ export interface JudgedRun extends OpenRun {
 }
 
 /** With these blockers a run is as it should be, and only asks for a decision. */
-const DECISIONS: ReadonlySet<string> = new Set(['approval', 'paused', 'rejected', 'clients']);
+const DECISIONS: ReadonlySet<string> = new Set(['approval', 'paused', 'rejected']);
+/** A switch by hand is normal. But no client can write meanwhile, so a long one is an error. */
+const LONG_SWITCH_MS = 120_000;
 /** The alert `disk-forecast` has the same limit. */
 const DISK_FULL_SOON_MS = 86_400_000;
 
@@ -46,7 +48,7 @@ export function judgeRun(run: OpenRun, nowMs: number): JudgedRun {
   const { answer, noWorker } = run;
   const tasks = listBlockers(run)
     .filter(({ code }) => needsPerson(code))
-    .map((blocker) => toTask(blocker, run));
+    .map((blocker) => toTask(blocker, run, nowMs));
   if (answer?.of === 'no-one') tasks.push({ state: 'error', message: answer.why, advice: toShowCommand(run) });
   const troubles = listTroubles(run, nowMs);
   const own: State = troubles.length > 0 ? 'warn' : answer === undefined ? 'unknown' : 'ok';
@@ -62,10 +64,11 @@ function toShowCommand(run: OpenRun): string {
   return isMove(run) ? `temporal-hbase status ${toShellWord(run.workflowId)}` : '';
 }
 
-function toTask({ code, since, message, table, fix }: Blocker, run: OpenRun): Task {
+function toTask({ code, since, message, table, fix }: Blocker, run: OpenRun, nowMs: number): Task {
   const { workflowId, answer } = run;
   const id = toShellWord(workflowId);
-  const task = { since, message, table, state: DECISIONS.has(code) ? 'waiting' : 'error' } as const;
+  const isNormal = DECISIONS.has(code) || (code === 'clients' && nowMs - Date.parse(since) < LONG_SWITCH_MS);
+  const task = { since, message, table, state: isNormal ? 'waiting' : 'error' } as const;
   const status = answer?.of === 'migration' ? answer.view.status : undefined;
   if (code === 'approval' && status?.canCutOver === true)
     return {

@@ -34,7 +34,8 @@ export const planCommand = defineCommand<RequestFlags & { steps?: boolean }>({
     if (lacksWayBack(report.plan)) output.line(NO_WAY_BACK);
     const acceptWarnings = [...report.plan.request.acceptWarnings, ...findUnaccepted(report.plan)];
     const isAccepted = exitCode === 0;
-    output.line(isAccepted ? 'to start it:' : 'to accept the warnings and start it:');
+    const piped = flags.input === '-' ? ', with the same request on standard input' : '';
+    output.line(`to ${isAccepted ? '' : 'accept the warnings and '}start it${piped}:`);
     output.line(
       `  temporal-hbase migrate ${toOptions(isAccepted ? flags : { ...flags, acceptWarnings: acceptWarnings.join(',') })}`,
     );

@@ -165,12 +165,13 @@ const toMigrationPage = (more) => {
   return toPage(run);
 };
 
-test('"switch now" is a wait, and its box has only the command', () => {
+test('"switch now" is a wait at first, and its box has only the command', () => {
   const fix = 'switch the clients, then send clientsSwitched';
   const blockers = [{ code: 'clients', message: 'switch now', since: new Date(0).toISOString(), fix }];
   const page = toMigrationPage({ phase: 'cutting-over', blockers });
   expect(page).toContain('<p>switch the clients, then </p><pre class="command">temporal-hbase switched run</pre>');
   expect(page).not.toContain('ERROR');
+  expect(judgeRun(toMigration({ blockers }), 600_000).state).toBe('error');
 });
 
 test('an approved run that compares again is drawn at its cutover, and a run without tables has no progress', () => {
