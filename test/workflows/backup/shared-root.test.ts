@@ -65,6 +65,7 @@ describe.concurrent('two in one root', () => {
 
   test.each([
     ['an export', 'old', 'jobs.ensure', 'backUpTables', BACKUP, 'backup '],
+    ['a backup without new files', 'old', 'placeManifest', 'backUpTables', BACKUP, 'backup '],
     ['a drill', 'new', 'digestRange', 'testRestore', { ...PLACE, cluster: 'new', set: 'shop' }, 'drill of '],
     [
       'a restore',
@@ -79,6 +80,7 @@ describe.concurrent('two in one root', () => {
     async (_title, cluster, verb, type, request, purpose) => {
       await env.withWorld(async (site) => {
         const { first, second } = await twoBackups(site);
+        if (verb === 'jobs.ensure') write(site.source, 'shop:b', ['10', '00']);
         const held = holdAt(site, { cluster, verb });
         const blocker = await site.launch(type, request);
         await held.seen();
