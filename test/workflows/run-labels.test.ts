@@ -106,7 +106,9 @@ test('list --old-flow: names the open runs whose memo is that of release 0.2.0',
   await env.withWorld(async ({ addTables, start, taskQueue }) => {
     await addTables(['shop:a']);
     await until(await start(requestFor(['shop:a']), 'of-today'), ({ canCutOver }) => canCutOver);
-    const memo = { lastKnown: { formatVersion: 1, phase: 'copying', waitsFor: [] } };
+    const since = new Date().toISOString();
+    const about = { since, asOf: since, source: 'old', target: 'new', paused: false, tables: { total: 1, done: 0 } };
+    const memo = { lastKnown: { formatVersion: 1, phase: 'copying', waitsFor: [], ...about } };
     const startOld = (workflowId) => env.plain.start('migrateTables', { taskQueue: 'unpolled', workflowId, memo });
     await (await startOld('ended')).terminate();
     await startOld('of-release');
