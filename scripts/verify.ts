@@ -147,7 +147,7 @@ function record(outcome: FileOutcome): void {
     );
 }
 
-/** README and docs/compatibility.md show the record, and `npm run check` fails while they are out of date. */
+/** docs/compatibility.md shows the record, and `npm run check` fails while it is out of date. */
 function generateDocs(): void {
   execFileSync(process.execPath, ['scripts/generate-docs.mjs'], { cwd: ROOT, stdio: 'inherit' });
 }

@@ -5,7 +5,7 @@ import { selectPagesRead } from './pages-read.ts';
 import { ROOT, type TestFile } from './suites.ts';
 
 /** Recording a result changes these files, so no result can belong to them. */
-const WRITTEN_BY_VERIFY = new Set(['test/results.jsonl', 'docs/compatibility.md', 'README.md']);
+const WRITTEN_BY_VERIFY = new Set(['test/results.jsonl', 'docs/compatibility.md']);
 
 const isPage = (path: string): boolean => path.startsWith('docs/') || path.endsWith('.md');
 
