@@ -11,6 +11,7 @@ const HARMLESS = {
   force_encoding: 'Only the procedures of HBase 2 are decoded with it.',
   id: 'It is an attribute of a request.',
   java_class: 'Java classes and objects have it in each JRuby.',
+  key: 'It is a Java method of an object in a listing of S3.',
 };
 
 async function listCoreMethods(version) {
