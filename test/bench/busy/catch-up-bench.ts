@@ -5,7 +5,7 @@ import { installBusyWriter } from '../../support/busy-writer/busy-writer.ts';
 import { formatTable, type PartsOptions } from '../figures.ts';
 import { LEVEL_LAG_MS, startReplication } from './by-hand.ts';
 
-export const CATCH_UP_PARTS = ['2.4.17:2.6.1', '2.6.1:2.6.1'] as const;
+export const CATCH_UP_PARTS = ['2.4.17:2.6.1', '2.5.13:2.6.4', '2.6.1:2.6.1'] as const;
 type Pair = (typeof CATCH_UP_PARTS)[number];
 
 const PEERS = { defaults: '', divided: `hbase.ipc.max.request.size ${4 * 1024 ** 2} replication.source.maxthreads 2` };
