@@ -69,7 +69,7 @@ async function waitForSwitch(writer: BusyWriter): Promise<number> {
   return stallMs;
 }
 
-export async function startReplication({ sandbox, writer }: HandStage): Promise<void> {
+async function startReplication({ sandbox, writer }: HandStage): Promise<void> {
   const { old, new: target } = sandbox.clusters;
   await writer.ask(`add-peer ${target.clusterKey}`);
   await writer.ask('snapshot');

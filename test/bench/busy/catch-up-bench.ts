@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startSandbox } from '../../../sandbox/index.ts';
 import { installBusyWriter } from '../../support/busy-writer/busy-writer.ts';
 import { formatTable, type PartsOptions } from '../figures.ts';
-import { LEVEL_LAG_MS, startReplication } from './by-hand.ts';
+import { LEVEL_LAG_MS } from './by-hand.ts';
 
-export const CATCH_UP_PARTS = ['2.4.17:2.6.1', '2.5.13:2.6.4', '2.6.1:2.6.1'] as const;
+export const CATCH_UP_PARTS = ['1.4.14:2.6.1', '1.7.1:2.6.1', '2.4.17:2.6.1', '2.5.13:2.6.4', '2.6.1:2.6.1'] as const;
 type Pair = (typeof CATCH_UP_PARTS)[number];
 
 const PEERS = { defaults: '', divided: `hbase.ipc.max.request.size ${4 * 1024 ** 2} replication.source.maxthreads 2` };
@@ -24,30 +24,26 @@ export async function runCatchUpBench({ parts, note, keep }: PartsOptions<Pair, 
     await using started = await startSandbox({ pair, defaultTimings: true, isLarge: true });
     const installed = await installBusyWriter(started.description);
     const measured = { defaults: { catchUpMs: 0, reorderedRows: 0 }, divided: { catchUpMs: 0, reorderedRows: 0 } };
+    // The tables have no namespace, since a client of 1.x does not wait until 2.x has created one.
     // These trials also warm the servers, so that neither peer is timed on cold ones.
     for (const peer of ['defaults', 'divided'] as const) {
-      await using writer = await installed.start({ name: `busy:${peer}`, workload: 'tied', rows: ROWS / 4 });
-      const stage = await copyTable({ sandbox: installed.sandbox, writer, note });
-      await shipBacklog(stage, { peer, backlogMs: TIED_BACKLOG_MS, laterRate: 0 });
+      await using writer = await installed.start({ name: peer, workload: 'tied', rows: ROWS / 4 });
+      await writer.ask('copy');
+      await shipBacklog({ ...installed, writer }, { peer, backlogMs: TIED_BACKLOG_MS, laterRate: 0 });
       measured[peer].reorderedRows = await writer.countWrongRows('new');
       note(
         `${pair}, ${peer}: ${measured[peer].reorderedRows} wrong rows, ${await writer.countWrongRows('old')} on the source`,
       );
     }
-    await using writer = await installed.start({ name: 'busy:rows', workload: 'mixed', rows: ROWS });
-    const stage = await copyTable({ sandbox: installed.sandbox, writer, note });
+    await using writer = await installed.start({ name: 'rows', workload: 'mixed', rows: ROWS });
+    await writer.ask('copy');
+    const stage = { ...installed, writer };
     for (const peer of ['divided', 'defaults'] as const) {
       measured[peer].catchUpMs = await shipBacklog(stage, { peer, backlogMs: BACKLOG_MS, laterRate: RATE });
       note(`${pair}, ${peer}: caught up after ${measured[peer].catchUpMs} ms`);
     }
     keep(Object.assign(result, { [pair]: measured }));
   }
-}
-
-async function copyTable(stage) {
-  await startReplication(stage);
-  await stage.writer.ask('remove-peer');
-  return stage;
 }
 
 /** @returns the time from enabling the peer until a write arrives within seconds. */

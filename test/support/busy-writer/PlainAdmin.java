@@ -1,16 +1,20 @@
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import org.apache.hadoop.hbase.Cell;
+import org.apache.hadoop.hbase.HColumnDescriptor;
 import org.apache.hadoop.hbase.HConstants;
+import org.apache.hadoop.hbase.HTableDescriptor;
 import org.apache.hadoop.hbase.NamespaceDescriptor;
-import org.apache.hadoop.hbase.RegionMetrics;
+import org.apache.hadoop.hbase.RegionLoad;
 import org.apache.hadoop.hbase.ServerName;
 import org.apache.hadoop.hbase.TableName;
 import org.apache.hadoop.hbase.client.Admin;
-import org.apache.hadoop.hbase.client.ColumnFamilyDescriptorBuilder;
+import org.apache.hadoop.hbase.client.BufferedMutator;
 import org.apache.hadoop.hbase.client.Connection;
 import org.apache.hadoop.hbase.client.Get;
 import org.apache.hadoop.hbase.client.Put;
@@ -18,11 +22,11 @@ import org.apache.hadoop.hbase.client.Result;
 import org.apache.hadoop.hbase.client.ResultScanner;
 import org.apache.hadoop.hbase.client.Scan;
 import org.apache.hadoop.hbase.client.Table;
-import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
+import org.apache.hadoop.hbase.client.replication.ReplicationAdmin;
 import org.apache.hadoop.hbase.replication.ReplicationPeerConfig;
 import org.apache.hadoop.hbase.util.Bytes;
 
-/** What an operator does and measures with HBase's own client, on the writer's table. */
+/** What an operator does and measures with HBase's own client, on the writer's table. The deprecated classes are those that 1.x has too. */
 final class PlainAdmin {
   private static final int REGIONS = 16;
 
@@ -42,13 +46,12 @@ final class PlainAdmin {
         case "lag": return timeProbe();
         case "lose": lose(target); break;
         case "split": source.split(table, Bytes.toBytes(words[1])); break;
-        case "add-peer": addPeer(source, words); break;
-        case "roll": for (ServerName server : source.getRegionServers()) source.rollWALWriter(server); break;
+        case "copy": copy(); break;
+        case "add-peer": case "enable-peer": case "remove-peer": changePeer(source, words); break;
+        case "roll": for (ServerName server : source.getClusterStatus().getServers()) source.rollWALWriter(server); break;
         case "snapshot": source.snapshot(name, table); break;
         case "clone": ensureNamespace(target); target.cloneSnapshot(name, table); break;
-        case "enable-peer": source.enableReplicationPeer(name); break;
-        case "remove-peer": source.removeReplicationPeer(name); break;
-        case "fence": source.modifyTable(TableDescriptorBuilder.newBuilder(source.getDescriptor(table)).setReadOnly(true).build()); break;
+        case "fence": source.modifyTable(table, new HTableDescriptor(source.getTableDescriptor(table)).setReadOnly(true)); break;
         default: throw new IllegalArgumentException(words[0]);
       }
       return "ok";
@@ -59,8 +62,8 @@ final class PlainAdmin {
     byte[][] splits = IntStream.range(1, REGIONS).mapToObj(at -> Bytes.toBytes(Integer.toHexString(at))).toArray(byte[][]::new);
     try (Admin admin = clusters.get(cluster).getAdmin()) {
       ensureNamespace(admin);
-      var family = ColumnFamilyDescriptorBuilder.newBuilder(Workload.FAMILY).setTimeToLive(ttlSeconds).build();
-      admin.createTable(TableDescriptorBuilder.newBuilder(table).setColumnFamily(family).build(), splits);
+      var family = new HColumnDescriptor(Workload.FAMILY).setTimeToLive(ttlSeconds);
+      admin.createTable(new HTableDescriptor(table).addFamily(family), splits);
     }
   }
 
@@ -73,23 +76,46 @@ final class PlainAdmin {
 
   private void ensureNamespace(Admin admin) throws Exception {
     String namespace = table.getNamespaceAsString();
-    if (!List.of(admin.listNamespaces()).contains(namespace)) admin.createNamespace(NamespaceDescriptor.create(namespace).build());
+    if (Arrays.stream(admin.listNamespaceDescriptors()).noneMatch(known -> known.getName().equals(namespace)))
+      admin.createNamespace(NamespaceDescriptor.create(namespace).build());
+  }
+
+  /** It copies by a scan, since a client of 1.x cannot clone a snapshot on 2.x. */
+  private void copy() throws Exception {
+    create("new", HConstants.FOREVER);
+    try (Table source = clusters.get("old").getTable(table);
+        ResultScanner rows = source.getScanner(new Scan());
+        BufferedMutator target = clusters.get("new").getBufferedMutator(table)) {
+      for (Result row : rows) for (Cell cell : row.rawCells()) target.mutate(new Put(row.getRow()).add(cell));
+    }
+  }
+
+  private void changePeer(Admin source, String[] words) throws Exception {
+    String id = table.getQualifierAsString();
+    try (ReplicationAdmin peers = new ReplicationAdmin(source.getConfiguration())) {
+      if (words[0].equals("enable-peer")) peers.enablePeer(id);
+      else if (words[0].equals("remove-peer")) peers.removePeer(id);
+      else {
+        peers.addPeer(id, toPeer(words));
+        peers.disablePeer(id);
+        var family = new HColumnDescriptor(source.getTableDescriptor(table).getFamily(Workload.FAMILY));
+        source.modifyColumn(table, family.setScope(HConstants.REPLICATION_SCOPE_GLOBAL));
+      }
+    }
   }
 
   /** The words after the cluster key are settings of the peer, each a name and a value. */
-  private void addPeer(Admin source, String[] words) throws Exception {
-    var peer = ReplicationPeerConfig.newBuilder().setClusterKey(words[1]).setReplicateAllUserTables(false);
-    for (int at = 2; at < words.length; at += 2) peer.putConfiguration(words[at], words[at + 1]);
-    source.addReplicationPeer(table.getQualifierAsString(), peer.setTableCFsMap(Map.of(table, List.of("f"))).build(), false);
-    var family = ColumnFamilyDescriptorBuilder.newBuilder(source.getDescriptor(table).getColumnFamily(Workload.FAMILY));
-    source.modifyColumnFamily(table, family.setScope(HConstants.REPLICATION_SCOPE_GLOBAL).build());
+  private static ReplicationPeerConfig toPeer(String[] words) {
+    var peer = new ReplicationPeerConfig().setClusterKey(words[1]);
+    for (int at = 2; at < words.length; at += 2) peer.getConfiguration().put(words[at], words[at + 1]);
+    return peer;
   }
 
   /** Replication passes over a write that claims to come from its peer. Its column is not in the ledger. */
   private void lose(Admin target) throws Exception {
     try (Table open = clusters.get("old").getTable(table)) {
       Put lost = new Put(findFirstRow(open)).addColumn(Workload.FAMILY, Bytes.toBytes("lost"), new byte[1]);
-      open.put(lost.setClusterIds(List.of(UUID.fromString(target.getClusterMetrics().getClusterId()))));
+      open.put(lost.setClusterIds(List.of(UUID.fromString(target.getClusterStatus().getClusterId()))));
     }
   }
 
@@ -111,13 +137,15 @@ final class PlainAdmin {
     }
   }
 
-  /** The rows that the servers of both clusters have read. */
+  /** The rows that the servers of both clusters have read, as they reported to their master at most 3 s ago. */
   long countReads() throws Exception {
     long reads = 0;
     for (Connection cluster : clusters.values()) {
       try (Admin admin = cluster.getAdmin()) {
-        for (ServerName server : admin.getRegionServers())
-          for (RegionMetrics region : admin.getRegionMetrics(server, table)) reads += region.getReadRequestCount();
+        var status = admin.getClusterStatus();
+        for (ServerName server : status.getServers())
+          for (RegionLoad region : status.getLoad(server).getRegionsLoad().values())
+            if (region.getNameAsString().startsWith(table + ",")) reads += region.getReadRequestsCount();
       }
     }
     return reads;
