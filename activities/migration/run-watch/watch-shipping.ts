@@ -5,6 +5,7 @@ import type { ClusterName, PeerId } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import type { QueuedWal } from '../../hbase/replication-verbs.ts';
 import { measureQueuedWals } from '../../replication/measure-backlog.ts';
+import type { StepContext } from '../../step/context.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 
 const EVERY_MS = 15_000;
@@ -28,17 +29,9 @@ export async function keepReadingShipping(
   watch: ShippingWatch,
   { listPeerIds, pause }: { listPeerIds: () => PeerId[]; pause: (ms: number) => Promise<void> },
 ): Promise<never> {
-  const { ctx } = watch.world;
   for (;;) {
     await pause(EVERY_MS);
-    try {
-      watch.shipping = await readShipping(watch, listPeerIds());
-    } catch (error) {
-      ctx.signal.throwIfAborted();
-      if (!(error instanceof Failure)) throw error;
-      watch.shipping = { isRefused: watch.shipping.isRefused };
-      ctx.log(`the backlog of ${watch.run.source} was not measured: ${error.message}`);
-    }
+    watch.shipping = await readShipping(watch, listPeerIds());
   }
 }
 
@@ -48,20 +41,37 @@ export function judgeRefused({ isRefused }: Shipping, target: ClusterName): Watc
 }
 
 async function readShipping(
-  { run, world: { deps }, shipping: before }: ShippingWatch,
+  { run, world: { ctx, deps }, shipping: before }: ShippingWatch,
   peerIds: PeerId[],
 ): Promise<Shipping> {
   if (peerIds.length === 0) return { isRefused: false };
-  const wals = await measureQueuedWals(await deps.cluster(run.source), peerIds);
-  if (before.wals === undefined) return { wals, isRefused: before.isRefused };
+  const wals = await measureOrLog(ctx, `the backlog of ${run.source}`, async () =>
+    measureQueuedWals(await deps.cluster(run.source), peerIds),
+  );
+  if (wals === undefined || before.wals === undefined) return { wals, isRefused: before.isRefused };
   if (!isAnyStalled(before.wals, wals)) return { wals, isRefused: false };
-  const refusedBatches = await (await deps.cluster(run.target)).countRefusedBatches();
+  const refusedBatches = await measureOrLog(ctx, `the number of batches that ${run.target} refuses`, async () =>
+    (await deps.cluster(run.target)).countRefusedBatches(),
+  );
+  if (refusedBatches === undefined) return { ...before, wals };
   // A source waits up to five minutes before it sends a batch again.
   return {
     wals,
     refusedBatches,
     isRefused: before.isRefused || refusedBatches > (before.refusedBatches ?? refusedBatches),
   };
+}
+
+/** These figures are only shown, and many clusters keep their metrics closed. */
+async function measureOrLog<T>(ctx: StepContext, what: string, measure: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await measure();
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof Failure)) throw error;
+    ctx.log(`${what} was not measured: ${error.message}`);
+    return undefined;
+  }
 }
 
 function isAnyStalled(before: readonly QueuedWal[], now: readonly QueuedWal[]): boolean {

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
+import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps-fixture.ts';
 
 test('a cell that the target refuses: the WAL at which replication has stopped is said, and since when', async () => {
@@ -56,4 +57,17 @@ test('a target without a server is reported before the first compare too', async
   expect(await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld))).toMatchObject({
     key: 'no-servers:target',
   });
+});
+
+test('a stalled backlog keeps its figure although the metrics of the target are closed', async () => {
+  const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
+  await fixture.replicate();
+  const countRefusedBatches = vi.fn(() => Promise.reject(new Failure('hbase.failed', 'HTTP 401')));
+  replaceVerbs(fixture, { countRefusedBatches }, 'new');
+  for (let row = 0; row < 5; row += 1) fixture.write(`0${row}`, 'ab'.repeat(1_001));
+  await fixture.settle(fixture.old.cluster.rollWals());
+  await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
+  expect(countRefusedBatches).toHaveBeenCalled();
+  const figures = fixture.progress.flatMap(({ backlog }) => (backlog ? [backlog.unshippedBytes] : []));
+  expect(figures.slice(figures.findIndex((bytes) => bytes > 0))).not.toContain(undefined);
 });
