@@ -58,6 +58,24 @@ describe.concurrent('files of a large table', () => {
     });
   });
 
+  test.each([
+    [undefined, '9'],
+    [{ mappers: 4 }, '4'],
+  ])('with the limits %j, 9 GB are copied by %s mappers in a backup and in a restore', async (copy, expected) => {
+    await env.withWorld(async (site) => {
+      site.source.state.traits.cellBytes = 3 * 1024 ** 3;
+      await site.addTables(['shop:a']);
+      const mappers = [];
+      site.faults.decide = ({ verb, args: [job] }) => {
+        if (verb === 'jobs.ensure' && job.kind === 'tool') mappers.push(job.args[job.args.indexOf('-mappers') + 1]);
+        return { kind: 'none' };
+      };
+      const backup = await backUp(site, { copy });
+      await site.run('restoreTables', { ...PLACE, backup, copy, as: { suffix: '_back' } });
+      expect(mappers).toEqual([expected, expected]);
+    });
+  });
+
   test('a verify that is cancelled takes its job with it; after one that is terminated, clean does', async () => {
     await withLargeTable(async (site) => {
       const backup = await backUp(site, { digests: true });
