@@ -53,7 +53,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     },
   ],
   'Clusters and tables': [
-    { title: 'Jobs on YARN', files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn') },
+    {
+      title: 'Jobs on YARN',
+      files: own('migrate/on-yarn', 'migrate/compare-on-yarn', 'backup/archive-on-yarn', 'backup/increments-on-yarn'),
+    },
     { title: 'Other replication peers', files: own('migrate/beside-other-peers', 'migrate/beside-other-peers-1.7') },
     {
       title:
