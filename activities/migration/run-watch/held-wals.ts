@@ -20,16 +20,28 @@ const YEAR_MS = 365 * DAY_MS;
 
 /** Growth is taken over this long, so that one roll or one compaction does not make a forecast. */
 const SLOPE_MS = 10 * 60_000;
+/** A watch that has samples of this time needs no earlier rate. */
+const HAND_OVER_MS = SLOPE_MS / 2;
 
 export function addSample(samples: readonly WalSample[], sample: WalSample): WalSample[] {
   return [...samples.filter(({ atMs }) => sample.atMs - atMs <= SLOPE_MS), sample];
 }
 
-export function toHeldWals(samples: readonly WalSample[], { freeBytes, capacityBytes }: DiskSpace): HeldWals {
+/**
+ * @param earlier what the watch before has measured. Each event starts another watch, so that rate stands for the time of which
+ * this one has no samples. Otherwise each watch would take the forecast back, and make it again at the next roll.
+ */
+export function toHeldWals(
+  samples: readonly WalSample[],
+  { freeBytes, capacityBytes }: DiskSpace,
+  earlier?: HeldWals,
+): HeldWals {
   const last = samples.at(-1) ?? { atMs: 0, bytes: 0 };
   const first = samples[0] ?? last;
-  const seconds = (last.atMs - first.atMs) / 1_000;
-  const growthBytesPerSecond = seconds > 0 ? Math.round((last.bytes - first.bytes) / seconds) : 0;
+  const sampledSeconds = (last.atMs - first.atMs) / 1_000;
+  const seconds = earlier ? Math.max(sampledSeconds, HAND_OVER_MS / 1_000) : sampledSeconds;
+  const earlierBytes = Math.max(0, earlier?.growthBytesPerSecond ?? 0) * (seconds - sampledSeconds);
+  const growthBytesPerSecond = seconds > 0 ? Math.round((earlierBytes + last.bytes - first.bytes) / seconds) : 0;
   const fullInMs =
     growthBytesPerSecond > 0 && freeBytes !== null ? (freeBytes / growthBytesPerSecond) * 1_000 : Infinity;
   return {

@@ -15,18 +15,30 @@ export interface NextWal {
 /** A WAL has some hundred MB at most: one that is the next for so long is not read on. */
 const STUCK_MS = 10 * 60_000;
 
-/** Only peers that are enabled are given. The WAL being written always stays in its queue (HB10). */
+interface QueuesCheck {
+  /** Only those of the peers that are enabled. */
+  queues: readonly (readonly [PeerId, PeerQueues])[];
+  nowMs: number;
+  seen: readonly string[];
+}
+
+/**
+ * The WAL being written always stays in its queue (HB10).
+ *
+ * @param before is undefined at the first check. A peer that an earlier watch has reported stays stuck until these WALs have left.
+ */
 export function trackNext(
-  before: readonly NextWal[],
-  { queues: peers, nowMs }: { queues: readonly (readonly [PeerId, PeerQueues])[]; nowMs: number },
+  before: readonly NextWal[] | undefined,
+  { queues: peers, nowMs, seen }: QueuesCheck,
 ): NextWal[] {
   return peers.flatMap(([peer, { queues }]) =>
     queues.flatMap(({ server, recovered, wals }) =>
       [...Map.groupBy(wals, ({ group }) => group).values()].flatMap((group) => {
         const [next, ...behind] = group.toSorted((a, b) => a.startedMs - b.startedMs);
         if (next === undefined || (behind.length === 0 && !recovered)) return [];
-        const known = before.find((one) => one.peer === peer && one.name === next.name);
-        return [{ peer, server, name: next.name, behind: behind.length, sinceMs: known?.sinceMs ?? nowMs }];
+        const known = before?.find((one) => one.peer === peer && one.name === next.name);
+        const firstMs = before === undefined && seen.includes(toKey(peer)) ? nowMs - STUCK_MS : nowMs;
+        return [{ peer, server, name: next.name, behind: behind.length, sinceMs: known?.sinceMs ?? firstMs }];
       }),
     ),
   );
@@ -46,10 +58,14 @@ export function judgeStuck(
 function toEvent({ peer, server, name, behind, sinceMs }: NextWal, target: ClusterName): WatchEvent {
   const since = new Date(sinceMs).toISOString();
   return {
-    key: `peer-lags:${peer}`,
+    key: toKey(peer),
     kind: 'peer-lags',
     message:
       `Replication has not gone on since ${since}: peer ${peer} is at the WAL ${name} of ${server}, with ${behind} behind it. ` +
       `The log of ${server} says what ${target} refuses, such as a cell above its hbase.client.keyvalue.maxsize.`,
   };
+}
+
+function toKey(peer: PeerId): string {
+  return `peer-lags:${peer}`;
 }

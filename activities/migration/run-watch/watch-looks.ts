@@ -51,11 +51,11 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
   samples: Record<Side, readonly WalSample[]>;
   /** Bulk-loaded files in the queue of each peer, and since when there are any. */
   refs: Map<PeerId, { count: number; sinceMs: number }>;
-  nextWals: readonly NextWal[];
+  nextWals?: readonly NextWal[];
   shipping: Shipping;
   heldWals?: HeldWals;
   /** WALs held on the target, which may be looked at first. */
-  targetWals?: HeldWals;
+  targetWals?: HeldWals | undefined;
   /** Absent while no peer ships. */
   backlog?: ReplicationBacklog | undefined;
   lag?: { lagMs: number; atMs: number } | undefined;
@@ -101,7 +101,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     unguarded: [],
     samples: { source: [], target: [] },
     refs: new Map(),
-    nextWals: [],
+    targetWals: input.heldWals?.target,
     shipping: { isRefused: seen.includes(REFUSED_BATCHES) },
     rootDirs: {},
     provenTables: { source: new Map(), target: new Map() },
@@ -142,16 +142,16 @@ export function listShippingPeers({ peers, input }: RunWatch): PeerInfo[] {
 /** The source holds WALs for our peers. */
 async function lookAtSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   const { world, input, run } = watch;
-  const { queues, heldWals, events } = await lookAtSide(watch, 'source');
+  const { peers, queues, heldWals, events } = await lookAtSide(watch, 'source');
   const { targetWals } = watch;
   watch.heldWals = { ...heldWals, ...(targetWals && { target: targetWals }) };
   const nowMs = world.ctx.nowMs();
   const shipped = queues.filter(([id]) => input.peerIds.includes(id));
   trackRefs(watch, shipped);
-  const enabled = shipped.filter(([id]) => listShippingPeers(watch).some((peer) => peer.id === id));
+  const enabled = shipped.filter(([id]) => peers.some((peer) => peer.id === id && peer.enabled));
   const waiting = enabled.map(([, ofPeer]) => ofPeer);
   watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs, watch.shipping.wals);
-  watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs });
+  watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs, seen: input.seen });
   const stuck = judgeStuck(watch.nextWals, { nowMs, target: run.target });
   return [...events, ...judgeStuckRefs(watch.refs, nowMs), ...stuck, ...judgeRefused(watch.shipping, run.target)];
 }
@@ -167,29 +167,30 @@ async function lookAtTargetDisk(watch: RunWatch): Promise<WatchEvent[]> {
 async function lookAtSide(watch: RunWatch, side: Side) {
   const { input, run, tables } = watch;
   const cluster = await open(watch, side);
-  const [space, queues] = await Promise.all([cluster.readSpace(), readOwnQueues(input, { cluster, side })]);
+  const [space, peers] = await Promise.all([cluster.readSpace(), cluster.listPeers()]);
+  const queues = await readOwnQueues(input, { cluster, side, peers });
   // Peers hold the same files, so the largest queue counts, not the sum.
   const bytes = Math.max(0, ...queues.map(([, held]) => held.bytes));
   const samples = addSample(watch.samples[side], { atMs: watch.world.ctx.nowMs(), bytes });
   watch.samples[side] = samples;
-  const heldWals = toHeldWals(samples, space);
+  const heldWals = toHeldWals(samples, space, side === 'source' ? input.heldWals : input.heldWals?.target);
   const waveBytes = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const limitPercent = side === 'source' ? input.diskLimitPercent : undefined;
   const place = { side, cluster: run[side] };
   const ofDisk = judgeDisk({ place, heldWals, waveBytes, seen: input.seen, limitPercent });
   // Before the first compare the run has no queue on the target.
   const servers = queues[0]?.[1].liveServers ?? (await cluster.listLiveWals());
-  return { queues, heldWals, events: [...ofDisk, ...watchServers(watch, place, servers.length)] };
+  return { peers, queues, heldWals, events: [...ofDisk, ...watchServers(watch, place, servers.length)] };
 }
 
 /** A removed peer is for `judgePeerChanges` to see. */
 async function readOwnQueues(
   input: WatchRunInput,
-  { cluster, side }: { cluster: HBaseCluster; side: Side },
+  { cluster, side, peers }: { cluster: HBaseCluster; side: Side; peers: readonly PeerInfo[] },
 ): Promise<[PeerId, PeerQueues][]> {
   const ships = side === 'source' ? input.peerIds : [];
   const isOurs = (id: PeerId): boolean => ships.includes(id) || isRetainingPeerOf(input.run.runId, id);
-  const ids = (await cluster.listPeers()).map(({ id }) => id).filter(isOurs);
+  const ids = peers.map(({ id }) => id).filter(isOurs);
   return Promise.all(ids.map(async (id): Promise<[PeerId, PeerQueues]> => [id, await cluster.readPeerQueues(id)]));
 }
 

@@ -19,6 +19,8 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
   restored?: TableName[];
   /** Event keys that were reported already, and not taken back. */
   seen: string[];
+  /** The last answer's figures, whose rates of growth this watch continues from. */
+  heldWals?: HeldWals | undefined;
   /** Codes of findings: what was accepted of other peers before the start. */
   accepted: string[];
   /** Use of the source's disk at which the run gives itself up. */
@@ -66,7 +68,7 @@ export function listLinks({ source, target, findings }: MigrationPlan): WatchedL
 /** The input of `watchClusters`, which reads the rest from the plan in the run record. */
 export interface WatchClustersInput extends Pick<
   WatchRunInput,
-  'run' | 'peerIds' | 'shippingIds' | 'seen' | 'once' | 'unloggedFrom' | 'loadedUntilMs' | 'links'
+  'run' | 'peerIds' | 'shippingIds' | 'seen' | 'heldWals' | 'once' | 'unloggedFrom' | 'loadedUntilMs' | 'links'
 > {
   /** Tables of the plan that are no part of the wave any more. */
   leftOut: TableName[];

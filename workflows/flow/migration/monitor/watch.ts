@@ -148,6 +148,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     notBegun: listTables(({ attempts }) => attempts === 0),
     notRestored: listTables(({ phase }) => !ON_TARGET.has(phase)),
     seen: watched.seen.map(({ key }) => key),
+    heldWals: run.tracker.status.heldWals,
     links: listLinks(run.plan),
     loadedUntilMs,
     unloggedFrom: watched.unloggedFrom,

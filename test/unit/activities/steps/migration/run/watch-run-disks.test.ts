@@ -4,7 +4,7 @@ import { openProofWindow } from '../../../../../../activities/steps/migration/co
 import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
 import type { WatchRunInput } from '../../../../../../workflows/contract/migration/run-watch.ts';
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
-import { createStepsFixture, PEER_ID, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
+import { createStepsFixture, PEER_ID, replaceVerbs, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
 
 const toInput = ({ run, table, clock }: StepsFixture): WatchRunInput => ({
   run,
@@ -90,4 +90,49 @@ describe('the disks of both clusters', () => {
       'watch-blind:target-schemas',
     ]);
   });
+});
+
+const MINUTE_MS = 60_000;
+
+/** The held WALs grow by 1 GB at a roll each minute. Each answer starts another watch, as in a run. */
+async function startGrowing(cluster, { freeGb, minutes }) {
+  const fixture = await createStepsFixture();
+  await fixture.replicate();
+  await fixture.call(openProofWindow, { run: fixture.run, window: { next: 1 } });
+  const input = toInput(fixture);
+  const readMinute = () => Math.floor((fixture.clock.nowMs() - input.sinceMs) / MINUTE_MS);
+  const readPeerQueues = async (id) => ({
+    ...(await fixture[cluster].cluster.readPeerQueues(id)),
+    bytes: 1e9 * Math.min(readMinute(), minutes),
+  });
+  const readSpace = async () => ({ freeBytes: freeGb * 1e9, capacityBytes: freeGb * 1.1e9 });
+  replaceVerbs(fixture, { readPeerQueues, readSpace }, cluster);
+  const watch = async (more = {}) => {
+    const answer = await fixture.settle(watchRun.run({ ...input, ...more }, fixture.stepWorld));
+    input.heldWals = answer.heldWals;
+    return answer;
+  };
+  return { fixture, watch, readMinute };
+}
+
+test.each(['old', 'new'])(
+  'a forecast for the disk of %s lasts from watch to watch, until the growth ends',
+  async (cluster) => {
+    const { watch, readMinute } = await startGrowing(cluster, { freeGb: 600, minutes: 15 });
+    const { key } = await watch();
+    expect(key).toMatch(/soon-full$/);
+    const { events, heldWals } = await watch({ seen: [key], once: true });
+    expect(events).toEqual([]);
+    expect(cluster === 'old' ? heldWals : heldWals.target).toHaveProperty('diskFullAt');
+    expect(await watch({ seen: [key] })).toMatchObject({ key, gone: true });
+    expect(readMinute()).toBeGreaterThan(15);
+  },
+);
+
+test('one roll just after the start of a later watch makes no forecast', async () => {
+  const { fixture, watch } = await startGrowing('old', { freeGb: 6_000, minutes: 15 });
+  await watch({ once: true });
+  await fixture.clock.runFor(55_000);
+  fixture.clock.after(MINUTE_MS, () => void fixture.old.cluster.removePeer(PEER_ID));
+  expect(await watch()).toMatchObject({ kind: 'peer-changed' });
 });

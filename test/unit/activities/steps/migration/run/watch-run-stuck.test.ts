@@ -3,7 +3,7 @@ import { watchRun } from '../../../../../../activities/steps/migration/run/watch
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps-fixture.ts';
 
-test('a cell that the target refuses: the WAL at which replication has stopped is said, and since when', async () => {
+test('a cell that the target refuses: the WAL at which replication has stopped is reported until it is shipped', async () => {
   const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
   await fixture.replicate();
   const { clock, run, table } = fixture;
@@ -20,6 +20,12 @@ test('a cell that the target refuses: the WAL at which replication has stopped i
   expect(event.message).toContain(`has not gone on since ${new Date(sinceMs + 20_000).toISOString().slice(0, 15)}`);
   expect(event.message).toMatch(/is at the WAL \S+ of \S+, with 1 behind it/);
   expect(clock.nowMs() - sinceMs).toBeGreaterThan(600_000);
+
+  const healsAtMs = clock.nowMs() + 120_000;
+  clock.after(120_000, () => void (fixture.new.state.traits.largestCellBytes = Infinity));
+  const next = await fixture.settle(watchRun.run(toWatch(fixture, [event.key]), fixture.stepWorld));
+  expect(next).toMatchObject({ key: event.key, gone: true });
+  expect(clock.nowMs()).toBeGreaterThanOrEqual(healsAtMs);
 });
 
 const toWatch = ({ run, table, clock }, seen = []) => ({
