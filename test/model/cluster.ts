@@ -107,7 +107,7 @@ function createTableVerbs(state: ClusterState) {
         name === 'hbase:meta' ? { ...tables.buildTable(name, []), holds: state.metaHolds } : state.tables.get(name);
       return table && describeTable(table);
     },
-    readTableSize: async (name) => requireTable(state, name).rows.keys().length * 100,
+    readTableSize: async (name) => requireTable(state, name).rows.keys().length * Math.max(100, state.traits.cellBytes),
     readRequestCounts: async (names) =>
       names.flatMap((name) =>
         (state.tables.get(name)?.regions ?? []).flatMap(({ encodedName, server, reads = 0, writes = 0 }) =>
