@@ -136,6 +136,7 @@ test('a webhook: hears of a disk that is forecast full, of a failed attempt, and
   const failed = hook.received.find(({ body }) => body.code === 'attempt-failed');
   expect(failed?.body.text).toContain('no right to roll');
   expect(hook.received.find(({ body }) => body.code === 'disk-forecast')?.body.text).toContain(diskFullAt);
+  expect(stubs.calls.findLast(({ name }) => name === 'watchClusters').input).toMatchObject({ heldWals });
 });
 
 test('a webhook: hears of a blocker once it has stood for long enough, and that a person lifted it', async () => {
