@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps-fixture.ts';
@@ -68,12 +68,16 @@ test('a target without a server is reported before the first compare too', async
 test('a stalled backlog keeps its figure although the metrics of the target are closed', async () => {
   const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
   await fixture.replicate();
-  const countRefusedBatches = vi.fn(() => Promise.reject(new Failure('hbase.failed', 'HTTP 401')));
+  let refusals = 0;
+  const countRefusedBatches = () => {
+    refusals += 1;
+    return Promise.reject(new Failure('hbase.failed', 'HTTP 401'));
+  };
   replaceVerbs(fixture, { countRefusedBatches }, 'new');
   for (let row = 0; row < 5; row += 1) fixture.write(`0${row}`, 'ab'.repeat(1_001));
   await fixture.settle(fixture.old.cluster.rollWals());
   await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
-  expect(countRefusedBatches).toHaveBeenCalled();
+  expect(refusals).toBeGreaterThan(0);
   const figures = fixture.progress.flatMap(({ backlog }) => (backlog ? [backlog.unshippedBytes] : []));
   expect(figures.slice(figures.findIndex((bytes) => bytes > 0))).not.toContain(undefined);
 });
