@@ -25,7 +25,8 @@ test('a later backup on YARN copies the new files of regions that have merged an
     `merge_first_regions '${TABLE}'; split_at '${TABLE}', 'r040'`,
     `digest_cells '${TABLE}'`,
   );
-  expect(await shell.run(`count_references '${TABLE}'`)).toBe(`${FILES + 3}`);
+  const references = await shell.run(`store_files_of('${TABLE}', '*/a/[0-9a-z]*.*').size`);
+  expect(references).toBe(`${FILES + 3}`);
   expect(await runWorkflow(bench, 'backUpTables', request)).toMatchObject({ files: FILES + 2, skippedFiles: FILES });
   const list = [join(clusters.old.binDir, 'yarn'), 'application', '-list', '-appStates', 'ALL'];
   const applications = (await runProgramOrFail(list, { timeoutMs: 60_000 })).match(/^application_.*/gm);
