@@ -218,6 +218,7 @@ function getHBaseSite(options: ConfOptions): Properties {
     ...getZooKeeper(options),
     ...(options.traits?.hasCompressedWals && COMPRESSED_WALS),
     ...SMALL,
+    ...(options.traits?.hasThreeReplicas ? {} : ONE_DATANODE),
     ...(options.traits?.hasDefaultTimings ? {} : QUICK),
     // The master starts the moment all of them have reported, and spreads the regions over all.
     'hbase.master.wait.on.regionservers.mintostart': options.regionServers,
@@ -263,6 +264,9 @@ const COMPRESSED_WALS: Properties = {
   'hbase.regionserver.wal.enablecompression': true,
   'hbase.regionserver.wal.value.enablecompression': true,
 };
+
+/** On a busy machine a region server would exclude its only DataNode as slow, and abort (HB181). */
+const ONE_DATANODE: Properties = { 'hbase.regionserver.async.wal.max.exclude.datanode.count': 0 };
 
 /** Two clusters must fit a laptop. */
 const SMALL: Properties = {
