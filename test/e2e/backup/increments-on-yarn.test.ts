@@ -25,8 +25,10 @@ test('a later backup on YARN copies the new files of regions that have merged an
     `merge_first_regions '${TABLE}'; split_at '${TABLE}', 'r040'`,
     `digest_cells '${TABLE}'`,
   );
-  const references = await shell.run(`store_files_of('${TABLE}', '*/a/[0-9a-z]*.*').size`);
-  expect(references).toBe(`${FILES + 3}`);
+  const countFiles = (pattern) => shell.run(`store_files_of('${TABLE}', '*/a/${pattern}').size`);
+  expect(await countFiles('[0-9a-z]*.*'), 'references').toBe(`${FILES + 1}`);
+  // A split links to a file whose rows all go to one daughter (HBASE-26421).
+  expect(await countFiles('*=*'), 'links').toBe('2');
   expect(await runWorkflow(bench, 'backUpTables', request)).toMatchObject({ files: FILES + 2, skippedFiles: FILES });
   const list = [join(clusters.old.binDir, 'yarn'), 'application', '-list', '-appStates', 'ALL'];
   const applications = (await runProgramOrFail(list, { timeoutMs: 60_000 })).match(/^application_.*/gm);
