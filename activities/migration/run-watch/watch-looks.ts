@@ -148,7 +148,8 @@ async function lookAtSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   const nowMs = world.ctx.nowMs();
   const shipped = queues.filter(([id]) => input.peerIds.includes(id));
   trackRefs(watch, shipped);
-  const enabled = shipped.filter(([id]) => peers.some((peer) => peer.id === id && peer.enabled));
+  const shippingPeers = listShippingPeers({ ...watch, peers });
+  const enabled = shipped.filter(([id]) => shippingPeers.some((peer) => peer.id === id));
   const waiting = enabled.map(([, ofPeer]) => ofPeer);
   watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs, watch.shipping.wals);
   watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs, seen: input.seen });
