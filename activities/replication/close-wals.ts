@@ -24,10 +24,14 @@ interface Closing {
   late?: Waiting<WalFolders>['late'];
 }
 
-/** Afterwards everything that was written before the call is in closed WALs. */
-export async function closeOpenWals(place: { cluster: HBaseCluster; ctx: StepContext }, holder: PeerId): Promise<void> {
+/** Afterwards each WAL that was open has a successor in its folder, and is closed a moment later. @returns the names of those WALs. */
+export async function closeOpenWals(
+  place: { cluster: HBaseCluster; ctx: StepContext },
+  holder: PeerId,
+): Promise<string[]> {
   const before = await readWalFolders(place.cluster, holder);
   await rollUntilClosed(place, { holder, before, firstLook: before });
+  return before.newestWals.map(({ name }) => name);
 }
 
 /**

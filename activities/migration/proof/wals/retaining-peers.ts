@@ -101,12 +101,11 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
   return beginningsMs;
 }
 
-/** Closes the WALs that this retaining peer holds. A retaining peer that begins afterwards holds only what is written from now on. */
+/** Rolls the WALs that this retaining peer holds, and names them. A peer that begins afterwards holds only what is written from now on. */
 export async function closeWindow(
   { cluster, retainingPeers }: WindowSide,
   { held, world: { ctx } }: Pick<Opening, 'world'> & { held: number | undefined },
-): Promise<void> {
+): Promise<string[]> {
   const peer = retainingPeers.find(({ number }) => number === held)?.id;
-  if (peer === undefined) return;
-  await closeOpenWals({ cluster, ctx }, peer);
+  return peer === undefined ? [] : closeOpenWals({ cluster, ctx }, peer);
 }

@@ -58,8 +58,7 @@ async function closeWals(round: OpenRound, isSumming: boolean): Promise<Omit<Rou
 }
 
 async function rollAndList(round: OpenRound, side: Side): Promise<RoundWal[]> {
-  await closeWindow(round.sides[side], round);
-  return list(round, side, { held: round.held });
+  return list(round, side, { held: round.held, rolled: await closeWindow(round.sides[side], round) });
 }
 
 async function list({ sides, world }: OpenRound, side: Side, window: ReadWindow): Promise<RoundWal[]> {

@@ -49,6 +49,31 @@ test('the next window ends the rounds at the gate, and the renewal continues fro
   expect((await proof.endRenewal(input)).walBytes).toBeLessThan(1_000);
 });
 
+test.each([
+  { name: 'old', closed: false },
+  { name: 'old', closed: true },
+  { name: 'new', closed: false },
+])('a round waits until the queue of $name has the new WAL (rolled one closed: $closed)', async ({ name, closed }) => {
+  const proof = await startProof();
+  await proof.renew();
+  await proof.clock.runFor(10_000);
+  await proof.writeMany(WRITES);
+  await proof.clock.runFor(10_000);
+  await proof.writeMany(WRITES);
+  const cluster = await proof.deps.cluster(name);
+  const toMidRoll = ({ wals, ...queue }) => ({ ...queue, wals: [...wals.slice(0, -2), { ...wals.at(-2), closed }] });
+  let listings = 0;
+  async function listHeldWals(id) {
+    const queues = await cluster.listHeldWals(id);
+    listings += 1;
+    return listings === 1 ? queues.map(toMidRoll) : queues;
+  }
+  replaceVerbs(proof, { listHeldWals }, name);
+  await proof.follow();
+  expect(proof.read.length).toBeLessThan(WRITES / 10);
+  expect(listings).toBe(2);
+});
+
 test('a renewal that waits longer for replication than its window took is behind, and names the wait', async () => {
   const proof = await startProof();
   await proof.settle(proof.old.cluster.disablePeer(PEER_ID));
