@@ -15,7 +15,16 @@ ReplicationQueueId = Struct.new(:getServerName, :getPeerId, :source) do
     java.util.Optional.of(source)
   end
 end
-ReplicationQueueStorage = Struct.new(:listAllQueues)
+# Without queues, the table of queues does not exist, and a scan of it fails.
+ReplicationQueueStorage = Struct.new(:queues) do
+  def hasData
+    !queues.nil?
+  end
+
+  def listAllQueues
+    queues || raise('TableNotFoundException: hbase:replication')
+  end
+end
 
 root = org.apache.hadoop.fs.Path.new("file://#{folder}/hbase")
 place = Struct.new(:conf, :wal_root).new(org.apache.hadoop.conf.Configuration.new, root)
@@ -26,7 +35,9 @@ stored = given['queues'].map do |queue|
   offsets = queue['offsets'].map { |group, (wal, position)| [group, ReplicationGroupOffset.new(wal, position)] }
   ReplicationQueueData.new(ReplicationQueueId.new(queue['server'], queue['peer'] || 'peer', queue['source']), Hash[offsets])
 end
-queues = TemporalHBase::TableQueues.new(ReplicationQueueStorage.new(stored), wals) { given['live'] }.read('peer')
+queues, without_table = [stored, nil].map do |data|
+  TemporalHBase::TableQueues.new(ReplicationQueueStorage.new(data), wals) { given['live'] }.read('peer')
+end
 
 written = org.apache.hadoop.fs.Path.new(root, 'WALs/written/written.1')
 place.conf.setBoolean('hbase.unsafe.stream.capability.enforce', false)
@@ -35,4 +46,5 @@ writer = org.apache.hadoop.hbase.wal.FSHLogProvider.createWriter(place.conf, wal
 is_closed = lambda { |has_live_writer| TemporalHBase::ClosedWal.closed?(wals.files, written, has_live_writer) }
 closed = { 'whileOpen' => is_closed.call(true), 'ofDeadServer' => is_closed.call(false) }
 writer.close
-puts TemporalHBase::Json.dump('queues' => queues, 'closed' => closed.merge('afterClose' => is_closed.call(true)))
+closed['afterClose'] = is_closed.call(true)
+puts TemporalHBase::Json.dump('queues' => queues, 'withoutTable' => without_table, 'closed' => closed)

@@ -25,7 +25,7 @@ const GIVEN = {
   ],
 };
 
-let seen: Pick<PeerQueues, 'queues'> & { closed: object };
+let seen: Pick<PeerQueues, 'queues'> & { withoutTable: PeerQueues['queues']; closed: object };
 
 beforeAll(async () => {
   const host = await createGatewayHost(await installJRuby(NEWEST_JRUBY));
@@ -62,6 +62,11 @@ test('a server of HBase 3.0 that has started after the peer holds all its WALs o
 test('the queue of a dead server of HBase 3.0 has its WALs, and is named as in ZooKeeper', () => {
   expect(listTimes('shipped', `peer-${toServer('dead')}`)).toEqual([100, 200]);
   expect(seen.queues.filter(({ recovered }) => recovered)).toHaveLength(1);
+});
+
+test('before HBase 3.0 has made its table of queues, each live server holds all its WALs', () => {
+  const held = seen.withoutTable.map(({ server, wals }) => [server, wals.map((wal) => wal.startedMs)]);
+  expect(held).toEqual(LIVE.map((name) => [toServer(name), [100, 200, 300]]));
 });
 
 test('the wait for the queues of a new peer ends on HBase 3.0', () => {
