@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { Client, Connection, WorkflowFailedError } from '@temporalio/client';
 import type { ApplicationFailure } from '@temporalio/common';
-import { expect, inject } from 'vitest';
+import { inject } from 'vitest';
 import { MigrationClient } from '../../client/migration/migration-client.ts';
 import {
   loadTables,
@@ -189,12 +189,21 @@ export async function waitForStatus(
   );
 }
 
-export async function waitForGateWithoutBlockedTable(bench: Bench, workflowId: string): Promise<void> {
+export async function waitForGateWithoutBlockedTable(
+  bench: Bench,
+  workflowId: string,
+  timeoutMs = 300_000,
+): Promise<void> {
   await waitForStatus(bench, workflowId, {
     what: 'the gate',
-    timeoutMs: 300_000,
-    is: ({ canCutOver, blockers }) => {
-      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
+    timeoutMs,
+    is: ({ canCutOver, tables, blockers }) => {
+      const blocked = [
+        ...tables.filter(({ phase }) => phase === 'quarantined'),
+        ...blockers.filter(({ table }) => table !== undefined),
+      ];
+      // The wait would take a failed expectation for "not yet".
+      if (blocked.length > 0) throw new Failure('sandbox.failed', `Tables are blocked: ${JSON.stringify(blocked)}`);
       return canCutOver;
     },
   });

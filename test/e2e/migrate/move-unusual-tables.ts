@@ -17,7 +17,7 @@ import {
   type UnusualTable,
 } from '../../support/unusual-table.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
-import { ACCEPTED, approveWhenReady, type Bench, readFailure, waitForStatus } from '../support.ts';
+import { ACCEPTED, approveWhenReady, type Bench, readFailure, waitForGateWithoutBlockedTable } from '../support.ts';
 
 const SCRIPT = path.join(import.meta.dirname, 'unusual-cells.rb');
 const LATE_CELL: UnusualCell = { row: '55', value: '77' };
@@ -168,15 +168,7 @@ async function migrate(bench: Bench, runName: string, moved: Case[]): Promise<vo
     cutover: { maxWritePause: '10m', switchClients: 'switch-writers' },
     acceptWarnings: [...ACCEPTED, ...new Set(warnings.map((said) => said.slice('warn '.length)))],
   });
-  await waitForStatus(bench, workflowId, {
-    what: 'the gate',
-    timeoutMs: 780_000,
-    is: ({ canCutOver, tables, blockers }) => {
-      expect(tables.filter(({ phase }) => phase === 'quarantined')).toEqual([]);
-      expect(blockers.filter(({ table }) => table !== undefined)).toEqual([]);
-      return canCutOver;
-    },
-  });
+  await waitForGateWithoutBlockedTable(bench, workflowId, 780_000);
   const late = moved.map(({ table, make }) => formatCell(table, make, LATE_CELL));
   await runCells(bench.sandbox.clusters.old, 'write', late);
   await approveWhenReady(bench, workflowId);
