@@ -160,6 +160,7 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     countRefusedBatches: () => call('countRefusedBatches'),
     readWalRoot: () => call('readWalRoot'),
     rollWals: () => call('rollWals'),
+    listOpenWals: (wals) => call('listOpenWals', { wals }),
     listLiveWals: () => call('listLiveWals'),
     flushFullRegions: (tables, limitMs) => call('flushFullRegions', { tables, limitMs }),
     flushServer: (server) => call('flushServer', { server }),

@@ -22,6 +22,8 @@ export interface ReplicationVerbs {
   readWalRoot(): Promise<WalRoot>;
   /** Starts a roll of every live server's WALs. The call returns BEFORE the roll has happened (H2). */
   rollWals(): Promise<void>;
+  /** The names of those of these WALs that are still open in the folder of their server. */
+  listOpenWals(wals: { server: string; name: string }[]): Promise<string[]>;
   /** For each live server, the WALs that its crash would replay. */
   listLiveWals(): Promise<LiveWals[]>;
   /** Flushes the regions of these tables that have two megabytes or more in memory, as far as it gets in this time. */

@@ -144,6 +144,7 @@ export const VERBS = {
   countRefusedBatches: read(count),
   readWalRoot: read(walRoot),
   rollWals: change,
+  listOpenWals: read(texts),
   listLiveWals: read(z.array(liveWals)),
   flushFullRegions: { ...change, kind: 'bulk_change' },
   flushServer: { ...change, kind: 'bulk_change' },

@@ -24,14 +24,16 @@ interface Closing {
   late?: Waiting<WalFolders>['late'];
 }
 
-/** Afterwards each WAL that was open has a successor in its folder, and is closed a moment later. @returns the names of those WALs. */
-export async function closeOpenWals(
-  place: { cluster: HBaseCluster; ctx: StepContext },
-  holder: PeerId,
-): Promise<string[]> {
-  const before = await readWalFolders(place.cluster, holder);
+/** Afterwards everything that was written before the call is in closed WALs, which a peer that is added later does not get. */
+export async function closeOpenWals(place: { cluster: HBaseCluster; ctx: StepContext }, holder: PeerId): Promise<void> {
+  const { cluster, ctx } = place;
+  const before = await readWalFolders(cluster, holder);
   await rollUntilClosed(place, { holder, before, firstLook: before });
-  return before.newestWals.map(({ name }) => name);
+  // A server creates the next WAL before it tells replication, and closes the old one last (HB12).
+  await waitUntil({ ctx, everyMs: toPollMs, limitMs: LIMIT_MS }, async () => {
+    const [open] = await cluster.listOpenWals(before.newestWals);
+    return open === undefined ? { found: undefined } : { missing: `${open} is not closed yet`, cluster: cluster.name };
+  });
 }
 
 /**

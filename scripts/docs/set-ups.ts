@@ -159,6 +159,7 @@ export const SET_UPS: Record<string, SetUp[]> = {
       title: 'In two data centres, masters and region servers are killed, and the balancer moves regions',
       files: own('profiles/hosts-lost-servers'),
     },
+    { title: 'Region servers take seconds to roll their WALs', files: own('faults/slow-rolls') },
     { title: 'A gateway is lost inside the fence', files: own('faults/lost-gateway') },
     { title: 'The storage dies or refuses', files: shared('faults/dead-storage', 'faults/refusing-storage') },
   ],

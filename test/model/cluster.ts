@@ -198,6 +198,8 @@ function createReplicationVerbs(state: ClusterState) {
     measureQueuedWals: async (id) => measureQueuedWals(state, id),
     countRefusedBatches: async () => 0,
     rollWals: async () => requestRoll(state),
+    listOpenWals: async (wals) =>
+      wals.map(({ name }) => name).filter((name) => state.wals.some((wal) => wal.name === name && !wal.closed)),
     listLiveWals: async () =>
       state.servers
         .filter(({ live }) => live)

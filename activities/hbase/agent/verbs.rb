@@ -88,6 +88,7 @@ module TemporalHBase
     'countRefusedBatches' => [:facts, :count_refused_batches, :read],
     'readWalRoot' => [:wals, :read_wal_root, :read],
     'rollWals' => [:wals, :roll_wals, :change],
+    'listOpenWals' => [:wals, :list_open_wals, :read],
     'listLiveWals' => [:wals, :list_live_wals, :read],
     'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],

@@ -54,6 +54,13 @@ module TemporalHBase
       nil
     end
 
+    def list_open_wals(request)
+      @cluster.fan_out.map(request.fetch('wals')) do |wal|
+        path = HadoopFs::Path.new(root, "WALs/#{wal['server']}/#{wal['name']}")
+        ClosedWal.closed?(files, path, true) ? nil : wal['name']
+      end.compact
+    end
+
     # What would be replayed if a live server crashed now.
     def list_live_wals(_request)
       @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|

@@ -256,6 +256,16 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     });
   });
 
+  test('WALs: each is open until its server has rolled it', async () => {
+    const cluster = open();
+    const { newestWals } = await cluster.readPeerQueues('none');
+    const gone = { server: 'gone.example,16020,1', name: 'gone.example%2C16020%2C1.1' };
+    expect(await cluster.listOpenWals([gone])).toEqual([]);
+    expect(await cluster.listOpenWals(newestWals)).toEqual(newestWals.map(({ name }) => name));
+    await cluster.rollWals();
+    await expect.poll(() => cluster.listOpenWals(newestWals), { timeout: 30_000 }).toEqual([]);
+  });
+
   test('WALs: a server lets go of its old ones after a flush and a roll', async () => {
     const cluster = open();
     const before = await cluster.listLiveWals();

@@ -1,28 +1,20 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { getJavaTools } from '../../../sandbox/hbase/java.ts';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { parseShellCommands } from '../../../workflows/contract/shell-advice.ts';
+import { compileForServers } from '../compile-for-servers.ts';
 import { approveWhenReady } from '../support.ts';
 import { hasBlocker, useScenes } from '../way-back/scene.ts';
 
 const openScene = useScenes();
 const SOURCE_FILE = path.join(import.meta.dirname, 'FileFeed.java');
 
-/** The folder of the configuration is on the class path of the servers, so they need no restart. */
-async function installEndpoint({ binDir }: { binDir: string }): Promise<void> {
-  const confDir = path.join(binDir, '../conf');
-  const classPath = await runProgramOrFail([path.join(binDir, 'hbase'), 'classpath'], { timeoutMs: 30_000 });
-  const compile = [getJavaTools().javac, '-proc:none', '-cp', classPath.trim(), '-d', confDir, SOURCE_FILE] as const;
-  await runProgramOrFail(compile, { timeoutMs: 120_000 });
-}
-
 test('a feed with its own endpoint gets every row and none of ours, by the twin that the gate prints', async () => {
   const { bench, name, onOld, onNew, migrate } = await openScene('t');
   const { clusters, stateDir } = bench.sandbox;
   const [table, feedFile] = [`${name}:t`, path.join(stateDir, `${name}.feed`)];
-  await Promise.all([installEndpoint(clusters.old), installEndpoint(clusters.new), writeFile(feedFile, '')]);
+  await Promise.all([clusters.old, clusters.new].map((cluster) => compileForServers(cluster, SOURCE_FILE)));
+  await writeFile(feedFile, '');
   await using peers = new AsyncDisposableStack();
   await onOld.run(
     `alter '${table}', NAME => 'd', REPLICATION_SCOPE => 1`,

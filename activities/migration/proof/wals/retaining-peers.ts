@@ -101,11 +101,12 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
   return beginningsMs;
 }
 
-/** Rolls the WALs that this retaining peer holds, and names them. A peer that begins afterwards holds only what is written from now on. */
+/** Closes the WALs that this retaining peer holds. A retaining peer that begins afterwards holds only what is written from now on. */
 export async function closeWindow(
   { cluster, retainingPeers }: WindowSide,
   { held, world: { ctx } }: Pick<Opening, 'world'> & { held: number | undefined },
-): Promise<string[]> {
+): Promise<void> {
   const peer = retainingPeers.find(({ number }) => number === held)?.id;
-  return peer === undefined ? [] : closeOpenWals({ cluster, ctx }, peer);
+  if (peer === undefined) return;
+  await closeOpenWals({ cluster, ctx }, peer);
 }

@@ -58,7 +58,8 @@ async function closeWals(round: OpenRound, isSumming: boolean): Promise<Omit<Rou
 }
 
 async function rollAndList(round: OpenRound, side: Side): Promise<RoundWal[]> {
-  return list(round, side, { held: round.held, rolled: await closeWindow(round.sides[side], round) });
+  await closeWindow(round.sides[side], round);
+  return list(round, side, { held: round.held });
 }
 
 async function list({ sides, world }: OpenRound, side: Side, window: ReadWindow): Promise<RoundWal[]> {

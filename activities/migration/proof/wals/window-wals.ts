@@ -19,12 +19,10 @@ export interface WindowWal extends HeldWal {
   isLeft: boolean;
 }
 
+/** Numbers of retaining peers. */
 export interface ReadWindow {
-  /** Numbers of retaining peers. */
   held: number;
   next?: number;
-  /** The names of the WALs that the caller has just rolled. */
-  rolled?: readonly string[];
 }
 
 interface HeldWindowWal extends WindowWal {
@@ -43,11 +41,7 @@ export function listWindowWals(
   { window, world: { ctx } }: { window: ReadWindow; world: StepWorld },
 ): Promise<WindowWal[]> {
   const mayBeOpen = window.next === undefined;
-  // A new WAL is in its folder before it is in the queue. Until then the rolled one looks like the open one, which a round leaves out (HB12).
-  const withRoll = (wal: HeldWindowWal): HeldWindowWal =>
-    wal.isWritten && window.rolled?.includes(wal.name) ? { ...wal, isWritten: false, closed: false } : wal;
-  const list = async (): Promise<HeldWindowWal[]> => (await readWindowWals(side, window)).map(withRoll);
-  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, list);
+  return waitForReadable({ cluster: side.cluster, ctx, mayBeOpen }, () => readWindowWals(side, window));
 }
 
 /** The WALs that these disabled peers have not shipped completely, of live and of dead servers. */

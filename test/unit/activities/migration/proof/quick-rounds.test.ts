@@ -1,6 +1,7 @@
 /** A round repeats no work of the step before it, and says what it has waited for. */
 import { expect, test } from 'vitest';
 import { followWrites } from '../../../../../activities/steps/migration/compare/follow-writes.ts';
+import { slowDownRolls } from '../../steps/slow-rolls.ts';
 import { PEER_ID, replaceVerbs, TABLE } from '../../steps/steps-fixture.ts';
 import { startProof, toKey } from './proof-fixture.ts';
 
@@ -49,30 +50,33 @@ test('the next window ends the rounds at the gate, and the renewal continues fro
   expect((await proof.endRenewal(input)).walBytes).toBeLessThan(1_000);
 });
 
-test.each([
-  { name: 'old', closed: false },
-  { name: 'old', closed: true },
-  { name: 'new', closed: false },
-])('a round waits until the queue of $name has the new WAL (rolled one closed: $closed)', async ({ name, closed }) => {
+test.each(['old', 'new'])('a round counts the WAL that %s takes seconds to roll', async (name) => {
   const proof = await startProof();
   await proof.renew();
   await proof.clock.runFor(10_000);
   await proof.writeMany(WRITES);
   await proof.clock.runFor(10_000);
   await proof.writeMany(WRITES);
-  const cluster = await proof.deps.cluster(name);
-  const toMidRoll = ({ wals, ...queue }) => ({ ...queue, wals: [...wals.slice(0, -2), { ...wals.at(-2), closed }] });
-  let listings = 0;
-  async function listHeldWals(id) {
-    const queues = await cluster.listHeldWals(id);
-    listings += 1;
-    return listings === 1 ? queues.map(toMidRoll) : queues;
-  }
-  replaceVerbs(proof, { listHeldWals }, name);
+  slowDownRolls(proof, name);
   await proof.follow();
   expect(proof.read.length).toBeLessThan(WRITES / 10);
-  expect(listings).toBe(2);
+  expect((await proof.renew()).walBytes).toBeLessThan(1_000);
 });
+
+test.each(['old', 'new'])(
+  'the first retaining peer gets no earlier WAL that %s takes seconds to roll',
+  async (name) => {
+    const { renew, read } = await startProof({
+      async before(proof) {
+        await proof.writeMany(WRITES);
+        await proof.clock.runFor(10_000);
+        slowDownRolls(proof, name);
+      },
+    });
+    expect(await renew()).toMatchObject({ isSummed: true, equal: [{ tables: [TABLE] }] });
+    expect(read).toEqual([]);
+  },
+);
 
 test('a renewal that waits longer for replication than its window took is behind, and names the wait', async () => {
   const proof = await startProof();

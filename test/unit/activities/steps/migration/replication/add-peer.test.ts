@@ -1,18 +1,23 @@
 import { expect, test } from 'vitest';
 import { addPeer } from '../../../../../../activities/steps/migration/replication/add-peer.ts';
 import { readValues } from '../../../../../model/model-fixture.ts';
+import { slowDownRolls } from '../../slow-rolls.ts';
 import { createStepsFixture, PEER, PEER_ID, TABLE } from '../../steps-fixture.ts';
 
-test('a new peer: ships nothing that was written before it, which a truncate may have removed since (H59)', async () => {
-  const fixture = await createStepsFixture();
-  fixture.write('10', '01');
-  await fixture.call(addPeer, { run: fixture.run, peer: PEER });
-  fixture.write('11', '02');
-  await fixture.settle(fixture.old.cluster.enablePeer(PEER_ID));
-  await fixture.clock.runFor(10_000);
-  const shipped = await Promise.all(['10', '11'].map((row) => readValues(fixture.new.cluster, TABLE, row)));
-  expect(shipped).toEqual([[], ['02']]);
-});
+test.each(['quick', 'slow'])(
+  'after a %s roll, a new peer ships nothing that was written before it (H59)',
+  async (roll) => {
+    const fixture = await createStepsFixture();
+    if (roll === 'slow') slowDownRolls(fixture, 'old');
+    fixture.write('10', '01');
+    await fixture.call(addPeer, { run: fixture.run, peer: PEER });
+    fixture.write('11', '02');
+    await fixture.settle(fixture.old.cluster.enablePeer(PEER_ID));
+    await fixture.clock.runFor(10_000);
+    const shipped = await Promise.all(['10', '11'].map((row) => readValues(fixture.new.cluster, TABLE, row)));
+    expect(shipped).toEqual([[], ['02']]);
+  },
+);
 
 test.each([
   ['its note', true],
