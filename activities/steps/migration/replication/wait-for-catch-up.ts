@@ -59,7 +59,8 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
     const queues = await Promise.all(peerIds.map((id) => source.readPeerQueues(id)));
     const { wals, done } = await measureShipped();
     const backlog = measureBacklog(queues, ctx.nowMs(), wals);
-    const shipped = wals && ({ done, total: done + (backlog.unshippedBytes ?? 0), unit: 'bytes' } as const);
+    const shipped =
+      wals && ({ done, total: done + (backlog.unshippedBytes ?? 0), unit: 'bytes', checkpoint: done } as const);
     const missing = (await describeClosedTarget(peers)) ?? describePhase(queues);
     const left: MissingPart = { missing, ...shipped, backlog };
     recordForPair({ run, world }, backlog);
@@ -80,9 +81,9 @@ async function wait({ run, peerIds, markerTable: planned }: Wait, world: StepWor
 }
 
 interface Shipped {
-  /** Absent until the first measurement. */
+  /** Absent before the first measurement, and after a failed one. */
   wals?: QueuedWal[];
-  /** Bytes since then. */
+  /** The bytes that this attempt and the earlier ones have seen shipped. */
   done: number;
 }
 
@@ -91,7 +92,7 @@ function startMeasuring(
   { source, peerIds }: { source: HBaseCluster; peerIds: PeerId[] },
   ctx: StepContext,
 ): () => Promise<Shipped> {
-  let shipped: Shipped = { done: 0 };
+  let shipped: Shipped = { done: typeof ctx.checkpoint === 'number' ? ctx.checkpoint : 0 };
   const measure = atMostEach({ ctx, everyMs: MEASURE_EVERY_MS }, async () => {
     try {
       const wals = await measureQueuedWals(source, peerIds);
@@ -99,7 +100,7 @@ function startMeasuring(
     } catch (error) {
       ctx.signal.throwIfAborted();
       if (!(error instanceof Failure)) throw error;
-      shipped = { done: 0 };
+      shipped = { done: shipped.done };
       ctx.log(`the backlog of ${source.name} was not measured: ${error.message}`);
     }
   });

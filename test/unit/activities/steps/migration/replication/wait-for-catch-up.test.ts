@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { waitForCatchUp } from '../../../../../../activities/steps/migration/replication/wait-for-catch-up.ts';
-import { createStepsFixture, MARKER, PEER_ID, TABLE } from '../../steps-fixture.ts';
+import { withProgress } from '../../../../../../activities/step/context.ts';
+import { Failure } from '../../../../../../workflows/contract/failure.ts';
+import { createStepsFixture, MARKER, PEER_ID, replaceVerbs, TABLE } from '../../steps-fixture.ts';
 
 test('a backlog that is only in the open WALs is shown in bytes, until it is shipped', async () => {
   const fixture = await createStepsFixture({ traits: { shipDelayMs: 20_000 } });
@@ -15,6 +17,34 @@ test('a backlog that is only in the open WALs is shown in bytes, until it is shi
   expect(seen[0].total).toBeGreaterThanOrEqual(20_000);
   expect(seen[0].backlog.unshippedBytes).toBe(seen[0].total);
   expect(seen.at(-1).done).toBeGreaterThan(0);
+});
+
+test('what was shipped stays in the progress after a failed measurement, and in the next attempt', async () => {
+  const fixture = await createStepsFixture();
+  const { old, run, clock, progress } = fixture;
+  await fixture.replicate(20);
+  let measurements = 0;
+  async function measureQueuedWals() {
+    measurements += 1;
+    if (measurements === 3) throw new Failure('hdfs.failed', 'no DataNode answers');
+    return [{ name: 'wal.1', isNext: true, bytes: 100_000, shippedBytes: 1_000 * measurements }];
+  }
+  replaceVerbs(fixture, { measureQueuedWals });
+  async function listDone(checkpoint) {
+    old.state.isCutOff = true;
+    fixture.write('10', '01');
+    clock.after(40_000, () => void (old.state.isCutOff = false));
+    const ctx = { ...withProgress(fixture.stepWorld.ctx, (report) => progress.push(report)), checkpoint };
+    const input = { run, peerIds: [PEER_ID], markerTable: MARKER };
+    await fixture.settle(waitForCatchUp.run(input, { deps: fixture.deps, ctx }));
+    return progress.flatMap(({ done }) => done ?? []);
+  }
+
+  const first = await listDone(undefined);
+  const both = await listDone(progress.findLast(({ checkpoint }) => checkpoint !== undefined)?.checkpoint);
+  expect(measurements).toBeGreaterThan(3);
+  expect(both.at(-1)).toBeGreaterThan(first.at(-1));
+  expect(both).toEqual(both.toSorted((a, b) => a - b));
 });
 
 test('a table that is disabled on the target: is named as the reason, until it is enabled', async () => {
