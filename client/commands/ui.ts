@@ -40,7 +40,7 @@ export const uiCommand = defineCommand<UiFlags>({
       toTyped: output.toTyped,
     });
     output.document({ url: page.url });
-    output.line(`overview: ${page.url}; stop with Ctrl-C`);
+    output.line(`overview: ${page.url} (stop with Ctrl-C)`);
     if (!interrupted.aborted) await once(interrupted, 'abort');
   },
 });
