@@ -198,7 +198,7 @@ export interface RegionState {
   unlogged?: number;
   /** The region that its folder describes, where that is another one (HB125). */
   describedRegion?: string;
-  /** The store files that it reads, as a test has set them. The model's own flushes add none. */
+  /** The store files that it reads, as a test or a bulk load has added them. The model's own flushes add none. */
   storeFiles?: string[];
   /** Those of them that someone has deleted. */
   missingFiles?: string[];

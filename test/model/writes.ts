@@ -112,7 +112,9 @@ export function bulkLoad(state: ClusterState, tableName: string, cells: Omit<Cel
     payload: cells,
   });
   const loaded = { region: region.encodedName, family: cells[0]!.family, name, path };
-  append(state, { table, region, cells: [], consumedBy: [], loaded });
+  region.storeFiles = [...(region.storeFiles ?? []), name];
+  const fileEvent = { region: region.encodedName, kind: 'written' as const, files: [name] };
+  append(state, { table, region, cells: [], consumedBy: [], loaded, fileEvent });
 }
 
 /** `truncate_region` of the region that has this row: only its opening without files is logged (HB130). */

@@ -167,6 +167,15 @@ test.each([
   expect([run.countSteps('takeSnapshot'), run.marks.flatMap(({ broken }) => broken)]).toEqual([2, []]);
 });
 
+test('a write to the source, whose fence someone has lifted, keeps the gate of a rollback closed', async () => {
+  const run = await cutOver();
+  await run.settle(run.old.cluster.alterTable('shop:orders', { readOnly: false }));
+  run.old.mutate('shop:orders', put('77'));
+  await run.send('rollBack');
+  const { blockers } = await run.until(({ phase }) => phase === 'awaiting-approval');
+  expect(blockers).toMatchObject([{ table: 'shop:orders', message: expect.stringMatching(/^conflict: /) }]);
+});
+
 test.each([
   [
     'schema-changed',

@@ -65,6 +65,29 @@ test.concurrent('a rollback brings a bulk load that is compacted and too large f
   expect([back.length, back.join() === left.join()]).toEqual([60_020, true]);
 });
 
+test.concurrent('what has reached the fenced source is a conflict, although its WAL is gone', async ({ expect }) => {
+  const { bench, onOld, tables, migrate } = await openScene('loaded', 'written');
+  const [loaded, written] = tables as [string, string];
+  const operator = await migrate({ cutover: { ...CUTOVER, rollbackWindow: '1h' } });
+  await operator.approve();
+  await operator.until('the way back', isOfferedFrom('new'));
+  await onOld.run(
+    `load_rows '${loaded}', 21..22, 'stray'`,
+    `set_read_only '${written}', false; fill '${written}', 'd', 21..22, 'stray'`,
+  );
+
+  await operator.run('rollback');
+  const { blockers } = await operator.until('the wait for a person', isWaiting);
+  const conflicts = blockers.filter(({ message }) => message.startsWith('conflict: ')).map(({ table }) => table);
+  expect(conflicts.toSorted()).toEqual(tables);
+  for (const table of tables) await operator.run('retry', table, '--repair');
+  await operator.approve();
+  await operator.until('the way forward', isOfferedFrom('old'));
+  await operator.run('complete');
+  expect(await bench.hbase.waitForMigration(operator.workflowId)).toMatchObject({ phase: 'done', leaks: [] });
+  expect((await Promise.all(tables.map(onOld.readCells))).map(({ length }) => length)).toEqual([20, 20]);
+});
+
 test.concurrent('with the source and its workflow lost, clean frees the standby', async ({ expect }) => {
   const { bench, name, onNew, tables, replicate } = await openScene('t');
   const { workflowId } = await replicate();
