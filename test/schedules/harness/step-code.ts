@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { isBefore } from '../../../activities/hbase/versions.ts';
 import { temporalHost } from '../../../activities/step/temporal-host.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -33,6 +34,7 @@ export function loadReleasedSteps(version: Release): StepCode {
     createActivities: load<StepCode>('./worker/activities.ts').createActivities,
     createModelDeps: (...args) => {
       const deps = createDeps(...args);
+      if (!isBefore(version, '0.4.0')) return deps;
       return { ...deps, cluster: async (name) => withReleasedVerbs(await deps.cluster(name)) };
     },
     temporalHost: load<StepCode>('./activities/step/temporal-host.ts').temporalHost,
