@@ -4,6 +4,7 @@ import { unlessGone } from '../../../hbase/unless-gone.ts';
 import { defineStep, type RunSide } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
+import { addBetweenRolls } from '../../../replication/add-between-rolls.ts';
 import { closeOpenWals } from '../../../replication/close-wals.ts';
 import { findPeerDifference, readPeer, shipsLess, toForeignPeerFailure } from '../../../replication/peers.ts';
 
@@ -35,8 +36,8 @@ export const addPeer = defineStep({
     if (found === undefined) {
       // A new peer ships the open WALs from their beginning, with edits that a truncate may have removed since (H59).
       await closeOpenWals({ cluster, ctx }, peer.id);
-      await cluster.addPeer(peer);
-      return withoutCancellation(() => noteAgain({ cluster, record }, peer));
+      const note = (): Promise<void> => withoutCancellation(() => noteAgain({ cluster, record }, peer));
+      return addBetweenRolls({ cluster, ctx }, peer, note);
     }
     await cluster.disablePeer(peer.id);
     if (findPeerDifference(found, peer) !== undefined) await cluster.setPeerTables(peer.id, peer.tables);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { addPeer } from '../../../../../../activities/steps/migration/replication/add-peer.ts';
 import { readValues } from '../../../../../model/model-fixture.ts';
 import { slowDownRolls } from '../../slow-rolls.ts';
-import { createStepsFixture, PEER, PEER_ID, TABLE } from '../../steps-fixture.ts';
+import { createStepsFixture, PEER, PEER_ID, replaceVerbs, TABLE } from '../../steps-fixture.ts';
 
 test.each(['quick', 'slow'])(
   'after a %s roll, a new peer ships nothing that was written before it (H59)',
@@ -35,4 +35,39 @@ test.each([
   expect(added.status).toBe(staysNoted ? 'fulfilled' : 'rejected');
   const [peers, notes] = await fixture.settle(Promise.all([cluster.listPeers(), record.readNotes('peer')]));
   expect([peers.length, notes.length]).toEqual(staysNoted ? [1, 1] : [0, 0]);
+});
+
+test.each([
+  { rolls: 0, adds: 1 },
+  { rolls: 2, adds: 3 },
+  { rolls: Infinity, adds: 5 },
+])('a peer is added $adds times if the WALs roll during $rolls of them (H72)', async ({ rolls, adds }) => {
+  const fixture = await createStepsFixture({ traits: { rollDelayMs: 100 } });
+  const { cluster } = fixture.old;
+  let added = 0;
+  async function addDuringRoll(spec) {
+    added += 1;
+    if (added <= rolls) await cluster.rollWals().then(() => fixture.clock.sleep(200));
+    await cluster.addPeer(spec);
+  }
+  replaceVerbs(fixture, { addPeer: addDuringRoll });
+  await fixture.call(addPeer, { run: fixture.run, peer: PEER });
+  expect(added).toBe(adds);
+  expect(await fixture.settle(cluster.listPeers())).toMatchObject([{ id: PEER_ID, enabled: false }]);
+});
+
+test('a peer is not added before a roll that someone else has begun has ended (H72)', async () => {
+  const fixture = await createStepsFixture();
+  const { cluster } = fixture.old;
+  const endMs = fixture.clock.nowMs() + 8_000;
+  const listLiveWals = async () =>
+    (await cluster.listLiveWals()).map(({ server, wals }) => ({
+      server,
+      wals: wals.flatMap((name) => [name, name.replace(/\d+$/, '0')]),
+    }));
+  const listOpenWals = async (wals) =>
+    fixture.clock.nowMs() < endMs && wals[0].name.endsWith('.0') ? [wals[0].name] : cluster.listOpenWals(wals);
+  replaceVerbs(fixture, { listLiveWals, listOpenWals });
+  await fixture.call(addPeer, { run: fixture.run, peer: PEER });
+  expect(fixture.old.state.peers.get(PEER_ID).sinceMs).toBeGreaterThanOrEqual(endMs);
 });

@@ -1,0 +1,59 @@
+/** H72: a peer that is added in the middle of a roll gets the new WAL twice, and the server aborts when it ships the second one. */
+import type { HBaseCluster, PeerQueues, PeerSpec } from '../hbase/cluster.ts';
+import type { StepContext } from '../step/context.ts';
+import { waitUntil } from '../step/wait-until.ts';
+import { removePeer } from './remove-peer.ts';
+
+const POLL_MS = 100;
+/** No roll takes this long. A WAL that is still open then is one that its server has failed to close. */
+const ROLL_LIMIT_MS = 15_000;
+/** On a cluster that rolls all the time, the last peer stays: most rolls that are seen here have missed the harmful moment. */
+const MOST_TRIES = 5;
+
+/**
+ * Other runs and full WALs cause rolls at any time. So a peer whose queue begins with an unexpected WAL is replaced, while nothing
+ * depends on it yet.
+ *
+ * @param afterEach runs directly after each `add_peer`.
+ */
+export async function addBetweenRolls(
+  { cluster, ctx }: { cluster: HBaseCluster; ctx: StepContext },
+  peer: PeerSpec,
+  afterEach: () => Promise<void>,
+): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    const expected = await waitForFinishedRolls(cluster, ctx);
+    await cluster.addPeer(peer);
+    await afterEach();
+    const rolled = listFirstWals(await cluster.readPeerQueues(peer.id)).find((name) => !expected.includes(name));
+    if (rolled === undefined) return;
+    const isLast = tries === MOST_TRIES;
+    const outcome = isLast ? `it stays after ${MOST_TRIES} tries` : 'it is added again';
+    ctx.log(`${cluster.name}: ${rolled} began while the peer ${peer.id} was added; ${outcome}`);
+    if (isLast) return;
+    await removePeer({ cluster, world: { ctx } }, peer.id);
+  }
+}
+
+/** A roll ends by closing the previous WAL (HB12). @returns the names of the WALs that are being written. */
+function waitForFinishedRolls(cluster: HBaseCluster, ctx: StepContext): Promise<string[]> {
+  let written: string[] = [];
+  return waitUntil({ ctx, everyMs: POLL_MS, limitMs: ROLL_LIMIT_MS, late: () => written }, async () => {
+    const live = await cluster.listLiveWals();
+    const wals = live.flatMap(({ server, wals: names }) => names.toSorted().map((name) => ({ server, name })));
+    const groups = [...Map.groupBy(wals, ({ name }) => name.replace(/\.\d+$/, '')).values()];
+    written = groups.flatMap((group) => group.slice(-1)).map(({ name }) => name);
+    const [open] = await cluster.listOpenWals(groups.flatMap((group) => group.slice(-2, -1)));
+    return open === undefined ? { found: written } : { missing: `${open} is being rolled` };
+  });
+}
+
+/** The oldest WAL of each group in the queues of live servers. */
+function listFirstWals({ queues }: PeerQueues): string[] {
+  return queues
+    .filter(({ recovered }) => !recovered)
+    .flatMap(({ wals }) =>
+      wals.filter((wal) => !wals.some(({ group, startedMs }) => group === wal.group && startedMs < wal.startedMs)),
+    )
+    .map(({ name }) => name);
+}
