@@ -61,7 +61,7 @@ test('servers take seconds to roll their WALs: the peer ships no row that a trun
   expect(cells).toEqual(await onOld.readCells('orders'));
 });
 
-test('someone rolls the WALs just as a peer is added: the server survives shipping them (H72)', async () => {
+test('someone rolls the WALs just as a peer is added: every write arrives, and the server survives (H72)', async () => {
   await using opened = openClusters(sandbox.clustersFile);
   const source = opened.cluster('new');
   await Promise.all([onOld, onNew].map((shell) => shell.run("create 'items', NAME => 'd', REPLICATION_SCOPE => 1")));
@@ -73,6 +73,7 @@ test('someone rolls the WALs just as a peer is added: the server survives shippi
     await source.rollWals();
     await expect.poll(countQueued, { timeout: 30_000, interval: 20 }).toBeGreaterThan(before);
   };
+  const { newestWals: rolled } = await source.readPeerQueues('witness');
   let adds = 0;
   async function addPeer(spec) {
     adds += 1;
@@ -84,12 +85,13 @@ test('someone rolls the WALs just as a peer is added: the server survives shippi
   const ctx = createPlainContext();
   await addBetweenRolls({ cluster: { ...source, addPeer }, ctx }, peer, async () => {});
 
-  for (const rows of ['1..5', '6..10']) {
-    await onNew.run(`fill 'items', 'd', ${rows}`);
-    await closeOpenWals({ cluster: source, ctx }, 'back');
-  }
-  await onNew.run("enable_peer 'back'");
-  await expect.poll(() => onOld.readCells('items'), { timeout: 60_000, interval: 1_000 }).toHaveLength(10);
+  // With a peer from the middle of the roll, these rows would be in a WAL that it lacks, and the next ones in the doubled WAL.
+  await onNew.run("fill 'items', 'd', 1..5");
+  await expect.poll(() => source.listOpenWals(rolled), { timeout: 30_000 }).toEqual([]);
+  await onNew.run("fill 'items', 'd', 6..10");
+  await closeOpenWals({ cluster: source, ctx }, 'back');
+  await onNew.run("fill 'items', 'd', 11..15", "enable_peer 'back'");
+  await expect.poll(() => onOld.readCells('items'), { timeout: 60_000, interval: 1_000 }).toHaveLength(15);
   expect(await onNew.run(`${SERVERS}.keys.to_a.to_s`)).toBe(servers);
   expect(adds).toBe(2);
 });
