@@ -252,6 +252,8 @@ test('a standing replication cuts over without another copy, and a cancel takes 
 test('a replication that was reset to before its cutover is not refused for the way back that it has forgotten', async () => {
   const run = await startSteeredRun({ isStanding: true });
   await run.until(({ phase }) => phase === 'replicating');
+  // A reset to the task that enters this phase would deliver `startCutover` too early, and it would be refused.
+  await run.clock.runFor(10_000);
   const tasks = run.handle().tasks();
   const { cutover } = run.scenario.input;
   await run.send('startCutover', { cutover });
