@@ -38,7 +38,7 @@ export async function addBetweenRolls(
 /** A roll ends by closing the previous WAL (HB12). @returns the names of the WALs that are being written. */
 function waitForFinishedRolls(cluster: HBaseCluster, ctx: StepContext): Promise<string[]> {
   let written: string[] = [];
-  return waitUntil({ ctx, everyMs: POLL_MS, limitMs: ROLL_LIMIT_MS, late: () => written }, async () => {
+  return waitUntil<string[]>({ ctx, everyMs: POLL_MS, limitMs: ROLL_LIMIT_MS, late: () => written }, async () => {
     const live = await cluster.listLiveWals();
     const wals = live.flatMap(({ server, wals: names }) => names.toSorted().map((name) => ({ server, name })));
     const groups = [...Map.groupBy(wals, ({ name }) => name.replace(/\.\d+$/, '')).values()];

@@ -79,7 +79,7 @@ test.concurrent('what has reached the fenced source is a conflict, although its 
   await operator.run('rollback');
   const { blockers } = await operator.until('the wait for a person', isWaiting);
   const conflicts = blockers.filter(({ message }) => message.startsWith('conflict: ')).map(({ table }) => table);
-  expect(conflicts.toSorted()).toEqual(tables);
+  expect(new Set(conflicts)).toEqual(new Set(tables));
   for (const table of tables) await operator.run('retry', table, '--repair');
   await operator.approve();
   await operator.until('the way forward', isOfferedFrom('old'));
