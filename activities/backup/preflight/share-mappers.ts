@@ -33,12 +33,15 @@ export function shareMappers<Table extends Sized>(
   let lanes = Math.min(parallelTables, tables.length);
   let mappersLeft = parallelTables * Math.max(least, Math.floor(facts.liveServers.length / SERVERS_PER_MAPPER));
   let bytesLeft = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  // Any tables can run at the same time, so the budget only holds if no table gets more mappers than a larger one.
+  let most = Infinity;
   return tables
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
     .map((table) => {
       const fillsLane = table.sizeBytes * lanes > bytesLeft;
       const share = Math.floor(fillsLane ? (mappersLeft * table.sizeBytes) / bytesLeft : mappersLeft / lanes);
-      const mappers = Math.max(least, Math.min(share, countUseful(table), mappersLeft - (lanes - 1) * least));
+      const mappers = Math.max(least, Math.min(share, most, countUseful(table), mappersLeft - (lanes - 1) * least));
+      most = mappers;
       if (fillsLane) {
         lanes -= 1;
         mappersLeft -= mappers;

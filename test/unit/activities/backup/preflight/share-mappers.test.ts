@@ -23,6 +23,10 @@ test('a cold giant leaves the busy tables their four mappers', () => {
   expect(share([4_700, 100, 100, 100])).toEqual([48, 4, 4, 4]);
 });
 
+test('what rounding leaves over does not lift the small tables above a larger one', () => {
+  expect(share([102, 11, 10, 5, 5])).toEqual([46, 4, 4, 4, 4]);
+});
+
 test("the request's number counts if the user has set it or a bandwidth, if MapReduce is local, and for small tables", () => {
   expect(share([2_000], { hasMapperLimit: true })).toEqual([undefined]);
   expect(share([2_000], { copy: { bandwidthMb: 10 } })).toEqual([undefined]);
