@@ -23,6 +23,7 @@ const surroundings = { file: '/etc/backups.yaml', nowMs: Date.UTC(2026, 10, 20) 
 function expectSameResults<Input>(
   inputs: fc.Arbitrary<Input>,
   readers: Record<'before' | 'now', (input: Input) => unknown>,
+  examples: [Input][] = [],
 ) {
   const property = fc.property(inputs, (input) => {
     const [before, now] = [readers.before, readers.now].map((read) => {
@@ -35,7 +36,7 @@ function expectSameResults<Input>(
     fc.pre(before?.result !== undefined);
     expect(now).toEqual(before);
   });
-  fc.assert(property, { numRuns: 50 });
+  fc.assert(property, { numRuns: 50, examples });
 }
 
 const toTexts = (sample: object) =>
@@ -56,18 +57,27 @@ test('a clusters file that 0.2.0 read: means the same', () => {
   });
 });
 
-/** Today's archive also hands the settings of its set to the backup that it starts after a break. */
-function withoutBase(schedule) {
-  if (schedule.shape.input.base === undefined) return schedule;
-  const shape = { ...schedule.shape, input: { ...schedule.shape.input, base: undefined } };
+/**
+ * Takes back two intended changes. Today's archive hands the settings of its set to the backup that it starts after a break, and a
+ * set that names no number of mappers leaves that number to the run.
+ */
+function asReleased(schedule) {
+  const { copy } = schedule.shape.input;
+  const input = { ...schedule.shape.input, base: undefined, copy: copy && { mappers: 4, ...copy } };
+  const shape = { ...schedule.shape, input };
   return { ...schedule, shape, digest: digestOf(shape) };
 }
 
 test('a backups file that 0.2.0 read: makes the same schedules, with the same digests', () => {
-  expectSameResults(toTexts(BACKUPS), {
-    before: (text) => old.toDesiredSchedules(old.parseBackupsFile(text, surroundings), { taskQueue: 'q' }),
-    now: (text) => toDesiredSchedules(parseBackupsFile(text, surroundings), { taskQueue: 'q' }).map(withoutBase),
-  });
+  const withoutMappers = stringify({ sets: { nightly: { ...BACKUPS.sets.nightly, copy: { parallelTables: 2 } } } });
+  expectSameResults(
+    toTexts(BACKUPS),
+    {
+      before: (text) => old.toDesiredSchedules(old.parseBackupsFile(text, surroundings), { taskQueue: 'q' }),
+      now: (text) => toDesiredSchedules(parseBackupsFile(text, surroundings), { taskQueue: 'q' }).map(asReleased),
+    },
+    [[withoutMappers]],
+  );
 });
 
 test('anchors and merge keys: mean what they meant in 0.2.0', () => {
