@@ -62,7 +62,8 @@ test('a clusters file that 0.2.0 read: means the same', () => {
  * set that names no number of mappers leaves that number to the run.
  */
 function asReleased(schedule) {
-  const { copy } = schedule.shape.input;
+  const { base, copy } = schedule.shape.input;
+  if (base === undefined && (copy === undefined || copy.mappers !== undefined)) return schedule;
   const input = { ...schedule.shape.input, base: undefined, copy: copy && { mappers: 4, ...copy } };
   const shape = { ...schedule.shape, input };
   return { ...schedule, shape, digest: digestOf(shape) };
