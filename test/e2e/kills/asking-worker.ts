@@ -34,10 +34,16 @@ function ask(question: Omit<Question, 'id'>) {
   return new Promise<boolean>((resolve) => waiting.set(id, resolve));
 }
 
+/** An attempt that has failed sets a mark too. That is not the point of no return, and its guard may have ended. */
+function toStep(activityType: string, [input]: readonly unknown[]) {
+  const step = activityType.replace('hbase.', '');
+  return step === 'setMark' && (input as { decision: string }).decision === 'unfence' ? 'setMark: unfence' : step;
+}
+
 const askAroundSteps: ActivityInterceptorsFactory = ({ info }) => ({
   inbound: {
     async execute(input, next) {
-      const step = info.activityType.replace('hbase.', '');
+      const step = toStep(info.activityType, input.args);
       if (!(await ask({ step, moment: 'before' }))) return next(input);
       const working = next(input);
       await Promise.race([Promise.allSettled([working]), sleep(INSIDE_AFTER_MS)]);

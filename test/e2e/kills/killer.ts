@@ -6,7 +6,7 @@ import { killAgents, killGuards } from '../faults/session-programs.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { listRunningSteps, type OwnBench } from '../support.ts';
 import type { Question } from './asking-worker.ts';
-import type { Kill, KilledMove, Victim } from './sample.ts';
+import { type Kill, type KilledMove, needsGuard, type Victim } from './sample.ts';
 import { startAskingWorker, toLogFile } from './start-asking-worker.ts';
 
 export interface Outage extends Kill {
@@ -44,7 +44,10 @@ export async function startKiller(sandbox: StartedSandbox, bench: OwnBench) {
     if (!(await isMeant(hunt!, kill)) || due[0] !== kill) return false;
     striking = due.shift();
     recovery = new Promise((resolve, reject) => (settle = { resolve, reject }));
-    return true;
+    if (step !== 'setMark' || !needsGuard(kill.victim)) return true;
+    // A guard ends as soon as it reads the mark, so it is killed before the step writes that.
+    await strike(kill);
+    return false;
   }
 
   /** A step may have timed out while it waited, and a failed attempt runs some steps of the last stage too. */

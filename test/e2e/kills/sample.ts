@@ -51,7 +51,7 @@ export const STAGES: Record<Move, string[][]> = {
 
 /** The only job of a move is its guard, which runs from the gate to the mark. */
 const GUARDED = new Set([...AFTER_APPROVAL.slice(0, 3).flat(), 'setMark']);
-const needsGuard = (victim: Victim) => victim === 'guard' || victim === 'job';
+export const needsGuard = (victim: Victim) => victim === 'guard' || victim === 'job';
 
 export function isPossible(move: Move, { step, victim }: Kill): boolean {
   const isBeforeGate = move === 'rollback' && STAGES.rollback[0]!.includes(step);
