@@ -99,9 +99,13 @@ function findMissingGroups({ queues: { queues }, rolled }: DrainQuestion): strin
     .map(({ server, group }) => `the queue on ${server} names no WAL of group ${group}`);
 }
 
-function findUnrolledGroups({ queues, rolled }: DrainQuestion): string[] {
+/** No roll covers the groups of a dead server, so its queue is only waited for, by `findForeignQueues`. */
+function findUnrolledGroups({ peerId, queues, rolled }: DrainQuestion): string[] {
   const known = new Set(rolled.map(toGroupKey));
-  const queued = queues.queues.flatMap(({ server, wals }) => wals.map(({ group }) => ({ server, group })));
+  const own = queues.queues.filter(
+    ({ queue, server, recovered }) => queue === peerId && !recovered && queues.liveServers.includes(server),
+  );
+  const queued = own.flatMap(({ server, wals }) => wals.map(({ group }) => ({ server, group })));
   const written = queues.newestWals.filter(isDataWal);
   const unknown = [...queued, ...written].filter((one) => !known.has(toGroupKey(one)));
   return [...new Set(unknown.map(({ server, group }) => `group ${group} on ${server} was not rolled`))];

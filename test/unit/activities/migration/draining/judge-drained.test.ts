@@ -85,8 +85,15 @@ describe('judgeDrained', () => {
 
   test("not drained: a dead server's queue, although it is not named as recovered", () => {
     const queues = [...drainedQueues().queues, queue('dead', [wal('dead', 90)])];
-    expect(judge({ queues }).missing[0]).toContain('group g on dead was not rolled');
-    expect(judge({ queues }).missing).toContain(`queue ${PEER} of dead, which is not live, holds 1 WALs`);
+    expect(judge({ queues }).missing[0]).toBe(`queue ${PEER} of dead, which is not live, holds 1 WALs`);
+  });
+
+  test("no roll again: no one writes the WALs of a dead server's queue, before or after it is claimed", () => {
+    const wals = [wal('dead', 300, 'of-dead')];
+    for (const extra of [queue('dead', wals), { ...queue('a', wals, `${PEER}-dead`), recovered: true }]) {
+      const queues = [...drainedQueues().queues, extra];
+      expect(judge({ queues })).toMatchObject({ drained: false, rollAgain: false });
+    }
   });
 
   test("not drained: a dead server's queue without a WAL", () => {

@@ -172,6 +172,25 @@ describe('proveDrained', () => {
     }
   });
 
+  test('a dead server: the others roll once while its queue waits, and the failure names that queue', async () => {
+    const fixture = await createStepsFixture({ traits: { queueClaimMs: 90_000 } });
+    await fixture.replicate();
+    await writeMany(fixture, 50);
+    fixture.old.killServer();
+    await fixture.settle(fixture.clock.sleep(30_000));
+    const { cluster } = fixture.old;
+    let rolls = 0;
+    const rollWals = () => {
+      rolls += 1;
+      return cluster.rollWals();
+    };
+    replaceVerbs(fixture, { rollWals }, 'old');
+    await expect
+      .soft(fixture.call(proveDrained, input(fixture, 30_000)))
+      .rejects.toThrow(/within 30.0 s: queue \S+ of \S+, which is not live/);
+    expect(rolls).toBe(1);
+  });
+
   test('a queue that cannot be read is not drained, and is read again', async () => {
     let reads = 0;
     const fixture = await createStepsFixture({
