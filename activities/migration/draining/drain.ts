@@ -25,10 +25,14 @@ const POLL_MS = 40;
 const TICK_MS = 1_000;
 /** Without a marker table another roll is the edit: ever rarer, since each of them makes a file. */
 const LONGEST_ROLL_TICK_MS = 60_000;
+const FIRST_ROLL_PAUSE_MS = 200;
+const LONGEST_ROLL_PAUSE_MS = 15_000;
 
 interface Drain extends DrainOptions {
   deadlineMs: number;
   sentinels: Sentinels;
+  /** How long to wait after the next call for a roll that fails. */
+  rollPauseMs: number;
   /** What was last seen missing, and what has failed since. The deadline fails the last call, so its message needs both. */
   last: { missing: string[]; failure?: string };
 }
@@ -49,6 +53,7 @@ export async function drain(options: DrainOptions): Promise<DrainProof> {
     ...options,
     deadlineMs: startedMs + options.timeLimitMs,
     sentinels: new Map(),
+    rollPauseMs: FIRST_ROLL_PAUSE_MS,
     last: { missing: [] },
   };
   for (let round = 1; ; round += 1) {
@@ -68,8 +73,7 @@ export async function drain(options: DrainOptions): Promise<DrainProof> {
 async function rollWals(state: Drain, round: number): Promise<RolledWal[] | undefined> {
   const before = await readQueues(state);
   if (!before?.[0] || !(await writeSentinels(state, `${round}.before`))) return undefined;
-  const asked = await tolerate(state, 'the roll', () => state.source.rollWals().then(() => true));
-  if (!asked) return undefined;
+  if (!(await askForRoll(state))) return undefined;
   for (;;) {
     const now = await readQueues(state);
     const judged = now?.[0] && judgeRolled(before[0], now[0]);
@@ -86,6 +90,15 @@ async function rollWals(state: Drain, round: number): Promise<RolledWal[] | unde
     if (judged) state.last = { missing: [judged.waiting] };
     await pause(state);
   }
+}
+
+/** A dead server fails the call for as long as it is listed, while each call makes a new file on every other server. */
+async function askForRoll(state: Drain): Promise<boolean> {
+  if (await tolerate(state, 'the roll', () => state.source.rollWals().then(() => true))) return true;
+  const againAtMs = state.ctx.nowMs() + state.rollPauseMs;
+  state.rollPauseMs = Math.min(state.rollPauseMs * 2, LONGEST_ROLL_PAUSE_MS);
+  while (state.ctx.nowMs() < againAtMs) await pause(state);
+  return false;
 }
 
 /** undefined: what was rolled is not what there is now, roll again. */

@@ -191,6 +191,23 @@ describe('proveDrained', () => {
     expect(rolls).toBe(1);
   });
 
+  test('a server that is listed but does not answer: the others roll ever more rarely, until it has gone', async () => {
+    const fixture = await createStepsFixture();
+    await fixture.replicate();
+    const { cluster } = fixture.old;
+    const goneMs = fixture.clock.nowMs() + 90_000;
+    let rolls = 0;
+    const rollWals = async () => {
+      rolls += 1;
+      await cluster.rollWals();
+      if (fixture.clock.nowMs() < goneMs) throw new Failure('hbase.failed', 'Connection refused.');
+    };
+    replaceVerbs(fixture, { rollWals }, 'old');
+    const { durationMs } = await fixture.call(proveDrained, input(fixture, 600_000));
+    expect(rolls).toBeLessThan(15);
+    expect(durationMs).toBeLessThan(120_000);
+  });
+
   test('a queue that cannot be read is not drained, and is read again', async () => {
     let reads = 0;
     const fixture = await createStepsFixture({
