@@ -45,7 +45,11 @@ test(
       'the end of the attempt',
       (status) => status.cutovers[epoch - 1]?.outcome !== undefined,
     );
-    if (cutovers[epoch - 1]!.outcome === 'unfenced') await migration.approve();
+    if (cutovers[epoch - 1]!.outcome === 'unfenced') {
+      // No drain can end before HBase has shipped the dead server's queue, which takes longer than a rehearsal waits (HB14).
+      await expect.poll(() => onSource.run('left_queues'), { interval: 1_000, timeout: SLOW_MS }).toBe('');
+      await migration.approve();
+    }
     await migration.expectNothingLost();
   },
 );
