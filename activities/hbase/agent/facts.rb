@@ -47,7 +47,9 @@ module TemporalHBase
     RENEWER = 'yarn.resourcemanager.principal'
     MANAGERS = 'yarn.resourcemanager.address'
     QUEUE_TABLE = 'org.apache.hadoop.hbase.replication.TableReplicationQueueStorage'
-    METRICS_TIMEOUT_MS = 2000
+    METRICS_CONNECT_MS = 2000
+    # The port of a server that has taken the connection is open. Its answer may wait for a garbage collection.
+    METRICS_READ_MS = 10_000
     METRICS_TRIES = 30
     METRICS_PAUSE_SECONDS = 0.5
 
@@ -246,8 +248,8 @@ module TemporalHBase
 
     def read_json(address)
       connection = java.net.URL.new(address).openConnection
-      connection.setConnectTimeout(METRICS_TIMEOUT_MS)
-      connection.setReadTimeout(METRICS_TIMEOUT_MS)
+      connection.setConnectTimeout(METRICS_CONNECT_MS)
+      connection.setReadTimeout(METRICS_READ_MS)
       reader = java.io.BufferedReader.new(java.io.InputStreamReader.new(connection.getInputStream, 'UTF-8'))
       lines = []
       while (line = reader.readLine)
