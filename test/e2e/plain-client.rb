@@ -218,6 +218,17 @@ def family(name, wanted)
   "TTL #{found.getTimeToLive}, VERSIONS #{found.getMaxVersions}, #{found.getCompressionType}"
 end
 
+# The replication queues of dead servers, before and after another server has claimed them.
+def left_queues
+  conf = plain_connection.getConfiguration
+  @plain_watcher ||= org.apache.hadoop.hbase.zookeeper.ZKWatcher.new(conf, 'plain-client', nil)
+  storage = org.apache.hadoop.hbase.replication.ReplicationStorageFactory.getReplicationQueueStorage(@plain_watcher, conf)
+  live = plain_admin.getClusterMetrics.getLiveServerMetrics.keySet
+  storage.getListOfReplicators.flat_map do |server|
+    storage.getAllQueues(server).select { |queue| queue.include?('-') || !live.contains(server) }
+  end.join(' ')
+end
+
 def answer(command)
   ['ANSWER', instance_eval(command).to_s]
 rescue StandardError, SyntaxError, java.lang.Throwable => e
@@ -232,14 +243,3 @@ $stdin.each_line do |line|
   end
 end
 exit 0
-
-# The replication queues of dead servers, before and after another server has claimed them.
-def left_queues
-  conf = plain_connection.getConfiguration
-  @plain_watcher ||= org.apache.hadoop.hbase.zookeeper.ZKWatcher.new(conf, 'plain-client', nil)
-  storage = org.apache.hadoop.hbase.replication.ReplicationStorageFactory.getReplicationQueueStorage(@plain_watcher, conf)
-  live = plain_admin.getClusterMetrics.getLiveServerMetrics.keySet
-  storage.getListOfReplicators.flat_map do |server|
-    storage.getAllQueues(server).select { |queue| queue.include?('-') || !live.contains(server) }
-  end.join(' ')
-end
