@@ -26,6 +26,7 @@ const isEnd = (line, indent) => line.startsWith(indent) && /^(?:[}\]].*)?\);$/.t
 
 /** Those that need a clock of this machine, and why. */
 const BY_THE_CLOCK = {
+  'test/agent/slow-metrics.test.ts': 'is the pause of a server',
   'test/model/clock.ts': 'it is one',
   'test/support/wait-until.ts': 'looks again and again, with a limit',
   'test/support/plain-context.ts': 'is the clock of a step outside of Temporal',
