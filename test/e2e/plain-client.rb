@@ -218,15 +218,17 @@ def family(name, wanted)
   "TTL #{found.getTimeToLive}, VERSIONS #{found.getMaxVersions}, #{found.getCompressionType}"
 end
 
-# The replication queues of dead servers, before and after another server has claimed them.
+# The replication queues of dead servers, before and after another server has claimed them. Those of a disabled peer stay.
 def left_queues
   conf = plain_connection.getConfiguration
   @plain_watcher ||= org.apache.hadoop.hbase.zookeeper.ZKWatcher.new(conf, 'plain-client', nil)
   storage = org.apache.hadoop.hbase.replication.ReplicationStorageFactory.getReplicationQueueStorage(@plain_watcher, conf)
   live = plain_admin.getClusterMetrics.getLiveServerMetrics.keySet
-  storage.getListOfReplicators.flat_map do |server|
+  enabled = plain_admin.listReplicationPeers.select(&:isEnabled).map(&:getPeerId)
+  left = storage.getListOfReplicators.flat_map do |server|
     storage.getAllQueues(server).select { |queue| queue.include?('-') || !live.contains(server) }
-  end.join(' ')
+  end
+  left.select { |queue| enabled.include?(queue.split('-').first) }.join(' ')
 end
 
 def answer(command)
