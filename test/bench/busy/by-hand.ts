@@ -14,6 +14,7 @@ interface HandStage {
 
 const STEP_RATE = 2_500;
 const STEP_MS = 20_000;
+const WARM_UP_MS = 40_000;
 /** An idle source of replication looks again after a second. */
 export const LEVEL_LAG_MS = 3_000;
 const TOOL = { timeoutMs: 900_000 };
@@ -22,15 +23,19 @@ const TOOL = { timeoutMs: 900_000 };
 export async function findReplicationLimit(stage: HandStage): Promise<number> {
   const { writer, note } = stage;
   await startReplication(stage);
-  for (let limit = 0, rate = 2 * STEP_RATE; ; rate += STEP_RATE) {
+  // A new JVM is slow until it has compiled the write path, and would miss the first rate.
+  await writer.setRate(STEP_RATE);
+  await sleep(WARM_UP_MS);
+  for (let limit = 0, rate = STEP_RATE; ; rate += STEP_RATE) {
     await writer.setRate(rate);
     const before = await writer.readCounts();
     await sleep(STEP_MS);
     const reached = Math.round((((await writer.readCounts()).written - before.written) * 1_000) / STEP_MS);
     const lagMs = Number(await writer.ask('lag'));
     note(`bare replication: ${rate} writes a second asked, ${reached} reached, ${lagMs} ms behind`);
-    if (lagMs > LEVEL_LAG_MS || reached <= limit) return limit;
-    limit = reached;
+    if (lagMs <= LEVEL_LAG_MS && reached > limit) limit = reached;
+    else if (limit > 0) return limit;
+    else throw new Error(`Bare replication does not keep up with ${rate} writes a second on this machine.`);
   }
 }
 
