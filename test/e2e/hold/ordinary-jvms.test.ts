@@ -1,7 +1,8 @@
 /** With HBase's default timings, ordinary JVMs and our default bound. */
 import { expect, test } from 'vitest';
 import { loadTables, startSandbox } from '../../../sandbox/index.ts';
-import { installBusyWriter } from '../../support/busy-writer/busy-writer.ts';
+import { findReplicationLimit } from '../../bench/busy/by-hand.ts';
+import { installBusyWriter, type InstalledWriter } from '../../support/busy-writer/busy-writer.ts';
 import { startStockClient, UNHARMED } from '../../support/stock-client/start-stock-client.ts';
 import { DEFAULT_BOUND_MS, listTables, tellCutover } from '../bound/waves.ts';
 import { approveWhenReady, type Bench, openBench, waitForStatus } from '../support.ts';
@@ -10,8 +11,15 @@ import { listAborts, REDIRECTED } from './traces.ts';
 const ORDINARY = { defaultTimings: true, isLarge: true, pinnedTemporal: true };
 const PATIENT = { timeoutMs: 900_000, pollMs: 1_000 };
 const LIMIT = { timeout: 1_800_000 };
-/** Half of the `replicationLimit` of `bench -- busy` on two cores. */
-const BUSY_PER_SECOND = 8_400;
+
+/** Half of what bare replication carries on this machine, as in `bench -- busy`. Above its limit no gate can open. */
+async function findBusyRate(installed: InstalledWriter) {
+  await using writer = await installed.start({ name: 'bare:limit', workload: 'uniform', rows: 200_000 });
+  const limit = await findReplicationLimit({ sandbox: installed.sandbox, writer, note: console.log });
+  await writer.setRate(0);
+  await writer.ask('remove-peer');
+  return Math.round(limit / 2);
+}
 
 async function cutOver(bench: Bench, workflowId: string) {
   await approveWhenReady(bench, workflowId, PATIENT);
@@ -37,6 +45,7 @@ test('a busy wave stays summed, and its writer is never told about the target', 
   await using sandbox = await startSandbox(ORDINARY);
   await using bench = await openBench(sandbox.description, 'busy');
   const installed = await installBusyWriter(sandbox.description);
+  const busyPerSecond = await findBusyRate(installed);
   await using writer = await installed.start({ name: 'busy', workload: 'uniform', rows: 200_000 });
   await loadTables(sandbox.clusters.old, [{ name: 'orders', regions: 4, families: [{ name: 'a', versions: 3 }] }]);
   await using client = await startStockClient(bench.sandbox, { table: 'orders', pauseMs: 500 });
@@ -44,7 +53,7 @@ test('a busy wave stays summed, and its writer is never told about the target', 
   const { workflowId } = await bench.hbase.startMigration(request);
   await waitForStatus(bench, workflowId, { ...PATIENT, what: 'the compare', is: ({ phase }) => phase === 'verifying' });
   const [startedMs, before] = [Date.now(), await writer.readCounts()];
-  await writer.setRate(BUSY_PER_SECOND);
+  await writer.setRate(busyPerSecond);
   await cutOver(bench, workflowId);
   const { longestCallMs } = await client.waitForProgress();
   const perSecond = ((await writer.readCounts()).written - before.written) / ((Date.now() - startedMs) / 1_000);
