@@ -10,8 +10,10 @@ import { judgeSuspects, type JudgeOptions, type Recheck } from './recheck-rows.t
 /** What differs in more rows is no slip of replication: it is copied again. */
 const MOST_ROWS = 1_000;
 const ROWS_AT_ONCE = 8;
-/** A cell that is deleted may uncover an older one. */
+/** More rounds do not help a row that clients keep writing, or in which a delete marker hides a put. */
 const MOST_ROUNDS = 3;
+/** Until a flush, HBase keeps every version of a column, and each version that is deleted uncovers an older one. */
+const MOST_UNCOVERING_ROUNDS = 1_000;
 const CATCH_UP_POLL_MS = 1_000;
 const CATCH_UP_LIMIT_MS = 60_000;
 
@@ -153,13 +155,24 @@ async function readChange({ source, target, table, targetTable, ctx }: Compariso
 
 async function repairRow(options: RepairOptions, { row }: DifferentRow): Promise<void> {
   const { target, targetTable, ctx } = options.comparison;
-  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+  let deleted: StoredCell[] = [];
+  let uncoveringRounds = 0;
+  for (let round = 0; round < MOST_ROUNDS + Math.min(uncoveringRounds, MOST_UNCOVERING_ROUNDS); round += 1) {
     const change = await readChange(options.comparison, row);
     if (change.puts.length + change.deletes.length === 0) return;
     ctx.signal.throwIfAborted();
     await options.requireWritable?.();
     await target.writeVersions(targetTable, change);
+    if (hasUncovered(deleted, change.deletes)) uncoveringRounds += 1;
+    deleted = change.deletes;
   }
+}
+
+/** Is a version that has to go now older than one of its column that the round before has deleted? */
+function hasUncovered(deleted: readonly StoredCell[], toDelete: readonly StoredCell[]): boolean {
+  const toColumn = ({ family, qualifier }: StoredCell): string => JSON.stringify([family, qualifier]);
+  const deletedAt = new Map(deleted.map((cell) => [toColumn(cell), BigInt(cell.time)]));
+  return toDelete.some((cell) => BigInt(cell.time) < (deletedAt.get(toColumn(cell)) ?? 0n));
 }
 
 /**

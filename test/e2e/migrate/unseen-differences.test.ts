@@ -71,6 +71,22 @@ test('a compare: sees the versions that MIN_VERSIONS keeps beyond the TTL, and r
   expect(await shell.readCells(damaged)).toEqual(await shell.readCells(good));
 });
 
+test('a repair: removes a column that was overwritten often since the last flush', async () => {
+  await using bench = await openSharedBench();
+  await using shell = openPlainClient(bench.sandbox.clusters.old);
+  const name = newNamespace();
+  const [good, damaged] = [`${name}:t`, `${name}:t_copy`];
+  await shell.run(
+    `create_namespace '${name}'`,
+    ...[good, damaged].map((table) => `create '${table}', 'd'; put '${table}', 'r', 'd:kept', 'v', 1`),
+    `1.upto(40) { |time| put '${damaged}', 'r', 'd:gone', 'v', time }`,
+  );
+  const request = { source: 'old', target: 'old', tables: [good], targetTable: damaged, repair: true };
+  const report = await runWorkflow(bench, 'compareTables', request);
+  expect(await shell.readCells(damaged)).toEqual(await shell.readCells(good));
+  expect(report).toMatchObject({ tables: [{ repairedRows: 1, differentRows: 0 }] });
+});
+
 test('a row above the limit of its table: is copied, exported and imported, and the new tables keep the limit', async () => {
   await using bench = await openSharedBench();
   await using shell = openPlainClient(bench.sandbox.clusters.old);

@@ -127,6 +127,14 @@ describe('comparePair with repair', () => {
       expect(await cellsOf(fixture, 'new', row)).toEqual(await cellsOf(fixture, 'old', row));
   });
 
+  test('a column that was overwritten often: each deleted version uncovers older ones, until none is left', async () => {
+    const fixture = await replicatedFixture();
+    for (let timestampMs = 1; timestampMs <= 40; timestampMs += 1)
+      mutateTarget(fixture, { row: toRow(3), qualifier: '62', timestampMs });
+    expect(await repair(fixture)).toMatchObject({ result: 'equal', differentRows: 0, repairedRows: 1 });
+    expect(await cellsOf(fixture, 'new', toRow(3))).toEqual(await cellsOf(fixture, 'old', toRow(3)));
+  });
+
   test('a put behind a newer delete marker stays hidden: the row is not called repaired until a compaction', async () => {
     const fixture = await replicatedFixture();
     mutateTarget(fixture, { row: toRow(5), type: 'delete-column' });
