@@ -12,7 +12,7 @@ const MOST_ROWS = 1_000;
 const ROWS_AT_ONCE = 8;
 /** More rounds do not help a row that clients keep writing, or in which a delete marker hides a put. */
 const MOST_ROUNDS = 3;
-/** Until a flush, HBase keeps every version of a column, and each version that is deleted uncovers an older one. */
+/** Until a compaction each store file has its own versions of a column, and a version that is deleted uncovers an older one. */
 const MOST_UNCOVERING_ROUNDS = 1_000;
 const CATCH_UP_POLL_MS = 1_000;
 const CATCH_UP_LIMIT_MS = 60_000;

@@ -71,15 +71,17 @@ test('a compare: sees the versions that MIN_VERSIONS keeps beyond the TTL, and r
   expect(await shell.readCells(damaged)).toEqual(await shell.readCells(good));
 });
 
-test('a repair: removes a column that was overwritten often since the last flush', async () => {
+test('a repair: removes a column of which each of six store files has a version', async () => {
   await using bench = await openSharedBench();
   await using shell = openPlainClient(bench.sandbox.clusters.old);
   const name = newNamespace();
   const [good, damaged] = [`${name}:t`, `${name}:t_copy`];
   await shell.run(
     `create_namespace '${name}'`,
-    ...[good, damaged].map((table) => `create '${table}', 'd'; put '${table}', 'r', 'd:kept', 'v', 1`),
-    `1.upto(40) { |time| put '${damaged}', 'r', 'd:gone', 'v', time }`,
+    ...[good, damaged].map(
+      (table) => `create '${table}', 'd', COMPACTION_ENABLED => false; put '${table}', 'r', 'd:kept', 'v', 1`,
+    ),
+    `1.upto(6) { |time| put '${damaged}', 'r', 'd:gone', 'v', time; flush '${damaged}' }`,
   );
   const request = { source: 'old', target: 'old', tables: [good], targetTable: damaged, repair: true };
   const report = await runWorkflow(bench, 'compareTables', request);
