@@ -170,7 +170,6 @@ async function repairRow(options: RepairOptions, { row }: DifferentRow): Promise
 
 /** Is a version that has to go now older than one of its column that the round before has deleted? */
 function hasUncovered(deleted: readonly StoredCell[], toDelete: readonly StoredCell[]): boolean {
-  const toColumn = ({ family, qualifier }: StoredCell): string => JSON.stringify([family, qualifier]);
   const deletedAt = new Map(deleted.map((cell) => [toColumn(cell), BigInt(cell.time)]));
   return toDelete.some((cell) => BigInt(cell.time) < (deletedAt.get(toColumn(cell)) ?? 0n));
 }
@@ -189,6 +188,10 @@ export function planRepair({ onSource, onTarget }: { onSource: StoredCell[]; onT
     puts: onSource.filter((cell) => values.get(toPlace(cell)) !== toContent(cell)),
     deletes: onTarget.filter((cell) => !wanted.has(toPlace(cell))),
   };
+}
+
+function toColumn({ family, qualifier }: StoredCell): string {
+  return JSON.stringify([family, qualifier]);
 }
 
 function toPlace({ family, qualifier, time }: StoredCell): string {
