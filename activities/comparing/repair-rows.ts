@@ -1,6 +1,7 @@
 import type { DifferentRow } from '../../workflows/contract/comparing/compare-tables.ts';
 import type { Failsafe, WithFailsafe } from '../../workflows/contract/failsafe.ts';
 import type { StoredCell } from '../hbase/cluster.ts';
+import type { DeleteMarker } from '../hbase/row-verbs.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
 import { inParallel } from '../in-parallel.ts';
 import { waitUntil } from '../step/wait-until.ts';
@@ -190,8 +191,8 @@ export function planRepair({ onSource, onTarget }: { onSource: StoredCell[]; onT
   };
 }
 
-function toColumn({ family, qualifier }: StoredCell): string {
-  return JSON.stringify([family, qualifier]);
+export function toColumn({ family, qualifier }: Pick<DeleteMarker, 'family' | 'qualifier'>): string {
+  return qualifier === undefined ? family : `${family}:${qualifier}`;
 }
 
 function toPlace({ family, qualifier, time }: StoredCell): string {

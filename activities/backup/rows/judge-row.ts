@@ -1,5 +1,5 @@
 import type { FamilyName } from '../../../workflows/contract/names.ts';
-import { toContent } from '../../comparing/repair-rows.ts';
+import { toColumn, toContent } from '../../comparing/repair-rows.ts';
 import type { DeleteMarker, StoredCell } from '../../hbase/row-verbs.ts';
 import { type FamilyDescription, FOREVER_SECONDS } from '../../hbase/table-verbs.ts';
 
@@ -116,8 +116,4 @@ type Stamped = Pick<StoredCell, 'time'>;
 
 function timeOf({ time }: Stamped): bigint {
   return BigInt(time);
-}
-
-function toColumn({ family, qualifier }: Pick<DeleteMarker, 'family' | 'qualifier'>): string {
-  return qualifier === undefined ? family : `${family}:${qualifier}`;
 }
