@@ -7,12 +7,15 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { startSandbox, type SandboxDescription } from '../../../sandbox/index.ts';
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
+import { tellCutover } from '../bound/waves.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
 import { ACCEPTED, approveWhenReady, openBench, readFailure, runWorkflow, waitForStatus } from '../support.ts';
 import { toScriptCommand } from '../../../sandbox/writer/run-script.ts';
 
 const WAVE = { source: 'old', target: 'new', acceptWarnings: ACCEPTED };
 const WHOLE = ['ORDERS*', 'SYSTEM.*'];
+/** On slow processors the fence of the ten tables is predicted to take most of the default bound, and the gate refuses the attempt. */
+const CUTOVER = { maxWritePause: '2m' };
 
 type Cluster = SandboxDescription['clusters']['old'];
 
@@ -73,12 +76,18 @@ test('Phoenix: catalogue, tables and indexes move as one set under a live client
 
   const writer = startWriter(sandbox);
   await writer.waitFor(10);
-  const { workflowId } = await bench.hbase.startMigration({ ...WAVE, tables: WHOLE, name: 'phoenix' });
+  const { workflowId } = await bench.hbase.startMigration({
+    ...WAVE,
+    tables: WHOLE,
+    name: 'phoenix',
+    cutover: CUTOVER,
+  });
   await approveWhenReady(bench, workflowId);
-  await waitForStatus(bench, workflowId, {
+  const cutOver = await waitForStatus(bench, workflowId, {
     what: 'the clients to be switched',
     is: ({ blockers }) => blockers.some(({ code }) => code === 'clients'),
   });
+  tellCutover(cutOver);
   const last = await writer.end();
   await bench.hbase.clientsSwitched(workflowId, 'test');
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
