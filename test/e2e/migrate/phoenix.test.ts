@@ -9,10 +9,21 @@ import { startSandbox, type SandboxDescription } from '../../../sandbox/index.ts
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import { tellCutover } from '../bound/waves.ts';
 import { openClusters } from '../hbase/open-clusters.ts';
-import { ACCEPTED, approveWhenReady, openBench, readFailure, runWorkflow, waitForStatus } from '../support.ts';
+import {
+  ACCEPTED,
+  approveWhenReady,
+  type Bench,
+  openBench,
+  readFailure,
+  runWorkflow,
+  waitForStatus,
+} from '../support.ts';
 import { toScriptCommand } from '../../../sandbox/writer/run-script.ts';
 
 const WAVE = { source: 'old', target: 'new', acceptWarnings: ACCEPTED };
+const INDEX = 'ORDERS_NAME';
+/** The values of the empty column in a row of a global index. */
+const [VERIFIED, UNVERIFIED] = ['01', '02'];
 const WHOLE = ['ORDERS*', 'SYSTEM.*'];
 /** On slow processors the fence of the ten tables is predicted to take most of the default bound, and the gate refuses the attempt. */
 const CUTOVER = { maxWritePause: '2m' };
@@ -60,6 +71,28 @@ function startWriter({ stateDir, clusters }: SandboxDescription) {
   };
 }
 
+/** The rows of the index that a differences file names, as each cluster has them. */
+async function readIndexRows({ clustersFile }: SandboxDescription, examplesFile: string) {
+  await using opened = openClusters(clustersFile);
+  const rows = (await readFile(examplesFile, 'utf8')).match(/^\S+/gm) ?? [];
+  const read = (name: string) => Promise.all(rows.map((row) => opened.cluster(name).readVersions(INDEX, row)));
+  return { onSource: (await read('old')).flat(), onTarget: (await read('new')).flat() };
+}
+
+/** Phoenix marks an index row as unverified, and then as verified with the same timestamp. A backlog can reverse the two (HB173). */
+async function repairReversedIndexRows(bench: Bench, sandbox: SandboxDescription, workflowId: string): Promise<void> {
+  const { tables } = await waitForStatus(bench, workflowId, {
+    what: 'the first proof',
+    is: ({ phase }) => phase === 'awaiting-approval',
+  });
+  const examplesFile = tables.find(({ table }) => table === INDEX)?.verification?.examplesFile;
+  if (examplesFile === undefined) return;
+  const { onSource, onTarget } = await readIndexRows(sandbox, examplesFile);
+  expect(onSource).not.toEqual(onTarget);
+  expect(onTarget).toEqual(onSource.map((cell) => (cell.value === VERIFIED ? { ...cell, value: UNVERIFIED } : cell)));
+  await bench.hbase.retryTable(workflowId, INDEX, { repair: true });
+}
+
 test('Phoenix: catalogue, tables and indexes move as one set under a live client, and come back from a backup', async () => {
   await using started = await startSandbox({ pair: '2.6.1-phoenix:2.6.1-phoenix', pinnedTemporal: true });
   const sandbox = started.description;
@@ -82,6 +115,7 @@ test('Phoenix: catalogue, tables and indexes move as one set under a live client
     name: 'phoenix',
     cutover: CUTOVER,
   });
+  await repairReversedIndexRows(bench, sandbox, workflowId);
   await approveWhenReady(bench, workflowId);
   const cutOver = await waitForStatus(bench, workflowId, {
     what: 'the clients to be switched',
