@@ -98,7 +98,9 @@ test('a standby is adopted and leaves its peers as advised, and a compaction wri
   for (const [table, count] of Object.entries({ [standby]: 24, [copied]: 20 })) {
     await target.run(`flush '${table}'; major_compact '${table}'`);
     await expect.poll(() => target.run(`file_formats '${table}'`), WAIT).toContain('GZ/FAST_DIFF');
-    const readFormats = () => target.run(`close_compacted_files '${table}'`, `file_formats '${table}'`);
+    // The parent of a split keeps its old files until the janitor comes, which is every five minutes.
+    const readFormats = () =>
+      target.run(`close_compacted_files '${table}'; catalogjanitor_run`, `file_formats '${table}'`);
     await expect.poll(readFormats, WAIT).toBe('GZ/FAST_DIFF');
     const cells = await source.readCells(table);
     expect([cells.length, await target.readCells(table)]).toEqual([count, cells]);
