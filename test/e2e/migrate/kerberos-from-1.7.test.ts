@@ -11,5 +11,6 @@ test('a source of 1.7 that uses Kerberos: its peers and queues, which only HBase
   const { clusterKey } = await target.readFacts();
   await old.addPeer({ id: 'p1', clusterKey, tables: [{ table: 't', families: [] }] });
   expect(await old.listPeers()).toMatchObject([{ id: 'p1', enabled: false }]);
-  expect((await old.readPeerQueues('p1')).queues).toHaveLength(1);
+  // On 1.x add_peer only writes to ZooKeeper, and the region server makes its queue when it learns of the peer.
+  await expect.poll(async () => (await old.readPeerQueues('p1')).queues, { timeout: 60_000 }).toHaveLength(1);
 });
