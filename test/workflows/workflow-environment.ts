@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { WorkflowFailedError, type WorkflowHandle, type WorkflowStartOptions } from '@temporalio/client';
 import type { ApplicationFailure } from '@temporalio/common';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, type ReplayWorkerOptions, Runtime, Worker } from '@temporalio/worker';
 import { inject } from 'vitest';
 import type { MigrationReport, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { defaultCacheDir } from '../../sandbox/host/folders.ts';
@@ -78,7 +78,7 @@ export async function startWorkflowEnvironment(options: EnvironmentOptions = {})
     const worker = await Worker.create({ connection, taskQueue, workflowBundle, activities, ...IN_PROCESS });
     await worker.runUntil(() => use(handle));
     // Shows every test's history to be deterministic, without a second run.
-    await Worker.runReplayHistory({ workflowBundle }, await handle.fetchHistory());
+    await replayRun(handle, { workflowBundle });
   };
   const migrate = { type: 'migrateTables', args: [{}] };
   return {
@@ -89,6 +89,16 @@ export async function startWorkflowEnvironment(options: EnvironmentOptions = {})
     withMigration: (stubs, use) => withWorkflow(stubs, migrate, use),
     stop: () => temporal.teardown(),
   };
+}
+
+/**
+ * Throws if the code cannot replay the run. The SDK waits for ever on a history without a workflow task, and the server
+ * holds back the first task of a run that continues another within a second of that one's start.
+ */
+export async function replayRun(handle: Handle, options: ReplayWorkerOptions): Promise<void> {
+  const history = await handle.fetchHistory();
+  if (history.events?.some((event) => event.workflowTaskScheduledEventAttributes))
+    await Worker.runReplayHistory(options, history, handle.workflowId);
 }
 
 export function readStatus(handle: Handle): Promise<MigrationStatus> {

@@ -20,6 +20,7 @@ import {
   type EnvironmentOptions,
   type Handle,
   readStatus,
+  replayRun,
   startWorkflowEnvironment,
   type WorkflowEnvironment,
 } from '../workflow-environment.ts';
@@ -143,7 +144,7 @@ export async function withSite(env: WorkflowEnvironment, release: Release, use: 
       await released.stop();
       // The worker would only retry a task that it cannot replay, until the test times out.
       const { workflowBundle } = builds.today;
-      await Worker.runReplayHistory({ workflowBundle, ...IN_PROCESS }, await run.fetchHistory(), run.workflowId);
+      await replayRun(run, { workflowBundle, ...IN_PROCESS });
       return site.startWorker('today');
     },
   };
