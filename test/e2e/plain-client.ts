@@ -24,12 +24,15 @@ export function openPlainClient({ binDir }: { binDir: string }, options: string[
   const shell = spawn(path.join(binDir, 'hbase'), ['shell', '-n', ...options, SCRIPT], { stdio: 'pipe' });
   const closed = once(shell, 'close');
   let log = '';
-  shell.stderr.on('data', (chunk: Buffer) => (log = `${log}${chunk.toString()}`.slice(-2_000)));
+  const keep = (text: string): string => (log = `${log}${text}`.slice(-2_000));
+  shell.stderr.on('data', (chunk: Buffer) => keep(chunk.toString()));
   // A line can be sent just after the shell has ended, and its caller then hears of that end.
   shell.stdin.on('error', (error) => (log += `\n${error.message}`));
   const waiting = new Map<string, (answer: [kind: string, text: string]) => void>();
   createInterface(shell.stdout).on('line', (line) => {
     const [, kind = '', number = '', text = ''] = /^(ANSWER|ERROR) (\d+) (.*)$/s.exec(line) ?? [];
+    // A JVM that crashes or runs out of memory says so on its standard output, in lines that begin with this sign.
+    if (line.startsWith('#')) keep(`${line}\n`);
     waiting.get(number)?.([kind, text]);
     waiting.delete(number);
   });
@@ -40,7 +43,8 @@ export function openPlainClient({ binDir }: { binDir: string }, options: string[
     const answered = new Promise<[kind: string, text: string]>((resolve) => waiting.set(number, resolve));
     shell.stdin.write(`${number} ${line}\n`);
     const answer = await Promise.race([answered, closed.then(() => undefined)]);
-    if (answer === undefined) throw new Error(`The shell ended at "${line}": ${log}`);
+    if (answer === undefined)
+      throw new Error(`The shell ended with ${shell.signalCode ?? shell.exitCode} at "${line}": ${log}`);
     const [kind, text] = answer;
     if (kind === 'ERROR') throw new ShellError(`${line}: ${text}`);
     return text;
