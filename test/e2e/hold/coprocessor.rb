@@ -24,16 +24,27 @@ def remove_class(jar, name)
   to.close
 end
 
-# What each kind of call comes to for a new client that gives up soon: ok, held, readonly, or the text of another error.
-def try_calls(name)
+def with_impatient_client(name)
   conf = org.apache.hadoop.hbase.HBaseConfiguration.create
   conf.setInt('hbase.client.retries.number', 2)
   conf.setInt('hbase.client.pause', 20)
   connection = org.apache.hadoop.hbase.client.ConnectionFactory.createConnection(conf)
-  outcomes = calls_on(connection.getTable(table_name(name))).map { |kind, call| [kind, outcome_of(call)] }
-  outcomes.group_by(&:last).map { |outcome, pairs| "#{outcome}: #{pairs.map(&:first).join(' ')}" }.join('; ')
+  yield calls_on(connection.getTable(table_name(name)))
 ensure
   connection&.close
+end
+
+# What each kind of call comes to for a new client that gives up soon: ok, held, readonly, or the text of another error.
+def try_calls(name)
+  outcomes = with_impatient_client(name) { |calls| calls.map { |kind, call| [kind, outcome_of(call)] } }
+  outcomes.group_by(&:last).map { |outcome, pairs| "#{outcome}: #{pairs.map(&:first).join(' ')}" }.join('; ')
+end
+
+# The text that the server sends for each row of a batch that it refuses.
+def batch_refusal(name)
+  with_impatient_client(name) { |calls| calls[:batch].call }
+rescue org.apache.hadoop.hbase.client.RetriesExhaustedWithDetailsException => e
+  e.getCause(0).getMessage.strip
 end
 
 def calls_on(table)

@@ -114,6 +114,15 @@ test('no cell of busy writers comes after the confirmation', async () => {
   expect(await onOld.run(`digest_cells '${hold.table}'`)).not.toBe(digest);
 });
 
+test('a held row costs its client one line of text, and no stack trace of the server', async () => {
+  await using hold = await createHold();
+  await hold.install();
+  await hold.fence();
+  expect(await onOld.run(`batch_refusal '${hold.table}'`)).toBe(
+    `org.apache.hadoop.hbase.NotServingRegionException: ${hold.table} is held by a cutover of temporal-hbase`,
+  );
+});
+
 test('after the mark the source takes no write: not after a restart, and not when the hold is deleted', async () => {
   await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
   const { cluster, table, folder } = hold;

@@ -107,8 +107,11 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
     if (isUnread || view.mayBeStale(table) && !orders.isOwnCall()) throw toRefusal();
   }
 
+  /** A client gets the stack trace as text for each row of a batch, and keeps that of every try until the batch ends (HB183). */
   private IOException toRefusal() {
-    return new NotServingRegionException(table + " is held by a cutover of temporal-hbase");
+    IOException refusal = new NotServingRegionException(table + " is held by a cutover of temporal-hbase");
+    refusal.setStackTrace(new StackTraceElement[0]);
+    return refusal;
   }
 
   /** Every put, delete, increment and append comes by here, alone or in any kind of batch. */
