@@ -27,7 +27,9 @@ export function toChanged(state: ClusterState, found: TableState, change: TableC
   }
   for (const name of change.dropFamilies ?? []) families.delete(requireFamily(state, table, name).name);
   for (const [key, value] of Object.entries(change.attributes ?? {})) {
-    if (value === null) delete table.attributes[key];
+    // Real tables of 2.5 and later all name the tracker `DEFAULT` (HB184). The model leaves it out, as it does other defaults.
+    if (value === null || (key === 'hbase.store.file-tracker.impl' && value === 'DEFAULT'))
+      delete table.attributes[key];
     else table.attributes[key] = value;
   }
   const { readOnly, attributes } = table;
