@@ -1,6 +1,6 @@
 /** What is changed in the descriptor of a snapshot, so that another cluster can hold its table. */
 import type { SchemaChange } from '../../workflows/contract/operation.ts';
-import type { ClusterFacts, TableDescription } from '../hbase/cluster.ts';
+import type { ClusterFacts, HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { COPROCESSOR_ATTRIBUTE } from '../hbase/schema-digest.ts';
 import { isBefore } from '../hbase/versions.ts';
 
@@ -53,4 +53,20 @@ export function fitTracker(
   const own = toTracker(attributes);
   if (isBefore(version, '2.5.0')) return own === 'FILE' ? { [FILE_TRACKER]: null } : undefined;
   return own === 'DEFAULT' && toTracker(settings) === 'FILE' ? { [FILE_TRACKER]: 'FILE' } : undefined;
+}
+
+/**
+ * A master that starts writes `DEFAULT` into each descriptor that names no tracker (HB184), which would end the proof of a
+ * copy (H53). So the copy names its tracker from the start.
+ *
+ * @returns undefined if no attribute is needed.
+ */
+export async function nameTracker(
+  { attributes }: Schema,
+  cluster: HBaseCluster,
+): Promise<Record<string, string> | undefined> {
+  if (FILE_TRACKER in attributes) return undefined;
+  const { version, settings } = await cluster.readFacts();
+  // Without the attribute a table uses the default of its cluster, and HBase refuses an alter to another tracker.
+  return isBefore(version, '2.5.0') || toTracker(settings) !== 'DEFAULT' ? undefined : { [FILE_TRACKER]: 'DEFAULT' };
 }

@@ -4,6 +4,7 @@ import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import { MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
+import { nameTracker } from './fitted-schema.ts';
 
 /** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
 export const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
@@ -51,6 +52,8 @@ export async function keepTombstonesAndMark({
   const scopes = findWrongScopes(found, table);
   const left = findLeftOut(found, table);
   const settings = table.targetSettings;
+  // An undo has to give an adopted table its descriptor back as it was.
+  const tracker = table.adopted ? undefined : await nameTracker(found, cluster);
   await cluster.alterTable(table.table, {
     ...(Object.keys(scopes).length > 0 ? { scopes } : {}),
     ...(found.readOnly === table.readOnlyBefore ? {} : { readOnly: table.readOnlyBefore }),
@@ -58,6 +61,7 @@ export async function keepTombstonesAndMark({
     // A table that is taken over has not come from a snapshot with these settings.
     ...settings,
     attributes: {
+      ...tracker,
       ...settings?.attributes,
       ...hold,
       ...removeLabels(found),

@@ -14,7 +14,7 @@ const MAX_WRITE_PAUSE_MS = 30_000;
 let sandbox: StartedSandbox;
 
 beforeAll(async () => {
-  sandbox = await startSandbox({ regionServers: 2, pinnedTemporal: true });
+  sandbox = await startSandbox({ regionServers: 2, ownMaster: true, pinnedTemporal: true });
 });
 
 afterAll(async () => {
@@ -106,6 +106,29 @@ test('worker and guard killed inside the fence: the commands of the manual give 
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
   await writer.stop();
+  expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [] });
+});
+
+// It must not be the first test, whose copy the first master would change before the proof begins.
+test('the master of the target restarts at the gate: the proof still counts', async () => {
+  const namespace = newNamespace();
+  const table = `${namespace}:t`;
+  await using bench = await openBench(sandbox.description, namespace);
+  await using writer = await startTraffic(bench, [{ name: table, regions: 2, rows: 300 }], { name: namespace });
+  const { workflowId } = await bench.hbase.startMigration(request(namespace));
+  await waitForStatus(bench, workflowId, { what: 'the gate', is: ({ canCutOver }) => canCutOver });
+  await sandbox.clusters.new.restartMaster();
+
+  // The new master writes descriptors until each of them names its tracker (HB184).
+  await using target = openPlainClient(sandbox.clusters.new);
+  const isNamed = async () =>
+    (await target.run(`setting '${table}', 'hbase.store.file-tracker.impl'`)) === 'DEFAULT' ? true : undefined;
+  await waitUntil(isNamed, { what: 'the file tracker of the copy', timeoutMs: 120_000, pollMs: 1_000 });
+  await approveWhenReady(bench, workflowId);
+  const report = await bench.hbase.waitForMigration(workflowId);
+  await writer.stop();
+  expect(report).toMatchObject({ phase: 'done', leaks: [] });
+  expect(report.notices.filter(({ message }) => message.includes('compared whole again'))).toEqual([]);
   expect(await writer.check(sandbox.clusters.new)).toMatchObject({ lost: [], resurrected: [] });
 });
 
