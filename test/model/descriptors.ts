@@ -3,6 +3,7 @@ import type { FamilyDescription, TableChange, TableDescription } from '../../act
 import { changeHolds } from './holds.ts';
 import { hbaseFailed, type ClusterState, type FamilyState, type TableState } from './state.ts';
 import { getSchemaDigest } from '../../activities/hbase/schema-digest.ts';
+import { FILE_TRACKER } from '../../activities/restoring/fitted-schema.ts';
 
 /** What a table's descriptor says, and how it is changed. */
 
@@ -27,9 +28,8 @@ export function toChanged(state: ClusterState, found: TableState, change: TableC
   }
   for (const name of change.dropFamilies ?? []) families.delete(requireFamily(state, table, name).name);
   for (const [key, value] of Object.entries(change.attributes ?? {})) {
-    // Real tables of 2.5 and later all name the tracker `DEFAULT` (HB184). The model leaves it out, as it does other defaults.
-    if (value === null || (key === 'hbase.store.file-tracker.impl' && value === 'DEFAULT'))
-      delete table.attributes[key];
+    // A table without a tracker uses `DEFAULT` (HB184), so the model keeps only the names of other trackers.
+    if (value === null || (key === FILE_TRACKER && value === 'DEFAULT')) delete table.attributes[key];
     else table.attributes[key] = value;
   }
   const { readOnly, attributes } = table;
