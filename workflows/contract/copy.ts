@@ -61,6 +61,24 @@ export function shareBandwidth<L extends SharedLimits>(limits: L, tables: number
   return { ...limits, parallelTables, mappers, bandwidthMb };
 }
 
+/** Each mapper's part of a total is rounded down to whole MB/s. From this part on, that loses at most a tenth. */
+const MIN_MAPPER_BANDWIDTH_MB = 10;
+
+/**
+ * How fast a table is copied to which the plan has given `mappers`. A bandwidth of each mapper turns that share off, as it does in
+ * the plan. A total takes only as many of them as it keeps busy.
+ */
+export function toTablePace(
+  limits: SharedLimits,
+  { tables, mappers = limits.mappers }: { tables: number; mappers?: number | undefined },
+): CopyPaceLimits {
+  const { totalBandwidthMb: total = 0, parallelTables } = shareBandwidth(limits, tables);
+  const busy = total === 0 ? mappers : Math.floor(total / parallelTables / MIN_MAPPER_BANDWIDTH_MB);
+  const wanted = limits.bandwidthMb > 0 ? limits.mappers : Math.max(limits.mappers, Math.min(mappers, busy));
+  const shared = shareBandwidth({ ...limits, mappers: wanted }, tables);
+  return { mappers: shared.mappers, bandwidthMb: shared.bandwidthMb };
+}
+
 /** What a migration sends to the copy of a table. */
 export interface CopyPaceChange extends CopyPaceLimits {
   /** Start no job until the next change: `stop` also ends the one that is running. */

@@ -1,7 +1,7 @@
-import { z } from 'zod';
 import type { PlanOperationInput } from '../../../workflows/contract/operation.ts';
 import type { RootPlan } from '../../../workflows/contract/backup/plans.ts';
 import type { ParsedRequest } from '../../../workflows/contract/requests/parse-request.ts';
+import { namesMappers } from '../../copying/share-mappers.ts';
 import { type FrameField, openPlace, type OperationPlace, sealPlan } from '../../facts/plan-operation.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { type ResolvedRequest, requireRequest } from '../roots/check-names.ts';
@@ -11,11 +11,9 @@ export interface AskedOperation<Request> extends ResolvedRequest<Request>, Opera
   nominalAt?: string;
   /** Only the plan is asked for. */
   dryRun?: true | undefined;
-  /** The user has set `copy.mappers`. The parsed request has a number in any case. */
+  /** The user has set `copy.mappers`. */
   hasMapperLimit: boolean;
 }
-
-const withMapperLimit = z.object({ copy: z.object({ mappers: z.union([z.number(), z.string()]) }) });
 
 type RequestPlan = RootPlan & { request: { cluster: string; root: string } };
 
@@ -38,7 +36,7 @@ export function planAsked<P extends RequestPlan>({ operation, parse, plan }: Pla
     const { deps } = world;
     const { request, root } = requireRequest(parse(given), deps.inventory);
     const place = await openPlace(request.cluster, deps);
-    const hasMapperLimit = withMapperLimit.safeParse(given).success;
+    const hasMapperLimit = namesMappers(given);
     const own = await plan({ request, root, dryRun, hasMapperLimit, ...place, ...(nominalAt && { nominalAt }) }, world);
     // Just what `OwnPlan` leaves out; the compiler cannot see that of a plan that it does not know.
     const whole = { operation, workflowId, request, root, ...own } as unknown as P;

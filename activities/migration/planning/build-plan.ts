@@ -10,6 +10,7 @@ import {
 } from '../../../workflows/contract/migration/plan.ts';
 import type { PauseForecast } from '../../../workflows/contract/migration/pause-forecast.ts';
 import type { RunId } from '../../../workflows/contract/names.ts';
+import { shareMappers } from '../../copying/share-mappers.ts';
 import { withStorage } from '../../facts/table-classes.ts';
 import type { TableDescription } from '../../hbase/cluster.ts';
 import { toSharedUri } from '../../hbase/nameservices.ts';
@@ -45,6 +46,8 @@ export interface PlanParts extends Pick<MigrationPlan, 'unshippedFolder' | 'newT
   findings: Finding[];
   stagingRoot?: string;
   wayBack?: PlannedWayBack;
+  /** The user has left the number of mappers to the plan. */
+  choosesMappers?: boolean;
   inventory: Inventory;
   inventoryDigest: string;
   nowMs: number;
@@ -70,7 +73,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
       stagingRoot && toStagingUri(toSharedUri(stagingRoot, { owner: facts.source, reader: facts.target }), runId),
     source,
     target: { ...target, rootDir: toSharedUri(target.rootDir, { owner: facts.target, reader: facts.source }) },
-    tables: facts.tables.map((table) => (wayBack ? planReturn(table, parts) : planTable(table, parts))),
+    tables: planTables(parts),
     findings: parts.findings,
     writeProof: toWriteProof(request),
     ...(wayBack && { wayBack }),
@@ -80,6 +83,15 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     inventoryDigest: parts.inventoryDigest,
   };
   return { ...plan, digest: digestOf(plan) };
+}
+
+function planTables(parts: PlanParts): PlannedTable[] {
+  const { facts, request, wayBack, choosesMappers = false } = parts;
+  const tables = facts.tables.map((table) => (wayBack ? planReturn(table, parts) : planTable(table, parts)));
+  const [source, target] = [facts.source.facts, facts.target.facts];
+  // The jobs run on the source, but each byte also passes the target, so the smaller cluster sets the budget.
+  const { liveServers } = target.liveServers.length < source.liveServers.length ? target : source;
+  return shareMappers(tables, { request, facts: { ...source, liveServers }, hasMapperLimit: !choosesMappers });
 }
 
 /** The forecast needs the planned tables, and the digest has to cover the forecast. */

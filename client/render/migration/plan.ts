@@ -1,4 +1,10 @@
-import type { BusiestServer, MigrationPlan, PlanReport } from '../../../workflows/contract/migration/plan.ts';
+import { toTablePace } from '../../../workflows/contract/copy.ts';
+import type {
+  BusiestServer,
+  MigrationPlan,
+  PlannedTable,
+  PlanReport,
+} from '../../../workflows/contract/migration/plan.ts';
 import { formatSteps } from '../steps.ts';
 import { formatPlannedPause } from './pause-forecast.ts';
 import { findBlocking, type Finding, formatFinding } from '../../../workflows/contract/findings.ts';
@@ -55,19 +61,30 @@ function summarizeKind(findings: Finding[]): string[] {
   ];
 }
 
-function formatWave({ digest, source, target, tables }: MigrationPlan, mostTables: number): string[] {
+function formatWave(plan: MigrationPlan, mostTables: number): string[] {
+  const { digest, source, target, tables } = plan;
   const rest = tables.slice(mostTables);
   const restBytes = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const restMappers = Math.max(0, ...rest.map((table) => countMappers(table, plan)));
+  const eachOfRest = restMappers === 0 ? '' : ` and up to ${plural(restMappers, 'mapper')} each`;
   return toSection(`plan ${digest}`, [
     `${source.name} (${source.version}) → ${target.name} (${target.version})`,
-    ...tables
-      .slice(0, mostTables)
-      .map(
-        ({ table, regions, sizeBytes, targetBefore, adopted }) =>
-          `${table}: ${plural(regions, 'region')}, ${formatBytes(sizeBytes)}, target ${adopted ? 'adopted' : targetBefore}`,
-      ),
-    ...(rest.length === 0 ? [] : [`and ${rest.length} more, with ${formatBytes(restBytes)}`]),
+    ...tables.slice(0, mostTables).map((table) => formatTable(table, plan)),
+    ...(rest.length === 0 ? [] : [`and ${rest.length} more, with ${formatBytes(restBytes)}${eachOfRest}`]),
   ]);
+}
+
+function formatTable(planned: PlannedTable, plan: MigrationPlan): string {
+  const { table, regions, sizeBytes, targetBefore, adopted } = planned;
+  const mappers = countMappers(planned, plan);
+  const copy = mappers === 0 ? '' : `, ${plural(mappers, 'mapper')}`;
+  return `${table}: ${plural(regions, 'region')}, ${formatBytes(sizeBytes)}${copy}, target ${adopted ? 'adopted' : targetBefore}`;
+}
+
+/** @returns 0 if the plan has not chosen a number, or if the table is on the target already. */
+function countMappers({ mappers, targetBefore }: PlannedTable, { request, tables }: MigrationPlan): number {
+  if (mappers === undefined || targetBefore === 'copy') return 0;
+  return toTablePace(request.copy, { tables: tables.length, mappers }).mappers;
 }
 
 function formatUnaccepted(plan: MigrationPlan): string[] {

@@ -78,6 +78,8 @@ export interface PlannedTable extends CarriedLimits {
   readOnlyBefore: boolean;
   /** Bytes of store files on the source, for progress and forecasts. */
   sizeBytes: number;
+  /** Its share of the run's mappers. @default `copy.mappers` of the request */
+  mappers?: number;
   snapshot: SnapshotName;
   /** State of the table on the target before the run. `empty`: it exists, and has no row. `copy`: an earlier run has left it, or it is adopted (H63). */
   targetBefore: 'absent' | 'empty' | 'copy';

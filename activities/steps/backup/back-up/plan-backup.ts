@@ -6,7 +6,7 @@ import type { BackupRequest } from '../../../../workflows/contract/backup/reques
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { FailedTable } from '../../../../workflows/contract/operation.ts';
 import { chooseTables, withoutAwaited } from '../../../backup/preflight/choose-tables.ts';
-import { shareMappers } from '../../../backup/preflight/share-mappers.ts';
+import { shareMappers } from '../../../copying/share-mappers.ts';
 import { readUnused } from '../../../facts/unused-tables.ts';
 import { hasMovedHere } from '../../../backup/preflight/has-moved-here.ts';
 import { findPhoenixLeftOut } from '../../../facts/phoenix.ts';

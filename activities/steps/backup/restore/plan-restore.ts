@@ -6,7 +6,7 @@ import type { RootRef } from '../../../../workflows/contract/operation.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
 import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
-import { shareMappers } from '../../../backup/preflight/share-mappers.ts';
+import { shareMappers } from '../../../copying/share-mappers.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';

@@ -4,6 +4,7 @@ import type {
   PlanMigrationInput,
 } from '../../../../workflows/contract/migration/plan.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { namesMappers } from '../../../copying/share-mappers.ts';
 import { forecastPlan } from '../../../migration/forecast/forecast-plan.ts';
 import { withPauseForecast } from '../../../migration/planning/build-plan.ts';
 import { planByFacts, readRequestFacts } from '../../../migration/planning/plan-request.ts';
@@ -33,7 +34,8 @@ async function plan(
   // A step of the run before the reset may have claimed them meanwhile.
   const late = await findBegun(request, firstRunId, world);
   if (late !== undefined) return { ...late, ...ofNamespace };
-  const planned = await planByFacts({ facts, workflowId, firstRunId, isPreview }, world);
+  const choosesMappers = !namesMappers(input);
+  const planned = await planByFacts({ facts, workflowId, firstRunId, isPreview, choosesMappers }, world);
   if (isStanding === true) return { ...planned, ...ofNamespace };
   const source = await world.deps.cluster(request.source);
   const { pauseForecast, ...advice } = await forecastPlan(source, { tables: planned.tables, facts });

@@ -117,7 +117,7 @@ function withoutOwn(facts: PreflightFacts, { runId, hasCopy }: { runId: RunId; h
 
 /**
  * The run has changed the scopes and the target since, so what they were before comes from the first plan. So do the permissions
- * and quotas, from which the run tells what it has to carry before the fence (H84).
+ * and quotas, from which the run tells what it has to carry before the fence (H84). So do its mappers, which are a share of the whole wave's.
  */
 function withPast({ grants: _grants, quotas: _quotas, ...now }: PlannedTable, before: PlannedTable): PlannedTable {
   const scopes = new Map(before.families.map(({ name, scopeBefore }) => [name, scopeBefore]));
@@ -125,7 +125,7 @@ function withPast({ grants: _grants, quotas: _quotas, ...now }: PlannedTable, be
     ...family,
     scopeBefore: scopes.get(family.name) ?? family.scopeBefore,
   }));
-  const { targetBefore, adopted, grants, quotas } = before;
+  const { targetBefore, adopted, grants, quotas, mappers } = before;
   return {
     ...now,
     families,
@@ -133,6 +133,7 @@ function withPast({ grants: _grants, quotas: _quotas, ...now }: PlannedTable, be
     ...(adopted && { adopted }),
     ...(grants && { grants }),
     ...(quotas && { quotas }),
+    ...(mappers !== undefined && { mappers }),
   };
 }
 

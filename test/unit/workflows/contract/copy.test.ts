@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { shareBandwidth } from '../../../../workflows/contract/copy.ts';
+import { shareBandwidth, toTablePace } from '../../../../workflows/contract/copy.ts';
 
 describe('shareBandwidth', () => {
   test.each([
@@ -35,4 +35,14 @@ describe('shareBandwidth', () => {
       ),
     );
   });
+});
+
+test('toTablePace: the share of a large table never exceeds a total, and wastes at most a tenth more of it', () => {
+  for (let totalBandwidthMb = 1; totalBandwidthMb < 3_000; totalBandwidthMb += 7) {
+    const limits = { mappers: 4, bandwidthMb: 0, parallelTables: 4, totalBandwidthMb };
+    const plain = shareBandwidth(limits, 9);
+    const { mappers, bandwidthMb } = toTablePace(limits, { tables: 9, mappers: 60 });
+    expect(mappers * bandwidthMb * plain.parallelTables).toBeLessThanOrEqual(totalBandwidthMb);
+    expect(mappers * bandwidthMb).toBeGreaterThanOrEqual(0.9 * plain.mappers * plain.bandwidthMb);
+  }
 });

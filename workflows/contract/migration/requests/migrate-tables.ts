@@ -37,6 +37,7 @@ const copySchema = z.strictObject({
   via: oneOf(COPY_WAYS).default('direct').describe("Copy directly into the target's root, or through a staging root."),
   staging: named('a storage root').optional(),
   ...copyLimits,
+  mappers: copyLimits.mappers.describe('Mappers of each copy job. Without it, large tables get more on YARN.'),
   totalBandwidthMb: wholeNumber(COPY_LIMITS.totalBandwidthMb)
     .optional()
     .describe('MB/s of all copies of the run together, 0 for no limit (default: no limit).'),

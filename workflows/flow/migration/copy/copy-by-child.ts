@@ -21,7 +21,7 @@ import { COPY_MAKES, whileOpen } from '../../open-work.ts';
 import { failWith, ignoreCancellation, isCancelled, isStopped, toCause } from '../../workflow-failure.ts';
 import { HELD_FIX } from '../retry-on-resume.ts';
 import { getPlannedTable, type Run, waitWhilePaused } from '../run.ts';
-import { forwardLimits, getCopyLimits } from './copy-limits.ts';
+import { forwardLimits, getTablePace } from './copy-limits.ts';
 import { toCopyRoots } from './copy-snapshot.ts';
 import { toCopyId } from '../reset/forgotten-copies.ts';
 
@@ -35,7 +35,8 @@ export async function copyByChild(
   const { plan, ref, tracker, state } = run;
   await waitWhilePaused(run);
   const generation = (tracker.getTable(table)?.attempts ?? 0) + 1;
-  const { mappers, bandwidthMb, via } = getCopyLimits(run);
+  const { via } = plan.request.copy;
+  const { mappers, bandwidthMb } = getTablePace(run, table);
   const fresh = { copiedBytes: 0, failure: undefined, verification: undefined };
   tracker.setTable(table, {
     phase: 'copying',
@@ -93,7 +94,7 @@ async function followChild(
 ): Promise<BootstrapTableResult> {
   const forwarding = new CancellationScope();
   void forwarding.run(() => forwardResumes(run, table, child)).catch(ignoreCancellation);
-  void forwarding.run(() => forwardLimits(run, child, { mappers, bandwidthMb })).catch(ignoreCancellation);
+  void forwarding.run(() => forwardLimits(run, child, { table, mappers, bandwidthMb })).catch(ignoreCancellation);
   try {
     return await child.result();
   } finally {

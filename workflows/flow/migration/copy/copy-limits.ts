@@ -1,7 +1,8 @@
 import { condition } from '@temporalio/workflow';
-import { type CopyPaceChange, type CopyPaceLimits, shareBandwidth } from '../../../contract/copy.ts';
+import { type CopyPaceChange, type CopyPaceLimits, shareBandwidth, toTablePace } from '../../../contract/copy.ts';
 import type { MigrationRequest } from '../../../contract/migration/plan.ts';
-import type { Run } from '../run.ts';
+import type { TableName } from '../../../contract/names.ts';
+import { getPlannedTable, type Run } from '../run.ts';
 import { isSameSpeed, setPace } from './table-copy.ts';
 
 /** The limits of the request with the operators' changes, and each copy's share of the total bandwidth. */
@@ -9,23 +10,29 @@ export function getCopyLimits({ plan, requests }: Run): MigrationRequest['copy']
   return shareBandwidth({ ...plan.request.copy, ...requests.copyLimits }, plan.tables.length);
 }
 
+/** A number of mappers that an operator has set since counts for every table, in place of its share. */
+export function getTablePace(run: Run, table: TableName): CopyPaceLimits {
+  const { plan, requests } = run;
+  const mappers = requests.copyLimits.mappers ?? getPlannedTable(run, table).mappers;
+  return toTablePace({ ...plan.request.copy, ...requests.copyLimits }, { tables: plan.tables.length, mappers });
+}
+
 /** Sends each change of the limits, each pause and each begin and end of quiet hours to a table's child workflow. */
 export async function forwardLimits(
   run: Run,
   child: { signal(signal: typeof setPace, change: CopyPaceChange): Promise<void> },
-  first: CopyPaceLimits,
+  { table, ...first }: CopyPaceLimits & { table: TableName },
 ): Promise<never> {
   for (let sent: CopyPaceChange = first; ;) {
-    await condition(() => !isSamePace(sent, getPace(run)));
-    sent = getPace(run);
+    await condition(() => !isSamePace(sent, getPace(run, table)));
+    sent = getPace(run, table);
     // A child that has just ended takes no signal, and needs none.
     await child.signal(setPace, sent).catch(() => undefined);
   }
 }
 
-function getPace(run: Run): CopyPaceChange {
-  const { mappers, bandwidthMb } = getCopyLimits(run);
-  const pace = { mappers, bandwidthMb, ...(run.tracker.status.paused && { paused: true }) };
+function getPace(run: Run, table: TableName): CopyPaceChange {
+  const pace = { ...getTablePace(run, table), ...(run.tracker.status.paused && { paused: true }) };
   if (!run.tracker.isBlockedBy('quiet-hours')) return pace;
   return { ...pace, quiet: run.plan.request.quietHours?.stop === true ? 'stop' : 'finish' };
 }

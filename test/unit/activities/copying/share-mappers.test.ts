@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { shareMappers } from '../../../../../activities/backup/preflight/share-mappers.ts';
+import { shareMappers } from '../../../../activities/copying/share-mappers.ts';
 
 const GB = 1024 ** 3;
 const ESTATE = [...Array(79).fill(38), 2_000];

@@ -1,7 +1,7 @@
-import type { BackupRequest } from '../../../workflows/contract/backup/requests/back-up-tables.ts';
-import { COPY_LIMITS } from '../../../workflows/contract/copy.ts';
-import type { ClusterFacts } from '../../hbase/fact-verbs.ts';
-import { isYarn } from '../../hbase/map-reduce.ts';
+import { z } from 'zod';
+import { COPY_LIMITS, type CopyPaceLimits } from '../../workflows/contract/copy.ts';
+import type { ClusterFacts } from '../hbase/fact-verbs.ts';
+import { isYarn } from '../hbase/map-reduce.ts';
 
 /** A mapper that copies less is not worth its start. */
 const LEAST_MAPPER_BYTES = 1024 ** 3;
@@ -9,12 +9,19 @@ const LEAST_MAPPER_BYTES = 1024 ** 3;
 const SERVERS_PER_MAPPER = 2;
 
 interface Sharing {
-  request: Pick<BackupRequest, 'copy'>;
+  request: { copy: CopyPaceLimits & { parallelTables: number } };
   facts: Pick<ClusterFacts, 'liveServers' | 'settings'>;
   hasMapperLimit: boolean;
 }
 
 type Sized = { sizeBytes: number; mappers?: number };
+
+const withMapperLimit = z.object({ copy: z.object({ mappers: z.union([z.number(), z.string()]) }) });
+
+/** Whether the user has set `copy.mappers`. Only the request as it was given says so, since the parsed one always has a number. */
+export function namesMappers(givenRequest: unknown): boolean {
+  return withMapperLimit.safeParse(givenRequest).success;
+}
 
 /**
  * Divides a budget of mappers by the tables' sizes, so that the tables that are copied at the same time never exceed it. The largest
