@@ -68,7 +68,7 @@ const REOPENINGS_OF_DISABLE = 1.5;
 
 export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): CutoverCosts {
   const { tables, request, rehearsedPause } = input;
-  const { fenceMs, pausesMs } = predictFence(input, rehearsed);
+  const { fenceMs, unfenceMs, pausesMs } = predictFence(input, rehearsed);
   // A master may take only one snapshot at a time (HB40).
   const renames = tables
     .filter(isRenamed)
@@ -86,22 +86,26 @@ export function predictCosts(input: ForecastInput, rehearsed: Rehearsed): Cutove
     compareMs: Math.max(compareMs, (rehearsedPause?.restMs ?? 0) - Math.max(rehearsed.clocksMs, 0)),
     openMs: OPEN_MS,
     ...(renames.length > 0 && { renameMs: renames.reduce((sum, ms) => sum + ms) }),
-    unfenceMs: fenceMs,
+    unfenceMs,
     pausesMs,
   };
 }
 
-/** The undo of a fence is the same change, and takes as long. */
+/** The undo of a fence that reopens regions is the same change, and takes as long. That of another fence is timed by a rehearsal. */
 function predictFence(
   { tables, request, reopening, rehearsedPause }: ForecastInput,
   { reopenMs }: Rehearsed,
-): Pick<CutoverCosts, 'fenceMs' | 'pausesMs'> {
+): Pick<CutoverCosts, 'fenceMs' | 'unfenceMs' | 'pausesMs'> {
   const { fence } = request.cutover;
   const assumedMs = fence === 'hold' ? HOLD_COSTS[0] + HOLD_COSTS[1] * tables.length : COMMAND_MS;
-  if (!reopensRegions(fence)) return { fenceMs: rehearsedPause?.fenceMs ?? assumedMs, pausesMs: 0 };
+  if (!reopensRegions(fence)) {
+    const { fenceMs = assumedMs, unfenceMs = fenceMs } = rehearsedPause ?? {};
+    return { fenceMs, unfenceMs, pausesMs: 0 };
+  }
   const reopened = tables.flatMap(({ table }) => reopening.tables.get(table) ?? []);
   const readOnlyMs = Math.max(predictReopeningMs(reopened, reopening.slowdown), reopenMs);
-  return { fenceMs: readOnlyMs * (fence === 'disable' ? REOPENINGS_OF_DISABLE : 1), pausesMs: toPausesMs(reopened) };
+  const fenceMs = readOnlyMs * (fence === 'disable' ? REOPENINGS_OF_DISABLE : 1);
+  return { fenceMs, unfenceMs: fenceMs, pausesMs: toPausesMs(reopened) };
 }
 
 /** The first clone of the table was its rehearsal. Closing the regions and taking the snapshot count as much again. */

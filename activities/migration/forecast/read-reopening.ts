@@ -18,6 +18,8 @@ import {
 export interface Reopening {
   tables: ReadonlyMap<TableName, ReopenedTable>;
   slowdown: number;
+  /** What the changes of the scopes alone have shown, if the last fence has corrected that. */
+  scopeSlowdown?: number;
 }
 
 /** A hold and the fence of an application reopen no region. */
@@ -59,7 +61,8 @@ export async function readReopening(
   const fenced = fence?.tables.flatMap((table) => now.get(table) ?? []) ?? [];
   // The time of a fence cannot be divided if one of its tables was left out since.
   if (fence?.tables.length !== fenced.length) return { tables: now, slowdown };
-  return { tables: now, slowdown: correctSlowdown(slowdown, { tables: fenced, durationMs: fence.durationMs }) };
+  const corrected = correctSlowdown(slowdown, { tables: fenced, durationMs: fence.durationMs });
+  return { tables: now, slowdown: corrected, scopeSlowdown: slowdown };
 }
 
 function toShares(servers: readonly string[]): Map<string, number> {

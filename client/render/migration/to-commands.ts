@@ -13,6 +13,7 @@ const PHRASES: readonly (readonly [phrase: RegExp, command: string])[] = [
   [/cancelMigration with \{"giveUp": true\}/g, 'temporal-hbase cancel {id} --give-up'],
   [/(?:send )?cancelMigration/g, 'temporal-hbase cancel {id}'],
   [/send approveCutover with the evidence digest/g, 'temporal-hbase approve {id}'],
+  [/send approveCutover with "rehearse"/g, 'temporal-hbase approve {id} --rehearse'],
   [/send clientsSwitched/g, 'temporal-hbase switched {id}'],
   [/send failBack with \{"giveUpUnshipped": true\}/g, 'temporal-hbase failback {id} --give-up-unshipped'],
   [/send failBack with \{"without": \["TABLE"\]\}/g, 'temporal-hbase failback {id} --without TABLE'],

@@ -22,6 +22,8 @@ export interface Workers {
   /** Whether a cluster answers workers at all. */
   setReachable(cluster: string, reachable: boolean): void;
   onCall: ((call: Call) => void) | undefined;
+  /** For how long a call stalls, if it does. */
+  getStallMs?: (call: Call) => number | undefined;
   onStep: ((activityType: string) => void) | undefined;
   /** Broken rules of steps, whatever came of them. */
   broken: Set<string>;
@@ -58,8 +60,10 @@ export function createWorkers(options: WorkersOptions): Workers {
   let { faultChance, build } = options;
   let isUpgraded = false;
   const away = new Set<string>();
-  const decide: DecideFault = ({ cluster }) => {
-    const fault = away.has(cluster) ? ({ kind: 'refused' } as const) : decideFault(random, faultChance);
+  const decide: DecideFault = (call) => {
+    const stallMs = workers.getStallMs?.(call);
+    if (stallMs !== undefined) return { kind: 'delayed', ms: stallMs };
+    const fault = away.has(call.cluster) ? ({ kind: 'refused' } as const) : decideFault(random, faultChance);
     if (fault.kind === 'delayed' && fault.ms > SLOW_MS) workers.told.add('slow call');
     return fault;
   };

@@ -27,9 +27,10 @@ function isOutdated(forecast: PauseForecast, { changedCutover, tables }: Migrati
   return !forecast.isMeasured && tables.some(({ leftOutBy }) => leftOutBy !== undefined);
 }
 
-function advise({ neededBoundMs, tables }: PauseForecast): string {
+function advise({ neededBoundMs, canRehearse, tables }: PauseForecast): string {
   if (neededBoundMs === undefined) return 'approve when replication has caught up';
   const raise = `send changeCutover with {"maxWritePause": "${formatBound(neededBoundMs)}"}`;
+  if (canRehearse) return `if a server stalled in an earlier attempt, send approveCutover with "rehearse"; or ${raise}`;
   return tables > 1 ? `${raise}; or leave tables for a later wave: cutOverWithout` : raise;
 }
 

@@ -36,6 +36,8 @@ export interface CutoverForecast {
   guardDeadlineMs: number;
   /** A `maxWritePause` that would fit. Absent if the forecast fits, and if replication is too far behind to tell. */
   neededBoundMs?: number;
+  /** It would fit without the times of earlier attempts, so a rehearsal may run and correct them. */
+  canRehearse?: true;
   reason: string;
   /** Absent if replication is too far behind, and from a worker of 0.4.0. */
   rehearsed?: Rehearsed;
@@ -61,6 +63,8 @@ export interface RehearsedPause {
   drainMs: number;
   /** From the end of the drain to the moment of the mark. */
   restMs: number;
+  /** What it took to give writes back. Absent in a rehearsal of a release before 0.6.0. */
+  unfenceMs?: number | undefined;
 }
 
 /** The other fences leave the descriptors alone while writers wait. */

@@ -7,7 +7,9 @@ type CutoverSettings = Pick<MigrationRequest['cutover'], 'fence' | 'maxWritePaus
 
 /** The write pause that a wave is expected to need, and the settings for which it was predicted. */
 export interface PauseForecast
-  extends CutoverSettings, Pick<CutoverForecast, 'fits' | 'predictedPauseMs' | 'neededBoundMs' | 'reason'> {
+  extends
+    CutoverSettings,
+    Pick<CutoverForecast, 'fits' | 'predictedPauseMs' | 'neededBoundMs' | 'canRehearse' | 'reason'> {
   /** The number of tables that the fence stops. */
   tables: number;
   /** False until the run has rehearsed the cutover. The forecast then comes from the numbers of tables and regions alone. */

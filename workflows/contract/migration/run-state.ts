@@ -70,8 +70,8 @@ export interface RunState {
   hasWayBackRecord?: true | undefined;
   /** The number of the last cutover attempt, or 0. */
   epoch: number;
-  /** The last rehearsal that succeeded, and for which fence and number of tables it counts. */
-  rehearsedPause?: RehearsedPause & { fence: string; tables: number };
+  /** The last rehearsal that succeeded, for which fence and number of tables it counts, and up to two such rehearsals before it. */
+  rehearsedPause?: RehearsedPause & { fence: string; tables: number; earlier?: RehearsedPause[] };
   watched: WatchMemory;
   /** When quiet hours begin or end next. */
   quietChangesAtMs?: number;

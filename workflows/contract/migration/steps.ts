@@ -173,6 +173,8 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     /** Nothing is flushed or rehearsed again. */
     recent?: RecentRehearsal | undefined;
     rehearsedPause?: RehearsedPause | undefined;
+    /** The attempt is one of `approve --rehearse`, which the times of earlier attempts alone do not refuse. */
+    isRehearsal?: boolean | undefined;
   }): Promise<CutoverForecast>;
   /** Adds the coprocessors of the fence `hold`, and proves that every region runs them. */
   installHold(input: {

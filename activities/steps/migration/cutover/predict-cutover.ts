@@ -15,8 +15,7 @@ import { measureProofShare, predictWindowMs } from '../../../migration/proof/pre
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
-import { predictCosts } from '../../../migration/forecast/cutover-costs.ts';
-import { toForecast } from '../../../migration/forecast/forecast.ts';
+import { forecastAttempt } from '../../../migration/forecast/forecast-attempt.ts';
 import { NO_REOPENING, readReopening } from '../../../migration/forecast/read-reopening.ts';
 import { readReopenTimes } from '../../../migration/forecast/reopen-times.ts';
 import { flushBeforeReopening } from '../../../migration/fencing/flush-before-reopening.ts';
@@ -53,8 +52,8 @@ export const predictCutover = defineActivity({
     if ('tooSlow' in rehearsed) return toHopeless(maxWritePauseMs, rehearsed.tooSlow);
     const windowCompareMs = isPreview ? 0 : Math.max(input.windowCompareMs, await predictWindowMs(input, world));
     const proofShare = isPreview ? undefined : await measureProofShare(input, world);
-    const costs = predictCosts({ ...input, reopening, clonedMs, windowCompareMs, proofShare }, rehearsed);
-    return { ...toForecast(costs, maxWritePauseMs), rehearsed };
+    const forecast = forecastAttempt({ ...input, reopening, clonedMs, windowCompareMs, proofShare }, rehearsed);
+    return { ...forecast, rehearsed };
   },
 });
 

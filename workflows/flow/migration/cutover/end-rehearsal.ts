@@ -2,11 +2,12 @@ import { describeRehearsal } from '../../../contract/migration/describe-pause.ts
 import type { Run } from '../run.ts';
 import type { Attempt } from './cutover-attempt.ts';
 import { giveBack } from './guarded-pause.ts';
+import { keepRehearsedPause } from './rehearsed-pauses.ts';
 
 /** The attempt has proven all that the mark needs. Writes are given back instead, and its times correct the forecast. */
 export async function endRehearsal(run: Run, attempt: Attempt): Promise<'cut-over' | 'unfenced'> {
-  const { tracker, state } = run;
-  const { epoch, fence } = attempt;
+  const { tracker } = run;
+  const { epoch } = attempt;
   const { steps = [], pausedAt = '', predictedPauseMs = 0 } = tracker.getCutover(epoch) ?? {};
   const pauseToMarkMs = Date.now() - Date.parse(pausedAt);
   // The run before a reset may have set the mark.
@@ -15,7 +16,8 @@ export async function endRehearsal(run: Run, attempt: Attempt): Promise<'cut-ove
     steps.filter(({ name }) => names.includes(name)).reduce((sum, { durationMs = 0 }) => sum + durationMs, 0);
   const [fenceMs, drainMs] = [sumMs('fence', 'disable'), sumMs('drain')];
   const restMs = Math.max(0, pauseToMarkMs - fenceMs - drainMs);
-  state.rehearsedPause = { fenceMs, drainMs, restMs, fence: fence.fence, tables: fence.tables.length };
+  const unfenceMs = tracker.getCutover(epoch)?.steps.findLast(({ name }) => name === 'unfence')?.durationMs;
+  keepRehearsedPause(run, { fenceMs, drainMs, restMs, unfenceMs });
   tracker.setCutover(epoch, { outcome: 'unfenced', pauseToMarkMs });
   tracker.update({ pauseForecast: undefined });
   tracker.notice(describeRehearsal({ pauseToMarkMs, predictedPauseMs }));

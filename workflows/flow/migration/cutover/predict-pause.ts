@@ -10,9 +10,11 @@ import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven, provenTables } from '../status/readiness.ts';
+import { getRehearsedPause } from './rehearsed-pauses.ts';
 
 interface Purpose {
   isPreview?: true;
+  isRehearsal?: boolean | undefined;
   recent?: RecentRehearsal | undefined;
 }
 
@@ -33,9 +35,7 @@ export async function predictPause(run: Run, purpose: Purpose = {}): Promise<Cut
 
 export function rehearsePause(run: Run, purpose: Purpose = {}): Promise<CutoverForecast> {
   const { request } = run.plan;
-  const { rehearsedPause } = run.state;
-  const isRehearsed =
-    rehearsedPause?.fence === request.cutover.fence && rehearsedPause.tables === getLiveWave(run).length;
+  const rehearsedPause = getRehearsedPause(run);
   return step(
     'predictCutover',
     {
@@ -46,7 +46,7 @@ export function rehearsePause(run: Run, purpose: Purpose = {}): Promise<CutoverF
       peerIds: getPeerIds(run),
       ...run.proofs.getCost(provenTables(run.tracker.status)),
       ...purpose,
-      ...(isRehearsed && { rehearsedPause }),
+      ...(rehearsedPause && { rehearsedPause }),
     },
     { summary: `predict the write pause; its limit is ${formatDuration(request.cutover.maxWritePauseMs)}` },
   );

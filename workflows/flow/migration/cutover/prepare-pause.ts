@@ -89,7 +89,7 @@ export interface ApprovalChecks {
 
 /** Refuses a pause that cannot fit before anything is fenced (H15), and compares the rows that were written meanwhile. */
 export async function preparePause(run: Run, attempt: Attempt, checks: ApprovalChecks): Promise<CutoverForecast> {
-  const { forecast, isCurrent } = await attempt.time('predict', () => predictShortest(run, checks));
+  const { forecast, isCurrent } = await attempt.time('predict', () => predictShortest(run, attempt, checks));
   run.tracker.setCutover(attempt.epoch, { predictedPauseMs: forecast.predictedPauseMs });
   if (!forecast.fits || getBoundMs(run, forecast) <= 0) throw failWith('cutover.too-slow', forecast.reason);
   if (isCurrent) await checkSwitch(run, attempt);
@@ -116,18 +116,20 @@ async function checkSwitch(run: Run, attempt: Attempt): Promise<void> {
  */
 async function predictShortest(
   run: Run,
+  { epoch }: Attempt,
   checks: ApprovalChecks,
 ): Promise<{ forecast: CutoverForecast; isCurrent?: boolean }> {
   const { rehearsal } = checks;
+  const isRehearsal = run.tracker.getCutover(epoch)?.isRehearsal;
   if (rehearsal && isTooFarBehind(rehearsal)) return { forecast: rehearsal };
   if (rehearsal?.rehearsed) {
     const isCurrent = run.proofs.unprovenMs <= CURRENT_MS;
     const unprovenMs = isCurrent ? run.proofs.unprovenMs : undefined;
-    const forecast = await predictPause(run, { recent: { ...rehearsal.rehearsed, unprovenMs } });
+    const forecast = await predictPause(run, { isRehearsal, recent: { ...rehearsal.rehearsed, unprovenMs } });
     if (forecast.fits) return { forecast, isCurrent };
   }
   for (let beforeMs = Number.POSITIVE_INFINITY; ;) {
-    const forecast = await predictPause(run);
+    const forecast = await predictPause(run, { isRehearsal });
     const { fits, predictedPauseMs } = forecast;
     if (fits || predictedPauseMs > 0.9 * beforeMs || checks.findLapse() !== undefined) return { forecast };
     beforeMs = predictedPauseMs;

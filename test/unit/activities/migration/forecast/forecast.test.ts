@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { predictCosts, UNREHEARSED } from '../../../../../activities/migration/forecast/cutover-costs.ts';
 import { toForecast } from '../../../../../activities/migration/forecast/forecast.ts';
+import { forecastAttempt } from '../../../../../activities/migration/forecast/forecast-attempt.ts';
 import { readReopening } from '../../../../../activities/migration/forecast/read-reopening.ts';
 import { predictReopenPausesMs } from '../../../../../activities/migration/forecast/reopening.ts';
 import { mintRetainingPeerId } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
@@ -101,6 +102,22 @@ describe('predictCosts', () => {
   test('a slow reopening of the marker table: no fence is predicted to be faster', () => {
     const { fenceMs, unfenceMs } = predictCosts(createWave({}), { ...rehearsed, reopenMs: 20_000 });
     expect(Math.min(fenceMs, unfenceMs)).toBeGreaterThanOrEqual(20_000);
+  });
+});
+
+describe('forecastAttempt', () => {
+  const wave = createWave({ tables: 12, regions: 11 });
+  const afterStall = { ...wave, reopening: { ...wave.reopening, slowdown: 3, scopeSlowdown: 1 } };
+
+  test('a slow READONLY fence refuses the next cutover, but no rehearsal', () => {
+    expect(forecastAttempt(afterStall, UNREHEARSED)).toMatchObject({ fits: false, canRehearse: true });
+    expect(forecastAttempt({ ...afterStall, isRehearsal: true }, UNREHEARSED).fits).toBe(true);
+  });
+
+  test('a rehearsal keeps the measured time to give writes back, while that leaves room for its pause', () => {
+    const rehearsedPause = { fenceMs: 20_000, drainMs: 0, restMs: 0, unfenceMs: 12_000 };
+    const input = { ...createWave({ fence: 'hold' }), rehearsedPause, isRehearsal: true };
+    expect(forecastAttempt(input, UNREHEARSED)).toMatchObject({ fits: true, predictedUnfenceMs: 12_000 });
   });
 });
 

@@ -1,0 +1,27 @@
+/** The times of a run's last rehearsals. Among many servers one that stalls is ordinary, so no single rehearsal decides for long. */
+import type { RehearsedPause } from '../../../contract/migration/fencing.ts';
+import { getLiveWave, type Run } from '../run.ts';
+
+export function keepRehearsedPause(run: Run, pause: RehearsedPause): void {
+  const earlier = listRehearsedPauses(run).slice(-2);
+  const { fence } = run.plan.request.cutover;
+  run.state.rehearsedPause = { ...pause, fence, tables: getLiveWave(run).length, earlier };
+}
+
+/** The median of the last three. Of two, either could be the exception, so the newer one counts. */
+export function getRehearsedPause(run: Run): RehearsedPause | undefined {
+  const pauses = listRehearsedPauses(run);
+  return pauses.length < 3 ? pauses.at(-1) : pauses.toSorted((a, b) => toTotalMs(a) - toTotalMs(b))[1];
+}
+
+/** Oldest first. Rehearsals with another fence or another number of tables do not count. */
+function listRehearsedPauses(run: Run): RehearsedPause[] {
+  const { rehearsedPause } = run.state;
+  if (rehearsedPause === undefined) return [];
+  const { fence, tables, earlier = [], ...last } = rehearsedPause;
+  return fence === run.plan.request.cutover.fence && tables === getLiveWave(run).length ? [...earlier, last] : [];
+}
+
+function toTotalMs({ fenceMs, drainMs, restMs, unfenceMs = fenceMs }: RehearsedPause): number {
+  return fenceMs + drainMs + restMs + unfenceMs;
+}
