@@ -81,5 +81,5 @@ export function findUnrolled(before: WalFolders, now: WalFolders): string | unde
           ({ server, group, startedMs }) => server === wal.server && group === wal.group && startedMs > wal.startedMs,
         ),
     );
-  return old && `${old.server} still writes ${old.name}`;
+  return old && `${old.server} still writes its old WAL`;
 }

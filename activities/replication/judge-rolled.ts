@@ -1,3 +1,4 @@
+import { plural } from '../../workflows/contract/quantities.ts';
 import type { PeerQueues } from '../hbase/cluster.ts';
 
 /** What a server's WAL group was writing after the roll. Everything older must leave the queue. */
@@ -29,8 +30,12 @@ export function judgeRolled(before: WalFolders, now: WalFolders): RollJudgement 
   const walsNow = now.newestWals.filter(isDataWal);
   const live = new Set(now.liveServers);
   const walsBefore = before.newestWals.filter((wal) => isDataWal(wal) && live.has(wal.server));
-  const waiting = walsBefore.find((old) => !walsNow.some((wal) => isNewer(wal, old)));
-  if (waiting) return { waiting: `${waiting.server} still writes ${waiting.name}` };
+  const unrolled = walsBefore.filter((old) => !walsNow.some((wal) => isNewer(wal, old)));
+  const late = [...new Set(unrolled.map(({ server }) => server))];
+  if (late.length > 0)
+    return {
+      waiting: `${live.size - late.length} of ${plural(live.size, 'server')} rolled; ${late[0]} still writes its old WAL`,
+    };
   const silent = now.liveServers.find((server) => !walsNow.some((wal) => wal.server === server));
   if (silent !== undefined) return { waiting: `${silent} shows no WAL` };
   const rolled = walsNow.filter(({ server }) => live.has(server));

@@ -27,6 +27,9 @@ import { ENDED } from '../../workflows/contract/run.ts';
 
 export { isAttended };
 
+/** A migration is followed for hours, often in a log, where no terminal wraps a line. */
+const MAX_LINE_LENGTH = 160;
+
 type MigrationFollowing = Following<AttendedMigration, UnattendedMigration>;
 
 type AskedRun = Pick<WatchedRun, 'connected' | 'workflowId'> & { context: Pick<WatchedRun['context'], 'nowMs'> };
@@ -67,6 +70,7 @@ function toFollowing(watch: WatchedRun): MigrationFollowing {
   return {
     read: () => readAnyView(watch),
     draw: drawStatus,
+    maxLineLength: MAX_LINE_LENGTH,
     drawUnattended: (view) => ({ full: formatUnattendedMigration(view), line: formatUnattendedMigrationLine(view) }),
     comeBack: `temporal-hbase status ${toShellWord(watch.workflowId)} --watch`,
   };

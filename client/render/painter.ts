@@ -1,7 +1,6 @@
 import { clearScreenDown, moveCursor } from 'node:readline';
-import { splitAtShellCommands } from '../../workflows/contract/shell-advice.ts';
 import type { AppContext } from '../terminal/context.ts';
-import type { Output } from '../terminal/output.ts';
+import { type Layout, type Output, toLines } from '../terminal/output.ts';
 import type { Picture } from './picture.ts';
 
 /** A log gets a line about progress at most so often. */
@@ -14,20 +13,24 @@ export interface Painter {
 }
 
 /** A live view on a terminal, and a log in a pipe. The log goes to stderr when stdout must hold a document. */
-export function createPainter(context: AppContext, output: Output, { isQuiet = false } = {}): Painter {
+export function createPainter(
+  context: AppContext,
+  output: Output,
+  { isQuiet = false, ...layout }: Layout & { isQuiet?: boolean } = {},
+): Painter {
   if (isQuiet) return createQuietPainter(output);
-  if (output.isJson) return createLogPainter(context, (line) => output.note(line));
-  if (!context.isTerminal) return createLogPainter(context, (line) => output.line(line));
-  return createLivePainter(context.process.stdout as NodeJS.WriteStream, output);
+  if (output.isJson) return createLogPainter(context, (line) => output.note(line, layout));
+  if (!context.isTerminal) return createLogPainter(context, (line) => output.line(line, layout));
+  return createLivePainter(context.process.stdout as NodeJS.WriteStream, output, layout);
 }
 
-function createLivePainter(stream: NodeJS.WriteStream, output: Output): Painter {
+function createLivePainter(stream: NodeJS.WriteStream, output: Output, layout: Layout): Painter {
   let height = 0;
   return {
     paint({ full }) {
       if (height > 0) moveCursor(stream, 0, -height);
       clearScreenDown(stream);
-      const lines = full.flatMap((text) => splitAtShellCommands(output.toTyped(text)));
+      const lines = full.flatMap((text) => toLines(output.toTyped(text), layout));
       stream.write(`${lines.join('\n')}\n`);
       // The terminal wraps a long line itself, so that a command in it can be copied whole. The next picture goes up as far.
       const width = stream.columns ?? 120;

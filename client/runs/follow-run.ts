@@ -6,7 +6,7 @@ import { requireReplayable, type UnattendedRun } from '../temporal/read-unattend
 import { toReportedFailure } from '../temporal/reported-failure.ts';
 import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
 import type { AppContext } from '../terminal/context.ts';
-import type { Output } from '../terminal/output.ts';
+import type { Layout, Output } from '../terminal/output.ts';
 import { ENDED } from '../../workflows/contract/run.ts';
 
 const POLL_MS = 1_000;
@@ -29,7 +29,7 @@ interface AttendedRun {
 }
 
 /** How one kind of run is read and drawn, and how long it is followed. */
-export interface Following<Attended, Unattended> {
+export interface Following<Attended, Unattended> extends Layout {
   read(): Promise<Attended | Unattended>;
   draw(view: Attended): Picture;
   drawUnattended(view: Unattended): Pick<Picture, 'full' | 'line'>;

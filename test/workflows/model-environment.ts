@@ -32,8 +32,8 @@ export interface ModelEnvironment {
   temporal: WorkflowEnvironment['temporal'];
   /** The same server, for steps that are stubs. */
   plain: WorkflowEnvironment;
-  /** A world of its own, and a worker that serves it while `use` runs. `slots`: steps at once. */
-  withWorld(use: (site: Site) => Promise<void>, options?: { slots?: number }): Promise<void>;
+  /** A world of its own, and a worker that serves it while `use` runs. `slots`: steps at once. `servers`: of each cluster. */
+  withWorld(use: (site: Site) => Promise<void>, options?: { slots?: number; servers?: number }): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -61,10 +61,11 @@ export interface Site {
 export async function startModelEnvironment(options: EnvironmentOptions = {}): Promise<ModelEnvironment> {
   const env = await startWorkflowEnvironment(options);
   const workflowBundle = { code: env.bundledCode };
-  const withWorld: ModelEnvironment['withWorld'] = async (use, { slots = 100 } = {}) => {
+  const withWorld: ModelEnvironment['withWorld'] = async (use, { slots = 100, servers = 1 } = {}) => {
     const clock = createRealClock(10);
     const random = createRandom(1);
-    const world = createModelWorld({ clusters: ['old', 'new'], clock, random, traits: TRAITS });
+    const traits = { rollDelayMs: 200, servers };
+    const world = createModelWorld({ clusters: ['old', 'new'], clock, random, traits: { old: traits, new: traits } });
     const faults: Site['faults'] = { decide: () => ({ kind: 'none' }) };
     const switched: string[] = [];
     const commands: Site['commands'] = new Map();
@@ -132,8 +133,6 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
   };
   return { temporal: env.temporal, plain: env, withWorld, stop: () => env.stop() };
 }
-
-const TRAITS = { old: { rollDelayMs: 200, servers: 1 }, new: { rollDelayMs: 200, servers: 1 } };
 
 export async function addTables(source: ModelMember, names: readonly string[]): Promise<void> {
   source.state.namespaces.add('shop');

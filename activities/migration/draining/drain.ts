@@ -127,7 +127,7 @@ async function look(state: Drain, rolled: RolledWal[]): Promise<Pass | 'roll-aga
   const listed = await readQueues(state);
   if (!listed) return undefined;
   const judged = listed.map((queues, at) => judgeDrained({ peerId: state.peerIds[at] ?? '', queues, rolled }));
-  state.last = { missing: judged.flatMap(({ missing }) => missing) };
+  state.last = { missing: [...new Set(judged.flatMap(({ missing }) => missing))] };
   if (judged.some(({ rollAgain }) => rollAgain)) {
     await pause(state);
     return 'roll-again';

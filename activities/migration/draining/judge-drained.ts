@@ -1,4 +1,5 @@
 import type { PeerId } from '../../../workflows/contract/names.ts';
+import { plural } from '../../../workflows/contract/quantities.ts';
 import type { PeerQueues } from '../../hbase/cluster.ts';
 import { isDataWal, type RolledWal } from '../../replication/judge-rolled.ts';
 
@@ -111,13 +112,20 @@ function findUnrolledGroups({ peerId, queues, rolled }: DrainQuestion): string[]
   return [...new Set(unknown.map(({ server, group }) => `group ${group} on ${server} was not rolled`))];
 }
 
-function findOldWals({ queues: { queues }, rolled }: DrainQuestion): string[] {
+/** The slowest server is the one with the most WALs left, or else with the oldest one. */
+function findOldWals({ queues: { queues, liveServers }, rolled }: DrainQuestion): string[] {
   const startedMs = new Map(rolled.map((one) => [toGroupKey(one), one.startedMs]));
-  return queues.flatMap(({ server, wals }) =>
-    wals
-      .filter(({ group, startedMs: at }) => !(at >= (startedMs.get(toGroupKey({ server, group })) ?? Infinity)))
-      .map(({ name }) => `WAL ${name} on ${server} is from before the roll`),
-  );
+  const old = queues
+    .flatMap(({ server, wals }) => wals.map((wal) => ({ ...wal, server })))
+    .filter((wal) => !(wal.startedMs >= (startedMs.get(toGroupKey(wal)) ?? Infinity)))
+    .toSorted((a, b) => a.startedMs - b.startedMs);
+  const byServer = Map.groupBy(old, ({ server }) => server);
+  const [slowest] = [...byServer].toSorted(([, a], [, b]) => b.length - a.length);
+  if (slowest === undefined) return [];
+  const [server, wals] = slowest;
+  const done = liveServers.filter((live) => !byServer.has(live)).length;
+  const left = `${plural(wals.length, 'WAL')} from before the roll`;
+  return [`${done} of ${plural(liveServers.length, 'server')} done; the slowest, ${server}, has ${left}`];
 }
 
 /** The WAL folder no longer shows what the roll showed: it was read in a wrong place, or something was removed. */

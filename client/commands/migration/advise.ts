@@ -2,7 +2,7 @@ import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
 import { planRemaining } from '../../migration/plan-remaining.ts';
 import { adviseTables, formatAdvice, toAdviceDocument } from '../../render/migration/advice.ts';
-import { formatDependents, formatTables, formatVerdict } from '../../render/migration/estate.ts';
+import { formatDependents, formatTables, formatVerdict, needsSummary } from '../../render/migration/estate.ts';
 import { requireWorker } from '../../temporal/require-worker.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
 import { readMigration, REQUEST_FLAGS, type RequestFlags } from './request-flags.ts';
@@ -24,7 +24,12 @@ export const adviseCommand = defineCommand<Pick<RequestFlags, 'input' | 'source'
     const preflights = await planRemaining(client, request, estate.tables);
     const advice = adviseTables(preflights, [request.source, request.target]);
     output.document(toAdviceDocument(advice, estate));
-    const parts = [formatTables(estate), formatAdvice(advice), formatDependents(estate), formatVerdict(estate)];
+    const parts = [
+      formatTables(estate),
+      formatAdvice(advice, { isSummary: needsSummary(estate) }),
+      formatDependents(estate),
+      formatVerdict(estate),
+    ];
     for (const line of parts.flatMap((part) => (part.length === 0 ? [] : ['', ...part])).slice(1)) output.line(line);
     const isInRun = estate.tables.some(({ isAsked, state }) => isAsked && state === 'in-run');
     return preflights.problems.length > 0 || isInRun ? FAILURES['preflight.failed'].exit : 0;

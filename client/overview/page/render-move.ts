@@ -11,11 +11,11 @@ import {
   formatDuration,
   formatShortTime,
   formatSince,
-  formatSome,
   plural,
 } from '../../../workflows/contract/quantities.ts';
 import { escapeHtml } from '../../render/html.ts';
 import { forecastCopy, sumBytes } from '../../render/migration/forecast-copy.ts';
+import { formatTableNames, MAX_LISTED_TABLES } from '../../render/migration/many-tables.ts';
 import { formatStatus, type StatusView } from '../../render/migration/migration-status.ts';
 import { formatPause } from '../../render/migration/pause-forecast.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
@@ -55,7 +55,6 @@ const RECIPES: Record<'migration' | 'replication', readonly Recipe[]> = {
 
 const SHIPPING: ReadonlySet<MigrationPhase> = new Set(['catching-up', 'verifying', 'awaiting-approval', 'replicating']);
 const MOST_TROUBLES = 5;
-const MOST_TABLES = 20;
 const MOST_STEPS = 4;
 
 export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; toTyped: ToTyped }): string {
@@ -66,7 +65,8 @@ export function renderMove(run: JudgedRun, { nowMs, toTyped }: { nowMs: number; 
   const more = troubles.length > MOST_TROUBLES ? [`and ${troubles.length - MOST_TROUBLES} more`] : [];
   // The last comparison after an approval is part of the cutover.
   const isApproved = view?.status.approvedBy !== undefined && SHIPPING.has(view.status.phase);
-  const lines = view && formatStatus(view).flatMap((line) => splitAtShellCommands(toTyped(line)).map(escapeHtml));
+  const lines =
+    view && formatStatus(view, Infinity).flatMap((line) => splitAtShellCommands(toTyped(line)).map(escapeHtml));
   return [
     `<article id="${toId('run', run.workflowId)}" class="card ${run.state}">`,
     `<h3>${renderBadge(run.state)} ${renderLink(run.detailsLink, run.workflowId)} <small>${escapeHtml(about)}</small></h3>`,
@@ -125,7 +125,9 @@ function renderFigures(view: StatusView, { run, toTyped }: { run: JudgedRun; toT
   const hasLag = SHIPPING.has(phase) || run.lags.length > 0;
   const wave = status.tables.filter(({ leftOutBy }) => leftOutBy === undefined).map(({ table }) => table);
   return [
-    wave.length === 0 ? '' : `<p>Tables: ${escapeHtml(formatSome(wave, MOST_TABLES))}</p>`,
+    wave.length === 0
+      ? ''
+      : `<p>Tables: ${escapeHtml(wave.length > MAX_LISTED_TABLES ? formatTableNames(wave) : wave.join(', '))}</p>`,
     ...advice.map((text) => renderTrouble(toTyped(text))),
     ...[
       describeWayBack(status) ?? [],

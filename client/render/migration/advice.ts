@@ -3,6 +3,7 @@ import type { Estate } from '../../../workflows/contract/migration/estate.ts';
 import type { MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { PreflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import { formatBytes, plural } from '../../../workflows/contract/quantities.ts';
+import { formatTableNames } from './many-tables.ts';
 
 /** How a table gets to another cluster. */
 const WAYS = {
@@ -64,6 +65,13 @@ export interface Advice {
   loses: string;
 }
 
+/** Advice with what the text needs to group it. The document has neither. */
+export interface GroupableAdvice extends Advice {
+  /** The codes of the findings behind it. It is empty if nothing speaks against a migration. */
+  codes?: string;
+  sizeBytes?: number;
+}
+
 /** What a problem is about, if it is one table and not a cluster. */
 export function getTableOf({ field }: Problem, clusters: readonly string[]): string | undefined {
   const subject = field.split(' ')[1];
@@ -76,7 +84,7 @@ const getCodeOf = ({ field }: Problem): string => field.split(' ')[0] ?? '';
 export function adviseTables(
   { plans, problems }: Preflights,
   clusters: readonly [source: string, target: string],
-): Advice[] {
+): GroupableAdvice[] {
   const onBoth = new Set(
     problems.filter((one) => MAY_BE_IN_USE.has(getCodeOf(one))).flatMap((one) => getTableOf(one, clusters) ?? []),
   );
@@ -87,9 +95,13 @@ export function adviseTables(
   return [
     ...plans.flatMap((plan) => adviseOnTime(plan, plans.length > 1)),
     ...plans.flatMap(adviseOnPlanned),
-    ...advised.map((problem): Advice => {
+    ...advised.map((problem): GroupableAdvice => {
       const table = getTableOf(problem, clusters);
-      return { ...(table === undefined ? {} : { table }), ...adviseOnProblem(problem, clusters[1]) };
+      return {
+        ...(table === undefined ? {} : { table }),
+        ...adviseOnProblem(problem, clusters[1]),
+        codes: getCodeOf(problem),
+      };
     }),
   ];
 }
@@ -101,7 +113,7 @@ function adviseOnTime({ tables, findings }: MigrationPlan, isPart: boolean): Adv
     .map(({ message }) => ({ way: 'migrate', why: `${part}${message}`, loses: WAYS.migrate.loses }));
 }
 
-function adviseOnPlanned({ tables, findings }: MigrationPlan): Advice[] {
+function adviseOnPlanned({ tables, findings }: MigrationPlan): GroupableAdvice[] {
   const warnings = Map.groupBy(
     findings.filter(({ level }) => level === 'warn'),
     ({ table }) => table,
@@ -109,7 +121,15 @@ function adviseOnPlanned({ tables, findings }: MigrationPlan): Advice[] {
   return tables.map(({ table, sizeBytes }) => {
     const warned = warnings.get(table)?.map(({ message }) => message);
     const why = `${formatBytes(sizeBytes)}, ${warned ? `with a warning: ${warned.join(' ')}` : 'nothing speaks against it'}`;
-    return { table, way: 'migrate', why, loses: warned ? 'what the warning names' : WAYS.migrate.loses };
+    const codes = [...new Set(warnings.get(table)?.map(({ code }) => code))].join();
+    return {
+      table,
+      way: 'migrate',
+      why,
+      loses: warned ? 'what the warning names' : WAYS.migrate.loses,
+      codes,
+      sizeBytes,
+    };
   });
 }
 
@@ -135,18 +155,34 @@ const toNone = (why: string): AdviceEntry => ({ way: 'none', why, loses: 'nothin
  * Programs written for earlier releases take each entry for advice on the tables of their request. So the estate is a key of
  * the first entry, and has no entry of its own.
  */
-export function toAdviceDocument(advice: readonly Advice[], estate: Estate): AdviceEntry[] {
+export function toAdviceDocument(advice: readonly GroupableAdvice[], estate: Estate): AdviceEntry[] {
+  const entries = advice.map(({ codes: _codes, sizeBytes: _sizeBytes, ...entry }) => entry);
   const elsewhere = estate.tables
     .filter(({ isAsked, state }) => isAsked && state !== 'remaining')
     .map(({ table, where }): AdviceEntry => ({ table, ...toNone(where) }));
-  const [first = toNone(`${estate.count.source} has no table`), ...others] = [...advice, ...elsewhere];
+  const [first = toNone(`${estate.count.source} has no table`), ...others] = [...entries, ...elsewhere];
   return [{ ...first, estate }, ...others];
 }
 
-export function formatAdvice(advice: readonly Advice[]): string[] {
-  return advice.flatMap(({ table = 'all tables', way, why, loses }) => [
-    `${table}: ${WAYS[way].command}`,
-    `  why:   ${why}`,
+/** Tables that nothing speaks against share one entry. In a summary, so do those with the same kinds of findings. */
+export function formatAdvice(advice: readonly GroupableAdvice[], { isSummary = false } = {}): string[] {
+  const groups = Map.groupBy(advice, ({ table, way, codes }, at) =>
+    table !== undefined && (isSummary || codes === '') ? `${way} ${codes}` : at,
+  );
+  return [...groups.values()].flatMap(([first, ...others]) => (first ? formatGroup(first, others) : []));
+}
+
+function formatGroup(first: GroupableAdvice, others: readonly GroupableAdvice[]): string[] {
+  const { table = 'all tables', way, why, loses, codes } = first;
+  const tables = [...new Set([table, ...others.flatMap((one) => one.table ?? [])])];
+  const sizeBytes = [first, ...others].reduce((sum, one) => sum + (one.sizeBytes ?? 0), 0);
+  const whyOfAll =
+    codes === ''
+      ? `${formatBytes(sizeBytes)} in all, nothing speaks against them`
+      : `e.g. ${why.includes(table) ? '' : `${table}: `}${why}`;
+  return [
+    `${tables.length > 1 ? `${tables.length} tables (${formatTableNames(tables)})` : table}: ${WAYS[way].command}`,
+    `  why:   ${others.length > 0 ? whyOfAll : why}`,
     `  loses: ${loses}`,
-  ]);
+  ];
 }

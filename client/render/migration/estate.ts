@@ -3,23 +3,75 @@ import {
   type EstateFolder,
   type EstatePeer,
   type EstateSchedule,
+  type EstateState,
+  type EstateTable,
   formatMoveCount,
 } from '../../../workflows/contract/migration/estate.ts';
 import { formatBytes, formatDuration, plural } from '../../../workflows/contract/quantities.ts';
 import { formatColumns } from '../columns.ts';
+import { countByState, groupByNamespace, MAX_LISTED_TABLES } from './many-tables.ts';
 
-export function formatTables({ count, tables }: Estate): string[] {
-  const rows = tables.map(({ table, where, requests }) => [
-    table,
-    ...[requests?.readsPerSecond, requests?.writesPerSecond, requests?.readsSoFar].map((one) => String(one ?? '-')),
-    where,
-  ]);
+/** A request for up to this many tables of a large estate asks for a row and for the advice of each. */
+const MAX_ASKED_TABLES = 25;
+const MAX_NAMESPACES = 8;
+const RATES = ['readsPerSecond', 'writesPerSecond', 'readsSoFar'] as const;
+const STATES: Record<EstateState, string> = {
+  moved: 'moved',
+  'in-run': 'in a run',
+  remaining: 'remaining',
+  copy: 'standby or stale',
+};
+
+/** Whether the request is about so many tables that they are counted and grouped. */
+export function needsSummary({ tables }: Estate): boolean {
+  return tables.filter(({ isAsked }) => isAsked).length > MAX_ASKED_TABLES;
+}
+
+export function formatTables(estate: Estate): string[] {
+  const { count, tables } = estate;
+  const total = `${count.source} has ${formatMoveCount(count)}`;
   const unlisted = count.moved + count.inRun + count.remaining + count.copies - tables.length;
-  return [
-    ...(rows.length === 0 ? [] : formatColumns([['table', 'reads/s', 'writes/s', 'reads so far', 'state'], ...rows])),
-    ...(unlisted === 0 ? [] : [`${unlisted} more tables are counted, but not listed. Narrower patterns show them.`]),
-    `${count.source} has ${formatMoveCount(count)}`,
-  ];
+  const beyond =
+    unlisted === 0 ? [] : [`${unlisted} more tables are counted, but not listed. Narrower patterns show them.`];
+  if (needsSummary(estate)) {
+    const more = `--tables with up to ${MAX_ASKED_TABLES} of them shows each; --json shows all.`;
+    return [...formatRates('namespace', toNamespaceRows(tables)), ...beyond, `${total}. ${more}`];
+  }
+  const shown = tables.length <= MAX_LISTED_TABLES ? tables : tables.filter(({ isAsked }) => isAsked);
+  const rows = shown.map((one) => [one.table, ...sumRates([one]), one.where]);
+  return [...formatRates('table', rows), ...beyond, total];
+}
+
+function formatRates(subject: string, rows: string[][]): string[] {
+  return rows.length === 0 ? [] : formatColumns([[subject, 'reads/s', 'writes/s', 'reads so far', 'state'], ...rows]);
+}
+
+/** The namespaces with the fewest tables share the last row. */
+function toNamespaceRows(tables: readonly EstateTable[]): string[][] {
+  const groups = [...groupByNamespace(tables)].toSorted(([, a], [, b]) => b.length - a.length);
+  const rest = groups.length > MAX_NAMESPACES ? groups.splice(MAX_NAMESPACES - 1) : [];
+  const others =
+    rest.length === 0
+      ? []
+      : [
+          toSumRow(
+            `${rest.length} others`,
+            rest.flatMap(([, own]) => own),
+          ),
+        ];
+  return [...groups.map(([namespace, own]) => toSumRow(namespace, own)), ...others];
+}
+
+function toSumRow(name: string, tables: readonly EstateTable[]): string[] {
+  return [name, ...sumRates(tables), countByState(tables.map(({ state }) => STATES[state]))];
+}
+
+function sumRates(tables: readonly EstateTable[]): string[] {
+  const counted = tables.flatMap(({ requests }) => requests ?? []);
+  // A rate has one decimal, but a sum of such numbers can have many.
+  const sum = (rate: (typeof RATES)[number]): number =>
+    Number(counted.reduce((all, one) => all + one[rate], 0).toFixed(1));
+  return RATES.map((rate) => (counted.length === 0 ? '-' : String(sum(rate))));
 }
 
 export function formatDependents({ count, peers, schedules, folders }: Estate): string[] {

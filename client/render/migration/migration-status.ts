@@ -9,18 +9,20 @@ import { formatFailed } from '../failed.ts';
 import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
 import type {
   MigrationStatus,
+  TablePhase,
   TableStatus,
   VerificationVerdict,
 } from '../../../workflows/contract/migration/status.ts';
 import type { PendingStep } from '../../temporal/read-pending.ts';
 import { forecastCopy, sumBytes } from './forecast-copy.ts';
+import { countByState, foldAlike, MAX_LISTED_TABLES } from './many-tables.ts';
 import { formatPause } from './pause-forecast.ts';
 import { toCommands } from './to-commands.ts';
 import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
 import { formatNotice, type Picture, toState } from '../picture.ts';
 import type { Blocker } from '../../../workflows/contract/findings.ts';
-import { formatBytes, formatDuration, formatSince } from '../../../workflows/contract/quantities.ts';
+import { formatBytes, formatDuration, formatSince, plural } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { describePhase, describeWait, describeWork } from '../progress.ts';
 
@@ -40,7 +42,10 @@ export function drawStatus(view: StatusView): Picture {
 }
 
 /** The whole status as lines. Pure: what `status`, `status --watch` and the demo paint. */
-export function formatStatus({ status, progress, pending, nowMs }: StatusView): string[] {
+export function formatStatus(
+  { status, progress, pending, nowMs }: StatusView,
+  maxTables = MAX_LISTED_TABLES,
+): string[] {
   return [
     `${status.workflowId}: ${describePhase(status, nowMs)}${status.paused ? ' (paused)' : ''}`,
     `  ${status.source} → ${status.target}${status.runId ? `, run ${status.runId}` : ''}`,
@@ -49,35 +54,42 @@ export function formatStatus({ status, progress, pending, nowMs }: StatusView): 
     ...formatFailover(status),
     ...(status.changedCutover ? [`  ${describeCutoverChange(status.changedCutover)}`] : []),
     ...formatCopyForecast(status, progress),
-    ...formatColumns(status.tables.map((table) => formatTable(table, nowMs))).map((line) => `  ${line}`),
-    ...(status.leftBehind ?? []).map(({ table, by }) => `  ${table} was left on ${status.source} by ${by}`),
-    ...progress.filter(isWorthShowing).map((step) => `  now: ${formatProgress(step)}`),
-    ...pending.filter(isTryingAgain).map((step) => `  trying: ${formatTrying(step, nowMs)}`),
+    ...[
+      ...formatTables(status.tables, { nowMs, maxTables }),
+      ...formatLeftBehind(status),
+      ...formatSteps({ progress, pending, nowMs }),
+    ].map((line) => `  ${line}`),
     ...formatReplication(status),
-    ...status.blockers.map((blocker) => `  ${formatBlocker(blocker, status.workflowId, nowMs)}`),
+    ...formatBlockers(status, nowMs).map((line) => `  ${line}`),
     ...formatPause(status).map((line) => `  ${line}`),
     ...formatLocality(status).map((line) => `  ${line}`),
     ...formatSwitch(status),
     ...(status.canCutOver ? formatWayBackAhead(status) : []).map((line) => `  ${line}`),
     ...formatApproval(status),
-    ...status.residues.map((residue) => `  left on purpose: ${formatResidue(residue)}`),
+    ...formatResidues(status).map((line) => `  ${line}`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
     ...formatNotes(status).slice(-3),
     ...formatFailed(status.failure),
   ];
 }
 
+/** Longer names of tables would push the news out of sight. */
+const MAX_NAMES_LENGTH = 60;
+
 /** One line, for pipes and logs: the state and its reason. */
 export function formatStatusLine({ status, progress, pending, nowMs }: StatusView): string {
-  const reasons = status.blockers.map(({ code, since }) => `${code} (for ${formatSince(since, nowMs)})`);
+  const reasons = [...Map.groupBy(status.blockers, ({ code }) => code)].map(([code, blockers]) => {
+    const [since = ''] = blockers.map((blocker) => blocker.since).toSorted();
+    return `${code} (${blockers.length > 1 ? `${blockers.length} times, ` : ''}for ${formatSince(since, nowMs)})`;
+  });
   const bytes = sumBytes(status.tables);
   const copy = forecastCopy(status, progress);
-  const tables = status.tables.map(({ table, phase }) => `${table}=${phase}`).join(' ');
+  const named = status.tables.map(({ table, phase }) => `${table}=${phase}`).join(' ');
   const active = progress.find(({ step }) => !BACKGROUND.has(step));
   const trying = pending.find(isTryingAgain);
   return [
     status.phase,
-    tables,
+    named.length <= MAX_NAMES_LENGTH ? named : countTables(status.tables),
     bytes === undefined ? '' : `copied ${formatBytes(bytes.copiedBytes)}/${formatBytes(bytes.sizeBytes)}`,
     copy === undefined ? '' : `about ${formatDuration(copy.leftMs)} left`,
     status.backlog?.probeLagMs === undefined ? '' : `lag ${formatDuration(status.backlog.probeLagMs)}`,
@@ -136,6 +148,74 @@ function formatCopyForecast(status: MigrationStatus, progress: StepProgress[]): 
   if (copy === undefined) return [];
   const done = `${formatBytes(copy.copiedBytes)} of ${formatBytes(copy.sizeBytes)}`;
   return [`  copied ${done}, ${formatBytes(copy.bytesPerSecond)}/s, about ${formatDuration(copy.leftMs)} left`];
+}
+
+function countTables(tables: readonly TableStatus[]): string {
+  const states = tables.map(({ phase, leftOutBy }) => (leftOutBy === undefined ? phase : 'left out'));
+  const count = plural(tables.length, 'table');
+  return new Set(states).size === 1 ? `${count} ${states[0]}` : `${count}: ${countByState(states)}`;
+}
+
+const TROUBLED: ReadonlySet<TablePhase> = new Set(['mismatch', 'quarantined']);
+const AT_REST: ReadonlySet<TablePhase> = new Set(['waiting', 'restored', 'verified', 'cut-over']);
+
+/** Many tables are counted. Then only those have a row that are in trouble, that are being copied, or that were left out. */
+function formatTables(tables: TableStatus[], { nowMs, maxTables }: { nowMs: number; maxTables: number }): string[] {
+  const toRows = (shown: TableStatus[]): string[] => formatColumns(shown.map((table) => formatTable(table, nowMs)));
+  if (tables.length <= maxTables) return toRows(tables);
+  const notable = tables
+    .filter(({ phase, leftOutBy }) => !AT_REST.has(phase) || leftOutBy !== undefined)
+    .toSorted((a, b) => toRank(a) - toRank(b));
+  const rows = toRows(notable.slice(0, maxTables)).map((row) => `  ${row}`);
+  return [`${countTables(tables)} (--json lists each)`, ...rows];
+}
+
+function toRank({ phase, leftOutBy }: TableStatus): number {
+  if (leftOutBy !== undefined) return 2;
+  return TROUBLED.has(phase) ? 0 : 1;
+}
+
+function formatLeftBehind({ leftBehind = [], source }: MigrationStatus): string[] {
+  return foldAlike(
+    leftBehind.map(({ table, by }) => ({ table, kind: by, line: `${table} was left on ${source} by ${by}` })),
+  );
+}
+
+function formatSteps({ progress, pending, nowMs }: Omit<StatusView, 'status'>): string[] {
+  const running = progress.filter(isWorthShowing).map((step) => `now: ${formatProgress(step)}`);
+  const trying = pending.filter(isTryingAgain).map((step) => ({
+    table: step.table,
+    kind: `${step.step} ${step.state} ${step.lastFailure?.message}`,
+    line: `trying: ${formatTrying(step, nowMs)}`,
+  }));
+  const more = running.length - MAX_LISTED_TABLES;
+  return [
+    ...running.slice(0, MAX_LISTED_TABLES),
+    ...(more > 0 ? [`now: ${plural(more, 'more step')}`] : []),
+    ...foldAlike(trying),
+  ];
+}
+
+function formatBlockers({ blockers, workflowId }: MigrationStatus, nowMs: number): string[] {
+  return foldAlike(
+    blockers.map((blocker) => ({
+      table: blocker.table,
+      kind: `${blocker.code} ${blocker.message} ${blocker.fix}`,
+      line: formatBlocker(blocker, workflowId, nowMs),
+    })),
+  );
+}
+
+/** A residue names its table only in its text, as in `fence shop:orders: it stays fenced`. */
+function formatResidues({ residues, tables }: MigrationStatus): string[] {
+  const names = new Set(tables.map(({ table }) => table));
+  return foldAlike(
+    residues.map((residue) => {
+      const [, subject = ''] = /^\S+ (\S+): /.exec(residue.what) ?? [];
+      const line = `left on purpose: ${formatResidue(residue)}`;
+      return { table: names.has(subject) ? subject : undefined, kind: `${residue.cluster} ${line}`, line };
+    }),
+  );
 }
 
 function formatTable(table: TableStatus, nowMs: number): string[] {

@@ -23,7 +23,7 @@ describe('judgeRolled', () => {
 
   test('waiting: the call has returned, but one server still writes the old WAL', () => {
     expect(judgeRolled(before, folders(['a', 'b'], wal('a', 11), wal('b', 20)))).toEqual({
-      waiting: 'b still writes b.g.20',
+      waiting: '1 of 2 servers rolled; b still writes its old WAL',
     });
   });
 

@@ -53,16 +53,34 @@ describe('judgeDrained', () => {
     const queues = [queue('a', [wal('a', 99), wal('a', 100)]), queue('b', [wal('b', 200)])];
     expect(judge({ queues })).toMatchObject({
       drained: false,
-      missing: ['WAL a.99 on a is from before the roll'],
+      missing: ['1 of 2 servers done; the slowest, a, has 1 WAL from before the roll'],
       rollAgain: false,
     });
+  });
+
+  test('not drained: 30 servers are counted, and the one with the most WALs left is named', () => {
+    const liveServers = Array.from({ length: 30 }, (_, at) => `rs${at}`);
+    const leftOn = (at: number): number[] => (at === 3 ? [97, 98, 99] : at < 5 ? [50] : []);
+    const queues = liveServers.map((server, at) =>
+      queue(
+        server,
+        [...leftOn(at), 100].map((ms) => wal(server, ms)),
+      ),
+    );
+    const newestWals = liveServers.map((server) => newest(server, 100));
+    const wals = liveServers.map((server) => rolledWal(server, 100));
+    expect(judge({ liveServers, queues, newestWals }, wals).missing).toEqual([
+      '25 of 30 servers done; the slowest, rs3, has 3 WALs from before the roll',
+    ]);
   });
 
   test('not drained: groups are judged apart, so a quick one does not hide a slow one', () => {
     const groups = [rolledWal('a', 100, 'g1'), rolledWal('a', 500, 'g2'), rolledWal('b', 200)];
     const newestWals = [newest('a', 100, 'g1'), newest('a', 500, 'g2'), newest('b', 200)];
     const queues = [queue('a', [wal('a', 100, 'g1'), wal('a', 400, 'g2')]), queue('b', [wal('b', 200)])];
-    expect(judge({ queues, newestWals }, groups).missing).toEqual(['WAL a.400 on a is from before the roll']);
+    expect(judge({ queues, newestWals }, groups).missing).toEqual([
+      '1 of 2 servers done; the slowest, a, has 1 WAL from before the roll',
+    ]);
   });
 
   test('not drained: a live server has no queue of the peer', () => {

@@ -92,6 +92,35 @@ describe('formatStatus', () => {
   });
 });
 
+describe('80 tables', () => {
+  const names = Array.from({ length: 80 }, (_, at) => `shop:orders_${at}`);
+  const tables = names.map((table) => tableStatus(table, { phase: 'verified' }));
+
+  test('a table in trouble has the first row, and those at rest have none', () => {
+    const busy = tables.map((row, at) => (at < 30 ? { ...row, phase: 'export' as const } : row));
+    const lines = show({ tables: busy.with(79, tableStatus('shop:last', { phase: 'quarantined' })) }).split('\n');
+    expect(lines[2]).toContain('80 tables: 49 verified, 30 export, 1 quarantined');
+    expect(lines[3]).toMatch(/shop:last +quarantined/);
+    expect(lines).toHaveLength(13);
+  });
+
+  test('blockers that are alike are shown once, and one with another cause is not hidden among them', () => {
+    const blockers = names.map((table, at) => ({
+      code: 'table-quarantined',
+      table,
+      since: SINCE,
+      message: at === 50 ? `${table} has no codec` : `${table} timed out after ${at} s`,
+      fix: 'retryTable',
+    }));
+    expect(show({ tables, blockers }).split('\n').slice(3)).toEqual([
+      expect.stringContaining('shop:orders_0 timed out after 0 s → temporal-hbase retry w shop:orders_0'),
+      expect.stringContaining('likewise for 78 more tables: shop:orders_1, '),
+      expect.stringContaining('shop:orders_50 has no codec'),
+    ]);
+    expect(showLine({ tables, blockers })).toContain('waiting: table-quarantined (80 times, for 2 min 0 s)');
+  });
+});
+
 describe('formatStatusLine', () => {
   test('one line: phase, tables, copied, reasons', () => {
     const tables = [tableStatus('a', { phase: 'export', sizeBytes: 2_048, copiedBytes: 1_024 })];
