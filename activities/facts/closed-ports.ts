@@ -10,7 +10,7 @@ const NAMED = 3;
 
 /** Connects from one gateway to the addresses that a cluster itself reports, as replication and every request do. */
 export async function findClosedPorts(
-  { from, to }: Record<'from' | 'to', { name: string; facts: ClusterFacts }>,
+  { from, to }: Record<'from' | 'to', ShippingWay['to']>,
   world: StepWorld,
 ): Promise<ProbedPort[]> {
   return (await probeShippingPorts({ from: from.name, to }, world)).filter(({ why }) => why !== undefined);
@@ -22,12 +22,14 @@ export async function findOpenPorts(way: ShippingWay, world: StepWorld): Promise
 
 interface ShippingWay {
   from: string;
-  to: { name: string; facts: ClusterFacts };
+  to: { name: string; facts: ClusterFacts } & Pick<SideFacts, 'silentServers'>;
 }
 
 async function probeShippingPorts({ from, to }: ShippingWay, { deps }: StepWorld): Promise<ProbedPort[]> {
   const clusterKey = deps.inventory.clusters.get(to.name)?.overrides.clusterKey ?? to.facts.clusterKey;
-  return (await deps.cluster(from)).probePorts(toShippingEndpoints(clusterKey, to.facts));
+  // The port of a server that hangs says nothing about the network.
+  const liveServers = to.facts.liveServers.filter((server) => !to.silentServers?.includes(server));
+  return (await deps.cluster(from)).probePorts(toShippingEndpoints(clusterKey, { ...to.facts, liveServers }));
 }
 
 /** `r1:16020 (Connection refused), … and 7 more`. */

@@ -8,11 +8,12 @@ import { isHBaseBackupOn, type SideFacts } from './facts.ts';
 const NAMED = 3;
 
 /** What `check` shows of a cluster, in its order. What is wrong with it is judged elsewhere, once for all. */
-export function describeCluster({ facts, wals, clocks, unlogged }: SideFacts): ClusterFact[] {
+export function describeCluster({ facts, wals, clocks, unlogged, silentServers = [] }: SideFacts): ClusterFact[] {
   const { activeMaster, backupMasters, liveServers, deadServers, peers } = facts;
   const times = clocks.map(({ clockMs }) => clockMs);
   const skewMs = times.length === 0 ? 0 : Math.max(...times) - Math.min(...times);
   const readable = unlogged.filter(({ mutations }) => mutations !== undefined).length;
+  const silent = silentServers.length === 0 ? '' : `, ${silentServers.length} not answering`;
   return [
     { fact: 'version', value: `HBase ${facts.version}, Hadoop ${facts.hadoopVersion}` },
     { fact: 'runtime', value: `Java ${facts.javaVersion}, JRuby ${facts.jrubyVersion}` },
@@ -23,7 +24,7 @@ export function describeCluster({ facts, wals, clocks, unlogged }: SideFacts): C
     { fact: 'authentication', value: facts.settings['hbase.security.authentication'] ?? 'simple' },
     { fact: 'hbase backup', value: isHBaseBackupOn(facts) ? 'configured; it is left alone' : 'not configured' },
     { fact: 'masters', value: [activeMaster || 'none', ...backupMasters.map((name) => `backup ${name}`)].join(', ') },
-    { fact: 'region servers', value: `${liveServers.length} live with ${facts.regions} regions` },
+    { fact: 'region servers', value: `${liveServers.length} live with ${facts.regions} regions${silent}` },
     { fact: 'dead servers', value: [deadServers.length, ...deadServers.slice(0, NAMED)].join(' ') },
     { fact: 'wal folders', value: `of ${wals.seen.length} live servers in ${wals.root}/WALs` },
     { fact: 'regions in transition', value: String(facts.regionsInTransition) },
@@ -33,7 +34,7 @@ export function describeCluster({ facts, wals, clocks, unlogged }: SideFacts): C
     },
     { fact: 'free space', value: describeSpace(facts) },
     { fact: 'clock skew', value: `${formatDuration(skewMs)} between readings of ${times.length} clocks` },
-    { fact: 'metrics', value: `of ${readable} of ${unlogged.length} servers` },
+    { fact: 'metrics', value: `of ${readable} of ${unlogged.length + silentServers.length} servers` },
   ];
 }
 

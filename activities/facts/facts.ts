@@ -64,6 +64,8 @@ export interface SideFacts {
   namespaces: string[];
   tableNames: TableName[];
   unlogged: UnloggedCount[];
+  /** Live servers that do not answer. `clocks` and `unlogged` leave them out. */
+  silentServers?: string[];
   peerLags: PeerLag[];
   /** Tables that another run holds. */
   claims: { table: TableName; workflowId: string; runId: string }[];

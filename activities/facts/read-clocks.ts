@@ -2,7 +2,7 @@ import type { PeerId, TableName } from '../../workflows/contract/names.ts';
 import type { HBaseCluster, ServerClock } from '../hbase/cluster.ts';
 
 /** HBase's default of `hbase.regionserver.msginterval`. */
-const REPORT_INTERVAL_MS = 3_000;
+export const REPORT_INTERVAL_MS = 3_000;
 /** A server's clock can be past its last report to the master by one interval, and by another when it misses one. */
 const MISSED_REPORTS = 2;
 

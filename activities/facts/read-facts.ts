@@ -26,7 +26,8 @@ import { readStaleCopy } from './stale-copy.ts';
 import { withOnlyStuckRegions } from './stuck-regions.ts';
 import { addWhereabouts } from './whereabouts.ts';
 
-/** Tables are read a few at a time: each is several calls to one master. */
+/** Tables are read a few at a time: each is several calls to one master. */ import { readServers } from './silent-servers.ts';
+
 const READERS = 8;
 
 export interface WaveInput {
@@ -39,8 +40,9 @@ export interface WaveInput {
 /** Reads everything the preflight judges, from both clusters at once. Writes nothing but probe files. */
 export async function readPreflightFacts(input: WaveInput, world: StepWorld): Promise<PreflightFacts> {
   const { request, tables, stagingRoot } = input;
-  const measureWrites = await startCountingWrites(await world.deps.cluster(request.source), tables, world.ctx);
-  const [source, target] = await Promise.all([
+  // The count waits for a server that hangs, which the reading of its side names meanwhile.
+  const [measureWrites, source, target] = await Promise.all([
+    startCountingWrites(await world.deps.cluster(request.source), tables, world.ctx),
     readSettledSide(request.source, world),
     readSettledSide(request.target, world),
   ]);
@@ -153,13 +155,12 @@ async function readCopyRoot(
 export async function readSide(name: ClusterName, { deps, ctx }: StepWorld): Promise<SideFacts> {
   const cluster = await deps.cluster(name);
   const runs = await deps.runs(name);
-  const [{ facts, root }, wals, clocks, namespaces, tableNames, unlogged, peerLags, summaries] = await Promise.all([
+  const [{ facts, root }, wals, servers, namespaces, tableNames, peerLags, summaries] = await Promise.all([
     readOwnRoot(cluster),
     cluster.readWalRoot(),
-    cluster.readClocks(),
+    readServers(cluster, ctx),
     cluster.listNamespaces(),
     cluster.listTables(),
-    cluster.readUnloggedMutations(),
     cluster.readPeerLags(),
     runs.list(),
   ]);
@@ -167,7 +168,7 @@ export async function readSide(name: ClusterName, { deps, ctx }: StepWorld): Pro
   const claims = summaries.flatMap(({ runId, workflowId, claims: held }) =>
     held.map((table) => ({ table, runId, workflowId })),
   );
-  return { name, facts, root, wals, clocks, namespaces, tableNames, unlogged, peerLags, claims };
+  return { name, facts, root, wals, ...servers, namespaces, tableNames, peerLags, claims };
 }
 
 /** Waits for moving regions, so that the facts count only stuck regions. The way back judges none, and need not wait. */

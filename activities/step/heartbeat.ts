@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Wait } from '../hbase/request-scope.ts';
 import { type ProgressReport, type StepContext, withProgress } from './context.ts';
 
@@ -86,8 +87,11 @@ function byStart(a: Wait, b: Wait): number {
 
 function remembering(ctx: StepContext, state: State): StepContext {
   const progress = (report: ProgressReport): void => {
-    state.last = withCheckpoint(report, state.last.checkpoint);
-    if (isBeatDue(ctx, state)) send(ctx, state);
+    const before = state.last.silentServers;
+    const silentServers = (before ?? report.silentServers) && { ...before, ...report.silentServers };
+    state.last = { ...withCheckpoint(report, state.last.checkpoint), ...(silentServers && { silentServers }) };
+    // The next slow beat could come after the master has given the server up.
+    if (isBeatDue(ctx, state) || !isDeepStrictEqual(before, silentServers)) send(ctx, state);
   };
   const confirmWanted = async (): Promise<void> => {
     if (!isSlow(ctx) || ctx.nowMs() - state.startedMs < BEAT_MS / SHARE_OF_AGE) return;

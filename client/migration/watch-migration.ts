@@ -14,6 +14,7 @@ import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
 import { type Following, followRun, isAttended, type WatchedRun } from '../runs/follow-run.ts';
 import { forecastCopy } from '../render/migration/forecast-copy.ts';
 import { formatPause } from '../render/migration/pause-forecast.ts';
+import { warnOfSilentServers } from '../render/progress.ts';
 import { joinFigures } from './join-figures.ts';
 import { joinTables } from './join-tables.ts';
 import { readChildStatuses } from './read-child-statuses.ts';
@@ -138,7 +139,12 @@ const MOST_SILENT = 3;
  */
 export async function awaitChecks(watch: WatchedRun): Promise<boolean> {
   let [looks, silent] = [0, 0];
+  const warned = new Set<string>();
   const until = (view: MigrationView): boolean => {
+    for (const line of warnOfSilentServers(isAttended(view) ? view.progress : [])) {
+      if (!warned.has(line)) watch.output.note(line);
+      warned.add(line);
+    }
     looks += 1;
     silent = isAttended(view) ? 0 : silent + 1;
     const isChecking = isAttended(view) ? CHECKING.has(view.status.phase) : silent < MOST_SILENT;

@@ -6,6 +6,7 @@ import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { formatPause } from '../render/migration/pause-forecast.ts';
 import { toCommands } from '../render/migration/to-commands.ts';
 import { formatTrying, isTryingAgain } from '../render/pending.ts';
+import { describeSilentServers } from '../../workflows/contract/progress.ts';
 import { isMove, type OpenRun } from './overview.ts';
 
 /** From the worst to the best. */
@@ -96,7 +97,9 @@ function listTroubles({ answer, noWorker }: OpenRun, nowMs: number): string[] {
   if (answer === undefined) return [];
   const { pending } = answer.of === 'migration' ? answer.view : answer;
   const retries = pending.filter(isTryingAgain).map((step) => formatTrying(step, nowMs));
-  return answer.of === 'migration' ? [...retries, ...listRisks(answer.view.status, nowMs)] : retries;
+  if (answer.of !== 'migration') return retries;
+  const silent = answer.view.progress.flatMap(({ silentServers }) => describeSilentServers(silentServers));
+  return [...silent, ...retries, ...listRisks(answer.view.status, nowMs)];
 }
 
 function listRisks({ phase, blockers, heldWals, source, target }: MigrationStatus, nowMs: number): string[] {

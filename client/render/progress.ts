@@ -1,5 +1,5 @@
 import type { Blocker } from '../../workflows/contract/findings.ts';
-import type { StepProgress } from '../../workflows/contract/progress.ts';
+import { describeSilentServers, type StepProgress } from '../../workflows/contract/progress.ts';
 import { formatSince } from '../../workflows/contract/quantities.ts';
 import { ENDED } from '../../workflows/contract/run.ts';
 
@@ -16,6 +16,12 @@ const PHASE_WORDS: ReadonlyMap<string, string> = new Map([
 export function describeWork({ step, table, phase }: Work): string {
   const words = step === 'settleNotes' ? 'cleaning up' : (PHASE_WORDS.get(phase) ?? phase);
   return table === undefined ? words : `${table}: ${words}`;
+}
+
+/** The servers that any of these steps has found silent. */
+export function warnOfSilentServers(progress: readonly StepProgress[]): string[] {
+  const found = new Set(progress.flatMap(({ silentServers }) => describeSilentServers(silentServers)));
+  return [...found].map((sentence) => `warning: ${sentence}`);
 }
 
 /** Until a step reports anything, its phase is its name with spaces. */

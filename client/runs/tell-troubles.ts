@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { formatTrying, isTryingAgain } from '../render/pending.ts';
+import { warnOfSilentServers } from '../render/progress.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
 import { describeRun, progressOf } from '../temporal/read-pending.ts';
 import { askBriefly } from '../temporal/read-workflow.ts';
@@ -52,6 +53,11 @@ async function listTroubles(client: Client, workflowId: string): Promise<Trouble
       key: phase,
       lines: [phase],
     })),
+    ...warnOfSilentServers(progressOf(pending)).map((line) => ({ key: line, lines: [line] })),
+    ...progressOf(pending).flatMap(({ phase }) => {
+      const [line, cluster] = /(\S+) has not answered .*/.exec(phase) ?? [];
+      return line === undefined ? [] : { key: `silent ${cluster}`, lines: [`warning: ${line}`] };
+    }),
     ...[...silent].map((queue) => ({ key: 'worker', lines: describeStandstill(queue, `the steps of ${workflowId}`) })),
   ];
 }

@@ -87,9 +87,12 @@ export function readUnloggedMutations(state: ClusterState): UnloggedCount[] {
     regionsOf(state)
       .filter(({ server }) => server === name)
       .reduce((sum, { unlogged = 0 }) => sum + unlogged, state.unloggedMutations.get(name) ?? 0);
-  return liveServers(state).map(({ name }) =>
-    state.traits.metricsOpen ? { server: name, mutations: count(name) } : { server: name, why: 'connection refused' },
-  );
+  return liveServers(state).map(({ name, silentSinceMs }) => {
+    if (!state.traits.metricsOpen) return { server: name, why: 'connection refused' };
+    return silentSinceMs === undefined
+      ? { server: name, mutations: count(name) }
+      : { server: name, why: 'Read timed out' };
+  });
 }
 
 function startAgain(state: ClusterState, deadName: string): void {
@@ -156,10 +159,15 @@ const REPORT_EVERY_MS = 3_000;
 export function readServerClocks(state: ClusterState, written: ReadonlySet<string>): ServerClock[] {
   const nowMs = serverNowMs(state);
   const reportedMs = nowMs - (nowMs % REPORT_EVERY_MS);
-  return liveServers(state).map(({ name }): ServerClock =>
+  return liveServers(state).map(({ name, silentSinceMs, reportSkewMs = 0 }): ServerClock =>
     written.has(name)
       ? { server: name, clockMs: nowMs }
-      : { server: name, clockMs: reportedMs, lowerBound: true, reportEveryMs: REPORT_EVERY_MS },
+      : {
+          server: name,
+          clockMs: silentSinceMs ?? reportedMs + reportSkewMs,
+          lowerBound: true,
+          reportEveryMs: REPORT_EVERY_MS,
+        },
   );
 }
 

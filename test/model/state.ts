@@ -107,6 +107,10 @@ export interface ServerState {
   live: boolean;
   crashing: boolean;
   rollPending: boolean;
+  /** The time of its last report, while it sends none and its metrics page times out. Its regions still answer. */
+  silentSinceMs?: number | undefined;
+  /** How far its clock is ahead in its reports. */
+  reportSkewMs?: number;
   /** The log being written, by group. */
   current: Map<string, Wal>;
 }

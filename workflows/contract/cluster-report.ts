@@ -8,6 +8,7 @@ const FACT_OF_FINDING: Readonly<Record<string, string>> = {
   'cluster.no-master': 'masters',
   'cluster.no-backup-master': 'masters',
   'cluster.no-servers': 'region servers',
+  'cluster.silent-server': 'region servers',
   'cluster.dead-servers': 'dead servers',
   'cluster.regions-in-transition': 'regions in transition',
   'peer.lags': 'replication peers',

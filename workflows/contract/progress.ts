@@ -1,5 +1,5 @@
 import type { ClusterName, TableName } from './names.ts';
-import { formatBytes, formatDuration } from './quantities.ts';
+import { formatBytes, formatDuration, formatSome } from './quantities.ts';
 
 /** What `watchClusters` and the long copies heartbeat; the command line reads it from pending activities. */
 export interface StepProgress {
@@ -26,6 +26,8 @@ export interface StepProgress {
   locality?: Locality;
   /** Of a standing replication: ISO time on the source before which every acknowledged write has arrived on the target. */
   arrivedUntil?: string;
+  /** Live region servers that do not answer, by cluster. They stay named until a report has an empty list for that cluster. */
+  silentServers?: Record<ClusterName, string[]>;
   /** What the next attempt of the same step continues from; nothing else reads it. */
   checkpoint?: unknown;
   at: string;
@@ -65,6 +67,17 @@ export interface Locality {
   /** Percent of the bytes, by the name of the cluster. A cluster is absent if that is not known, as with a root in a bucket. */
   percent: Record<ClusterName, number>;
   asOf: string;
+}
+
+/** One sentence for each cluster that has such servers. */
+export function describeSilentServers(silentServers: StepProgress['silentServers'] = {}): string[] {
+  return Object.entries(silentServers)
+    .filter(([, servers]) => servers.length > 0)
+    .map(([cluster, servers]) =>
+      servers.length === 1
+        ? `${cluster}: region server ${servers.join()} does not answer`
+        : `${cluster}: ${servers.length} region servers do not answer: ${formatSome(servers, 3)}`,
+    );
 }
 
 /** The watch reads every few seconds, but sends a heartbeat only once a minute. */

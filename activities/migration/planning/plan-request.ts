@@ -97,9 +97,18 @@ async function resolve(request: MigrationRequest, { deps, ctx }: StepWorld): Pro
   return tables;
 }
 
-/** Release 0.1.0 called `disk.nearly-full` of the source `disk.source-nearly-full`. That name never accepts a full target. */
+/**
+ * Release 0.1.0 called `disk.nearly-full` of the source `disk.source-nearly-full`. That name never accepts a full target.
+ * Up to 0.5.0, a server that hangs was `metrics.unreadable`.
+ */
 function listAccepted({ source, acceptWarnings }: MigrationRequest, findings: Finding[]): string[] {
   const isOnlySource = findings.every(({ code, cluster }) => code !== 'disk.nearly-full' || cluster === source);
   const hasOldName = acceptWarnings.includes('disk.source-nearly-full');
-  return hasOldName && isOnlySource ? [...acceptWarnings, 'disk.nearly-full'] : acceptWarnings;
+  const isSilenceAccepted =
+    acceptWarnings.includes('metrics.unreadable') && findings.some(({ code }) => code === 'cluster.silent-server');
+  return [
+    ...acceptWarnings,
+    ...(hasOldName && isOnlySource ? ['disk.nearly-full'] : []),
+    ...(isSilenceAccepted ? ['cluster.silent-server'] : []),
+  ];
 }

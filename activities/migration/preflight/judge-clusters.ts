@@ -4,6 +4,7 @@ import { findWrongRoot } from '../../facts/seen-root.ts';
 import { describeNameservices, getRenewal, toSharedUri } from '../../hbase/nameservices.ts';
 import { isBefore } from '../../hbase/versions.ts';
 import { judgeClusterKey, judgeSide, judgeStateStore } from '../../facts/judge-side.ts';
+import { judgeSilentServers } from '../../facts/silent-servers.ts';
 
 /** Cluster ids, masters, dead servers, regions in transition, replication and snapshots. */
 export function judgeClusters(facts: PreflightFacts): PreflightFinding[] {
@@ -13,6 +14,8 @@ export function judgeClusters(facts: PreflightFacts): PreflightFinding[] {
     ...judgeRoots(facts),
     ...judgeNameservice(facts),
     ...[source, target].flatMap((side) => [...judgeStateStore(side, 'error'), ...judgeSide(side)]),
+    ...judgeSilentServers(source),
+    ...judgeSilentServers(target, 'info'),
     ...judgeClusterKey(source, (facts.request.cutover.rollbackWindowMs ?? 0) > 0 ? 'error' : 'info'),
     ...judgeClusterKey(target, 'error'),
     ...judgeShipping(facts),

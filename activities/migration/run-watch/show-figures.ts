@@ -4,7 +4,7 @@ import { isCurrent, type StepProgress } from '../../../workflows/contract/progre
 import { toIso } from '../../../workflows/contract/quantities.ts';
 import type { RunWatch } from './watch-looks.ts';
 
-type Figures = Pick<StepProgress, 'heldWals' | 'backlog' | 'locality' | 'arrivedUntil'>;
+type Figures = Pick<StepProgress, 'heldWals' | 'backlog' | 'locality' | 'arrivedUntil' | 'silentServers'>;
 
 /** A round of the probe takes up to 30 s. An older lag means that a cluster does not answer it. */
 const LAG_LASTS_MS = 75_000;
@@ -29,13 +29,14 @@ function shareWithPair(watch: RunWatch, backlog: Figures['backlog']): void {
   watch.hasSetPair = backlog !== undefined;
 }
 
-function toFigures({ heldWals, backlog, lag, locality, arrivedUntilMs, world }: RunWatch): Figures {
+function toFigures({ heldWals, backlog, lag, locality, arrivedUntilMs, silentServers, world }: RunWatch): Figures {
   const nowMs = world.ctx.nowMs();
   const probe = lag !== undefined && nowMs - lag.atMs <= LAG_LASTS_MS ? { probeLagMs: lag.lagMs } : {};
   return {
     ...(isCurrent(heldWals, nowMs) && { heldWals }),
     ...(isCurrent(backlog, nowMs) && { backlog: { ...backlog, ...probe } }),
     ...(locality && { locality }),
+    ...(silentServers && { silentServers }),
     ...(arrivedUntilMs !== undefined && { arrivedUntil: toIso(arrivedUntilMs) }),
   };
 }

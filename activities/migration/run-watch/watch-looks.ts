@@ -1,5 +1,5 @@
 import type { PeerId } from '../../../workflows/contract/names.ts';
-import type { HeldWals, Locality, ReplicationBacklog } from '../../../workflows/contract/progress.ts';
+import type { HeldWals, Locality, ReplicationBacklog, StepProgress } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
 import {
   REFUSED_BATCHES,
@@ -59,6 +59,7 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
   backlog?: ReplicationBacklog | undefined;
   lag?: { lagMs: number; atMs: number } | undefined;
   locality?: Locality | undefined;
+  silentServers?: StepProgress['silentServers'];
   /** The time before which a standing replication has shipped every write. */
   arrivedUntilMs?: number | undefined;
   /** The metrics of the two clusters have values of this watch. */

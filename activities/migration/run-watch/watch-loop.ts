@@ -10,6 +10,7 @@ import { showFigures, withdrawFigures } from './show-figures.ts';
 import { LINKS_EVERY_MS, type LinksWatch, watchLinks } from './watch-links.ts';
 import { keepReadingLocality, readLocality } from './watch-locality.ts';
 import { keepReadingShipping } from './watch-shipping.ts';
+import { keepFindingSilentServers } from './watch-silent-servers.ts';
 import { listShippingPeers, LOOKS, startWatch, type RunWatch } from './watch-looks.ts';
 import { findResolved, judgeSight, LOOK_KINDS, type LookKind, type Sight, startSight, toBlind } from './watch-sight.ts';
 
@@ -81,6 +82,7 @@ async function watchOn(state: WatchLoop): Promise<WatchEvent> {
     keepProbingLag(watch, pause),
     keepReadingLocality(watch, pause),
     keepReadingShipping(watch, { listPeerIds, pause }),
+    ...[input.run.source, input.run.target].map((cluster) => keepFindingSilentServers(watch, { cluster, pause })),
   );
   if (input.arrival) loops.push(keepProvingArrivals(watch, pause));
   try {

@@ -18,6 +18,7 @@ import {
   judgeSide,
   judgeStateStore,
 } from '../../facts/judge-side.ts';
+import { judgeSilentServers } from '../../facts/silent-servers.ts';
 import { readRootFindings, requireRootFolder } from '../../root-copy/root-directory.ts';
 import { toStateDir } from '../../run-record/state-folder.ts';
 import { readPhoenixFacts } from '../../facts/phoenix.ts';
@@ -53,6 +54,7 @@ async function checkOne(cluster: ClusterName, world: StepWorld): Promise<Cluster
   const findings = [
     ...judgeStateStore(side),
     ...judgeSide(side),
+    ...judgeSilentServers(side),
     ...judgeClusterKey(side, 'info'),
     ...judgeLags(side),
     ...judgeNearlyFull(side),

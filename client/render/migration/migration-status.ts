@@ -24,7 +24,7 @@ import { formatNotice, type Picture, toState } from '../picture.ts';
 import type { Blocker } from '../../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration, formatSince, plural } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
-import { describePhase, describeWait, describeWork } from '../progress.ts';
+import { describePhase, describeWait, describeWork, warnOfSilentServers } from '../progress.ts';
 
 export interface StatusView {
   status: MigrationStatus;
@@ -37,7 +37,7 @@ export interface StatusView {
 
 export function drawStatus(view: StatusView): Picture {
   const { status, pending } = view;
-  const state = toState(status, pending);
+  const state = [toState(status, pending), ...warnOfSilentServers(view.progress)].join(' ');
   return { full: formatStatus(view), line: formatStatusLine(view), state, notes: formatNotes(status) };
 }
 
@@ -94,6 +94,7 @@ export function formatStatusLine({ status, progress, pending, nowMs }: StatusVie
     copy === undefined ? '' : `about ${formatDuration(copy.leftMs)} left`,
     status.backlog?.probeLagMs === undefined ? '' : `lag ${formatDuration(status.backlog.probeLagMs)}`,
     status.blockers.find(({ code }) => code === 'clients')?.message ?? '',
+    ...warnOfSilentServers(progress),
     reasons.length > 0 ? `waiting: ${reasons.join(', ')}` : '',
     active === undefined ? '' : `now: ${formatProgress(active)}`,
     trying === undefined ? '' : `trying: ${formatTrying(trying, nowMs)}`,
@@ -190,6 +191,7 @@ function formatSteps({ progress, pending, nowMs }: Omit<StatusView, 'status'>): 
   }));
   const more = running.length - MAX_LISTED_TABLES;
   return [
+    ...warnOfSilentServers(progress),
     ...running.slice(0, MAX_LISTED_TABLES),
     ...(more > 0 ? [`now: ${plural(more, 'more step')}`] : []),
     ...foldAlike(trying),

@@ -66,6 +66,11 @@ export const PREFLIGHT_CODES = {
     'Dead servers are listed',
     'Wait for their recovery, or clear them with `clear_deadservers`',
   ),
+  'cluster.silent-server': row(
+    'warn; on a target info',
+    'A live region server neither reports to its master nor shows its metrics, as in a long garbage collection',
+    'Wait until it answers, or until the master has moved its regions, which takes about 90 s. Then try again',
+  ),
   'cluster.regions-in-transition': row(
     'warn',
     'Regions stay in transition for 15 s. Snapshots fail while a region is not open',

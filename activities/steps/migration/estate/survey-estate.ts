@@ -18,18 +18,27 @@ import { surveyPeers } from '../../../migration/estate/survey-peers.ts';
 import { surveySchedules } from '../../../migration/estate/survey-schedules.ts';
 import { judgeUsers } from '../../../migration/estate/survey-users.ts';
 import type { Survey } from '../../../migration/estate/survey.ts';
+import { readServers } from '../../../facts/silent-servers.ts';
 import { checkRequest, refuse } from '../../../migration/planning/check-request.ts';
-import { defineActivity, type StepInput, type StepWorld } from '../../../step/define-step.ts';
+import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 
 /** Temporal refuses an answer above 2 MiB. This holds about 6,000 tables, and leaves room for the rest. */
 const MOST_TABLE_BYTES = 1_400_000;
 
 /** Reads everything that depends on the source of a request. It writes nothing. */
-export const surveyEstate = defineActivity({ name: 'surveyEstate', run: survey });
+export const surveyEstate = defineActivity({
+  name: 'surveyEstate',
+  run: async (input, world) => {
+    const request = checkRequest(input.request, world.deps.inventory);
+    // The survey waits for a server that hangs, so its progress says for which.
+    const cluster = await world.deps.cluster(request.source);
+    const [estate] = await Promise.all([survey(request, world), readServers(cluster, world.ctx)]);
+    return estate;
+  },
+});
 
-async function survey({ request: input }: StepInput<'surveyEstate'>, world: StepWorld): Promise<Estate> {
+async function survey(request: MigrationRequest, world: StepWorld): Promise<Estate> {
   const { deps, ctx } = world;
-  const request = checkRequest(input, deps.inventory);
   const { source } = request;
   const cluster = await deps.cluster(source);
   const names = await listMovableTables(cluster);

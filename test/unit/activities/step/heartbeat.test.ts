@@ -10,8 +10,12 @@ function startStep(heartbeatTimeoutMs) {
   const beats = [];
   const sleep = (ms) => clock.sleep(ms);
   const ctx = { heartbeatTimeoutMs, sleep, sleepRegardless: sleep, nowMs: () => clock.nowMs() };
-  const step = { clock, beats, ctx: undefined };
-  void withHeartbeat({ ctx: { ...ctx, progress: () => beats.push(clock.nowMs()) }, phase: 'watch' }, async (frame) => {
+  const step = { clock, beats, ctx: undefined, last: undefined };
+  const progress = (report) => {
+    beats.push(clock.nowMs());
+    step.last = report;
+  };
+  void withHeartbeat({ ctx: { ...ctx, progress }, phase: 'watch' }, async (frame) => {
     for (step.ctx = frame.ctx; ; await sleep(3_000)) frame.ctx.progress({ phase: 'watching' });
   });
   return step;
@@ -40,4 +44,16 @@ test('a step that beats once a minute asks the server at once before it changes 
   void step.ctx.confirmWanted().then(() => (confirmedMs = step.clock.nowMs()));
   await step.clock.runFor(5_000);
   expect([step.beats.includes(askedMs), confirmedMs - askedMs]).toEqual([true, 3_000]);
+});
+
+test('a silent server is reported at once, and stays in later reports without making them more frequent', async () => {
+  const step = startStep(150_000);
+  await step.clock.runFor(30.2 * MINUTE_MS);
+  step.ctx.progress({ phase: 'found', silentServers: { old: ['rs7'] } });
+  step.ctx.progress({ phase: 'found', silentServers: { new: ['rs1'] } });
+  expect(step.beats.at(-1)).toBe(step.clock.nowMs());
+  const { length } = step.beats;
+  await step.clock.runFor(1.5 * MINUTE_MS);
+  expect(step.beats).toHaveLength(length + 1);
+  expect(step.last).toEqual({ phase: 'watching', silentServers: { old: ['rs7'], new: ['rs1'] } });
 });

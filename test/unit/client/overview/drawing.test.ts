@@ -91,7 +91,7 @@ test.each([
 const toMigration = (more: object) => ({
   workflowId: 'run',
   kind: 'migration',
-  answer: { of: 'migration', view: { status: status(more), pending: [] } },
+  answer: { of: 'migration', view: { status: status(more), pending: [], progress: [] } },
 });
 
 test.each([

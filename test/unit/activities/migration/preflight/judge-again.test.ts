@@ -108,7 +108,7 @@ test.each<[string, Change, boolean]>([
 const NOT_REPEATED = {
   'it concerns the claim, the copy or the compare, which are done or fail by themselves':
     /^(cluster\.(same-|wrong-|state-|too-old|token-|loopback-key)|snapshot\.|path\.|hdfs\.|target\.|gateway\.|security\.|run\.claimed|wave\.|wal\.|table\.(moved|name-|would-split|file-tracker)|family\.(unknown|left-out|prefix-tree|new-version|encrypted)|phoenix\.(incomplete|local-index|target-in-use)|group\.missing)/,
-  'the watch reports it': /^(peer\.|disk\.|network\.|metrics\.|bulk-loads\.)/,
+  'the watch reports it': /^(peer\.|disk\.|network\.|metrics\.|bulk-loads\.|cluster\.silent-server)/,
   'each attempt to cut over checks it':
     /^(cluster\.(no-master|no-servers|dead-servers|regions-in)|table\.read-only|clock\.|hold\.|redirect\.|rollback\.|rename\.refused)/,
 };

@@ -137,3 +137,17 @@ test('a standing replication shows up to when a failover is safe, and no value o
   ]);
   expect([read(METRICS.arrivedUntil), read(METRICS.diskFullAt), read(METRICS.lag)]).toEqual([0, 0, 0]);
 });
+
+test('a server is named within 40 s, and for as long as it hangs', async () => {
+  const { watch, clock, getLast, new: target } = await prepare();
+  void watch();
+  await clock.runFor(41_000);
+  expect(getLast().silentServers).toBeUndefined();
+  const [server] = target.state.servers;
+  server.silentSinceMs = clock.nowMs();
+  await clock.runFor(40_000);
+  expect(getLast()).toMatchObject({ silentServers: { new: [server.name] }, heldWals: expect.anything() });
+  server.silentSinceMs = undefined;
+  await clock.runFor(40_000);
+  expect(getLast().silentServers.new).toEqual([]);
+});

@@ -83,6 +83,12 @@ describe('formatStatus', () => {
     expect(show({}, [{ ...step, done: 0, total: 0 }])).not.toContain('%');
   });
 
+  test('a server that does not answer is named, although the watch that has found it is not shown', () => {
+    const watch = { step: 'watchClusters', phase: 'watching', silentServers: { old: ['rs7'], new: [] }, at: SINCE };
+    for (const text of [show({}, [watch]), showLine({}, [watch])])
+      expect(text.match(/warning: .*answer/g)).toEqual(['warning: old: region server rs7 does not answer']);
+  });
+
   test('the end: failure, leaks and what stays on purpose', () => {
     const residues = [{ cluster: 'old', what: 'fence orders', command: 'temporal-hbase unfence old orders' }];
     const text = show({ failure: { code: 'run.leaks', message: 'left' }, leaks: ['old: peer p'], residues });

@@ -1,0 +1,90 @@
+/**
+ * A region server that hangs stays live until its session with ZooKeeper ends. Meanwhile its last report looks like a clock that
+ * is behind, and its metrics page like a closed port.
+ */
+import { type PreflightFinding, preflightFinding } from '../../workflows/contract/migration/preflight-codes.ts';
+import { describeSilentServers } from '../../workflows/contract/progress.ts';
+import type { HBaseCluster, ServerClock, UnloggedCount } from '../hbase/cluster.ts';
+import type { StepContext } from '../step/context.ts';
+import { waitUntil } from '../step/wait-until.ts';
+import { findingIf, type SideFacts } from './facts.ts';
+import { REPORT_INTERVAL_MS } from './read-clocks.ts';
+
+/** The clocks and the metrics are those of the servers that answer. */
+export type ServerReadings = Pick<SideFacts, 'clocks' | 'unlogged' | 'silentServers'>;
+
+/** A server whose page cannot be read is silent if it also misses this many reports in a row. */
+const MAX_MISSED_REPORTS = 3;
+
+/** Reads the clock and the metrics of each server. The progress of the step names a silent one from then on. */
+export async function readServers(cluster: HBaseCluster, ctx: StepContext): Promise<ServerReadings> {
+  const [clocks, unlogged] = await Promise.all([cluster.readClocks(), cluster.readUnloggedMutations()]);
+  const readings = await setSilentApart(cluster, { clocks, unlogged }, ctx);
+  if (readings.silentServers !== undefined)
+    ctx.progress({
+      phase: `read the servers of ${cluster.name}`,
+      silentServers: { [cluster.name]: readings.silentServers },
+    });
+  return readings;
+}
+
+/** The reports come with the load of every region, so they are only read if a page cannot be. */
+export async function listSilentServers(cluster: HBaseCluster, ctx: StepContext): Promise<string[]> {
+  const unlogged = await cluster.readUnloggedMutations();
+  if (unlogged.every(isReadable)) return [];
+  return (await setSilentApart(cluster, { clocks: await cluster.readClocks(), unlogged }, ctx)).silentServers ?? [];
+}
+
+/** A wrong clock, or a server behind a firewall, still reports. So what decides is whether its next report comes. */
+async function setSilentApart(cluster: HBaseCluster, first: ServerReadings, ctx: StepContext): Promise<ServerReadings> {
+  const everyMs = first.clocks[0]?.reportEveryMs ?? REPORT_INTERVAL_MS;
+  const limitMs = MAX_MISSED_REPORTS * everyMs;
+  const suspects = listSuspects(first, limitMs);
+  if (suspects.length === 0) return first;
+  let { clocks } = first;
+  const listStill = (): string[] =>
+    suspects
+      .filter(({ server, clockMs }) => !clocks.some((now) => now.server === server && now.clockMs !== clockMs))
+      .map(({ server }) => server);
+  const silentServers = await waitUntil<string[]>({ ctx, everyMs, limitMs, late: listStill }, async () => {
+    clocks = await cluster.readClocks();
+    const [still] = listStill();
+    return still === undefined ? { found: [] } : { missing: `waiting for the next report of ${still}` };
+  });
+  // A server that has only paused shows its page again. Behind a firewall, a second reading would only take as long as the first.
+  const mayBeBack = silentServers.length < suspects.length && first.unlogged.some(isReadable);
+  const unlogged = mayBeBack ? await cluster.readUnloggedMutations() : first.unlogged;
+  const answers = ({ server }: { server: string }): boolean => !silentServers.includes(server);
+  return {
+    clocks: clocks.filter(answers),
+    unlogged: unlogged.filter(answers),
+    ...(silentServers.length > 0 && { silentServers }),
+  };
+}
+
+function listSuspects({ clocks, unlogged }: ServerReadings, maxAgeMs: number): ServerClock[] {
+  const newestMs = Math.max(...clocks.map(({ clockMs }) => clockMs));
+  const unread = new Map(unlogged.filter((one) => !isReadable(one)).map(({ server, why = '' }) => [server, why]));
+  return clocks.filter(({ server, clockMs }) => {
+    const why = unread.get(server);
+    return why !== undefined && (/timed out/i.test(why) || newestMs - clockMs > maxAgeMs);
+  });
+}
+
+function isReadable({ mutations }: UnloggedCount): boolean {
+  return mutations !== undefined;
+}
+
+/** @param level is `info` for a target, since no proof depends on what one of its servers has counted at the start. */
+export function judgeSilentServers(
+  { name, silentServers = [] }: SideFacts,
+  level: 'warn' | 'info' = 'warn',
+): PreflightFinding[] {
+  return findingIf(silentServers.length > 0, () =>
+    preflightFinding('cluster.silent-server', {
+      level,
+      cluster: name,
+      message: `${describeSilentServers({ [name]: silentServers }).join()}. The master gets no report from there, but has not given up yet.`,
+    }),
+  );
+}
