@@ -85,10 +85,13 @@ export async function clean(schedule: Schedule): Promise<Cleaned> {
   const cleaned: Cleaned = { broken: [], residues: [] };
   const runs = await findLeaksEverywhere(schedule);
   if (runs instanceof Error) return { broken: [`I5: findLeaks: ${runs.message}`], residues: [] };
-  for (const { run } of runs as RunOverview[]) {
-    // The clean-up of a migration takes a hold with it, unless clients need that.
-    const isHold = run.runId.startsWith('h') && !run.runId.startsWith('hold_');
-    if (isHold && !((await findLeaksEverywhere(schedule)) as RunOverview[]).some((one) => one.run.runId === run.runId))
+  const isHold = ({ runId }: RunOverview['run']): boolean => runId.startsWith('h') && !runId.startsWith('hold_');
+  // The manual says to clean the migration first. That takes its hold with it, unless clients need that.
+  for (const { run } of (runs as RunOverview[]).toSorted((a, b) => Number(isHold(a.run)) - Number(isHold(b.run)))) {
+    if (
+      isHold(run) &&
+      !((await findLeaksEverywhere(schedule)) as RunOverview[]).some((one) => one.run.runId === run.runId)
+    )
       continue;
     const report = await cleanUntilClean(schedule, run.runId);
     if (report instanceof Error) cleaned.broken.push(`I5: cleanRun: ${report.message}`);
