@@ -30,6 +30,8 @@ function listMember({ state }: ModelMember): [string, string][] {
     ...files.filter((path) => path.includes('/.hbase-snapshot/')).map((path) => line('snapshot', path)),
     ...files
       .filter((path) => path.startsWith(STATE_DIR) || path.startsWith('/staging'))
+      // The jar of a hold stays for good.
+      .filter((path) => !path.endsWith('/hold.jar'))
       .map((path) => line('file', path)),
     ...[...state.tables.values()]
       .filter(isOfTheStory)
