@@ -51,8 +51,17 @@ export interface PreflightFacts extends SchemaDoubts {
   senders?: Senders;
   /** When the last write was made that the source has received by replication, from whichever cluster. */
   lastReceivedMs?: number | undefined;
+  /** Only a request with a redirect reads it. */
+  redirect?: RedirectFacts | undefined;
   /** `hbaseRoot`: the root directory of a cluster that it lies in. */
   staging?: { uri: string; freeBytes: number | null; hbaseRoot?: string };
+}
+
+export interface RedirectFacts {
+  /** The clusters that would redirect, and whose `hbase:meta` has replicas by its descriptor. */
+  withMetaReplicas: ClusterName[];
+  /** What the region servers of the source load for all tables, without the packages. */
+  serverCoprocessors: string[];
 }
 
 export interface SideFacts {

@@ -13,6 +13,7 @@ import { isOfPhoenix, listOtherPhoenixTables } from './phoenix.ts';
 import { findHBaseRoot } from './find-hbase-root.ts';
 import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
+import { readRedirectFacts } from './read-redirect-facts.ts';
 import { readSenders } from './read-senders.ts';
 import { toPeerMove } from './carried-tables.ts';
 import { readListedTable } from './read-sized-table.ts';
@@ -87,6 +88,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     peerClusters,
     senders,
     lastReceivedMs: await (await world.deps.cluster(source.name)).readLastReceivedMs(),
+    redirect: await readRedirectFacts(request, world),
     phoenixLeftOut,
     missingCodecs,
     writesPerSecond: (await measureWrites()).perSecond,

@@ -14,7 +14,7 @@ export interface FenceVerbs {
   readTableLocks(tables: TableName[]): Promise<TableLocks[]>;
   /** Per region, a `checkAndPut` that can never write: `rejected` proves READONLY (H16). */
   probeFence(table: TableName): Promise<FenceProbe>;
-  /** Writes the jar of the coprocessors into the folder of a hold, if it is not there. */
+  /** Writes the jar of the coprocessors into the folder of a hold. It replaces another jar in one step. */
   placeHoldJar(folder: string): Promise<void>;
   /**
    * Has each server read the orders of the hold again, and counts the regions by their answer: `3 HOLDING` is the number of the

@@ -6,7 +6,7 @@ import { requireSound } from '../parse-file.ts';
 import { readMarkFile, setMarkFile } from './marks.ts';
 import { readKeptSnapshots, writeKeptSnapshots } from './kept-snapshots.ts';
 import { isMigration, parseNote, parsePlan, type RunPlan } from './record-files.ts';
-import { decodePathName } from './record-paths.ts';
+import { decodePathName, HOLD_JAR, isHoldJar } from './record-paths.ts';
 import type { Mark } from '../../workflows/contract/migration/fencing.ts';
 import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import type { RecordNoteKind, RunNote, RunRecord } from './run-record.ts';
@@ -17,10 +17,11 @@ export function openRecord(store: ClaimStore, runId: RunId): RunRecord {
   return {
     cluster: store.cluster,
     folder: paths.run(runId),
+    planPath: paths.plan(runId),
     create: (plan) => createPlan(store, plan),
     readPlan: () => readPlan(store, runId),
     findMigrationPlan: () => findMigrationPlan(store, runId),
-    exists: async () => (await files.list(paths.run(runId))).length > 0,
+    exists: async () => !(await files.list(paths.run(runId))).every(isHoldJar),
     claimTables: async (tables) => {
       const { workflowId } = await readPlan(store, runId);
       await claimAll(store, { runId, workflowId }, tables);
@@ -87,8 +88,8 @@ interface NotePlace {
 
 async function writeNote<V>(store: ClaimStore, { runId, kind, subject }: NotePlace, value: V): Promise<V> {
   const path = store.paths.note(runId, kind, subject);
+  const within = kind === 'hold' ? store.paths.plan(runId) : store.paths.run(runId);
   // Create-if-absent: after a crash the cluster shows our own change, and only the first note knows the old value.
-  const within = store.paths.run(runId);
   if (await store.files.create(path, JSON.stringify({ subject, at: store.nowIso(), value }), { within })) return value;
   const text = await store.files.read(path);
   return text === undefined ? value : (requireSound(store, path, parseNote(text)).value as V);
@@ -153,10 +154,27 @@ async function readMarks(store: ClaimStore, runId: RunId): Promise<(Mark & { epo
 /** Claims go before the folder: a crash between leaves a record that says it is closed, never a claim without one. */
 async function closeRecord(store: ClaimStore, runId: RunId, outcome: 'completed' | 'undone'): Promise<void> {
   const within = store.paths.run(runId);
-  if ((await store.files.list(within)).length > 0) {
+  const entries = await store.files.list(within);
+  if (entries.some(({ name }) => name === HOLD_JAR)) return closeHold(store, runId);
+  if (entries.length > 0) {
     await store.files.create(store.paths.closed(runId), JSON.stringify({ outcome, at: store.nowIso() }), { within });
     if (outcome === 'undone') await store.files.remove(store.paths.kept(runId));
   }
   await releaseClaims(store, runId);
   await store.files.remove(store.paths.run(runId), { recursive: true });
+}
+
+/**
+ * Anyone may have copied a descriptor that names the jar, and a server that misses it can abort (HB179). So it stays.
+ *
+ * The rest goes by the order of the names. No older order ever counts again then, and the plan is there for `clean` until the end.
+ * A further round removes what a late step has written before the plan was gone.
+ */
+async function closeHold({ files, paths }: ClaimStore, runId: RunId): Promise<void> {
+  const folder = paths.run(runId);
+  for (;;) {
+    const names = (await files.list(folder)).map(({ name }) => name).filter((name) => name !== HOLD_JAR);
+    if (names.length === 0) return;
+    for (const name of names.toSorted()) await files.remove(`${folder}/${name}`, { recursive: true });
+  }
 }

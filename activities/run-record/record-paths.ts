@@ -5,6 +5,14 @@ import type { RecordNoteKind } from './run-record.ts';
 /** HDFS limits a path component to 255 bytes (HB78); the temporary file of a create adds to the name. */
 const LONGEST_NAME = 200;
 
+/** The jar of a hold's coprocessors. WARNING: descriptors of tables name it. */
+export const HOLD_JAR = 'hold.jar';
+
+/** A closed hold leaves its jar, which is no record. While a jar is written, its name has a suffix. */
+export function isHoldJar({ name }: { name: string }): boolean {
+  return name.startsWith(HOLD_JAR);
+}
+
 /** Paths of a run's files below the state folder. WARNING: older runs are found by them; never change one. */
 export function createRecordPaths(stateDir: string) {
   const run = (runId: RunId): string => `${stateDir}/runs/${runId}`;

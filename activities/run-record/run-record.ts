@@ -18,7 +18,7 @@ import type { MarkDecision, Mark, AttemptMark } from '../../workflows/contract/m
  *     <stateDir>/runs/<runId>/seen/<name>.json              what later looks are measured by
  *     <stateDir>/runs/<runId>/store-files/<table>/…         the files that each proof has seen
  *     <stateDir>/runs/<runId>/mark-<epoch>.json             the atomic mark, on the source only; `.settled` beside it when torn
- *     <stateDir>/runs/<holdId>/hold.jar, order-<n>.json     what the servers read for the fence `hold`
+ *     <stateDir>/runs/<holdId>/hold.jar, order-<n>.json     what the servers read for the fence `hold`; the jar stays for good
  *     <stateDir>/runs/<runId>/jobs/…          job claims
  *     <stateDir>/runs/<runId>/closed.json     how it ended
  *     <stateDir>/snapshots/<runId>.json       snapshots that it has left for a set; outlives the rest
@@ -27,6 +27,8 @@ export interface RunRecord {
   readonly cluster: ClusterName;
   /** Its folder on the cluster's default file system, for jobs that work there without a worker. */
   readonly folder: string;
+  /** It goes when the record is closed. The folder of a hold does not, so this is `within` of a hold's files. */
+  readonly planPath: string;
   /** Creates the record, or finds it; a record of the same run id with another digest is refused. */
   create(plan: RunPlan): Promise<void>;
   /** @throws Failure `run.unknown` */
@@ -66,7 +68,7 @@ export interface RunRecord {
   /** Snapshots that stay when the run has ended, for their set. */
   keepSnapshots(kept: Pick<KeptSnapshots, 'workflowId' | 'set' | 'by' | 'snapshots'>): Promise<void>;
   readKeptSnapshots(): Promise<KeptSnapshots | undefined>;
-  /** Releases claims last, then removes the record; what stays is listed by the audit. */
+  /** Releases claims last, then removes the record but for the jar of a hold; what stays is listed by the audit. */
   close(outcome: 'completed' | 'undone'): Promise<void>;
 }
 

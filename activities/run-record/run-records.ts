@@ -8,7 +8,7 @@ import { type ClaimStore, listClaims, READERS, type TableClaim } from './claims.
 import { listKeptSnapshots } from './kept-snapshots.ts';
 import { openRecord } from './open-record.ts';
 import { isMigration, parsePlan, type RunPlan } from './record-files.ts';
-import { createRecordPaths } from './record-paths.ts';
+import { createRecordPaths, isHoldJar } from './record-paths.ts';
 import type { RunRecords, RunSummary } from './run-record.ts';
 import { toStateDir } from './state-folder.ts';
 
@@ -61,12 +61,14 @@ async function listRuns(store: ClaimStore): Promise<RunSummary[]> {
   const holders = claims.flatMap((claim) => ('holder' in claim ? [claim.holder.runId] : []));
   const runIds = [...new Set([...folders.map(({ name }) => name), ...holders])].toSorted();
   const limit = pLimit(READERS);
-  return Promise.all(runIds.map((runId) => limit(() => summarize(store, runId, claims))));
+  const summaries = await Promise.all(runIds.map((runId) => limit(() => summarize(store, runId, claims))));
+  return summaries.filter((summary) => summary !== undefined);
 }
 
-async function summarize(store: ClaimStore, runId: RunId, claims: TableClaim[]): Promise<RunSummary> {
+async function summarize(store: ClaimStore, runId: RunId, claims: TableClaim[]): Promise<RunSummary | undefined> {
   const record = openRecord(store, runId);
   const planText = await store.files.read(store.paths.plan(runId));
+  if (planText === undefined && (await hasOnlyJar(store, runId))) return undefined;
   const plan = planText === undefined ? undefined : parsePlan(planText);
   const held = claims.flatMap((claim) => ('holder' in claim && claim.holder.runId === runId ? [claim.holder] : []));
   const found = plan && 'value' in plan ? plan.value : undefined;
@@ -80,6 +82,11 @@ async function summarize(store: ClaimStore, runId: RunId, claims: TableClaim[]):
     marks: await record.readMarks(),
     jobs: (await store.files.list(store.paths.jobs(runId))).map(({ name }) => name).filter(isClaimName),
   };
+}
+
+async function hasOnlyJar({ files, paths }: ClaimStore, runId: RunId): Promise<boolean> {
+  const entries = await files.list(paths.run(runId));
+  return entries.length > 0 && entries.every(isHoldJar);
 }
 
 function toPlanOfKind(found: RunPlan): Pick<RunSummary, 'plan' | 'operation' | 'compare' | 'hold'> {

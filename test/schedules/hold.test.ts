@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { judgeSwitch } from '../../client/migration/judge-switch.ts';
 import { formatStatus } from '../../client/render/migration/migration-status.ts';
-import { FENCE_COMMAND } from '../model/model-deps.ts';
+import { FENCE_COMMAND, STATE_DIR } from '../model/model-deps.ts';
 import { takeInventory } from './harness/leftovers.ts';
 import { judgeLedger } from './harness/properties.ts';
 import { HOLD_WARNINGS } from './harness/scenario.ts';
@@ -21,6 +21,13 @@ const start = (cutover: object, more: object = {}) =>
   });
 const listLeft = ({ world }: SteeredRun) =>
   [...takeInventory(world).keys()].filter((key) => / (coprocessor|file|peer) /.test(key));
+const listStateFiles = ({ world }: SteeredRun) =>
+  world.members.flatMap(({ state }) =>
+    [...state.fileSystem.nodes.keys()]
+      .filter((path) => path.startsWith(STATE_DIR))
+      .map((path) => `${state.name} ${path.replace(/.*\/runs\/h\w+\//, '')}`),
+  );
+const KEPT_JARS = ['old hold.jar', 'new hold.jar'];
 const listLost = ({ clients, world }: SteeredRun) =>
   judgeLedger(clients, (table) => world.member(clients.homeOf(table)));
 const clean = (run: SteeredRun, runId: string) =>
@@ -46,6 +53,7 @@ test.each(['readonly', 'disable', 'command', 'hold'])(
     await run.send('cancelMigration');
     await expect(run.end()).rejects.toThrow('cancelled');
     expect([listLeft(run), listLost(run), isFenced(run.old, ORDERS)]).toEqual([[], [], false]);
+    expect(listStateFiles(run)).toEqual(fence === 'hold' ? KEPT_JARS : []);
   },
 );
 
@@ -79,6 +87,25 @@ test('a redirect outlasts its cutover by days, names its clients, and ends at a 
   await run.send('clientsSwitched');
   expect(await run.end()).toMatchObject({ phase: 'done', leaks: [], blockers: [] });
   expect([listLeft(run), listLost(run), isFenced(run.old, ORDERS)]).toEqual([[], [], true]);
+  expect(listStateFiles(run)).toEqual(KEPT_JARS);
+});
+
+test('a table that names an ended hold loses it to the next hold, and its fence can be lifted', async () => {
+  const ended = `${STATE_DIR}/runs/h000000000`;
+  const run = await start(REDIRECT);
+  const table = run.old.state.tables.get(ORDERS);
+  table.holds = [ended];
+  await run.approve();
+  await run.until(({ phase }) => phase === 'redirecting');
+  expect(table.holds).toEqual(run.old.state.metaHolds);
+  run.clients.switchOver(TABLES);
+  await run.send('clientsSwitched');
+  await run.end();
+
+  table.holds = [ended];
+  const lifting = run.simulator.start('liftFence', { workflowId: 'lift', input: { cluster: 'old', table: ORDERS } });
+  await run.settle(lifting.result());
+  expect(isFenced(run.old, ORDERS)).toBe(false);
 });
 
 test('a table that is left out of a rollback stays redirected', async () => {
@@ -130,6 +157,7 @@ test('servers that cannot load the jar fail the attempt before any fence, and RE
     { steps: [], failure: { message: expect.stringContaining('not loaded the coprocessor') } },
   ]);
   expect(run.old.state.tables.get(ORDERS).holds).toBeUndefined();
+  expect(listStateFiles(run).filter((file) => !file.includes(STATE_DIR))).toEqual(KEPT_JARS);
   await run.send('changeCutover', { fence: 'readonly' });
   await run.until(({ changedCutover }) => changedCutover);
   await run.approve();
@@ -156,6 +184,8 @@ test('a run that is terminated at its mark: the clients move, clean keeps their 
   expect([run.clients.homeOf(ORDERS), listLost(run), isFenced(run.old, ORDERS)]).toEqual(['new', [], true]);
   await clean(run, holdId);
   expect([listLeft(run), isFenced(run.old, ORDERS)]).toEqual([[], true]);
+  expect(listStateFiles(run)).toEqual(KEPT_JARS);
+  await expect(clean(run, holdId)).rejects.toThrow('No cluster has a record');
 });
 
 test('a change to hold has the preflight of a plan', async () => {

@@ -13,7 +13,8 @@ export function createMemoryFiles(contents = new Map<string, string>()): FileSto
     contents,
     create: async (path, content, { within } = {}) => {
       if (contents.has(path)) return false;
-      if (within !== undefined && below(within).length === 0) throw new Failure('hbase.not-found', `${within} is gone`);
+      if (within !== undefined && !contents.has(within) && below(within).length === 0)
+        throw new Failure('hbase.not-found', `${within} is gone`);
       contents.set(path, content);
       return true;
     },

@@ -4,7 +4,7 @@ import { toLeaksFailure } from './settle.ts';
 import { step } from './step-proxies.ts';
 
 /**
- * Removes the coprocessors of a hold from the source of `run`, and then its record with their jar.
+ * Removes the coprocessors of a hold from the source of `run`, and then its record. Their jar stays.
  *
  * @param run has the ID of the hold, and one cluster.
  */
@@ -18,6 +18,6 @@ export async function removeHold(
   const leaks = kept.map(({ subject, why }) => `the coprocessor of ${subject}: ${why}`);
   if (leaks.length > 0) throw toLeaksFailure(run.runId, { leaks, failures: [] });
   if (options.dryRun !== true)
-    await step('closeRun', { run, outcome: 'completed' }, { summary: `remove the jar of the hold from ${cluster}` });
+    await step('closeRun', { run, outcome: 'completed' }, { summary: `remove the record of the hold from ${cluster}` });
   return settled.map((row) => ({ cluster, kind: 'hold', ...row }));
 }

@@ -24,8 +24,11 @@ module TemporalHBase
     end
 
     def hash_file(request)
-      buffer = read_into_buffer(request.fetch('path'))
-      buffer && Hex.encode(java.security.MessageDigest.getInstance('SHA-256').digest(buffer.toByteArray))
+      digest(request.fetch('path'))
+    end
+
+    def self.sha256(bytes)
+      Hex.encode(java.security.MessageDigest.getInstance('SHA-256').digest(bytes))
     end
 
     def list_files(request)
@@ -146,6 +149,17 @@ module TemporalHBase
     def read(name)
       buffer = read_into_buffer(name)
       buffer && buffer.toString('UTF-8')
+    end
+
+    def digest(name)
+      buffer = read_into_buffer(name)
+      buffer && Files.sha256(buffer.toByteArray)
+    end
+
+    # HDFS does this in one step, so the name is never missing.
+    def replace(files, from, to)
+      kinds = HadoopFs::Options::Rename
+      context(files).rename(from, to, [kinds::OVERWRITE].to_java(kinds))
     end
 
     # A place that is not HBase's own.

@@ -9,18 +9,16 @@ module TemporalHBase
       @files = files
     end
 
-    # A server must never find half a jar. Servers run what is in this folder, so no umask of the site may open it to others.
+    # A server must always find a whole jar, also while it replaces that of an earlier release.
     def place_hold_jar(request)
-      path, files = @files.writable("#{request.fetch('folder')}/hold.jar")
-      return nil if files.exists(path)
+      name = "#{request.fetch('folder')}/hold.jar"
+      path, files = @files.writable(name)
+      bytes = HOLD_JAR.unpack('m')[0].to_java_bytes
+      return nil if @files.digest(name) == Files.sha256(bytes)
       draft = path.suffix(".#{java.util.UUID.randomUUID}")
       request.change do
-        bytes = java.io.ByteArrayInputStream.new(HOLD_JAR.unpack('m')[0].to_java_bytes)
-        Java::OrgApacheHadoopIo::IOUtils.copyBytes(bytes, files.create(draft, false), @cluster.conf)
-        { path.getParent => '750', draft => '640' }.each do |one, mode|
-          files.setPermission(one, Java::OrgApacheHadoopFsPermission::FsPermission.new(mode))
-        end
-        raise Java::JavaIo::IOException.new("cannot rename #{draft} to #{path}") unless files.rename(draft, path) || files.exists(path)
+        write_draft(files, draft, bytes)
+        @files.replace(files, draft, path)
       end
       nil
     end
@@ -41,6 +39,14 @@ module TemporalHBase
     end
 
     private
+
+    # Servers run what is in this folder, so no umask of the site may open it to others.
+    def write_draft(files, draft, bytes)
+      Java::OrgApacheHadoopIo::IOUtils.copyBytes(java.io.ByteArrayInputStream.new(bytes), files.create(draft, false), @cluster.conf)
+      { draft.getParent => '750', draft => '640' }.each do |one, mode|
+        files.setPermission(one, Java::OrgApacheHadoopFsPermission::FsPermission.new(mode))
+      end
+    end
 
     # A listing beside a split or a merge can have a hole.
     def whole?(regions)

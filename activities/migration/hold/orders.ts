@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { toHoldId } from '../../../workflows/contract/migration/hold.ts';
 import { parseFile, requireSound } from '../../parse-file.ts';
+import type { HBaseCluster } from '../../hbase/cluster.ts';
 import type { RunSide } from '../../step/define-step.ts';
 import type { StepDeps } from '../../step/deps.ts';
 
@@ -18,6 +19,8 @@ const orderSchema = z.object({
   target: z.string().optional(),
 });
 export type HoldOrder = z.output<typeof orderSchema>;
+
+const ORDER_FILE = /^order-\d+\.json$/;
 
 /** A held table may serve reads for this long after the mark, as `View.java` says. */
 export const READ_LEASE_MS = 200;
@@ -45,10 +48,16 @@ export function toServerPath(path: string): string {
 
 export async function readOrder({ cluster, record }: Hold): Promise<HoldOrder> {
   const names = (await cluster.files.list(record.folder)).map(({ name }) => name);
-  const newest = names.toSorted().findLast((name) => /^order-\d+\.json$/.test(name));
+  const newest = names.toSorted().findLast((name) => ORDER_FILE.test(name));
   if (newest === undefined) return { number: 0, tables: [], moved: [] };
   const path = `${record.folder}/${newest}`;
   return requireSound(record, path, parseFile((await cluster.files.read(path)) ?? '', orderSchema));
+}
+
+/** A table that was restored or created from a copied descriptor can name holds that have ended. These have no orders. */
+export async function listEndedHolds({ files }: HBaseCluster, folders: readonly string[]): Promise<string[]> {
+  const listings = await Promise.all(folders.map((folder) => files.list(folder)));
+  return folders.filter((_folder, at) => !listings[at]?.some(({ name }) => ORDER_FILE.test(name)));
 }
 
 /**
@@ -61,13 +70,13 @@ export async function changeOrder(
   hold: Hold,
   decide: (order: HoldOrder) => Promise<Partial<HoldOrder> | undefined> | Partial<HoldOrder> | undefined,
 ): Promise<HoldOrder> {
-  const { folder } = hold.record;
+  const { folder, planPath } = hold.record;
   for (;;) {
     const order = await readOrder(hold);
     const change = await decide(order);
     if (change === undefined) return order;
     const next = { ...order, ...change, number: order.number + 1 };
     const path = `${folder}/order-${String(next.number).padStart(6, '0')}.json`;
-    if (await hold.cluster.files.create(path, JSON.stringify(next), { within: folder })) return next;
+    if (await hold.cluster.files.create(path, JSON.stringify(next), { within: planPath })) return next;
   }
 }

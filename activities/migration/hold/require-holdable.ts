@@ -1,6 +1,7 @@
 import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { readSide, readTables } from '../../facts/read-facts.ts';
+import { readRedirectFacts } from '../../facts/read-redirect-facts.ts';
 import { requireAcceptable } from '../../facts/require-acceptable.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { judgeHold } from '../preflight/judge-hold.ts';
@@ -11,7 +12,10 @@ export async function requireHoldable(request: MigrationRequest, wave: TableName
   const [source, target] = await Promise.all([readSide(request.source, world), readSide(request.target, world)]);
   const existing = wave.filter((table) => source.tableNames.includes(table));
   const tables = await readTables({ tables: existing, source, target, families: request.families }, world);
+  const redirect = await readRedirectFacts(request, world);
   // The redirect that a rollback leads back through is the run's own.
-  const findings = judgeHold({ request, source, target, tables }).filter(({ code }) => code !== 'redirect.open');
+  const findings = judgeHold({ request, source, target, tables, redirect }).filter(
+    ({ code }) => code !== 'redirect.open',
+  );
   requireAcceptable(findings, { refusal: `The writes of ${request.source} cannot be held`, ...request });
 }

@@ -1,24 +1,30 @@
 /** Where the fence `hold` and its redirect can run, and what they ask of the clients. */
 import { META_TABLE, wantsRedirect } from '../../../workflows/contract/migration/hold.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
-import { formatDuration } from '../../../workflows/contract/quantities.ts';
+import { formatDuration, formatSome } from '../../../workflows/contract/quantities.ts';
 import type { PreflightFacts, SideFacts } from '../../facts/facts.ts';
 import { isOfPhoenix } from '../../facts/phoenix.ts';
 import { parseVersion } from '../../hbase/versions.ts';
 import { toStateDir, toStateUri } from '../../run-record/state-folder.ts';
+import { canPlaceJarOnTarget } from '../hold/jar-on-target.ts';
 import { countReplicas } from './judge-tables.ts';
 
-type HoldFacts = Pick<PreflightFacts, 'request' | 'source' | 'target' | 'tables'>;
+type HoldFacts = Pick<PreflightFacts, 'request' | 'source' | 'target' | 'tables' | 'redirect'>;
 
 /** Earlier lines write increments past our hook, and HBase 3 has other types for endpoints. */
 const LINES = ['2.4', '2.5', '2.6'];
 const DEFAULT_CODEC = 'org.apache.hadoop.hbase.codec.KeyValueCodec';
+/** A client with this codec and HBase's user counts as replication, which stays on the source (HB176). */
+const SOURCE_SHELL = 'hbase shell -Dhbase.client.rpc.codec=org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
+/** HBase's own and Ranger's coprocessors that no application calls over a range of regions. */
+const NO_RANGE_ENDPOINT =
+  /(?:^|\.)(?:AccessController|VisibilityController|TokenProvider|SecureBulkLoadEndpoint|MultiRowMutationEndpoint|ConstraintProcessor|ReplicationObserver|BackupObserver|Ranger\w*Coprocessor)$/;
 
 export function judgeHold(facts: HoldFacts): PreflightFinding[] {
   const { cutover } = facts.request;
   return [
     ...judgeRedirectedTargets(facts),
-    ...(cutover.fence === 'hold' ? [...refuseHold(facts), warnOfTimeouts(facts)] : []),
+    ...(cutover.fence === 'hold' ? [...refuseHold(facts), warnOfHold(facts)] : []),
     ...(wantsRedirect(cutover) ? [...refuseRedirect(facts), warnOfRedirect(facts)] : []),
   ];
 }
@@ -62,13 +68,14 @@ function listHoldObstacles({ facts }: SideFacts): string[] {
 }
 
 function refuseRedirect(facts: HoldFacts): PreflightFinding[] {
-  const { source, target, tables, request } = facts;
+  const { source, target, tables, request, redirect } = facts;
   const ofClusters = listFencedSides(facts).flatMap(({ name, facts: { settings } }) => [
     ![DEFAULT_CODEC, ''].includes(settings['temporal-hbase.site.codec'] ?? '') &&
       `${name} sets hbase.client.rpc.codec, so its applications cannot be distinguished from replication`,
     settings['hbase.replication.rpc.codec']?.endsWith('WithTags') === false &&
       `${name} sets hbase.replication.rpc.codec, so its replication cannot be distinguished from applications`,
-    Number(settings['hbase.meta.replica.count'] ?? 1) > 1 && `${name} has replicas of ${META_TABLE}`,
+    (Number(settings['hbase.meta.replica.count'] ?? 1) > 1 || redirect?.withMetaReplicas.includes(name) === true) &&
+      `${name} has replicas of ${META_TABLE}`,
   ]);
   const ofLogin =
     hasKerberos(source) !== hasKerberos(target) && 'Only one cluster has Kerberos, so no client can use both';
@@ -82,24 +89,45 @@ function refuseRedirect(facts: HoldFacts): PreflightFinding[] {
     .map((why) => preflightFinding('redirect.unsupported', { message: `${why}.` }));
 }
 
-function warnOfTimeouts({ request, source }: HoldFacts): PreflightFinding {
+function warnOfHold({ request, source, target }: HoldFacts): PreflightFinding {
+  const stateDir = toStateDir(source.facts);
+  const ofCopies =
+    ` The descriptors of the tables then name a jar there, and the run cannot write to the same path on ${target.name}. ` +
+    `So create no table on ${target.name} from such a descriptor or from a snapshot of your own: update_config could abort its servers.`;
   return preflightFinding('hold.clients', {
     cluster: source.name,
     message:
       `A coprocessor runs in the region servers of ${source.name}, whose user must be able to read the run records in ` +
-      `${toStateDir(source.facts)}. Calls wait for up to ${formatDuration(request.cutover.maxWritePauseMs)}, and until their next try. ` +
+      `${stateDir}.${canPlaceJarOnTarget(stateDir, target.facts) ? '' : ofCopies} ` +
+      `Calls wait for up to ${formatDuration(request.cutover.maxWritePauseMs)}, and until their next try. ` +
       'A client with a shorter hbase.client.operation.timeout, or a lower hbase.client.retries.number than the default, can fail.',
   });
 }
 
-function warnOfRedirect({ source, target }: HoldFacts): PreflightFinding {
-  const ofKerberos =
-    ` It must log in there with its present hbase.regionserver.kerberos.principal. Delegation tokens of ${source.name} are not ` +
-    'valid there, so jobs of MapReduce and Spark fail.';
-  return preflightFinding('redirect.clients', {
-    cluster: target.name,
-    message: `Each client of ${source.name} must reach all region servers of ${target.name} by their names, or it fails after the cutover.${hasKerberos(source) ? ofKerberos : ''}`,
-  });
+function warnOfRedirect(facts: HoldFacts): PreflightFinding {
+  const [from, to] = [facts.source.name, facts.target.name];
+  const endpoints = listPossibleEndpoints(facts);
+  const sentences = [
+    `Each client of ${from} must reach all region servers of ${to} by their names, or it fails after the cutover.`,
+    hasKerberos(facts.source) &&
+      `It must log in there with its present hbase.regionserver.kerberos.principal. Delegation tokens of ${from} are not ` +
+        'valid there, so jobs of MapReduce and Spark fail.',
+    `Calls to the master stay on ${from}: create, alter, disable, truncate, drop and snapshot. Send these to ${to} yourself.`,
+    `A bulk load goes to ${to}, whose servers must be able to read its files.`,
+    `Your own count, VerifyReplication or deleteall on ${from} reaches the live table on ${to}.`,
+    `To read the copy on ${from}, run \`${SOURCE_SHELL}\` as HBase's user.`,
+    endpoints.length > 0 &&
+      `The tables load coprocessors that may be endpoints: ${formatSome(endpoints)}. Where the regions of ${to} have ` +
+        'other borders, a call over a range of regions fails with an error that says so, until its client lists the regions again or ' +
+        `reconnects. As after any split in HBase, it can count wrongly once if a region of ${from} has moved or split meanwhile.`,
+  ];
+  return preflightFinding('redirect.clients', { cluster: to, message: sentences.filter(Boolean).join(' ') });
+}
+
+/** Only its class says whether a coprocessor is an endpoint, so each unknown one counts. */
+function listPossibleEndpoints({ tables, redirect }: HoldFacts): string[] {
+  const loaded = [...tables.flatMap(({ source }) => source.coprocessors), ...(redirect?.serverCoprocessors ?? [])];
+  return [...new Set(loaded)].filter((name) => !NO_RANGE_ENDPOINT.test(name));
 }
 
 /** Clients that were moved to such a table would be sent back to the source. */

@@ -696,7 +696,7 @@ export const PREFLIGHT_CODES = {
   ),
   'redirect.clients': row(
     'warn',
-    'Clients must reach the region servers of the target, and log in there. Delegation tokens of the source are not valid there',
+    'Clients must reach the region servers of the target, and log in there without delegation tokens. Calls to the master stay on the source',
     'Read a row of the target from the hosts of the clients, and accept the code',
   ),
   'redirect.open': row(

@@ -2,6 +2,7 @@ import type { ClusterName, TableName } from '../../../../workflows/contract/name
 import { describeWhereabouts, wasLeftStale, type Whereabouts } from '../../../../workflows/contract/whereabouts.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { readWhereabouts } from '../../../facts/whereabouts.ts';
+import { listEndedHolds } from '../../../migration/hold/orders.ts';
 import { MOVED_ATTRIBUTE } from '../../../names/own-names.ts';
 import { defineActivity, defineStep, type StepInput } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -25,7 +26,8 @@ const lift = defineStep({
   apply: async ({ cluster: name, table }, { cluster, deps }) => {
     await requireUnclaimed(await deps.runs(name), { cluster: name, table });
     const now = await cluster.readTable(table);
-    if (now?.holds !== undefined) {
+    const holds = now?.holds ?? [];
+    if ((await listEndedHolds(cluster, holds)).length < holds.length) {
       const message = `${name} still redirects the clients of ${table}. End that first; temporal-hbase leaks names its run.`;
       throw new Failure('run.active', message, { cluster: name, table });
     }

@@ -4,9 +4,11 @@ import type { MigrationPlan } from '../../../../workflows/contract/migration/pla
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import { toReopenTurns } from '../../../../workflows/contract/reopen-turns.ts';
 import { digestOf } from '../../../digest.ts';
+import type { TableChange } from '../../../hbase/table-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
-import { changeOrder, type Hold, openHold } from '../../../migration/hold/orders.ts';
+import { placeJarOnTarget } from '../../../migration/hold/jar-on-target.ts';
+import { changeOrder, type Hold, listEndedHolds, openHold } from '../../../migration/hold/orders.ts';
 import { confirmOrder } from '../../../migration/hold/probes.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
@@ -22,8 +24,8 @@ export const installHold = defineActivity({
   name: 'installHold',
   on: ({ run }) => run.source,
   plan: ({ redirect }) => ({
-    command: `write hold.jar into the state folder; Admin.modifyTable adds its coprocessor to each table${redirect ? `, and to ${META_TABLE}` : ''}`,
-    undo: 'remove the coprocessors, and then the jar',
+    command: `write hold.jar into the state folder of both clusters; Admin.modifyTable adds its coprocessor to each table${redirect ? `, and to ${META_TABLE}` : ''}`,
+    undo: 'remove the coprocessors; the jar stays, since a copied descriptor may name it',
     doneWhen: `every region answers through its coprocessor${redirect ? ', and the regions of the target are known' : ''}`,
   }),
   run: async ({ run, tables, redirect }, world) => {
@@ -33,6 +35,7 @@ export const installHold = defineActivity({
     const hold = await openHold(side, deps);
     await hold.record.create(toHoldPlan(plan));
     await hold.cluster.placeHoldJar(hold.record.folder);
+    await placeJarOnTarget(hold, await deps.cluster(run.target));
     const order = await changeOrder(hold, (before) => {
       if (before.mark !== undefined)
         throw new Failure('cutover.failed', `The hold on ${run.source} still follows the mark ${before.mark}.`);
@@ -61,9 +64,13 @@ function toHoldPlan(plan: MigrationPlan): HoldPlan {
 /** A table that has the coprocessor reopens only if one of its regions has failed to load it. */
 async function addToTable({ cluster, record, folder }: Hold, table: TableName, provenBy: RunRecord): Promise<void> {
   await record.note('hold', table, { table });
-  const isListed = (await cluster.readTable(table))?.holds?.includes(folder) === true;
-  if (isListed && !('ABSENT' in (await cluster.probeHold(table, folder)))) return;
-  await changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, { addHold: folder }));
+  const alter = (change: TableChange): Promise<void> =>
+    changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, change));
+  const holds = (await cluster.readTable(table))?.holds ?? [];
+  // The coprocessor of an ended hold would refuse a write to the moved table for good, before ours can send its client away.
+  for (const ended of await listEndedHolds(cluster, holds)) await alter({ removeHold: ended });
+  if (holds.includes(folder) && !('ABSENT' in (await cluster.probeHold(table, folder)))) return;
+  await alter({ addHold: folder });
 }
 
 async function addToMeta({ cluster, record, folder }: Hold): Promise<void> {

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { digestOf } from '../../../../activities/digest.ts';
 import type { HBaseCluster } from '../../../../activities/hbase/cluster.ts';
+import { changeOrder, toHold } from '../../../../activities/migration/hold/orders.ts';
 import { createRecordPaths, decodePathName, encodePathName } from '../../../../activities/run-record/record-paths.ts';
 import { createRunRecords } from '../../../../activities/run-record/run-records.ts';
 import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
@@ -254,4 +255,57 @@ test('list: a job that was started is named once', async () => {
   for (const name of ['copy~t~1', 'copy~t~1.launched', '.copy~t~2.draft'])
     await files.create(`${folder}/${name}`, '{}');
   expect(await records.list()).toMatchObject([{ jobs: ['copy~t~1'] }]);
+});
+
+describe('the record of a hold', () => {
+  const JAR = '/state/runs/h00001/hold.jar';
+  const content = {
+    formatVersion: 1,
+    runId: 'h00001',
+    workflowId: 'w',
+    tables: [],
+    hold: { firstRunId: 'a' },
+  } as const;
+  const plan = { ...content, digest: digestOf(content) };
+
+  async function createHold() {
+    const { files, records } = await createRecords();
+    const record = records.of(plan.runId);
+    const hold = toHold({ cluster: { files } as unknown as HBaseCluster, record });
+    await record.create(plan);
+    await files.create(JAR, 'classes');
+    await files.create(`${JAR}.draft`, 'cla');
+    await record.note('hold', 'orders', { table: 'orders' });
+    for (const mark of ['/mark-1.json', undefined]) await changeOrder(hold, () => ({ mark }));
+    return { files, records, record, hold };
+  }
+
+  test('leaves only its jar, which is no run, and can begin again', async () => {
+    const { files, records, record } = await createHold();
+    await record.close('completed');
+    await record.close('completed');
+    expect([[...files.contents.keys()], await records.list(), await record.exists()]).toEqual([[JAR], [], false]);
+    await record.create(plan);
+    expect(await records.list()).toMatchObject([{ runId: plan.runId, notes: [] }]);
+  });
+
+  test('takes no order and no note of a step that comes after its end', async () => {
+    const { record, hold } = await createHold();
+    await record.close('completed');
+    await expect(changeOrder(hold, () => ({ mark: '/mark-2.json' }))).rejects.toThrow('is gone');
+    await expect(record.note('hold', 'orders', { table: 'orders' })).rejects.toThrow('is gone');
+  });
+
+  test('is known as a hold, and follows no older order, wherever its closing is cut off', async () => {
+    const { files, records, record } = await createHold();
+    const { remove } = files;
+    files.remove = async (path, options) => {
+      const orders = [...files.contents.keys()].filter((name) => name.includes('/order-'));
+      expect(orders.toSorted().at(-1) ?? 'none').toMatch(/order-000002|none/);
+      expect(await records.list()).toMatchObject([{ hold: content.hold }]);
+      return remove(path, options);
+    };
+    await record.close('completed');
+    expect([...files.contents.keys()]).toEqual([JAR]);
+  });
 });

@@ -31,6 +31,11 @@ test.each([
   ],
   [/^redirect.*client.rpc.codec/, setting('temporal-hbase.site.codec', 'a.KeyValueCodecWithTags')],
   [/^redirect.*replication.rpc.codec/, setting('hbase.replication.rpc.codec', 'a.KeyValueCodec')],
+  [/^redirect.*old has replicas of hbase:meta/, setting('hbase.meta.replica.count', '3')],
+  [
+    /^redirect.*old has replicas of hbase:meta/,
+    (facts) => (facts.redirect = { withMetaReplicas: ['old'], serverCoprocessors: [] }),
+  ],
   [/^redirect.*Only one cluster has Kerberos/, setting('hbase.security.authentication', 'kerberos')],
   [/^redirect.*another name/, ({ request }) => (request.as = { 'shop:orders': 'shop:sales' })],
   [/^redirect.*families behind/, ({ tables }) => (tables[0].leftOut = [family('x')])],
@@ -51,6 +56,30 @@ test('the line of the target counts only for a rollback', () => {
 
 test('under Kerberos the warning names the tokens', () => {
   expect(judge(setting('hbase.security.authentication', 'kerberos')).at(-1).message).toContain('Delegation tokens');
+});
+
+test.each([
+  ['has the same state folder', {}, false],
+  ['has a state folder above it', { stateDir: 'hdfs://new:8020/user/hbase' }, false],
+  ['has another state folder', { stateDir: '/state' }, true],
+  ['has another gateway user', { homeDir: 'hdfs://new:8020/user/ops' }, true],
+  ['has its state folder on another HDFS', { stateDir: 'hdfs://wals/user/hbase/.temporal-hbase' }, true],
+  ['has its root directory in a bucket', { rootDir: 's3a://tables/hbase' }, true],
+])('the jar on a target that %s', (_what, ofTarget, isWarnedOf) => {
+  const [{ message }] = judge(({ target }) => Object.assign(target.facts, ofTarget));
+  expect(message.includes('create no table on new from such a descriptor')).toBe(isWarnedOf);
+});
+
+test('the warning names the coprocessors that may be endpoints, of the wave and of the servers', () => {
+  const warn = (ofTable: string[], serverCoprocessors: string[]) =>
+    judge((facts) => {
+      facts.tables[0].source.coprocessors = ofTable;
+      facts.redirect = { withMetaReplicas: [], serverCoprocessors };
+    }).at(-1).message;
+  expect(warn(['com.shop.Totals'], ['AccessController', 'AggregateImplementation'])).toContain(
+    'may be endpoints: com.shop.Totals, AggregateImplementation.',
+  );
+  expect(warn(['a.ConstraintProcessor'], ['MultiRowMutationEndpoint', 'TokenProvider'])).not.toContain('endpoints');
 });
 
 test('a redirect needs the hold, and no switch command', () => {
