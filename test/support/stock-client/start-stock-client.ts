@@ -23,6 +23,8 @@ interface ClientOptions {
   table: string;
   /** The cluster whose jars it uses. */
   jarsOf?: Cluster;
+  /** Each client of a table needs its own. @default `jarsOf` */
+  name?: string;
   pauseMs?: number;
 }
 
@@ -35,9 +37,9 @@ export function toCreate(table: string, regions: number, versions = 3): string {
 
 /** Runs StockClient.java, which knows only `old`, and resolves when each kind of call has succeeded. */
 export async function startStockClient(sandbox: SandboxDescription, options: ClientOptions) {
-  const { table, jarsOf = 'old', pauseMs = 400 } = options;
+  const { table, jarsOf = 'old', name = jarsOf, pauseMs = 400 } = options;
   const { clusters } = sandbox;
-  const args = ['StockClient', clusters.old.clusterKey, table, jarsOf, String(pauseMs)];
+  const args = ['StockClient', clusters.old.clusterKey, table, name, String(pauseMs)];
   const env = { ...process.env, HBASE_CLASSPATH: await compileClients(sandbox) };
   const child = spawn(path.join(clusters[jarsOf].binDir, 'hbase'), args, { env });
   const closed = once(child, 'close');
