@@ -195,6 +195,16 @@ describe('a new table in a namespace that the source ships to its standby', () =
     expect(await retry(run)).toMatchObject({ scope: 0, refusal: { message: expect.stringContaining('would stop') } });
   });
 
+  test('has the reason of a refused retry in its blocker, which would else only advise that retry again', async () => {
+    const run = await startWithNewTable(['old']);
+    await retry(run);
+    const { blockers } = await run.until(() => true);
+    expect(blockers.find(({ code }) => code === 'not-replicated')).toMatchObject({
+      message: expect.stringMatching(/^the new table shop:week2 could not be added: .*would stop/s),
+      fix: 'fix the cause, and then retryTable; or cutOverWithout leaves it where it is',
+    });
+  });
+
   test('gets no advice to accept a warning, which a running workflow cannot do', async () => {
     const run = await startWithNewTable(['old', 'dr']);
     const { refusal } = await retry(run);

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { toCommands } from '../../../client/render/migration/to-commands.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { RUN_LIMIT_MS, toHang } from '../operator.ts';
+import { answerComplaints, RUN_LIMIT_MS, toHang } from '../operator.ts';
 import type { Round } from '../round.ts';
 import { answerGate, answerOutdatedPlan, BY, send } from '../rounds/attend.ts';
 import type { Subject } from '../subject.ts';
@@ -65,6 +65,8 @@ export class Adviser {
     const blocker = blockers.find(({ fix = 'wait' }) => !fix.startsWith('wait'));
     if (blocker === undefined) return;
     const { code, table, message, since, fix = '' } = blocker;
+    // A reason that the shell confirms ends the life, and the table is then left out.
+    if (message.includes('could not be added') && answerComplaints(subject, [message]) === undefined) return;
     const printed = toCommands(fix, { workflowId, table });
     const commands = [...new Set(printed.match(COMMAND))];
     const forward = commands.filter((command) => !command.startsWith('without'));

@@ -33,6 +33,14 @@ export async function replanTable({ ref, plan, tracker }: Run, table: TableName)
     if (endsTheRun(error)) throw error;
     const { code, message } = toCause(error);
     tracker.notice(`${table} stays as it is: ${code}: ${message}`);
+    // Its blocker would otherwise go on advising the retry that was just refused.
+    if (tracker.isBlockedAt('not-replicated', table))
+      tracker.block({
+        code: 'not-replicated',
+        table,
+        message: `the new table ${table} could not be added: ${message}`,
+        fix: 'fix the cause, and then retryTable; or cutOverWithout leaves it where it is',
+      });
     return undefined;
   }
 }

@@ -63,10 +63,12 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
     case 'peer-changed':
     case 'marker-taken':
     case 'tables-taken':
-    case 'not-replicated':
     case 'link':
     case 'watch-blind':
       return showOpenProblems(run, problem);
+    case 'not-replicated':
+      // After a refused retry the watch reports the table again, and its blocker must keep the reason.
+      return table !== undefined && tracker.isBlockedAt(kind, table) ? undefined : showOpenProblems(run, problem);
     case 'no-twin':
       return showMissingTwins(run);
     case 'plan-outdated':
