@@ -6,12 +6,14 @@ import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
 import { runShell } from '../migrate/run-shell.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { COMMANDS, createHoldByHand } from './hold-by-hand.ts';
 import { listAborts, listTraces, searchLogs } from './traces.ts';
 
 const META = 'hbase:meta';
 const WRITES = 'put unlogged batch delete increment append check atomic';
 const OPEN = `ok: get scan ${WRITES}`;
 const HELD = `ok: get scan; held: ${WRITES}`;
+const OF_REDIRECT = ['TargetRegions', 'TableCopy', 'MetaCallers'];
 const SOON = { timeout: 90_000 };
 
 let sandbox: StartedSandbox;
@@ -24,8 +26,7 @@ beforeAll(async () => {
   sandbox = await startSandbox({ acl: true, pinnedTemporal: true });
   opened = openClusters(sandbox.clustersFile);
   [onOld, onNew] = [openPlainClient(sandbox.clusters.old), openPlainClient(sandbox.clusters.new)];
-  const commands = `instance_eval(File.read('${path.join(import.meta.dirname, 'coprocessor.rb')}'))`;
-  await Promise.all([onOld.run(commands, "create 'other', 'd'"), onNew.run(commands)]);
+  await Promise.all([onOld.run(COMMANDS, "create 'other', 'd'"), onNew.run(COMMANDS)]);
 });
 afterEach(async () => {
   expect([await listAborts(sandbox), await onOld.run("try_calls 'other'")]).toEqual([[], OPEN]);
@@ -35,40 +36,10 @@ afterAll(async () => {
 });
 
 async function createHold({ target }: { target?: string } = {}) {
-  const cluster = opened.cluster('old');
   const table = `t${(tables += 1)}`;
-  const folder = `/user/hbase/holds/${table}`;
-  const mark = `${folder}-run/mark-1.json`;
-  let number = 0;
-  const order = (more: object) => {
-    const content = { number: (number += 1), tables: [table], moved: [], target, ...more };
-    return cluster.files.create(`${folder}/order-00000${number}.json`, JSON.stringify(content));
-  };
   await onOld.run(`create '${table}', 'd', SPLITS => ['r010']`, `fill '${table}', 'd', 1..20`);
-  await cluster.placeHoldJar(folder);
-  await order({});
-  const probe = () => cluster.probeHold(table, folder);
-  const until = (stage: string) =>
-    expect.poll(async () => Object.keys(await probe()), SOON).toEqual([`${number} ${stage}`]);
-  const altered = target === undefined ? [table] : [table, META];
-  return {
-    cluster,
-    table,
-    folder,
-    mark,
-    order,
-    probe,
-    until,
-    async install() {
-      for (const one of altered) await cluster.alterTable(one, { addHold: folder });
-    },
-    fence: () => order({ mark }).then(() => until('HOLDING')),
-    decide: (decision: string, file = mark) => cluster.files.create(file, JSON.stringify({ decision })),
-    calls: () => onOld.run(`try_calls '${table}'`),
-    async [Symbol.asyncDispose]() {
-      for (const one of altered) await cluster.alterTable(one, { removeHold: folder });
-    },
-  };
+  const hold = await createHoldByHand(opened.cluster('old'), { table, target });
+  return { ...hold, calls: () => onOld.run(`try_calls '${table}'`) };
 }
 
 async function restartServer() {
@@ -148,12 +119,8 @@ test('after the mark the source takes no write: not after a restart, and not whe
   await onOld.run('update_all_config');
   expect(await searchLogs(sandbox, /HRegion: Update the system coprocessors/g)).not.toEqual([]);
   await expect(cluster.putSentinels(table, '00')).rejects.toThrow('read only');
-  // This fills the shell's cache with the regions of the source, which are READONLY now.
-  await onOld.run(
-    `plain_connection.clearRegionLocationCache`,
-    `plain_connection.getRegionLocator(table_name('${table}')).getAllRegionLocations`,
-    `fill '${table}', 'd', 30..30`,
-  );
+  // The regions of the source are READONLY now.
+  await onOld.run(`cache_regions_of_source '${table}'`, `fill '${table}', 'd', 30..30`);
   expect((await onNew.readCells(table)).at(-1)).toMatch(/^r030/);
 
   await cluster.files.remove(folder, { recursive: true });
@@ -183,14 +150,14 @@ test('a target that cannot be reached delays no look-up, and gets no client a st
   await expect
     .poll(() => hold.cluster.probeRedirect(hold.folder), SOON)
     .toMatchObject({ redirected: [hold.table], problem: expect.any(String) });
-  expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([`held: get scan ${WRITES}`, OPEN]);
+  expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([`no server: get scan ${WRITES}`, OPEN]);
 });
 
 test.each([
   ['is missing', 'hdfs.delete(hdfs_path(JAR), false)'],
   ['cannot be read', "hdfs.setPermission(hdfs_path(JAR), org.apache.hadoop.fs.permission.FsPermission.new('000'))"],
   ['is damaged', "overwrite_file JAR, 'no jar'"],
-  ...['Internals', 'Orders', 'View', 'View$Stage', 'HoldCoprocessor$Action', 'TargetRegions'].map((name) => [
+  ...['Internals', 'Orders', 'View', 'View$Stage', 'HoldCoprocessor$Action', ...OF_REDIRECT].map((name) => [
     `lacks ${name}`,
     `remove_class JAR, '${name}'`,
   ]),
@@ -200,7 +167,7 @@ test.each([
   await hold.install();
   expect([await hold.calls(), await onOld.run("try_calls 'other'")]).toEqual([OPEN, OPEN]);
   expect(await hold.cluster.probeRedirect(hold.folder)).toBeUndefined();
-  if (!damage.includes('TargetRegions')) expect(await hold.probe()).toEqual({ ABSENT: 2 });
+  if (!OF_REDIRECT.some((name) => damage.includes(name))) expect(await hold.probe()).toEqual({ ABSENT: 2 });
 });
 
 test('a jar that lacks the superclass of the coprocessors is refused by the master', async () => {
@@ -225,13 +192,7 @@ test("our snapshots lack it, and a user's snapshot restores on both clusters as 
   );
   expect([await listTraces(onOld, ['own']), await onOld.run("try_calls 'clone'")]).toEqual([[], OPEN]);
 
-  const tool = 'org.apache.hadoop.hbase.snapshot.ExportSnapshot.new';
-  const words = `%w[-snapshot users -copy-to ${sandbox.clusters.new.rootDir}].to_java(:string)`;
-  expect(
-    await onOld.run(
-      `org.apache.hadoop.util.ToolRunner.run(org.apache.hadoop.hbase.HBaseConfiguration.create, ${tool}, ${words})`,
-    ),
-  ).toBe('0');
+  expect(await onOld.run(`export_snapshot 'users', '${sandbox.clusters.new.rootDir}'`)).toBe('0');
   await onNew.run(`clone_snapshot 'users', '${table}'`, `set_read_only '${table}', false`);
   expect(await onNew.run(`try_calls '${table}'`)).toBe(OPEN);
 });

@@ -13,6 +13,7 @@ import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.CoprocessorEnvironment;
 import org.apache.hadoop.hbase.DoNotRetryIOException;
 import org.apache.hadoop.hbase.NotServingRegionException;
+import org.apache.hadoop.hbase.RegionTooBusyException;
 import org.apache.hadoop.hbase.client.CheckAndMutate;
 import org.apache.hadoop.hbase.client.CheckAndMutateResult;
 import org.apache.hadoop.hbase.client.Get;
@@ -34,21 +35,36 @@ import org.apache.hadoop.hbase.wal.WALKey;
 import temporalhbase.hold.View.Stage;
 
 /**
- * Runs in each region of a table that cuts over; begin to read here. It refuses calls as a region does that has just moved, so a
- * stock client looks the region up again and repeats the call. docs/internals/hold.md has the argument.
+ * Runs in each region of a table that cuts over; begin to read here. It refuses calls with the error of a region that has just
+ * moved, so a stock client looks the region up again and repeats the call. CutoverRedirect answers that look-up.
+ *
+ * <pre>
+ *           an order names a mark           the mark says            an order lists the
+ *           that does not exist yet         "cut-over"               table as moved
+ *     OPEN ------------------------&gt; HOLDING ------------&gt; MARKED --------------------&gt; MOVED
+ *       ^                               |                                                 |
+ *       +--- the mark says "unfence" ---+                                                 |
+ *       +--------------------------- a rollback brings the clients back ------------------+
+ *
+ *                            OPEN          HOLDING   MARKED       MOVED
+ *     applications           read, write   read      redirected   redirected (without a redirect: read)
+ *     worker, replication    read, write   read      read         read; write unless READONLY
+ * </pre>
+ *
+ * Orders and marks are files in HDFS: Orders reads them, and View derives the stage. docs/internals/hold.md has the argument, and
+ * docs/internals/hbase-facts.md the facts that comments cite as HB and a number.
  */
 public final class CutoverHold extends HoldCoprocessor implements EndpointObserver {
   private static final Map<Region, Set<Thread>> WRITERS = new ConcurrentHashMap<>();
 
   /** The handlers that were allowed to write, and have not finished. */
   private Set<Thread> writers;
-  private final long loadedNanos = System.nanoTime();
   private boolean isReadOnly;
 
   @Override
   void begin() {
-    writers = WRITERS.computeIfAbsent(region.getRegion(), opened -> ConcurrentHashMap.newKeySet());
-    isReadOnly = region.getRegion().getTableDescriptor().isReadOnly() && region.getRegionInfo().getReplicaId() == 0;
+    writers = WRITERS.computeIfAbsent(environment.getRegion(), opened -> ConcurrentHashMap.newKeySet());
+    isReadOnly = environment.getRegion().getTableDescriptor().isReadOnly() && environment.getRegionInfo().getReplicaId() == 0;
   }
 
   @Override
@@ -56,27 +72,30 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
     return orders == null ? Optional.empty() : Optional.of(this);
   }
 
-  /** A table that has moved is READONLY, in case a region opens without this class. With it, clients are sent away instead. */
+  /**
+   * A table that has moved is READONLY, in case a region opens without this class. But a client gives up on that error, so this
+   * class switches HBase's check off, and makes it again after it has sent the applications away.
+   */
   @Override
   public void postOpen(ObserverContext<RegionCoprocessorEnvironment> context) {
-    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), false));
+    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(environment.getRegion(), false));
   }
 
   @Override
-  public void stop(CoprocessorEnvironment environment) {
-    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(region.getRegion(), true));
-    WRITERS.remove(region.getRegion());
-    super.stop(environment);
+  public void stop(CoprocessorEnvironment given) {
+    if (isReadOnly) attempt(() -> Internals.setReadOnlyCheck(environment.getRegion(), true));
+    WRITERS.remove(environment.getRegion());
+    super.stop(given);
   }
 
-  /** The stage is read before the writers, and admit() does it the other way round. So no write escapes both. */
+  /** This reads the stage and then the writers, and admit() notes its writer and then reads the stage. So no write escapes both. */
   @Override
   String answerProbe() {
     View view = orders.view();
     Stage stage = view.stageOf(table);
     boolean isWriting = stage == Stage.HOLDING && !writers.isEmpty();
     String word = view.isOlderThan(loadedNanos) ? "UNREAD" : isWriting ? "WRITING" : stage.name();
-    return view.order.number + " " + word + " " + region.getRegionInfo().getEncodedName() + " " + region.getServerName();
+    return view.order.number + " " + word + " " + environment.getRegionInfo().getEncodedName() + " " + environment.getServerName();
   }
 
   private void admit() throws IOException {
@@ -102,16 +121,29 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
 
   private void requireReadable() throws IOException {
     View view = orders.view();
-    // No probe may have reached this server before it got the region, so only a look since then counts.
-    boolean isUnread = view.isOlderThan(loadedNanos) && RpcServer.isInRpcCallContext();
+    // This server may have missed an order before it got the region, so it serves only when it has read the orders since.
+    boolean isUnread = view.isOlderThan(loadedNanos) && Internals.isCallOfConnection();
     if (isUnread || view.mayBeStale(table) && !orders.isOwnCall()) throw toRefusal();
   }
 
-  /** A client gets the stack trace as text for each row of a batch, and keeps that of every try until the batch ends (HB183). */
   private IOException toRefusal() {
-    IOException refusal = new NotServingRegionException(table + " is held by a cutover of temporal-hbase");
-    refusal.setStackTrace(new StackTraceElement[0]);
-    return refusal;
+    String state = orders.view().hasMoved(table) ? " was moved to another cluster" : " is held";
+    return withoutStackTrace(new NotServingRegionException(table + state + " by a cutover of temporal-hbase"));
+  }
+
+  /**
+   * A client calls an endpoint once for each region in its cache. If it repeated those calls on a target with other borders, it
+   * would count rows twice or miss them (HB224). So such a call waits here, and fails after the mark.
+   */
+  private void requireSameBorders() throws IOException {
+    View view = orders.view();
+    if (view.order.target == null || orders.isOwnCall()) return;
+    TableCopy copy = orders.target().get(table);
+    if (view.stageOf(table) == Stage.OPEN || copy != null && copy.hasBordersOf(environment.getRegionInfo())) return;
+    // After this error a client comes back to the same region.
+    if (copy == null || !view.hasMoved(table)) throw withoutStackTrace(new RegionTooBusyException(toRefusal().getMessage()));
+    throw withoutStackTrace(new DoNotRetryIOException(toRefusal().getMessage() + ", where its regions have other borders. "
+        + "Call RegionLocator.clearRegionLocationCache() or connect again, and then repeat the call of the endpoint."));
   }
 
   /** Every put, delete, increment and append comes by here, alone or in any kind of batch. */
@@ -163,7 +195,7 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
   @Override
   public RegionScanner postScannerOpen(ObserverContext<RegionCoprocessorEnvironment> context, Scan scan, RegionScanner scanner) {
     if (orders.view().order.target == null || orders.isOwnCall()) return scanner;
-    return attempt(() -> Internals.override(scanner, "getMvccReadPoint", none -> 0L), scanner);
+    return attempt(() -> Internals.override(scanner, none -> 0L, "getMvccReadPoint"), scanner);
   }
 
   @Override
@@ -177,6 +209,8 @@ public final class CutoverHold extends HoldCoprocessor implements EndpointObserv
   @Override
   public Message preEndpointInvocation(ObserverContext<RegionCoprocessorEnvironment> context, Service service, String method,
       Message request) throws IOException {
+    // HBase's own endpoint for several rows is called for one region only, and checks that it has all of them.
+    if (!service.getDescriptorForType().getName().equals("MultiRowMutationService")) requireSameBorders();
     if (isReadOnly) requireReadable();
     else requireWritable();
     return request;

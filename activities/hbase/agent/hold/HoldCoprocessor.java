@@ -21,33 +21,35 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
   /** Java loads a class at its first use. A jar that lacks one of these must fail now, where HBase only logs it. */
   static final Class<?>[] NEEDED_IN_HOOKS = {Action.class, View.Stage.class};
 
-  RegionCoprocessorEnvironment region;
+  final long loadedNanos = System.nanoTime();
+  RegionCoprocessorEnvironment environment;
   String table;
   /** It is null in a clone of the table, for which HBase then calls no hook. */
   Orders orders;
 
   /**
-   * A reload of the configuration can replace the instance of an open region, with neither a stop nor the hooks of an opening (HB179).
-   * So this takes over what the instance before had.
+   * A reload of the configuration can replace the instance in an open region, and calls neither stop() nor the hooks of an opening
+   * (HB179). So whatever must outlive an instance is kept elsewhere, and this method picks it up.
    */
   abstract void begin();
 
+  /** A probe is a Get by which the worker asks what this server does. */
   abstract String answerProbe();
 
   @Override
-  public void start(CoprocessorEnvironment environment) throws IOException {
+  public void start(CoprocessorEnvironment given) throws IOException {
     // HBase does the same later, where a class that the jar lacks would abort the server (HB180).
     for (Class<?> type = getClass(); type != Object.class; type = type.getSuperclass()) type.getDeclaredMethods();
-    region = (RegionCoprocessorEnvironment) environment;
-    table = region.getRegionInfo().getTable().getNameAsString();
-    if (!table.equals(region.getConfiguration().get("temporal-hbase.table"))) return;
-    orders = Orders.join(region);
+    environment = (RegionCoprocessorEnvironment) given;
+    table = environment.getRegionInfo().getTable().getNameAsString();
+    if (!table.equals(environment.getConfiguration().get("temporal-hbase.table"))) return;
+    orders = Orders.join(environment);
     begin();
   }
 
   @Override
-  public void stop(CoprocessorEnvironment environment) {
-    if (orders != null) orders.leave(region.getRegion());
+  public void stop(CoprocessorEnvironment given) {
+    if (orders != null) orders.leave(environment.getRegion());
   }
 
   @Override
@@ -57,7 +59,13 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
 
   @Override
   public void preOpen(ObserverContext<RegionCoprocessorEnvironment> context) {
-    attempt(() -> Internals.restoreAbortForOthers(region));
+    attempt(() -> Internals.restoreAbortForOthers(environment));
+  }
+
+  /** A client gets the stack trace as text for each row of a batch, and keeps that of every try until the batch ends (HB183). */
+  static IOException withoutStackTrace(IOException refusal) {
+    refusal.setStackTrace(new StackTraceElement[0]);
+    return refusal;
   }
 
   boolean answersProbe(ObserverContext<RegionCoprocessorEnvironment> context, Get get, List<Cell> cells) {
@@ -78,7 +86,7 @@ abstract class HoldCoprocessor implements RegionCoprocessor, RegionObserver {
     }, null);
   }
 
-  /** An error that left a hook would fail the client's call, or keep the region from opening. */
+  /** Logs any error and continues. If it left the hook, it would fail the client's call, or keep the region from opening. */
   <T> T attempt(Callable<T> work, T otherwise) {
     try {
       return work.call();

@@ -3,6 +3,8 @@ package temporalhbase.hold;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 
 import org.apache.commons.lang3.reflect.FieldUtils;
@@ -15,23 +17,40 @@ import org.apache.hadoop.hbase.regionserver.Region;
 import org.apache.hadoop.hbase.regionserver.RegionScanner;
 import org.apache.hadoop.security.UserGroupInformation;
 
-/** All that the hold does by reflection. Each caller has a safe way to continue if one of these methods fails. */
+/**
+ * All that the hold takes from HBase's private parts. It reads the fields ServerCall.connection, ServerRpcConnection.codec,
+ * HRegion.conf and HRegion.writestate, and writes WriteState.readOnly. Each caller has a safe way to continue if that fails.
+ */
 final class Internals {
   private static final String ABORT = "hbase.coprocessor.abortonerror";
 
   private Internals() {}
 
   /**
-   * Whether the caller is the worker, replication or this server. The user alone does not say so, since applications and Thrift
-   * servers often run as HBase's user. But they use the default codec, and the worker and replication do not (HB176).
+   * Whether the caller is the worker, replication or the region itself. The user alone does not say so, since applications and
+   * Thrift servers often run as HBase's user. But they use the default codec, and the worker and replication do not (HB176).
    */
   static boolean isOwnCall(String workerUser) throws IOException, IllegalAccessException {
     RpcCall call = RpcServer.getCurrentCall().orElse(null);
-    if (call == null) return true;
+    if (call == null) return !isCallOfConnection();
     String user = call.getRequestUserName().orElse("");
     if (!user.equals(workerUser) && !user.equals(UserGroupInformation.getLoginUser().getShortUserName())) return false;
-    Object codec = FieldUtils.readField(FieldUtils.readField(call, "connection", true), "codec", true);
+    Object codec = FieldUtils.readField(getConnectionOf(call), "codec", true);
     return codec != null && codec.getClass() != KeyValueCodec.class;
+  }
+
+  /**
+   * False for what a region does by itself, such as a flush. When another table's observer uses a region on its own server, HBase
+   * skips the network and hides the call (HB220). Only the stack shows then that it came through a connection.
+   */
+  static boolean isCallOfConnection() {
+    if (RpcServer.isInRpcCallContext()) return true;
+    return Arrays.stream(new Throwable().getStackTrace()).anyMatch(frame -> frame.getClassName().endsWith(".RSRpcServices"));
+  }
+
+  /** The server's end of the TCP connection that this call came by. */
+  static Object getConnectionOf(RpcCall call) throws IllegalAccessException {
+    return FieldUtils.readField(call, "connection", true);
   }
 
   /** HBase checks READONLY before it calls any hook (HB175). This switches that check in memory, for one open region. */
@@ -50,12 +69,13 @@ final class Internals {
     ((Configuration) FieldUtils.readField(region, "conf", true)).set(ABORT, ofTable == null ? ofServer : ofTable);
   }
 
-  /** The same scanner, but for the methods whose names begin so. A proxy fits the interface of each line of HBase. */
-  static RegionScanner override(RegionScanner scanner, String methods, Function<Object[], Object> answer) {
+  /** The same scanner, except that `answer` replaces the named methods. A proxy fits the interface of each line of HBase. */
+  static RegionScanner override(RegionScanner scanner, Function<Object[], Object> answer, String... methods) {
+    List<String> replaced = Arrays.asList(methods);
     Class<?>[] types = {RegionScanner.class};
     return (RegionScanner) Proxy.newProxyInstance(types[0].getClassLoader(), types, (self, method, arguments) -> {
       try {
-        return method.getName().startsWith(methods) ? answer.apply(arguments) : method.invoke(scanner, arguments);
+        return replaced.contains(method.getName()) ? answer.apply(arguments) : method.invoke(scanner, arguments);
       } catch (InvocationTargetException wrapped) {
         throw wrapped.getCause();
       }

@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hbase.client.Connection;
 import org.apache.hadoop.hbase.client.Get;
 import org.apache.hadoop.hbase.coprocessor.RegionCoprocessorEnvironment;
 import org.apache.hadoop.hbase.regionserver.Region;
@@ -36,23 +39,30 @@ final class Orders {
   private static final long RETRY_MS = 500;
   private static final Map<String, Orders> BY_FOLDER = new HashMap<>();
 
+  /** The server's connection to its own cluster. */
+  final Connection connection;
   private final String folder;
   private final FileSystem files;
   private final Semaphore news = new Semaphore(0);
   private final Set<Region> regions = ConcurrentHashMap.newKeySet();
   private volatile View view = View.unread();
+  private TargetRegions target;
+  private MetaCallers metaCallers;
 
-  private Orders(String folder, FileSystem files) {
+  private Orders(String folder, FileSystem files, Connection connection) {
     this.folder = folder;
     this.files = files;
+    this.connection = connection;
   }
 
-  static Orders join(RegionCoprocessorEnvironment region) throws IOException {
-    String folder = region.getConfiguration().get("temporal-hbase.folder");
-    FileSystem files = new Path(folder).getFileSystem(region.getConnection().getConfiguration());
+  /** All regions of a hold on one server share one instance. */
+  static Orders join(RegionCoprocessorEnvironment environment) throws IOException {
+    String folder = environment.getConfiguration().get("temporal-hbase.folder");
+    FileSystem files = new Path(folder).getFileSystem(environment.getConnection().getConfiguration());
     synchronized (BY_FOLDER) {
-      Orders orders = BY_FOLDER.computeIfAbsent(folder, key -> new Orders(key, files));
-      if (orders.regions.add(region.getRegion()) && orders.regions.size() == 1) startDaemon("temporal-hbase orders", orders::follow);
+      Orders orders = BY_FOLDER.computeIfAbsent(folder, key -> new Orders(key, files, environment.getConnection()));
+      boolean isFirst = orders.regions.add(environment.getRegion()) && orders.regions.size() == 1;
+      if (isFirst) startDaemon("temporal-hbase orders", orders::follow);
       orders.news.release();
       return orders;
     }
@@ -69,7 +79,23 @@ final class Orders {
     return view;
   }
 
-  /** A probe is a Get of the worker that names this hold. It has the order read again, and changes nothing. */
+  /** Each thread of the hold ends when its last region has left this server. */
+  boolean isInUse() {
+    return !regions.isEmpty();
+  }
+
+  /** Only the server of hbase:meta, and one that gets calls of endpoints, ever connects to the target. */
+  synchronized TargetRegions target() {
+    if (target == null) target = new TargetRegions(this);
+    return target;
+  }
+
+  synchronized MetaCallers metaCallers() {
+    if (metaCallers == null) metaCallers = new MetaCallers(this);
+    return metaCallers;
+  }
+
+  /** Whether this Get is a probe of the worker for this hold. A probe makes the server read the orders again, and changes nothing. */
   boolean takesProbe(Get get) {
     if (!folder.equals(Bytes.toString(get.getAttribute("temporal-hbase.probe"))) || !isOwnCall()) return false;
     news.release();
@@ -96,19 +122,35 @@ final class Orders {
   }
 
   private void follow() {
-    for (long pauseMs = 0; !regions.isEmpty();) {
+    for (long pauseMs = 0; isInUse();) {
       try {
         news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
         news.drainPermits();
         long startedNanos = System.nanoTime();
         Order order = readNewest();
-        view = view.next(order, readDecision(order.mark), startedNanos);
+        View before = view;
+        view = before.next(order, readDecision(order.mark), startedNanos);
+        logNewStages(before, view);
         pauseMs = view.isUndecided() ? HOLDING_POLL_MS : IDLE_POLL_MS;
       } catch (Throwable error) {
         LOG.warn("Cannot read the hold in {}; its last state stays", folder, error);
         pauseMs = RETRY_MS;
       }
     }
+  }
+
+  private void logNewStages(View before, View now) {
+    Set<String> known = before.order.listAll();
+    Set<String> tables = new TreeSet<>(known);
+    tables.addAll(now.order.listAll());
+    String target = now.order.target == null ? "no redirect" : "redirect to " + now.order.target;
+    for (String table : tables)
+      if (!known.contains(table) || before.stageOf(table) != now.stageOf(table))
+        LOG.info("{} is {} by order {} in {}; {}", table, now.stageOf(table), now.order.number, folder, target);
+  }
+
+  static void pause(long ms) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
   }
 
   /** If someone has deleted the orders, the last one stays in force. */

@@ -8,8 +8,8 @@ final class View {
   static final String UNFENCE = "unfence";
 
   /**
-   * A held table serves reads for this long after a look that found no mark, and the redirect begins this long after a look that
-   * found one. So no server serves a stale read, although none hears from another. READ_LEASE_MS in orders.ts is the same time.
+   * A held table serves reads for this long after its server last found no mark, and the redirect begins this long after a server
+   * has found one. So no server serves a stale read, although none hears from another. READ_LEASE_MS in orders.ts is the same time.
    */
   private static final long READ_LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -57,6 +57,11 @@ final class View {
     if (order.moved.contains(table)) return Stage.MOVED;
     if (order.mark == null || UNFENCE.equals(decision) || !order.tables.contains(table)) return Stage.OPEN;
     return decision == null ? Stage.HOLDING : Stage.MARKED;
+  }
+
+  boolean hasMoved(String table) {
+    Stage stage = stageOf(table);
+    return stage == Stage.MARKED || stage == Stage.MOVED;
   }
 
   /** Whether applications may already be writing this table on the target. */
