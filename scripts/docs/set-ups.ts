@@ -98,6 +98,14 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: '2.5.13 to 2.6.4 and back', files: own('hold/line-2.5') },
     { title: 'There and back with Kerberos', files: own('hold/kerberos') },
     { title: 'Damaged jars, restarts and a lost target, with permissions', files: own('hold/coprocessor') },
+    {
+      title: 'Each method of the clients of 2.4 and 2.6, with other regions on each side',
+      files: own('hold/differential'),
+    },
+    {
+      title: 'The master, observers, a dropped source table, a second move, and 10,000 regions',
+      files: own('hold/one-view'),
+    },
     { title: 'Killed workers, gateways, masters and region servers', files: own('hold/kills') },
     { title: "HBase's `pe` and `IntegrationTestBigLinkedList`", files: own('hold/hbase-tools') },
     { title: 'Twelve tables of 11 regions, and a busy table, with all defaults', files: own('hold/ordinary-jvms') },

@@ -51,7 +51,7 @@ export const CI_SETS: readonly CiSet[] = [
       'workflows/flow/migration/hold/',
     ],
     first: ['hold/three-servers', 'test/schedules/hold.test.ts'],
-    more: ['hold/coprocessor', 'hold/kerberos'],
+    more: ['hold/differential', 'hold/one-view', 'hold/coprocessor', 'hold/kerberos'],
   },
   {
     name: 'migration',
