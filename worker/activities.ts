@@ -5,6 +5,8 @@ import { planFailback } from '../activities/steps/migration/failover/plan-failba
 import { confirmHold } from '../activities/steps/migration/hold/confirm-hold.ts';
 import { installHold } from '../activities/steps/migration/hold/install-hold.ts';
 import { readRedirect } from '../activities/steps/migration/hold/read-redirect.ts';
+import { repairRedirect } from '../activities/steps/migration/hold/repair-redirect.ts';
+import { watchRedirect } from '../activities/steps/migration/hold/watch-redirect.ts';
 import { recordRequests } from '../activities/steps/migration/run/record-requests.ts';
 import { readProvenTimes } from '../activities/steps/migration/failover/read-proven-times.ts';
 import { stopOldPeers } from '../activities/steps/migration/failover/stop-old-peers.ts';
@@ -251,6 +253,8 @@ const STEPS = {
   installHold,
   confirmHold,
   readRedirect,
+  watchRedirect,
+  repairRedirect,
   compareInsideFence,
   setMark,
   openTarget,

@@ -23,6 +23,13 @@ export interface FenceVerbs {
   probeHold(table: TableName, folder: string): Promise<Record<string, number>>;
   /** The same for hbase:meta. undefined if it has not loaded the coprocessor. */
   probeRedirect(folder: string): Promise<RedirectProbe | undefined>;
+  /** What the watch of a redirect needs of a table. It probes only regions that have opened since their last answer. */
+  readHeldTable(table: TableName, folder: string): Promise<HeldTable | undefined>;
+  /**
+   * Moves an open region, by its encoded name, to another server. If there is none, it closes and opens the region, except that of
+   * hbase:meta. @returns false if the region has not reopened.
+   */
+  reopenRegion(table: TableName, region: string): Promise<boolean>;
 }
 
 /** A queued fence, ours or one like it, is none of them. Empty too where the line or our permissions tell nothing. */
@@ -38,6 +45,18 @@ export const fenceProbe = z.object({
   unknown: texts,
 });
 export type FenceProbe = z.output<typeof fenceProbe>;
+
+export const heldTable = z.object({
+  enabled: z.boolean(),
+  readOnly: z.boolean(),
+  /** Whether the descriptor names the coprocessor of this hold. */
+  hasHold: z.boolean(),
+  /** The number of the descriptor's file (HB99). It is absent for a moment while the table is created. */
+  descriptorNumber: count.optional(),
+  /** The encoded names of the open regions that have not loaded the coprocessor that the descriptor names. */
+  unloaded: texts,
+});
+export type HeldTable = z.output<typeof heldTable>;
 
 export const redirectProbe = z.object({
   order: count,

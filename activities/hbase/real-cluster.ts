@@ -227,6 +227,8 @@ function createFenceVerbs(call: Call): FenceVerbs {
     probeFence: (table) => call('probeFence', { table }),
     placeHoldJar: (folder) => call('placeHoldJar', { folder }),
     probeHold: (table, folder) => call('probeHold', { table, folder }),
+    readHeldTable: (table, folder) => call('readHeldTable', { table, folder }),
+    reopenRegion: (table, region) => call('reopenRegion', { table, region }),
     probeRedirect: async (folder) => {
       const answer = await call('probeRedirect', { folder });
       return answer === undefined ? undefined : redirectProbe.parse(JSON.parse(answer));

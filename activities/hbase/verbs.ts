@@ -14,7 +14,7 @@ import {
   walRows,
 } from './backup-verbs.ts';
 import { clock, diskSpace, facts, identity } from './fact-verbs.ts';
-import { fenceProbe, tableLocks } from './fence-verbs.ts';
+import { fenceProbe, heldTable, tableLocks } from './fence-verbs.ts';
 import { fileEntry, fileGroups, folderRights, folderUsage, measure, subfolder } from './file-store.ts';
 import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, keyIdentity, liveWals, peer, queuedWal, queues, walRoot, loadedFile } from './replication-verbs.ts';
@@ -105,6 +105,8 @@ export const VERBS = {
   placeHoldJar: change,
   probeHold: read(z.record(text, count)),
   probeRedirect: read(text.optional()),
+  readHeldTable: read(heldTable.optional()),
+  reopenRegion: { ...change, reply: flag },
   readTableLocks: read(z.array(tableLocks)),
   giveBack: change,
 

@@ -50,7 +50,7 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities', ['hbase/agent/hold/', 'migration/hold/', 'steps/migration/hold/']),
       'workflows/flow/migration/hold/',
     ],
-    first: ['hold/three-servers', 'test/schedules/hold.test.ts'],
+    first: ['hold/three-servers', 'test/schedules/hold.test.ts', 'test/schedules/standing-redirect.test.ts'],
     more: ['hold/differential', 'hold/one-view', 'hold/coprocessor', 'hold/kerberos'],
   },
   {

@@ -18,6 +18,11 @@ export function removeDescriptor(state: ClusterState, name: string): number {
   return Number(found.slice(-10));
 }
 
+export function readDescriptorNumber(state: ClusterState, name: string): number | undefined {
+  const found = [...state.fileSystem.nodes.keys()].find((path) => path.startsWith(descriptorFolder(state, name)));
+  return found === undefined ? undefined : Number(found.slice(-10));
+}
+
 function descriptorFolder({ rootDir, fileSystem }: ClusterState, name: string): string {
   const { namespace, qualifier } = splitTableName(name);
   return `${rootDir.slice(fileSystem.uri.length)}/data/${namespace}/${qualifier}/.tabledesc/`;

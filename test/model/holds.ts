@@ -1,6 +1,8 @@
 /** The coprocessors of the fence `hold`. The servers of the model see each order and each mark at once. */
 import type { HBaseCluster, TableChange } from '../../activities/hbase/cluster.ts';
-import { type ClusterState, requireTable, type TableState } from './state.ts';
+import { readDescriptorNumber } from './descriptor-file.ts';
+import { openRegion } from './servers.ts';
+import { type ClusterState, liveServers, pause, type RegionState, requireTable, type TableState } from './state.ts';
 
 interface Order {
   number: number;
@@ -13,6 +15,17 @@ interface Order {
 export function changeHolds(holds: string[] = [], { addHold, removeHold }: TableChange): string[] | undefined {
   const changed = [...new Set([...holds, ...(addHold ? [addHold] : [])])].filter((one) => one !== removeHold);
   return changed.length === 0 ? undefined : changed;
+}
+
+export function alterMeta(state: ClusterState, change: TableChange): void {
+  state.metaHolds = changeHolds(state.metaHolds, change);
+  state.metaLacksHolds = state.failsToLoadHolds === true;
+}
+
+/** Every region opens while no server can load the jar. Each stays without the coprocessor until it opens again. */
+export function openAllWithoutJar(state: ClusterState): void {
+  state.metaLacksHolds = true;
+  for (const { regions } of state.tables.values()) for (const region of regions) region.lacksHolds = true;
 }
 
 function readOrder({ fileSystem: { nodes } }: ClusterState, folder: string): Order {
@@ -33,10 +46,33 @@ function listLoaded(state: ClusterState, holds: string[] = []): string[] {
   return holds.filter((folder) => !state.failsToLoadHolds && state.fileSystem.nodes.has(`${folder}/hold.jar`));
 }
 
-export function isHeld(state: ClusterState, table: TableState, by: 'application' | 'replication' = 'application') {
+function listLoadedInMeta(state: ClusterState): string[] {
+  return state.metaLacksHolds ? [] : listLoaded(state, state.metaHolds);
+}
+
+function hasLoaded(state: ClusterState, table: TableState, { lacksHolds }: RegionState, folder: string): boolean {
+  return !lacksHolds && listLoaded(state, table.holds).includes(folder);
+}
+
+async function reopenRegion(state: ClusterState, name: string, encodedName: string): Promise<boolean> {
+  await pause(state, [50, 300]);
+  const live = liveServers(state);
+  if (name === 'hbase:meta') {
+    if (live.length > 1) state.metaLacksHolds = state.failsToLoadHolds === true;
+    return live.length > 1;
+  }
+  const table = requireTable(state, name);
+  const region = table.regions.find((one) => one.encodedName === encodedName);
+  if (region?.server === undefined || region.isReopening) return false;
+  openRegion(table, region, live.find((server) => server.name !== region.server)?.name ?? region.server);
+  if (state.failsToLoadHolds) region.lacksHolds = true;
+  return true;
+}
+
+export function isHeld(state: ClusterState, table: TableState, by?: 'replication' | 'worker') {
   return listLoaded(state, table.holds)
     .map((folder) => toStage(state, readOrder(state, folder), table.name))
-    .some((stage) => stage !== 'OPEN' && !(stage === 'MOVED' && by === 'replication'));
+    .some((stage) => stage !== 'OPEN' && !(stage === 'MOVED' && by !== undefined));
 }
 
 function listRedirected(state: ClusterState, order: Order): string[] {
@@ -46,7 +82,7 @@ function listRedirected(state: ClusterState, order: Order): string[] {
 
 /** The cluster to which a look-up of an application leads. */
 export function lookUp(state: ClusterState, table: string): string {
-  const orders = listLoaded(state, state.metaHolds).map((folder) => readOrder(state, folder));
+  const orders = listLoadedInMeta(state).map((folder) => readOrder(state, folder));
   const target = orders.find((order) => listRedirected(state, order).includes(table))?.target;
   return target === undefined ? state.name : state.findCluster(target)!.name;
 }
@@ -57,19 +93,37 @@ export function createHoldVerbs(state: ClusterState, files: HBaseCluster['files'
     probeHold: async (name, folder) => {
       const table = requireTable(state, name);
       const order = readOrder(state, folder);
-      const isLoaded = listLoaded(state, table.holds).includes(folder);
-      const answer = isLoaded ? `${order.number} ${toStage(state, order, name)}` : 'ABSENT';
-      const groups = Map.groupBy(table.regions, ({ server }) => (server === undefined ? 'SILENT' : answer));
+      const answer = `${order.number} ${toStage(state, order, name)}`;
+      const groups = Map.groupBy(table.regions, (region) => {
+        if (region.server === undefined) return 'SILENT';
+        return hasLoaded(state, table, region, folder) ? answer : 'ABSENT';
+      });
       return Object.fromEntries([...groups].map(([said, { length }]) => [said, length]));
     },
+    readHeldTable: async (name, folder) => {
+      const table = state.tables.get(name);
+      if (table === undefined) return undefined;
+      const hasHold = table.holds?.includes(folder) === true;
+      const open = table.regions.filter(({ server }) => hasHold && server !== undefined);
+      return {
+        enabled: table.enabled,
+        readOnly: table.readOnly,
+        hasHold,
+        descriptorNumber: readDescriptorNumber(state, name),
+        unloaded: open.filter((one) => !hasLoaded(state, table, one, folder)).map(({ encodedName }) => encodedName),
+      };
+    },
+    reopenRegion: (name, encodedName) => reopenRegion(state, name, encodedName),
     probeRedirect: async (folder) => {
-      if (!listLoaded(state, state.metaHolds).includes(folder)) return undefined;
+      if (!listLoadedInMeta(state).includes(folder)) return undefined;
       const order = readOrder(state, folder);
       const redirected = listRedirected(state, order);
+      const isTargetDown = order.target !== undefined && state.findCluster(order.target)?.down !== undefined;
       return {
         order: order.number,
         redirected,
-        clients: redirected.length === 0 ? {} : { '10.0.0.7 shop': state.clock.nowMs() },
+        ...(isTargetDown && { problem: 'java.net.ConnectException: Connection refused' }),
+        clients: redirected.length === 0 ? {} : (state.redirectedClients ?? { '10.0.0.7 shop': state.clock.nowMs() }),
       };
     },
   } satisfies Partial<HBaseCluster>;

@@ -65,7 +65,7 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
     readMarkers: async (name, row) => readMarkers(requireReadable(state, name), row),
     writeVersions: async (table, { row, puts, deletes, columnDeletes = [] }) => {
       const write = ({ time, ...cell }: StoredCell, type: CellType) =>
-        mutate(state, table, { row, ...cell, type, timestampMs: Number(time) });
+        mutate(state, table, { row, ...cell, type, timestampMs: Number(time), by: 'worker' });
       for (const cell of puts) write(cell, 'put');
       for (const cell of deletes) write(cell, 'delete');
       for (const cell of columnDeletes) write(cell, 'delete-column');

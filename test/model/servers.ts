@@ -127,6 +127,7 @@ export function openRegion(table: TableState, region: RegionState, server: strin
   region.readOnly = table.readOnly;
   region.scopes = scopesOf(table);
   region.isReopening = false;
+  delete region.lacksHolds;
   region.unlogged = 0;
   region.writes = 0;
 }

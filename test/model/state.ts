@@ -55,6 +55,10 @@ export interface ClusterState {
   /** The folders of the holds whose coprocessor `hbase:meta` has. */
   metaHolds?: string[] | undefined;
   failsToLoadHolds?: boolean;
+  /** `hbase:meta` has opened while the jar could not be loaded. */
+  metaLacksHolds?: boolean;
+  /** The last look-ups that a redirect has answered. By default, one client looks up all the time. */
+  redirectedClients?: Record<string, number>;
   /** As after `compaction_switch false`. */
   areCompactionsOff?: boolean;
   /** The cluster a peer's key names. */
@@ -194,6 +198,8 @@ export interface RegionState {
   scopes: Record<string, number>;
   /** Its MOB cells name files of the snapshot that it was made from (HB148). */
   borrowsMob?: boolean;
+  /** It has opened while the jar of a hold could not be loaded. */
+  lacksHolds?: boolean;
   /** Waits to be opened again with a changed descriptor. */
   isReopening?: boolean;
   /** Mutations of clients since it was opened. */

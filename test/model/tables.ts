@@ -11,7 +11,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { splitTableName } from '../../workflows/contract/names.ts';
 import { removeDescriptor, writeDescriptor } from './descriptor-file.ts';
 import { listFamilies, toChanged, type Descriptor } from './descriptors.ts';
-import { changeHolds } from './holds.ts';
+import { alterMeta } from './holds.ts';
 import { createRowStore, FOREVER_SECONDS } from './rows.ts';
 import { openRegion } from './servers.ts';
 import { endSnapshots, withTableLock } from './table-lock.ts';
@@ -150,7 +150,7 @@ export interface AlterRequest {
 
 /** As the agent does it. */
 export async function alterTable(state: ClusterState, { table: name, change, guard }: AlterRequest): Promise<void> {
-  if (name === 'hbase:meta') return void (state.metaHolds = changeHolds(state.metaHolds, change));
+  if (name === 'hbase:meta') return alterMeta(state, change);
   const table = requireTable(state, name);
   // A fence that is queued already is waited for.
   if (guard && table.queued.some(({ readOnly }) => readOnly === true)) return table.lock;

@@ -22,6 +22,8 @@ export interface Mutation {
   timestampMs?: number;
   ttlMs?: number;
   skipWal?: boolean;
+  /** A hold lets the worker write to a table that has moved. */
+  by?: 'worker';
 }
 
 /**
@@ -30,7 +32,7 @@ export interface Mutation {
  */
 export function mutate(state: ClusterState, tableName: string, mutation: Mutation): Omit<Cell, 'sequence'> {
   const table = requireTable(state, tableName);
-  const region = requireWritable(state, table, mutation.row);
+  const region = requireWritable(state, table, mutation.row, mutation.by);
   if (!table.families.has(mutation.family)) throw hbaseFailed(state, `NoSuchColumnFamilyException: ${mutation.family}`);
   const cell = toCell(state, table, mutation);
   table.rows.add(cell);
@@ -144,7 +146,12 @@ export function findRegion(table: TableState, row: string): RegionState {
   return table.regions.find(({ startKey, endKey }) => row >= startKey && (endKey === '' || row < endKey))!;
 }
 
-function requireWritable(state: ClusterState, table: TableState, row: string, by?: 'replication'): RegionState {
+function requireWritable(
+  state: ClusterState,
+  table: TableState,
+  row: string,
+  by?: 'replication' | 'worker',
+): RegionState {
   if (isHeld(state, table, by)) throw hbaseFailed(state, `NotServingRegionException: ${table.name} is held`);
   if (!table.enabled) throw hbaseFailed(state, `TableNotEnabledException: ${table.name}`);
   const region = requireOnline(state, table, findRegion(table, row));

@@ -45,7 +45,7 @@ export function setAfterStep(wait: () => Promise<void>): void {
 }
 
 /** No writer waits for these steps, so they never take a slot of the urgent task queue. */
-const BACKGROUND: ReadonlySet<TimeoutKind> = new Set(['idleWatch', 'watch', 'record', 'alert']);
+const BACKGROUND: ReadonlySet<TimeoutKind> = new Set(['idleWatch', 'watch', 'record', 'alert', 'repair']);
 
 /** Runs one step, or notes it in a dry run. The answer, or the failure of the closed table, is the step's own. */
 export function step<N extends StepName>(

@@ -7,6 +7,8 @@ module TemporalHBase
       @cluster = cluster
       @tables = tables
       @files = files
+      # By hold and table, the openings of regions that have answered through the coprocessor.
+      @loaded = java.util.concurrent.ConcurrentHashMap.new
     end
 
     # A server must always find a whole jar, also while it replaces that of an earlier release.
@@ -38,6 +40,39 @@ module TemporalHBase
       text.empty? ? nil : text
     end
 
+    def read_held_table(request)
+      table, folder = request.table, request.fetch('folder')
+      descriptor = @cluster.admin { |admin| admin.getDescriptor(table) }
+      has_hold = HoldDescriptors.folders(Descriptors.attributes(descriptor)).value?(folder)
+      enabled = @tables.enabled?(table)
+      { 'enabled' => enabled, 'readOnly' => descriptor.isReadOnly, 'hasHold' => has_hold,
+        'descriptorNumber' => read_descriptor_number(table), 'unloaded' => enabled && has_hold ? list_unloaded(table, folder) : [] }
+    rescue Java::OrgApacheHadoopHbase::TableNotFoundException
+      nil
+    end
+
+    # A move is one procedure of the master, and also gets a region away from a server whose disk is full.
+    def reopen_region(request)
+      table, name = request.table, request.fetch('region')
+      before = locate(table, name)
+      return false if before.nil?
+      @cluster.admin do |admin|
+        request.change { admin.move(Descriptors.bytes(name)) }
+        after = locate(table, name)
+        return true if after.nil? || opening_of(after) != opening_of(before)
+        # If the agent died between the two calls below, a closed hbase:meta would stop the whole cluster.
+        return false if before.getRegion.isMetaRegion
+        request.change do
+          admin.unassign(before.getRegion.getRegionName, false)
+          admin.assign(before.getRegion.getRegionName)
+        end
+      end
+      true
+    # The region is in transition, and so opens again anyway.
+    rescue HBClient::DoNotRetryRegionException
+      false
+    end
+
     private
 
     # Servers run what is in this folder, so no umask of the site may open it to others.
@@ -46,6 +81,36 @@ module TemporalHBase
       { draft.getParent => '750', draft => '640' }.each do |one, mode|
         files.setPermission(one, Java::OrgApacheHadoopFsPermission::FsPermission.new(mode))
       end
+    end
+
+    # A region loads its coprocessors when it opens, so a quiet table costs one scan of hbase:meta and no call to its servers.
+    def list_unloaded(table, folder)
+      key = "#{folder} #{table.getNameAsString}"
+      known = @loaded.get(key) || java.util.HashSet.new
+      locations = @tables.locations(table).reject { |location| location.getRegion.isSplitParent || location.getServerName.nil? }
+      loaded, asked = locations.partition { |location| known.contains(opening_of(location)) }
+      answers = asked.empty? ? [] : ask(table, asked.map { |location| location.getRegion.getStartKey }, folder)
+      by_state = asked.zip(answers).group_by { |location, answer| state_of(location, answer) }
+      unloaded, _silent = %w[ABSENT SILENT].map { |state| by_state.delete(state) || [] }
+      loaded += by_state.values.flatten(1).map { |location, _answer| location }
+      @loaded.put(key, java.util.HashSet.new(loaded.map { |location| opening_of(location) }))
+      unloaded.map { |location, _answer| location.getRegion.getEncodedName }
+    end
+
+    # Each opening of a region has a higher sequence number, also on the same server.
+    def opening_of(location)
+      "#{location.getRegion.getEncodedName} #{location.getServerName} #{location.getSeqNum}"
+    end
+
+    def locate(table, name)
+      @tables.locations(table).find { |location| location.getRegion.getEncodedName == name }
+    end
+
+    def read_descriptor_number(table)
+      root = @cluster.root_dir
+      pattern = "data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}/.tabledesc/.tableinfo.*"
+      found = root.getFileSystem(@cluster.conf).globStatus(HadoopFs::Path.new(root, pattern)) || []
+      found.map { |file| file.getPath.getName.split('.')[2].to_i }.max
     end
 
     # A listing beside a split or a merge can have a hole.

@@ -49,6 +49,8 @@ module TemporalHBase
     'placeHoldJar' => [:holds, :place_hold_jar, :change],
     'probeHold' => [:holds, :probe_hold, :read],
     'probeRedirect' => [:holds, :probe_redirect, :read],
+    'readHeldTable' => [:holds, :read_held_table, :read],
+    'reopenRegion' => [:holds, :reopen_region, :change],
     'readTableLocks' => [:work, :read_table_locks, :read],
     'giveBack' => [:work, :give_back, :change],
 

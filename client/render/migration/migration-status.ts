@@ -108,7 +108,13 @@ function formatNotes(status: MigrationStatus): string[] {
 }
 
 /** These steps only look, beside the work of the run. */
-const BACKGROUND: ReadonlySet<string> = new Set(['watchClusters', 'watchRun', 'recordRequests']);
+const BACKGROUND: ReadonlySet<string> = new Set([
+  'watchClusters',
+  'watchRun',
+  'recordRequests',
+  'watchRedirect',
+  'readRedirect',
+]);
 
 /** A background step is news only if it waits for a cluster that does not answer. */
 function isWorthShowing({ step, phase }: StepProgress): boolean {

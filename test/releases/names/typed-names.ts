@@ -62,6 +62,7 @@ export function listTypedNames(root: string, commands: readonly CommandSource[])
       ...Object.entries(ENTRIES).flatMap(([entry, file]) => listExports(sources, entry, file)),
       ...commands.flatMap((command) => listPrintedKeys(sources, command)),
       ...listBlockerCodes(sources),
+      ...listRedirectCodes(sources),
     ];
   } finally {
     api.close();
@@ -117,6 +118,18 @@ function listBlockerCodes(sources: Sources): string[] {
     .filter((call) => isCallOf(call, 'block'))
     .flatMap((call) => findProperty(call.arguments[0], 'code') ?? [])
     .flatMap((code) => listAlternatives(checker.getTypeAtLocation(code)))
+    .flatMap((type) => (type.isStringLiteralType() ? [`blocker codes: ${type.value}`] : []));
+}
+
+/** The troubles of a redirect become blockers without a call of `block`. Releases up to 0.5.0 have none. */
+function listRedirectCodes(sources: Sources): string[] {
+  const { checker, program } = sources.project;
+  const file = 'workflows/contract/migration/hold.ts';
+  if (!program.getSourceFileNames().some((name) => name.endsWith(file))) return [];
+  return sources
+    .listExports(file)
+    .filter(({ name }) => name === 'RedirectTroubleCode')
+    .flatMap((symbol) => listAlternatives(checker.getDeclaredTypeOfSymbol(symbol)))
     .flatMap((type) => (type.isStringLiteralType() ? [`blocker codes: ${type.value}`] : []));
 }
 

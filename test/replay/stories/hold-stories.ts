@@ -1,3 +1,4 @@
+import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { requestFor } from '../../workflows/model-environment.ts';
 import { approve, type Handle, readStatus, until } from '../../workflows/workflow-environment.ts';
@@ -27,8 +28,29 @@ const redirected: Story = async (stage) => {
   return ended(handle);
 };
 
+/** The watch finds `hbase:meta` without the coprocessor, and the run repairs it. */
+const repaired: Story = async (stage) => {
+  const handle = await startHeld(stage, {
+    redirect: true,
+    switchClients: undefined,
+    approval: 'automatic',
+  });
+  const waitFor = (what: string, is: (status: MigrationStatus) => boolean) =>
+    waitUntil(what, async () => is(await readStatus(handle)), 240_000);
+  await waitFor('it redirects', ({ phase }) => phase === 'redirecting');
+  stage.world.member('old').state.metaLacksHolds = true;
+  await waitFor('it has found the trouble', ({ redirect }) => redirect?.troubles !== undefined);
+  await waitFor('it has repaired it', ({ redirect }) => redirect?.troubles === undefined);
+  await handle.executeUpdate('clientsSwitched', { args: [{ by: 'ann' }] });
+  return ended(handle);
+};
+
 const held: Story = async (stage) => ended(await startHeld(stage, { approval: 'automatic' }));
 
 export const HOLD_STORIES: Stories = {
-  migrateTables: { 'completed-hold': held, 'completed-hold-redirected': redirected },
+  migrateTables: {
+    'completed-hold': held,
+    'completed-hold-redirected': redirected,
+    'completed-hold-repaired': repaired,
+  },
 };

@@ -1,7 +1,7 @@
 import type { WithFailsafe } from '../failsafe.ts';
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
-import type { SeenRedirect } from './hold.ts';
+import type { ClientNews, RedirectTrouble, RedirectWatchInput, SeenRedirect } from './hold.ts';
 import type { MoveSteps } from './moves.ts';
 import type { RequestCurveSteps } from './request-curve.ts';
 import type {
@@ -183,8 +183,10 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
     redirect: boolean;
   }): Promise<StepResult>;
   confirmHold(input: FenceInput): Promise<StepResult>;
-  /** `run` is the hold on one cluster. The step returns when the `awaited` tables are redirected. */
-  readRedirect(input: { run: RunRef; awaited?: TableName[] }): Promise<SeenRedirect>;
+  /** `run` is the hold on one cluster. The step returns when the `awaited` tables are redirected, or as `news` says. */
+  readRedirect(input: { run: RunRef; awaited?: TableName[]; news?: ClientNews }): Promise<SeenRedirect>;
+  watchRedirect(input: RedirectWatchInput): Promise<RedirectTrouble[]>;
+  repairRedirect(input: Pick<RedirectWatchInput, 'run' | 'ignored'>): Promise<{ reopened: number }>;
   checkClientSwitch(input: { run: RunRef; command: string; tables?: TableName[] }): Promise<StepResult>;
   /** Loaded and connected on the source's gateways, bound to nothing; called again, it is kept or replaced. */
   warmFenceGuard(input: Pick<FenceInput, 'run' | 'fence' | 'tables'>): Promise<StepResult>;

@@ -13,6 +13,7 @@ import { setAfterStep } from '../step-proxies.ts';
 import { waitForOtherCommands } from '../other-commands.ts';
 import { continueInNewRun, readContinued } from './continue-in-new-run.ts';
 import { endAfterRedirect } from './hold/redirect.ts';
+import { startRedirectWatch } from './hold/watch-redirect.ts';
 import { wasReset } from './reset/was-reset.ts';
 import { HistoryIsLong } from './history-limit.ts';
 import { Alerts, readAlertTargets } from './monitor/alerts.ts';
@@ -72,6 +73,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       addWaitAttribute({ hasWaitAttribute });
       run = createRun({ plan, tracker, requests, undoableWork, recorder, continued });
       alerts.addTargets(plan.request.alerts);
+      startRedirectWatch(run);
       const ending = await (tracker.status.phase === 'redirecting' ? endAfterRedirect(run) : recipe(run));
       if ('report' in ending) return ending.report;
       [run, continues] = [ending.next, true];
@@ -80,6 +82,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
       // A failure before the mark was undone and reported by `withUndo`.
       if (!continues || run === undefined) throw requests.hasEnded ? error : toEnding(requests, error);
     } finally {
+      if (run?.lasting.has('redirect')) await run.lasting.stop('redirect');
       await recorder.stop();
       await alerts.close({ continues });
     }
@@ -101,8 +104,9 @@ function createStatus(
   };
   const gauges = createMigrationGauges(recordMetric);
   const publish = coalesce(() => {
-    setCurrentDetails(toCurrentDetails(toShownStatus(tracker.status, requests.approval)));
-    gauges.take(tracker.status);
+    const shown = toShownStatus(tracker.status, requests.approval);
+    setCurrentDetails(toCurrentDetails(shown));
+    gauges.take(shown);
   });
   const tracker = new MigrationStatusTracker(first, { publish, writeMemo: recordMilestone });
   // A new run cannot tell whether it was reset. Only a migration has a mark that it could have forgotten.

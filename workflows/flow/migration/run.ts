@@ -27,6 +27,8 @@ export interface Run {
   /** The scope of all work before the mark, which a cancel stops. */
   readonly undoableWork: CancellationScope;
   readonly background: BackgroundTasks;
+  /** The tasks that neither the mark nor an undo ends. */
+  readonly lasting: BackgroundTasks;
   readonly history: HistoryLimit;
   /** Tables whose child workflow has a step that is blocked. */
   readonly blockedCopies: Set<TableName>;
@@ -61,6 +63,7 @@ export function createRun({ continued, ...start }: RunStart): Run {
     proofs: new Proofs(continued?.proofs),
     ref: toMigrationRef(plan),
     background: new BackgroundTasks(),
+    lasting: new BackgroundTasks(),
     history: new HistoryLimit(),
     blockedCopies: new Set(),
     bandwidth: { isChanging: false, isLifted: false },

@@ -70,6 +70,8 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   installHold: { timeout: 'attempt', creates: ['scope', 'hold'], dryRun: changed },
   confirmHold: { timeout: 'fence', dryRun: changed },
   readRedirect: { timeout: 'watch', dryRun: () => ({ clients: [] }) },
+  watchRedirect: { timeout: 'idleWatch' },
+  repairRedirect: { timeout: 'repair' },
   proveQuiet: { timeout: 'fence', dryRun: () => ({ hasSeenWrites: false }) },
   setReadOnlyAfterMark: { timeout: 'change', creates: ['fence'], dryRun: changed },
   disableTables: { timeout: 'fence', dryRun: fenced },

@@ -15,6 +15,7 @@ export type TimeoutKind =
   | 'probe'
   | 'fence'
   | 'optional'
+  | 'repair'
   | 'mark'
   | 'urgent'
   | 'guard'
@@ -112,6 +113,8 @@ export const KINDS = {
     retry: { maximumAttempts: 1 },
     cancellationType: ActivityCancellationType.TRY_CANCEL,
   },
+  /** Each attempt disturbs a cluster, so the workflow decides when the next one follows. */
+  repair: { startToCloseTimeout: '2 hours', heartbeatTimeout: HEARTBEAT, retry: { maximumAttempts: 1 }, ...AWAITED },
   /** An unknown answer is asked for again without end, since the winner decides what happens next. */
   mark: {
     startToCloseTimeout: '20 seconds',

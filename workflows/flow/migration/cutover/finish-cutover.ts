@@ -1,5 +1,6 @@
 import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
 import { endAfterRedirect, showRedirect } from '../hold/redirect.ts';
+import { stopRedirectWatch } from '../hold/watch-redirect.ts';
 import { showStoppedSenders } from '../monitor/other-peers.ts';
 import { MUST_FINISH } from '../retry-on-resume.ts';
 import type { Ending, Run } from '../run.ts';
@@ -13,7 +14,10 @@ export async function finishCutover(run: Run): Promise<Ending> {
   showStoppedSenders(run);
   showRedirect(run);
   await openTargetAndSwitchClients(run);
-  if (hasUnneededHold(run)) await removeCoprocessors(run, MUST_FINISH);
+  if (hasUnneededHold(run)) {
+    await stopRedirectWatch(run);
+    await removeCoprocessors(run, MUST_FINISH);
+  }
   const handedOver = await takeOverProofs(run);
   await removePeerAndCleanUp(run, handedOver?.plan.runId);
   await run.recorder.stop();

@@ -1,6 +1,7 @@
 /** From the mark until an operator says that no client is configured for the source any more. */
 import { condition, sleep } from '@temporalio/workflow';
-import { mergeClients, type SeenRedirect, wantsRedirect } from '../../../contract/migration/hold.ts';
+import { wantsRedirect } from '../../../contract/migration/hold.ts';
+import { toReadOnlyCommand } from '../../../contract/migration/redirect-troubles.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
@@ -10,46 +11,68 @@ import { isStopped, toCause } from '../../workflow-failure.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { type Ending, getLiveWave, type Run } from '../run.ts';
 import { removeCoprocessors, toHoldRef } from './coprocessors.ts';
+import {
+  readTroublesNow,
+  showClients,
+  startRedirectWatch,
+  stopRedirectWatch,
+  watchesRedirect,
+} from './watch-redirect.ts';
 
-/** The list of clients is read often at first, when an operator watches it, and rarely after days. */
+/** The pauses between the readings of the clients, before the patch `watches-redirect`. */
 const LEAST_PAUSE_MS = 3_000;
 const MOST_PAUSE_MS = 300_000;
 const PAUSES_PER_AGE = 10;
 
 /** Call it after each mark. A rollback by another fence ends the redirect, unless it leaves a table behind that needs it. */
-export function showRedirect({ tracker, ref, plan }: Run): void {
+export function showRedirect(run: Run): void {
+  const { tracker, ref, plan } = run;
   if (!wantsRedirect(plan.request.cutover)) {
     const { redirect, tables } = tracker.status;
     if (redirect && tables.every(({ leftOutBy }) => leftOutBy === undefined)) tracker.update({ redirect: undefined });
     return;
   }
   const now = toIso(Date.now());
+  // A table that a rollback has left out stays redirected, with all its troubles.
+  const { troubles } = tracker.status.redirect ?? {};
   tracker.update({
-    redirect: { from: ref.source, to: ref.target, since: now, asOf: now, clients: [] },
+    redirect: {
+      from: ref.source,
+      to: ref.target,
+      since: now,
+      asOf: now,
+      clients: [],
+      isUnread: true,
+      ...(troubles && { troubles }),
+    },
     holds: [...new Set([...(tracker.status.holds ?? []), ref.source])],
   });
+  startRedirectWatch(run);
 }
 
-/** Resolves when look-ups lead to the target, which ends the write pause. */
+/** Resolves when look-ups lead to the target, which ends the write pause. No client has had the time to come by then. */
 export async function waitForRedirect(run: Run): Promise<void> {
   const input = { run: toHoldRef(run, run.ref.source), awaited: getLiveWave(run).map(({ table }) => table) };
   const summary = `until ${run.ref.source} sends its clients to ${run.ref.target}`;
-  const seen = await retryOnResume(run.tracker, { what: summary, policy: MUST_FINISH }, () =>
+  await retryOnResume(run.tracker, { what: summary, policy: MUST_FINISH }, () =>
     step('readRedirect', input, { summary, kind: 'urgent' }),
   );
-  showSeen(run, seen);
 }
 
-/** Keeps the clients of the status current. A server forgets them when `hbase:meta` moves, and the status does not. */
+/** A run of 0.5.0 reads the clients by this loop, and starts the watch in its next round on a newer worker. */
 export function followRedirect(run: Run): void {
+  if (run.lasting.has('redirect')) return;
   run.background.start('redirect', async () => {
     for (let redirect; (redirect = run.tracker.status.redirect) !== undefined;) {
+      if (watchesRedirect()) return startRedirectWatch(run);
       try {
         const summary = `who still comes by ${redirect.from}?`;
-        showSeen(run, await step('readRedirect', { run: toHoldRef(run, redirect.from) }, { summary }));
+        const { clients, problem } = await step('readRedirect', { run: toHoldRef(run, redirect.from) }, { summary });
+        showClients(run, clients);
+        showProblem(run, problem);
       } catch (error) {
         if (isStopped(error)) throw error;
-        showSeen(run, { clients: [], problem: `the clients could not be read: ${toCause(error).message}` });
+        showProblem(run, `the clients could not be read: ${toCause(error).message}`);
       }
       const pauseMs = Math.round((Date.now() - Date.parse(redirect.since)) / PAUSES_PER_AGE);
       const timer = { summary: 'until the clients of the redirect are read again' };
@@ -58,11 +81,9 @@ export function followRedirect(run: Run): void {
   });
 }
 
-function showSeen({ tracker }: Run, { clients, problem }: SeenRedirect): void {
+function showProblem({ tracker }: Run, problem: string | undefined): void {
   const { redirect } = tracker.status;
-  if (redirect === undefined) return;
-  const seen = { clients: mergeClients(redirect.clients, clients), problem, asOf: toIso(Date.now()) };
-  tracker.update({ redirect: { ...redirect, ...seen } });
+  if (redirect !== undefined) tracker.update({ redirect: { ...redirect, problem } });
 }
 
 export function isRedirectEnded({ tracker }: Run): boolean {
@@ -72,10 +93,32 @@ export function isRedirectEnded({ tracker }: Run): boolean {
 export async function removeRedirect(run: Run): Promise<void> {
   const { tracker } = run;
   await run.background.stop('redirect');
+  if (watchesRedirect()) {
+    await stopRedirectWatch(run);
+    await reportWritableCopies(run);
+  }
   await removeCoprocessors(run, MUST_FINISH);
   const { from, to, endedBy } = tracker.status.redirect ?? {};
   tracker.notice(`${endedBy} ended the redirect from ${from} to ${to}`);
   tracker.update({ redirect: undefined });
+}
+
+/** The removal makes a table READONLY only if it has our coprocessor. Any other table may be a new one of the user. */
+async function reportWritableCopies(run: Run): Promise<void> {
+  const { tracker } = run;
+  const what = 'check the moved tables';
+  const troubles = await retryOnResume(tracker, { what, policy: MUST_FINISH }, () => readTroublesNow(run));
+  for (const { code, cluster, table } of troubles) {
+    if (table === undefined || (code !== 'copy-takes-writes' && code !== 'copy-dropped')) continue;
+    // The clean-up has reported that the table stays fenced.
+    const fence = `fence ${table}:`;
+    const others = tracker.status.residues.filter((one) => one.cluster !== cluster || !one.what.startsWith(fence));
+    tracker.update({ residues: others });
+    if (code === 'copy-dropped') continue;
+    const why = `it is not READONLY, so ${cluster} acknowledges the writes of a forgotten client, and they are lost`;
+    tracker.update({ residues: [...others, { cluster, what: `${fence} ${why}`, command: toReadOnlyCommand(table) }] });
+    tracker.notice(`${table}: ${why}`);
+  }
 }
 
 /** The last line of a recipe. All else is cleaned up by now, so a redirect holds no WAL and no claim, however long it lasts. */

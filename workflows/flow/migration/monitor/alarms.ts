@@ -15,6 +15,7 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   'plan-outdated': { code: 'blocked', level: 'warn' },
   'watch-blind': { code: 'watch-blind', level: 'error' },
   watch: { code: 'watch-blind', level: 'error' },
+  'redirect-blind': { code: 'watch-blind', level: 'error' },
   disk: { code: 'disk', level: 'error' },
   held: { code: 'held', level: 'error' },
   'old-source': { code: 'blocked', level: 'error' },

@@ -1,3 +1,5 @@
+import { warnOfClientList } from '../../../contract/migration/hold.ts';
+import { warnOfWritableCopies } from '../../../contract/migration/redirect-troubles.ts';
 import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import { describeNotYet, describeSwitch } from '../../../contract/migration/describe-switch.ts';
 import type {
@@ -134,7 +136,11 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
       const { redirect } = requests.tracker.status;
       if (redirect !== undefined && !requests.tracker.isBlockedBy('clients')) {
         requests.tracker.update({ redirect: { endedBy: who(remark), ...redirect } });
-        return `the redirect ends: a client that still looks its tables up on ${redirect.from} reads old rows, and cannot write`;
+        const warnings = [warnOfClientList(redirect, Date.now()), warnOfWritableCopies(redirect)];
+        return [
+          `the redirect ends: a client that still looks its tables up on ${redirect.from} reads old rows, and cannot write`,
+          ...warnings.flatMap((warning) => warning ?? []),
+        ].join('. Warning: ');
       }
       requests.clientsSwitchedBy = who(remark);
       return 'noted: the clients use the target';

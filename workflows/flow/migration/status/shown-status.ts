@@ -1,6 +1,7 @@
 import type { Blocker } from '../../../contract/findings.ts';
 import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
+import { listRedirectBlockers } from '../../../contract/migration/redirect-troubles.ts';
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { waveTables } from './readiness.ts';
 
@@ -24,7 +25,10 @@ export function toShownStatus(status: MigrationStatus, approval?: Approval): Mig
   return {
     ...shown,
     ...(approval !== undefined && isCutoverAhead(status) && { approvedBy: approval.by }),
-    blockers: status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
+    blockers: [
+      ...listRedirectBlockers(status),
+      ...status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
+    ],
   };
 }
 

@@ -1,0 +1,118 @@
+/** One check of a redirect that stands. It changes nothing. */
+import {
+  META_TABLE,
+  type RedirectTrouble,
+  type RedirectTroubleCode,
+  type RedirectWatchInput,
+} from '../../../workflows/contract/migration/hold.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import type { HeldTable, RedirectProbe } from '../../hbase/fence-verbs.ts';
+import { inParallel } from '../../in-parallel.ts';
+import { type Hold, type HoldOrder, readOrder } from './orders.ts';
+
+const TABLES_AT_ONCE = 8;
+/** The hold has altered each of its tables, and a table that is truncated or created begins at 1 (HB99). */
+const MIN_DESCRIPTOR_NUMBER = 2;
+
+/** What the earlier checks of one watch have seen of a table. */
+interface TableHistory {
+  maxDescriptorNumber: number;
+  hadHold: boolean;
+}
+
+export interface RedirectCheck {
+  hold: Hold;
+  input: RedirectWatchInput;
+  history: Map<TableName, TableHistory>;
+  /** Called for each table that was read, so that a slow check is not taken for one that hangs. */
+  onProgress: () => void;
+}
+
+type Found = Omit<RedirectTrouble, 'cluster'>;
+
+export async function readTroubles(check: RedirectCheck): Promise<RedirectTrouble[]> {
+  return (await listFound(check)).map((found) => ({ ...found, cluster: check.hold.cluster.name }));
+}
+
+async function listFound(check: RedirectCheck): Promise<Found[]> {
+  const { hold, input } = check;
+  const { cluster, folder } = hold;
+  // The order comes first: a table is READONLY before an order lists it as moved.
+  const [order, isJarThere] = await Promise.all([readOrder(hold), hasJar(hold)]);
+  if (order.number === 0 && !input.isRequired) return [];
+  const jar = `${folder}/hold.jar`;
+  const ofJar: Found[] = isJarThere ? [] : [{ code: 'redirect-jar', detail: jar }];
+  if (order.number === 0) return [...ofJar, { code: 'redirect-blind', detail: `the orders in ${folder} were deleted` }];
+  const probe = await cluster.probeRedirect(folder);
+  const tables = listMovedTables(order, probe, input.ignored);
+  if (tables.length === 0 && !input.isRequired) return ofJar;
+  const ofMeta = await judgeMeta(hold, probe);
+  const read = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async (table) => {
+    const now = await cluster.readHeldTable(table, folder);
+    check.onProgress();
+    return { table, now };
+  });
+  const hasUnloaded = read.some(({ now }) => now !== undefined && now.unloaded.length > 0);
+  return [
+    ...ofJar,
+    ...ofMeta,
+    ...(hasUnloaded ? [{ code: 'redirect-regions', detail: jar } as const] : []),
+    ...read.flatMap(({ table, now }) =>
+      judgeCopy(check, { table, now, isSealed: order.moved.includes(table) }).map((code) => ({ code, table })),
+    ),
+  ];
+}
+
+export async function hasJar({ cluster, record }: Hold): Promise<boolean> {
+  return (await cluster.files.list(record.folder)).some(({ name }) => name === 'hold.jar');
+}
+
+/** Between the mark and READONLY, only the servers say which tables have moved. */
+export function listMovedTables(
+  { moved }: HoldOrder,
+  probe: RedirectProbe | undefined,
+  ignored: readonly TableName[],
+): TableName[] {
+  return [...new Set([...moved, ...(probe?.redirected ?? [])])].filter((table) => !ignored.includes(table));
+}
+
+async function judgeMeta(hold: Hold, probe: RedirectProbe | undefined): Promise<Found[]> {
+  if (probe !== undefined) return probe.problem ? [{ code: 'redirect-target', detail: probe.problem }] : [];
+  return [
+    (await isListedInMeta(hold))
+      ? { code: 'redirect-meta', detail: `${hold.folder}/hold.jar` }
+      : { code: 'redirect-removed' },
+  ];
+}
+
+export async function isListedInMeta({ cluster, folder }: Hold): Promise<boolean> {
+  return (await cluster.readTable(META_TABLE))?.holds?.includes(folder) === true;
+}
+
+/** Regions are not compared, so a split, a merge or a move is never taken for a truncate. */
+function judgeCopy(
+  { input: { known, isRollingBack }, history }: RedirectCheck,
+  { table, now, isSealed }: { table: TableName; now: HeldTable | undefined; isSealed: boolean },
+): RedirectTroubleCode[] {
+  if (now === undefined) return ['copy-dropped'];
+  const isKnown = (...codes: RedirectTroubleCode[]): boolean =>
+    known.some((trouble) => trouble.table === table && codes.includes(trouble.code));
+  // A rollback may have copied the table again before this watch began, and such a copy has never had the hold.
+  const before = history.get(table) ?? {
+    maxDescriptorNumber: isRollingBack ? 1 : MIN_DESCRIPTOR_NUMBER,
+    hadHold: !isRollingBack || isKnown('copy-no-coprocessor', 'copy-takes-writes'),
+  };
+  const { descriptorNumber = before.maxDescriptorNumber } = now;
+  const isReplaced = isKnown('copy-replaced', 'copy-dropped') || descriptorNumber < before.maxDescriptorNumber;
+  const hadHold = before.hadHold || now.hasHold;
+  history.set(table, { maxDescriptorNumber: Math.max(descriptorNumber, before.maxDescriptorNumber), hadHold });
+  // A rollback lifts READONLY, so that the copy takes replicated writes.
+  const lacksReadOnly = !now.readOnly && isSealed && !isRollingBack;
+  const codes: RedirectTroubleCode[] = [];
+  if (isReplaced) codes.push('copy-replaced');
+  if (!now.enabled) codes.push('copy-disabled');
+  if (lacksReadOnly) codes.push(now.hasHold ? 'copy-not-readonly' : 'copy-takes-writes');
+  // No client knows the regions of a table that was replaced.
+  else if (hadHold && !now.hasHold && !isReplaced) codes.push('copy-no-coprocessor');
+  return codes;
+}
