@@ -1,8 +1,7 @@
-import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startSandbox, type StartedSandbox, type startWorkerProcess } from '../../../sandbox/index.ts';
-import { checkOutRelease, type Release } from '../../support/releases.ts';
+import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
+import { startReleasedWorker } from '../released-worker.ts';
 import { ACCEPTED, approveWhenReady, type Bench, openBench, startTraffic, waitForStatus } from '../support.ts';
 import { changeBound, DEFAULT_BOUND_MS, listTables, tellCutover, WAVE_SANDBOX } from './waves.ts';
 
@@ -21,14 +20,6 @@ afterEach(async () => {
   await source?.[Symbol.asyncDispose]();
   await sandbox?.stop();
 });
-
-async function startReleasedWorker({ taskQueue }: Bench, release: Release) {
-  const released = (await import(path.join(checkOutRelease(release), 'sandbox/index.ts'))) as {
-    startWorkerProcess: typeof startWorkerProcess;
-  };
-  const environment = { ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
-  return released.startWorkerProcess({ stateDir: sandbox.stateDir, environment, name: `worker-${release}` });
-}
 
 async function attemptCutover(bench: Bench, workflowId: string) {
   const { length: attempt } = (await approveWhenReady(bench, workflowId, GATE)).cutovers;
