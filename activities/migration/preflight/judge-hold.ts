@@ -118,7 +118,7 @@ function warnOfRedirect(facts: HoldFacts): PreflightFinding {
     `To read the copy on ${from}, run \`${SOURCE_SHELL}\` as HBase's user.`,
     endpoints.length > 0 &&
       `The tables load coprocessors that may be endpoints: ${formatSome(endpoints)}. Where the regions of ${to} have ` +
-        'other borders, a call over a range of regions fails with an error that says so, until its client lists the regions again or ' +
+        'other borders, a call over a range of regions fails with an error that says so, until its client clears its cache of regions or ' +
         `reconnects. As after any split in HBase, it can count wrongly once if a region of ${from} has moved or split meanwhile.`,
   ];
   return preflightFinding('redirect.clients', { cluster: to, message: sentences.filter(Boolean).join(' ') });
