@@ -21,9 +21,12 @@ def create_like(name, model)
   plain_admin.createTable(client.TableDescriptorBuilder.newBuilder(copy).setReadOnly(false).build)
 end
 
-# Moves the only region of a table to the server that has started last, and answers the number of regions there.
-def move_to_newest_server(name)
-  server = plain_admin.getRegionServers.max_by(&:getStartcode)
-  plain_admin.move(regions(name).first.getEncodedNameAsBytes, server)
-  plain_admin.getRegions(server).size
+# Gives the server that has started last the regions of this table and no others, and answers the tables of its regions.
+def isolate_on_newest_server(name)
+  other, newest = plain_admin.getRegionServers.sort_by(&:getStartcode)
+  strangers = plain_admin.getRegions(newest).reject { |region| region.getTable == table_name(name) }
+  strangers.each { |region| plain_admin.move(region.getEncodedNameAsBytes, other) }
+  plain_admin.getRegions(other).select { |region| region.getTable == table_name(name) }
+             .each { |region| plain_admin.move(region.getEncodedNameAsBytes, newest) }
+  plain_admin.getRegions(newest).map { |region| region.getTable.to_s }.join(' ')
 end

@@ -70,7 +70,7 @@ test('a table that was created from its descriptor aborts no server at a reload 
   await sandbox.clusters.old.killRegionServer(2);
   await sandbox.clusters.old.startRegionServer(2);
   // The server has not loaded the jar since its start, and has no other region that the reload could meet first.
-  await expect.poll(() => onOld.run("move_to_newest_server 'daily'"), SOON).toBe('1');
+  await expect.poll(() => onOld.run("isolate_on_newest_server 'daily'"), SOON).toBe('daily');
   await onOld.run("fill 'daily', 'd', 1..1", 'update_all_config');
   expect(await listAborts(sandbox)).toEqual([]);
   const server = sandbox.clusters.old.processes.find(({ what }) => what.endsWith('regionserver-2'))!;
