@@ -100,7 +100,8 @@ function warnOfHold({ request, source, target }: HoldFacts): PreflightFinding {
       `A coprocessor runs in the region servers of ${source.name}, whose user must be able to read the run records in ` +
       `${stateDir}.${canPlaceJarOnTarget(stateDir, target.facts) ? '' : ofCopies} ` +
       `Calls wait for up to ${formatDuration(request.cutover.maxWritePauseMs)}, and until their next try. ` +
-      'A client with a shorter hbase.client.operation.timeout, or a lower hbase.client.retries.number than the default, can fail.',
+      'A client with a shorter hbase.client.operation.timeout, or a lower hbase.client.retries.number than the default, can fail. ' +
+      'A BufferedMutator with a periodic flush, or of HBase 1, can swap two writes of a cell that have no timestamps of their own.',
   });
 }
 
@@ -118,7 +119,7 @@ function warnOfRedirect(facts: HoldFacts): PreflightFinding {
     `To read the copy on ${from}, run \`${SOURCE_SHELL}\` as HBase's user.`,
     endpoints.length > 0 &&
       `The tables load coprocessors that may be endpoints: ${formatSome(endpoints)}. Where the regions of ${to} have ` +
-        'other borders, a call over a range of regions fails with an error that says so, until its client clears its cache of regions or ' +
+        "other borders, a running client's call of an endpoint fails with an error that says so, until it clears its cache of regions or " +
         `reconnects. As after any split in HBase, it can count wrongly once if a region of ${from} has moved or split meanwhile.`,
   ];
   return preflightFinding('redirect.clients', { cluster: to, message: sentences.filter(Boolean).join(' ') });
