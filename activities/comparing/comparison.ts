@@ -52,19 +52,38 @@ export interface Tally {
 /** Beyond this a table is not judged row by row. */
 export const MOST_SUSPECTS = 50_000;
 
+/** The clocks of the servers of both clusters. */
+export interface Clocks {
+  oldestMs: number;
+  newestMs: number;
+  /** The worker's clock at the reading. */
+  readAtMs: number;
+}
+
+interface ComparisonStart extends Pick<Comparison, 'table' | 'level'> {
+  run: RunRef;
+  targetTable?: TableName;
+  /** A reading from before the compare, which several tables share. @default a new one */
+  clocks?: Clocks;
+}
+
+/** The master answers this with the load of all its regions, so a step should read it once for all its tables. */
+export async function readBothClocks(run: RunRef, { ctx, deps }: StepWorld): Promise<Clocks> {
+  const read = await Promise.all([run.source, run.target].map(async (name) => (await deps.cluster(name)).readClocks()));
+  const clocks = read.flat().map(({ clockMs }) => clockMs);
+  return { oldestMs: Math.min(...clocks), newestMs: Math.max(...clocks), readAtMs: ctx.nowMs() };
+}
+
 export async function startComparison(
-  { run, table, level, targetTable }: Pick<Comparison, 'table' | 'level'> & { run: RunRef; targetTable?: TableName },
-  { ctx, deps }: StepWorld,
+  { run, table, level, targetTable, clocks }: ComparisonStart,
+  world: StepWorld,
 ): Promise<Comparison> {
+  const { ctx, deps } = world;
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
-  const [sourceClocks, targetClocks, minVersions] = await Promise.all([
-    source.readClocks(),
-    target.readClocks(),
+  const [{ oldestMs, newestMs, readAtMs }, minVersions] = await Promise.all([
+    clocks ?? readBothClocks(run, world),
     readMinVersions({ source, target, table, targetTable: targetTable ?? table.table }),
   ]);
-  const startedMs = ctx.nowMs();
-  const clocks = [...sourceClocks, ...targetClocks].map(({ clockMs }) => clockMs);
-  const newestMs = Math.max(...clocks);
   return {
     ctx,
     source,
@@ -72,9 +91,9 @@ export async function startComparison(
     table,
     targetTable: targetTable ?? table.table,
     level,
-    startedMs,
-    provenUntilMs: Math.min(...clocks),
-    bounds: () => toBounds(table, newestMs + ctx.nowMs() - startedMs, minVersions),
+    startedMs: ctx.nowMs(),
+    provenUntilMs: oldestMs,
+    bounds: () => toBounds(table, newestMs + ctx.nowMs() - readAtMs, minVersions),
   };
 }
 

@@ -44,7 +44,9 @@ export async function prepareRound(input: CompareInsideFenceInput, world: StepWo
   const { run, level, window, peerIds = [], rowsPerSecond } = input;
   const [plan, tables] = await Promise.all([
     readPlan(run, world.deps),
-    startRoundTables(input.tables, (table) => startFencedProof({ run, table, level }, world)),
+    startRoundTables(input.tables, { run, world }, (table, clocks) =>
+      startFencedProof({ run, table, level, clocks }, world),
+    ),
   ]);
   return { run, plan, held: window.held, tables, peerIds, rowsPerSecond, isAwaited: true };
 }

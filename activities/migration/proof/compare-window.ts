@@ -28,8 +28,9 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
   const live = input.tables.map(({ table }) => table).filter(isLive);
   const listing = { tables: live.map(({ table }) => table), next: window.next, world };
   const files = await Promise.all(sides.map((side) => listAfterWindow(side, listing)));
-  const tables = await startRoundTables(input.tables, async (planned) => {
-    const begun = await startProof({ run, table: await withPresentTtl(planned, { run, world }), level }, world);
+  const tables = await startRoundTables(input.tables, { run, world }, async (planned, clocks) => {
+    const table = await withPresentTtl(planned, { run, world });
+    const begun = await startProof({ run, table, level, clocks }, world);
     return { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
   });
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;

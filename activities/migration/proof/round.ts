@@ -2,7 +2,7 @@ import { inParallel } from '../../in-parallel.ts';
 import type { MigrationPlan, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
-import { type Comparison, startComparison } from '../../comparing/comparison.ts';
+import { type Clocks, type Comparison, readBothClocks, startComparison } from '../../comparing/comparison.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { WindowSide } from './wals/retaining-peers.ts';
 
@@ -70,10 +70,15 @@ export async function startFencedProof(...asked: Parameters<typeof startComparis
 
 export async function startRoundTables(
   tables: readonly { table: PlannedTable; sinceMs: number; proof?: string | undefined }[],
-  start: (table: PlannedTable) => Promise<Comparison>,
+  { run, world }: { run: RunRef; world: StepWorld },
+  start: (table: PlannedTable, clocks: Clocks) => Promise<Comparison>,
 ): Promise<Round['tables']> {
+  const clocks = await readBothClocks(run, world);
   const started = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async ({ table, sinceMs, proof }) => {
-    return [table.table, { comparison: await start(table), sinceMs, proof, isDisabled: table.disabled }] as const;
+    return [
+      table.table,
+      { comparison: await start(table, clocks), sinceMs, proof, isDisabled: table.disabled },
+    ] as const;
   });
   return new Map(started);
 }

@@ -53,7 +53,9 @@ async function follow(
 ): Promise<void> {
   const plan = await readPlan(run, world.deps);
   const { level } = plan.request.verify;
-  const tables = await startRoundTables(withPlanned(plan, asked), (table) => startProof({ run, table, level }, world));
+  const tables = await startRoundTables(withPlanned(plan, asked), { run, world }, (table, clocks) =>
+    startProof({ run, table, level, clocks }, world),
+  );
   const peerIds = [...new Set(asked.map(({ peerId }) => peerId))];
   await followOnce({ run, plan, held: window.held, tables, peerIds, rowsPerSecond }, world);
 }
