@@ -7,6 +7,8 @@ export interface RowVerbs {
   hasRows(table: TableName): Promise<boolean>;
   putRow(table: TableName, put: { row: string; family: FamilyName; qualifier: string; value: string }): Promise<void>;
   readRow(table: TableName, row: string): Promise<CellData[] | undefined>;
+  /** The same for each of a few small rows, such as sentinels, by one request. A row that is absent has no cells. */
+  readSmallRows(table: TableName, rows: string[]): Promise<CellData[][]>;
   /** Every visible version of every cell of a row. */
   readVersions(table: TableName, row: string): Promise<StoredCell[]>;
   /** The same of the first of these rows, in their order: as many as fit into a few MB, and at least one. */

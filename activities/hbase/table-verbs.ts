@@ -11,7 +11,10 @@ export interface TableVerbs {
   readTableSize(table: TableName): Promise<number>;
   /** The counters of the open regions of these tables. On HBase 1.x they are those of the last reports to the master. */
   readRequestCounts(tables: TableName[]): Promise<RequestCount[]>;
+  /** It asks each server of the table for all of its regions, so it is too costly for a watch of many tables. */
   listRegions(table: TableName): Promise<RegionInfo[]>;
+  /** The servers that `hbase:meta` names for these tables. One that does not exist has none. */
+  listServersOf(tables: TableName[]): Promise<string[]>;
   /** What the file system has of a table, whatever `hbase:meta` says. */
   listRegionFolders(table: TableName): Promise<RegionFolder[]>;
   /** What the servers say that each region reads. undefined: the table does not exist. */

@@ -118,6 +118,11 @@ function createTableVerbs(state: ClusterState) {
         ),
       ),
     listRegions: async (name) => tables.describeRegions(requireTable(state, name)),
+    listServersOf: async (names) => [
+      ...new Set(
+        names.flatMap((name) => (state.tables.get(name)?.regions ?? []).flatMap(({ server }) => server ?? [])),
+      ),
+    ],
     listRegionFolders: async (name) => tables.listRegionFolders(state, name),
     listStoreFiles: async (name) =>
       state.tables.get(name)?.regions.map(({ encodedName, server, storeFiles = [], missingFiles = [] }) => ({

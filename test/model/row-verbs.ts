@@ -20,6 +20,7 @@ type RowVerbs = Pick<
   | 'hasRows'
   | 'putRow'
   | 'readRow'
+  | 'readSmallRows'
   | 'readVersions'
   | 'readVersionsOfRows'
   | 'readRows'
@@ -57,6 +58,8 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
       const newest = keepNewest(readCells(state, requireReadable(state, name), row));
       return newest.length > 0 ? newest : undefined;
     },
+    readSmallRows: async (name, rows) =>
+      rows.map((row) => keepNewest(readCells(state, requireReadable(state, name), row))),
     readVersions: async (name, row) => readVersions(state, name, row),
     readVersionsOfRows: async (name, rows) =>
       rows.slice(0, ROWS_IN_A_REPLY).map((row) => readVersions(state, name, row)),

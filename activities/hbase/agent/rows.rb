@@ -65,6 +65,12 @@ module TemporalHBase
       result.isEmpty ? nil : result.rawCells.map { |cell| describe(cell) }
     end
 
+    def read_small_rows(request)
+      gets = java.util.ArrayList.new(request.fetch('rows').map { |row| HBClient::Get.new(Hex.decode(row)) })
+      results = @cluster.table(request.table) { |table| table.get(gets) }
+      results.map { |result| result.isEmpty ? [] : result.rawCells.map { |cell| describe(cell) } }
+    end
+
     # Every visible version. Qualifiers are hex here and times are text, so that a copy is exact: clients may stamp by
     # nanoseconds, beyond what a number of JSON carries.
     def read_versions(request)

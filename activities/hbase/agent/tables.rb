@@ -43,7 +43,8 @@ module TemporalHBase
       # The name of a region begins with that of its table, in which HBase escapes every byte beyond ASCII.
       wanted = request.fetch('tables').map { |name| HB::TableName.valueOf(name) }.
         inject({}) { |names, table| names.update(HBUtil::Bytes.toStringBinary(table.getName) => table.getNameAsString) }
-      @cluster.admin { |admin| region_counts(admin) }.map do |counts|
+      only = wanted.size == 1 ? HB::TableName.valueOf(wanted.values.first) : nil
+      @cluster.admin { |admin| region_counts(admin, only) }.map do |counts|
         table, rest = counts['region'].split(',', 2)
         wanted[table] && counts.merge('region' => "#{wanted[table]},#{rest}")
       end.compact
@@ -62,6 +63,11 @@ module TemporalHBase
 
     def list_regions(request)
       regions(request.table)
+    end
+
+    def list_servers_of(request)
+      servers = request.fetch('tables').map { |name| servers_of(HB::TableName.valueOf(name)) }.flatten(1)
+      servers.map { |server| server.to_s }.uniq
     end
 
     def every_region_open?(request)
@@ -188,6 +194,12 @@ module TemporalHBase
 
     private
 
+    def servers_of(table)
+      locations(table).map { |location| location.getServerName }.compact.uniq
+    rescue Java::OrgApacheHadoopHbase::TableNotFoundException
+      []
+    end
+
     def replica_of(location)
       region_info(location).getReplicaId
     end
@@ -244,9 +256,10 @@ module TemporalHBase
       sizes.inject(0) { |sum, n| sum + n }
     end
 
-    def region_counts(admin)
+    # A server can report one table or all of them. The compare asks for each table of a wave by itself.
+    def region_counts(admin, only)
       if admin.respond_to?(:getRegionMetrics)
-        metrics = Status.read_servers(@cluster).map { |server| admin.getRegionMetrics(server).to_a }.flatten(1)
+        metrics = Status.read_servers(@cluster).map { |server| admin.getRegionMetrics(*[server, only].compact).to_a }.flatten(1)
         return metrics.map { |m| { 'region' => m.getNameAsString, 'reads' => m.getReadRequestCount, 'writes' => m.getWriteRequestCount } }
       end
       status = admin.getClusterStatus

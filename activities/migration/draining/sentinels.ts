@@ -33,6 +33,6 @@ export async function listMissingSentinels(
   sentinels: Sentinels,
 ): Promise<string[]> {
   const rows = [...sentinels.keys()];
-  const cells = await Promise.all(rows.map((row) => target.readRow(markerTable, row)));
+  const cells = await target.readSmallRows(markerTable, rows);
   return rows.filter((row, at) => !cells[at]?.some(({ value }) => sentinels.get(row)?.includes(value)));
 }

@@ -59,12 +59,10 @@ async function probe(watch: RunWatch, markerTable: TableName | undefined, pause:
   );
   if (!isShipped || toMarkerTakers(peers, markerTable).length > 0) return undefined;
   const writtenMs = ctx.nowMs();
-  const readWrittenMs = async (row: string): Promise<number> => {
-    const [cell] = (await target.readRow(markerTable, row)) ?? [];
-    return cell === undefined ? 0 : Number(Buffer.from(cell.value, 'hex').toString());
-  };
   for (let missing = await source.putSentinels(markerTable, toHex(String(writtenMs)), ROW_NAME); ;) {
-    const arrivedMs = await Promise.all(missing.map(readWrittenMs));
+    const arrivedMs = (await target.readSmallRows(markerTable, missing)).map(([cell]) =>
+      cell === undefined ? 0 : Number(Buffer.from(cell.value, 'hex').toString()),
+    );
     missing = missing.filter((_, at) => (arrivedMs[at] ?? 0) < writtenMs);
     const waitedMs = ctx.nowMs() - writtenMs;
     if (missing.length === 0) return waitedMs;

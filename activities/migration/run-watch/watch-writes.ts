@@ -2,10 +2,8 @@ import type { WatchEvent, WatchRunInput } from '../../../workflows/contract/migr
 import type { StepContext } from '../../step/context.ts';
 import type { RunSide } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
-import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
-import { inParallel } from '../../in-parallel.ts';
-import type { HBaseCluster, RegionInfo, UnloggedCount } from '../../hbase/cluster.ts';
+import type { HBaseCluster, UnloggedCount } from '../../hbase/cluster.ts';
 import { leaveOutCopied } from '../draining/bulk-loads.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 
@@ -14,8 +12,8 @@ export interface WritesWatch {
   source: HBaseCluster;
   input: WatchRunInput;
   baseline: UnloggedBaseline;
-  /** Looks in a row in which some server's metrics could not be read. */
-  blindLooks: number;
+  /** For each server whose metrics cannot be read: how many readings in a row have failed. */
+  failedReadings: Map<string, number>;
   /** Mutations by server at the last look. */
   counts: Record<string, number>;
 }
@@ -42,7 +40,7 @@ export async function startWritesWatch(
 ): Promise<WritesWatch> {
   const first = await keepUnloggedBaseline({ cluster: source, record }, ctx);
   const counts = { ...first.counts, ...input.unloggedFrom };
-  return { source, input, baseline: { ...first, counts }, blindLooks: 0, counts: {} };
+  return { source, input, baseline: { ...first, counts }, failedReadings: new Map(), counts: {} };
 }
 
 export function keepUnloggedBaseline({ cluster, record }: RunSide, ctx: StepContext): Promise<UnloggedBaseline> {
@@ -73,22 +71,9 @@ export async function watchWrites(watch: WritesWatch): Promise<WatchEvent[]> {
   return [...loads, ...events];
 }
 
-const READERS = 8;
-
 /** Servers that have a region of the wave. */
 async function listHosts(source: HBaseCluster, { tables }: WatchRunInput): Promise<Set<string>> {
-  const regions = await inParallel({ items: tables, limit: READERS }, ({ table }) => listRegions(source, table));
-  return new Set(regions.flat().flatMap(({ server }) => server ?? []));
-}
-
-/** The watch of schemas says that a table was dropped. */
-async function listRegions(source: HBaseCluster, table: TableName): Promise<RegionInfo[]> {
-  try {
-    return await source.listRegions(table);
-  } catch (error) {
-    if (error instanceof Failure && error.code === 'hbase.not-found') return [];
-    throw error;
-  }
+  return new Set(await source.listServersOf(tables.map(({ table }) => table)));
 }
 
 /** A server without a region of the wave counts what others wrote into tables of theirs. */
@@ -106,9 +91,11 @@ function lower({ counts: before }: UnloggedBaseline, now: Record<string, number>
   }
 }
 
+/** Each server counts by itself, since a rolling restart always has one that does not answer. */
 function isBlindNow(watch: WritesWatch, now: readonly UnloggedCount[]): boolean {
-  watch.blindLooks = now.every(isReadable) ? 0 : watch.blindLooks + 1;
-  return watch.blindLooks >= TRIES;
+  const silent = now.filter((count) => !isReadable(count));
+  watch.failedReadings = new Map(silent.map(({ server }) => [server, (watch.failedReadings.get(server) ?? 0) + 1]));
+  return [...watch.failedReadings.values()].some((failures) => failures >= TRIES);
 }
 
 /**

@@ -67,7 +67,10 @@ export function defineFenceVerbTests(open: () => HBaseCluster): void {
       const named = await cluster.putSentinels(table, '01', 'lag');
       expect(named.map((row) => row.slice(0, 2))).toEqual(['00', ...SPLITS]);
       for (const row of named) expect(await cluster.readRow(table, row)).toMatchObject([{ value: '01' }]);
-      for (const row of rows) expect(await cluster.readRow(table, row)).toMatchObject([{ value: 'abcd' }]);
+      expect(await cluster.readSmallRows(table, ['ee', ...rows])).toMatchObject([
+        [],
+        ...rows.map(() => [{ value: 'abcd' }]),
+      ]);
       const { liveServers } = await cluster.readFacts();
       const clocks = await cluster.readClocks(table);
       expect(clocks.map(({ server }) => server).toSorted()).toEqual(liveServers.toSorted());

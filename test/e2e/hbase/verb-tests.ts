@@ -89,6 +89,8 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       await expect
         .poll(async () => (await cluster.readRequestCounts([table])).map(({ writes }) => writes), { timeout: 15_000 })
         .toEqual(names.map(() => 0));
+      const servers = new Set((await cluster.listRegions(table)).map(({ server }) => server));
+      expect(new Set(await cluster.listServersOf([table, 'no:such']))).toEqual(servers);
       const folders = (await cluster.listRegionFolders(table)).toSorted((a, b) => a.name.localeCompare(b.name));
       expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: [] })));
     });

@@ -68,8 +68,8 @@ async function readOldestStampMs(
 ) {
   const value = toHex(`clock.${ctx.nowMs()}.${look}`);
   const rows = await target.putSentinels(markerTable, value);
-  const found = await Promise.all(rows.map((row) => target.readRow(markerTable, row)));
-  const stamps = found.map((cells) => cells?.find((cell) => cell.value === value)?.timestampMs);
+  const found = await target.readSmallRows(markerTable, rows);
+  const stamps = found.map((cells) => cells.find((cell) => cell.value === value)?.timestampMs);
   return stamps.length === 0 || stamps.includes(undefined) ? undefined : Math.min(...stamps.map(Number));
 }
 

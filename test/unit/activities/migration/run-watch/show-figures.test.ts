@@ -104,7 +104,7 @@ test('a lag that cannot be measured any more is absent', async () => {
   void watch();
   await clock.runFor(10_000);
   expect(read(METRICS.currentLag)).toBeGreaterThanOrEqual(0);
-  refused.add('readRow');
+  refused.add('readSmallRows');
   await clock.runFor(40_000);
   expect(getLast().backlog).not.toHaveProperty('probeLagMs');
   expect(read(METRICS.currentLag)).toBeNaN();

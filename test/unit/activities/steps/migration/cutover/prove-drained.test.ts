@@ -47,7 +47,8 @@ describe('proveDrained', () => {
       answers.push({ row, cells: await cluster.readRow(table, row), atMs: fixture.clock.nowMs() });
       return answers.findLast((one) => one.row === row && one.atMs < fixture.clock.nowMs() - 3_000)?.cells ?? [];
     };
-    replaceVerbs(fixture, { readRow }, 'new');
+    const readSmallRows = (table: string, rows: string[]) => Promise.all(rows.map((row) => readRow(table, row)));
+    replaceVerbs(fixture, { readSmallRows }, 'new');
     const { durationMs } = await fixture.call(proveDrained, input(fixture, 20_000));
     expect(durationMs).toBeGreaterThan(3_000);
   });

@@ -1,0 +1,61 @@
+/** What a step asks of the agents must not grow with tables or servers where one request can serve them all. */
+import { expect, test } from 'vitest';
+import { prepareRound } from '../../../../activities/migration/proof/compare-fenced-rows.ts';
+import { listMissingSentinels, putSentinels } from '../../../../activities/migration/draining/sentinels.ts';
+import { watchRun } from '../../../../activities/steps/migration/run/watch-run.ts';
+import { createStepsFixture, MARKER, PEER_ID, replaceVerbs } from '../steps/steps-fixture.ts';
+
+async function startCounting() {
+  const calls: string[] = [];
+  const decide = ({ verb }) => (calls.push(verb), { kind: 'none' as const });
+  const fixture = await createStepsFixture({ traits: { servers: 30 }, decide });
+  await fixture.replicate();
+  calls.length = 0;
+  const { run, table, clock, stepWorld } = fixture;
+  const watch = () =>
+    watchRun.run(
+      { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] },
+      stepWorld,
+    );
+  return { fixture, calls, watch, count: (verb: string) => calls.filter((one) => one === verb).length };
+}
+
+test('a round inside the fence reads the clocks of each cluster once, for all of its tables', async () => {
+  const { fixture, count } = await startCounting();
+  const tables = Array.from({ length: 20 }, (_, at) => ({ table: { ...fixture.table, table: `t${at}` }, sinceMs: 0 }));
+  const input = { run: fixture.run, level: 'cells', window: { held: 1 }, tables };
+  const round = await fixture.settle(prepareRound(input, fixture.stepWorld));
+  expect([round.tables.size, count('readClocks')]).toEqual([20, 2]);
+});
+
+test('the sentinels of 30 servers are read back by one request', async () => {
+  const { fixture, calls } = await startCounting();
+  const [source, target] = await fixture.settle(Promise.all(['old', 'new'].map((one) => fixture.deps.cluster(one))));
+  const sentinels = new Map(Array.from({ length: 29 }, (_, at) => [`ff${at + 10}`, ['00']]));
+  await fixture.settle(putSentinels({ source, markerTable: MARKER }, { sentinels, value: 'now' }));
+  await fixture.clock.runFor(10_000);
+  calls.length = 0;
+  const missing = await fixture.settle(listMissingSentinels({ target, markerTable: MARKER }, sentinels));
+  expect([missing, calls.length]).toEqual([[...sentinels.keys()].slice(0, 29), 1]);
+});
+
+test('an idle watch asks no server for its regions', async () => {
+  const { fixture, watch, count } = await startCounting();
+  void watch();
+  await fixture.clock.runFor(100_000);
+  expect([count('readUnloggedMutations') > 2, count('listRegions')]).toEqual([true, 0]);
+});
+
+test('in a rolling restart another server is silent at each reading, and that outdates no proof', async () => {
+  const { fixture, watch } = await startCounting();
+  let readings = 0;
+  const readUnloggedMutations = async () => {
+    const counts = await fixture.old.cluster.readUnloggedMutations();
+    readings += 1;
+    // The first reading is the baseline. Server 10 then stays silent.
+    const silent = readings === 1 ? -1 : Math.min(readings, 10);
+    return counts.map((count, at) => (at === silent ? { server: count.server, why: 'connection refused' } : count));
+  };
+  replaceVerbs(fixture, { readUnloggedMutations });
+  expect([await fixture.settle(watch()), readings]).toMatchObject([{ kind: 'metrics-unreadable' }, 12]);
+});
