@@ -5,6 +5,7 @@ import type { NoteKind, SettledNotes, SettleNotesInput } from '../../workflows/c
 import type { Outcome, RunRef } from '../../workflows/contract/run.ts';
 import { toReopenTurns } from '../../workflows/contract/reopen-turns.ts';
 import type { TableChange } from '../hbase/table-verbs.ts';
+import { flushIfWritable } from '../migration/fencing/flush-before-reopening.ts';
 import { countReplicas } from '../migration/preflight/judge-tables.ts';
 import { changeOwnDescriptor } from '../run-record/own-descriptors.ts';
 import { type StepWorld } from '../step/define-step.ts';
@@ -86,8 +87,13 @@ export async function startSettling(input: SettleNotesInput, world: StepWorld): 
   };
 }
 
-export function alterAsOwn({ cluster, provenBy }: Settling, table: TableName, change: TableChange): Promise<void> {
-  return changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, change));
+export async function alterAsOwn(settling: Settling, table: TableName, change: TableChange): Promise<void> {
+  const { cluster, provenBy, kind, world } = settling;
+  if (REOPENS.has(kind)) {
+    world.ctx.progress({ phase: `reopening the regions of ${table} on ${cluster.name}` });
+    await flushIfWritable(cluster, table, world.ctx);
+  }
+  await changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, change));
 }
 
 /** Settles every note of one kind. The note goes only when a second look finds nothing left. */

@@ -20,3 +20,9 @@ export async function flushBeforeReopening(
     ctx.log(`${cluster.name}: a flush has failed, so regions may take longer to reopen: ${error.message}`);
   }
 }
+
+/** A table that is READONLY or disabled has nothing in memory that clients would wait for. */
+export async function flushIfWritable(cluster: HBaseCluster, table: TableName, ctx: StepContext): Promise<void> {
+  const found = await cluster.readTable(table);
+  if (found?.enabled === true && !found.readOnly) await flushBeforeReopening(cluster, [table], ctx);
+}

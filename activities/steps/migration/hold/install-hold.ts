@@ -6,6 +6,7 @@ import { toReopenTurns } from '../../../../workflows/contract/reopen-turns.ts';
 import { digestOf } from '../../../digest.ts';
 import type { TableChange } from '../../../hbase/table-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
+import { flushIfWritable } from '../../../migration/fencing/flush-before-reopening.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
 import { placeJarOnTarget } from '../../../migration/hold/jar-on-target.ts';
 import { changeOrder, type Hold, listEndedHolds, openHold } from '../../../migration/hold/orders.ts';
@@ -14,6 +15,7 @@ import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { changeOwnDescriptor } from '../../../run-record/own-descriptors.ts';
 import type { HoldPlan } from '../../../run-record/record-files.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
+import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /** The server of `hbase:meta` connects to the target in this time. */
@@ -43,7 +45,9 @@ export const installHold = defineActivity({
     });
     for (const turn of toReopenTurns(tables)) {
       ctx.progress({ phase: `adding the coprocessor to ${turn.map(({ table }) => table).join(', ')}` });
-      await inParallel({ items: turn, limit: turn.length }, ({ table }) => addToTable(hold, table, side.record));
+      await inParallel({ items: turn, limit: turn.length }, ({ table }) =>
+        addToTable(hold, table, { provenBy: side.record, ctx }),
+      );
     }
     const confirming = { hold, ctx, limitMs: READY_LIMIT_MS };
     // All tables of the cluster need hbase:meta, so it gets only a jar that has worked in the wave.
@@ -62,7 +66,11 @@ function toHoldPlan(plan: MigrationPlan): HoldPlan {
 }
 
 /** A table that has the coprocessor reopens only if one of its regions has failed to load it. */
-async function addToTable({ cluster, record, folder }: Hold, table: TableName, provenBy: RunRecord): Promise<void> {
+async function addToTable(
+  { cluster, record, folder }: Hold,
+  table: TableName,
+  { provenBy, ctx }: { provenBy: RunRecord; ctx: StepContext },
+): Promise<void> {
   await record.note('hold', table, { table });
   const alter = (change: TableChange): Promise<void> =>
     changeOwnDescriptor({ cluster, table, record: provenBy }, () => cluster.alterTable(table, change));
@@ -70,6 +78,7 @@ async function addToTable({ cluster, record, folder }: Hold, table: TableName, p
   // The coprocessor of an ended hold would refuse a write to the moved table for good, before ours can send its client away.
   for (const ended of await listEndedHolds(cluster, holds)) await alter({ removeHold: ended });
   if (holds.includes(folder) && !('ABSENT' in (await cluster.probeHold(table, folder)))) return;
+  await flushIfWritable(cluster, table, ctx);
   await alter({ addHold: folder });
 }
 

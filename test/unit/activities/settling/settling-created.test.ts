@@ -157,6 +157,24 @@ describe('settleNotes: what was created', () => {
     expect((await fixture.new.cluster.readTable(TABLE))?.attributes).toEqual({});
   });
 
+  test('a table that clients use is flushed before it reopens, and the progress names it', async () => {
+    const changes: string[] = [];
+    const decide = ({ verb }) => (/flush|alter/.test(verb) && changes.push(verb), { kind: 'none' as const });
+    const fixture = await createStepsFixture({ decide });
+    const attribute = 'hbase.hstore.time.to.purge.deletes';
+    await note(fixture, 'new', {
+      kind: 'purge-hold',
+      subject: TABLE,
+      value: { table: TABLE, attribute, before: null },
+    });
+    await fixture.settle(fixture.new.cluster.alterTable(TABLE, { attributes: { [attribute]: '86400000' } }));
+    await settle(fixture, 'purge-hold', { side: 'target' });
+    expect([changes, fixture.progress.map(({ phase }) => phase)]).toEqual([
+      ['flushFullRegions', 'alterTable'],
+      expect.arrayContaining([`reopening the regions of ${TABLE} on new`]),
+    ]);
+  });
+
   test('a damaged note: kept and named, nothing is guessed', async () => {
     const fixture = await createStepsFixture();
     const { files } = fixture.old.cluster;
