@@ -108,6 +108,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     },
     { title: 'Killed workers, gateways, masters and region servers', files: own('hold/kills') },
     { title: "HBase's `pe` and `IntegrationTestBigLinkedList`", files: own('hold/hbase-tools') },
+    {
+      title: 'The Thrift and REST gateways, `TableOutputFormat`, bulk loads and gohbase',
+      files: own('hold/other-clients'),
+    },
     { title: 'Twelve tables of 11 regions, and a busy table, with all defaults', files: own('hold/ordinary-jvms') },
   ],
   'The way back, under a writer': [
