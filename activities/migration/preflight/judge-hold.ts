@@ -115,7 +115,7 @@ function warnOfRedirect(facts: HoldFacts): PreflightFinding {
         'valid there, so jobs of MapReduce and Spark fail.',
     `Calls to the master stay on ${from}: create, alter, disable, truncate, drop and snapshot. Send these to ${to} yourself.`,
     `A bulk load goes to ${to}, whose servers must be able to read its files.`,
-    `Your own count, VerifyReplication or deleteall on ${from} reaches the live table on ${to}.`,
+    `Your own count or VerifyReplication on ${from} reads the live table on ${to}, and a delete changes it.`,
     `To read the copy on ${from}, run \`${SOURCE_SHELL}\` as HBase's user.`,
     endpoints.length > 0 &&
       `The tables load coprocessors that may be endpoints: ${formatSome(endpoints)}. Where the regions of ${to} have ` +

@@ -48,14 +48,15 @@ test('an idle watch asks no server for its regions', async () => {
 
 test('in a rolling restart another server is silent at each reading, and that outdates no proof', async () => {
   const { fixture, watch } = await startCounting();
-  let readings = 0;
+  const startedMs = fixture.clock.nowMs();
   const readUnloggedMutations = async () => {
     const counts = await fixture.old.cluster.readUnloggedMutations();
-    readings += 1;
-    // The first reading is the baseline. Server 10 then stays silent.
-    const silent = readings === 1 ? -1 : Math.min(readings, 10);
+    // After the baseline each server is away for 30 s. Server 10 never comes back.
+    const turn = Math.floor((fixture.clock.nowMs() - startedMs) / 30_000);
+    const silent = turn === 0 ? -1 : Math.min(turn, 10);
     return counts.map((count, at) => (at === silent ? { server: count.server, why: 'connection refused' } : count));
   };
   replaceVerbs(fixture, { readUnloggedMutations });
-  expect([await fixture.settle(watch()), readings]).toMatchObject([{ kind: 'metrics-unreadable' }, 12]);
+  expect(await fixture.settle(watch())).toMatchObject({ kind: 'metrics-unreadable' });
+  expect(fixture.clock.nowMs() - startedMs).toBeGreaterThan(10 * 30_000);
 });
