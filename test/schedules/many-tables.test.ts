@@ -35,7 +35,8 @@ async function finish({ clock }: BackupStory, handle: SimHandle) {
   return handle.result();
 }
 
-const readStatus = (story: BackupStory, handle: SimHandle) => story.settle(handle.query('status'));
+/** A query takes no virtual time. The clock must stand meanwhile, since that of an ended run first replays its whole history. */
+const readStatus = (handle: SimHandle) => handle.query('status');
 const listChildren = ({ simulator }: BackupStory) => simulator.open().filter((id) => id.includes('~'));
 const listSnapshots = ({ old, settle }: BackupStory) => settle(old.cluster.listSnapshots());
 
@@ -54,7 +55,7 @@ describe('a run of more than 200 tables', () => {
       const report = await finish(story, handle);
       // Without children, a table costs 17 events in a backup, and more in the others.
       expect([type, handle.size().events < 400 + 6 * COUNT]).toEqual([type, true]);
-      const { tables } = await readStatus(story, handle);
+      const { tables } = await readStatus(handle);
       expect(tables.map(({ phase }) => phase)).toEqual(TABLES.map(() => 'done'));
       return report;
     };
@@ -91,7 +92,7 @@ describe('a run of more than 200 tables', () => {
     const lost = TABLES.at(-1);
     story.old.state.tables.delete(lost);
     await expect(finish(story, handle)).rejects.toMatchObject({ type: 'snapshot.partial' });
-    const { tables } = await readStatus(story, handle);
+    const { tables } = await readStatus(handle);
     expect(tables.filter(({ phase }) => phase !== 'done')).toMatchObject([{ table: lost, phase: 'failed' }]);
     expect(await listSnapshots(story)).toHaveLength(COUNT - 1);
   });
@@ -114,7 +115,7 @@ describe('a run of more than 200 tables', () => {
     await untilSteps(story, 'takeSnapshot', 10);
     story.workers.setReachable('old', false);
     await story.clock.runFor(12 * 3_600_000);
-    const { blockers } = await readStatus(story, handle);
+    const { blockers } = await readStatus(handle);
     const held = { code: 'held', table: expect.stringMatching(/^many:/), message: expect.stringContaining('next try') };
     expect(blockers).toMatchObject(listChildren(story).map(() => held));
     expect(blockers).not.toEqual([]);
@@ -122,7 +123,7 @@ describe('a run of more than 200 tables', () => {
     story.workers.setReachable('old', true);
     handle.signal('resume', { by: 'ann' });
     await story.clock.runFor(60_000);
-    expect((await readStatus(story, handle)).blockers).toEqual([]);
+    expect((await readStatus(handle)).blockers).toEqual([]);
     expect((await finish(story, handle)).tables).toEqual(TABLES);
   });
 
@@ -151,7 +152,7 @@ describe('a run of more than 200 tables', () => {
     const story = await withTables();
     const handle = start(story, 'snapshotTables', SNAPSHOTS);
     await untilSteps(story, 'takeSnapshot', 10);
-    const { runId } = await readStatus(story, handle);
+    const { runId } = await readStatus(handle);
     handle.terminate();
     await story.clock.runFor(600_000);
     expect(story.simulator.open()).toEqual([]);
