@@ -42,6 +42,7 @@ export async function expectUnnoticedMoves(options: SandboxOptions): Promise<voi
 
   expect(await approve('--rehearse')).toContain('the rehearsal could have set the mark');
   await onOld.run(`split_another_region '${TABLE}'`);
+  expect(await onOld.run(`borders '${TABLE}'`)).toContain('..08 ');
   await expectUnharmed('the rehearsal');
   expect(await approve()).toContain('the clients are switched');
   tellCutover(await bench.hbase.readStatus(workflowId));
@@ -49,10 +50,8 @@ export async function expectUnnoticedMoves(options: SandboxOptions): Promise<voi
   await expectUnharmed('the cutover');
   await onNew.run(`split_at '${TABLE}', 'c0'`);
   await expectUnharmed('a split on the target');
-  expect([await onOld.run(`borders '${TABLE}'`), await onNew.run(`borders '${TABLE}'`)]).toEqual([
-    expect.stringContaining('..08 '),
-    expect.stringContaining('..c0 '),
-  ]);
+  const borders = await onNew.run(`borders '${TABLE}'`);
+  expect([await onOld.run(`borders '${TABLE}'`), borders]).toEqual([borders, expect.stringContaining('..c0 ')]);
   expect(await operator.run('status')).toMatch(/127\.0\.0\.1 as \w+, last at/);
 
   await onOld.run("fill 'quiet', 'd', 10..10");
