@@ -47,7 +47,10 @@ function carryOutWait(world: CommandWorld, execution: Execution, command: Comman
     execution.timers.delete(cancelTimer.seq!);
   } else if (scheduleActivity) {
     const seq = scheduleActivity.seq!;
-    const resolve = (result: Resolution): void => world.push(execution, { resolveActivity: { seq, result } });
+    const resolve = (result: Resolution): void => {
+      execution.activities.delete(seq);
+      world.push(execution, { resolveActivity: { seq, result } });
+    };
     execution.activities.set(seq, world.startActivity(execution, scheduleActivity, resolve));
   } else if (requestCancelActivity) execution.activities.get(requestCancelActivity.seq!)?.requestCancel();
   else if (command.signalExternalWorkflowExecution)
@@ -183,6 +186,10 @@ function carryOutEnd(world: CommandWorld, execution: Execution, command: Command
   } else if (failWorkflowExecution) {
     world.closeRun(execution, { kind: 'failed', failure: failWorkflowExecution.failure! });
   } else if (command.continueAsNewWorkflowExecution) {
+    // A real worker can end such a step within this task. If its loop then starts another, the server refuses the task for ever.
+    const open = [...execution.activities.values()].map(({ type }) => type);
+    if (open.length > 0)
+      throw new Error(`${execution.workflowId} continues as new while ${open.join(', ')} still runs`);
     world.continueRun(execution, command.continueAsNewWorkflowExecution.arguments ?? []);
   } else if (cancelWorkflowExecution) world.closeRun(execution, { kind: 'cancelled' });
   else if (updateResponse) answerUpdate(execution, updateResponse);

@@ -48,6 +48,8 @@ export type Ending = { report: MigrationReport } | { next: Run };
 
 export type RunStart = Pick<Run, 'plan' | 'tracker' | 'requests' | 'undoableWork' | 'recorder' | 'copyInDryRun'> & {
   continued?: Pick<RunData, 'state' | 'proofs'> | undefined;
+  /** A run that is made from another one takes over its tasks, so that they are stopped before the workflow continues as new. */
+  lasting?: BackgroundTasks;
 };
 
 export function createRun({ continued, ...start }: RunStart): Run {
@@ -63,7 +65,7 @@ export function createRun({ continued, ...start }: RunStart): Run {
     proofs: new Proofs(continued?.proofs),
     ref: toMigrationRef(plan),
     background: new BackgroundTasks(),
-    lasting: new BackgroundTasks(),
+    lasting: start.lasting ?? new BackgroundTasks(),
     history: new HistoryLimit(),
     blockedCopies: new Set(),
     bandwidth: { isChanging: false, isLifted: false },
