@@ -52,13 +52,33 @@ function carryOutWait(world: CommandWorld, execution: Execution, command: Comman
       world.push(execution, { resolveActivity: { seq, result } });
     };
     execution.activities.set(seq, world.startActivity(execution, scheduleActivity, resolve));
-  } else if (requestCancelActivity) execution.activities.get(requestCancelActivity.seq!)?.requestCancel();
+  } else if (requestCancelActivity) cancelActivity(execution, requestCancelActivity.seq!);
   else if (command.signalExternalWorkflowExecution)
     signalOther(world, execution, command.signalExternalWorkflowExecution);
   else if (command.requestCancelExternalWorkflowExecution)
     cancelOther(world, execution, command.requestCancelExternalWorkflowExecution);
   else return false;
   return true;
+}
+
+/** For each cancelled activity, the number of the task that has cancelled it. */
+const cancellingTasks = new WeakMap<ActivityTask, number>();
+
+function cancelActivity({ activities, history }: Execution, seq: number): void {
+  const activity = activities.get(seq);
+  if (activity === undefined) return;
+  cancellingTasks.set(activity, history.length);
+  activity.requestCancel();
+}
+
+/**
+ * A real worker can end an open step within the task that continues as new. If its loop then starts another one, the server refuses
+ * that task for ever. Only a step that an earlier task has cancelled may be left behind, as one that hangs is.
+ */
+function requireNoOpenStep({ activities, history, workflowId }: Execution): void {
+  const open = [...activities.values()].filter((one) => (cancellingTasks.get(one) ?? Infinity) >= history.length);
+  if (open.length > 0)
+    throw new Error(`${workflowId} continues as new while these steps run: ${open.map(({ type }) => type).join(', ')}`);
 }
 
 function signalOther(
@@ -186,10 +206,7 @@ function carryOutEnd(world: CommandWorld, execution: Execution, command: Command
   } else if (failWorkflowExecution) {
     world.closeRun(execution, { kind: 'failed', failure: failWorkflowExecution.failure! });
   } else if (command.continueAsNewWorkflowExecution) {
-    // A real worker can end such a step within this task. If its loop then starts another, the server refuses the task for ever.
-    const open = [...execution.activities.values()].map(({ type }) => type);
-    if (open.length > 0)
-      throw new Error(`${execution.workflowId} continues as new while ${open.join(', ')} still runs`);
+    requireNoOpenStep(execution);
     world.continueRun(execution, command.continueAsNewWorkflowExecution.arguments ?? []);
   } else if (cancelWorkflowExecution) world.closeRun(execution, { kind: 'cancelled' });
   else if (updateResponse) answerUpdate(execution, updateResponse);
