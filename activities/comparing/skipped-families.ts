@@ -1,5 +1,6 @@
 /** Which families of two tables are not compared row by row, and why. */
 import type { SkippedFamily } from '../../workflows/contract/comparing/compare-tables.ts';
+import { Failure } from '../../workflows/contract/failure.ts';
 import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
 import type { Side } from '../../workflows/contract/run.ts';
 import { identifyReceivers, shipsTo } from '../other-peers/receivers.ts';
@@ -30,11 +31,24 @@ export async function readMovers(deps: StepDeps, { source, target }: Record<Side
 }
 
 async function listPeers(from: HBaseCluster, to: HBaseCluster): Promise<PeerInfo[]> {
-  const peers = await from.listPeers();
+  const peers = await listVisiblePeers(from);
   // To identify a receiver takes a connection to it, which is in vain if no peer leaves out a family.
   if (!peers.some(namesFamilies)) return [];
   const [clusterKey, { clusterId }] = await Promise.all([to.readClusterKey(), to.readIdentity()]);
   return (await identifyReceivers(from, peers)).filter((peer) => shipsTo(peer, { clusterKey, clusterId }));
+}
+
+/**
+ * Only an administrator may list peers, and a compare needs no such right. Without it, a family that one side lacks is reported as
+ * a difference, even if a peer leaves it out.
+ */
+async function listVisiblePeers(cluster: HBaseCluster): Promise<PeerInfo[]> {
+  try {
+    return await cluster.listPeers();
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'hbase.denied') return [];
+    throw error;
+  }
 }
 
 function namesFamilies({ tables, excludeTables }: PeerInfo): boolean {
