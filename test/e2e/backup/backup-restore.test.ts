@@ -41,7 +41,7 @@ async function restoreByHand(bench: Bench, set: string): Promise<void> {
     runProgram(['bash', '-c', script], { env, timeoutMs: 300_000 }),
   );
   expect([exitCode, stderr.slice(-500)]).toEqual([0, expect.anything()]);
-  const [, cleaning = ''] = /When a worker runs again, `temporal-hbase (.+?)`/.exec(stdout) ?? [];
+  const [, cleaning = ''] = /When a worker runs again, `(?:npx )?temporal-hbase (.+?)`/.exec(stdout) ?? [];
   expect(await runCli(bench, cleaning.split(' '))).toMatchObject({ exitCode: 0 });
 }
 
