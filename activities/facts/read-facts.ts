@@ -26,9 +26,9 @@ import { readSeenRoot } from './seen-root.ts';
 import { readStaleCopy } from './stale-copy.ts';
 import { withOnlyStuckRegions } from './stuck-regions.ts';
 import { addWhereabouts } from './whereabouts.ts';
+import { readServers } from './silent-servers.ts';
 
-/** Tables are read a few at a time: each is several calls to one master. */ import { readServers } from './silent-servers.ts';
-
+/** Tables are read a few at a time: each is several calls to one master. */
 const READERS = 8;
 
 export interface WaveInput {

@@ -71,7 +71,8 @@ function listSuspects({ clocks, unlogged }: ServerReadings, maxAgeMs: number): S
   });
 }
 
-function isReadable({ mutations }: UnloggedCount): boolean {
+/** Whether the server's metrics page has answered. */
+export function isReadable({ mutations }: UnloggedCount): boolean {
   return mutations !== undefined;
 }
 

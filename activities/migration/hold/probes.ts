@@ -5,6 +5,7 @@ import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import type { RedirectProbe } from '../../hbase/fence-verbs.ts';
 import { inParallel } from '../../in-parallel.ts';
+import { HOLD_JAR } from '../../run-record/record-paths.ts';
 import type { StepContext } from '../../step/context.ts';
 import { type MissingPart, waitUntil } from '../../step/wait-until.ts';
 import { TABLES_AT_ONCE } from '../../fences/fence-one-table.ts';
@@ -82,7 +83,7 @@ function describeAnswer(answer: string): string {
 function describeUnloaded({ folder }: Hold, subject: string): string {
   return (
     `${subject} not loaded the coprocessor. Look for "temporalhbase.hold" in the logs of the region servers, ` +
-    `and check that their user may read ${folder}/hold.jar.`
+    `and check that their user may read ${folder}/${HOLD_JAR}.`
   );
 }
 

@@ -8,6 +8,7 @@ import {
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { HeldTable, RedirectProbe } from '../../hbase/fence-verbs.ts';
 import { inParallel } from '../../in-parallel.ts';
+import { HOLD_JAR } from '../../run-record/record-paths.ts';
 import { type Hold, type HoldOrder, readOrder } from './orders.ts';
 
 const TABLES_AT_ONCE = 8;
@@ -40,7 +41,7 @@ async function listFound(check: RedirectCheck): Promise<Found[]> {
   // The order comes first: a table is READONLY before an order lists it as moved.
   const [order, isJarThere] = await Promise.all([readOrder(hold), hasJar(hold)]);
   if (order.number === 0 && !input.isRequired) return [];
-  const jar = `${folder}/hold.jar`;
+  const jar = `${folder}/${HOLD_JAR}`;
   const ofJar: Found[] = isJarThere ? [] : [{ code: 'redirect-jar', detail: jar }];
   if (order.number === 0) return [...ofJar, { code: 'redirect-blind', detail: `the orders in ${folder} were deleted` }];
   const probe = await cluster.probeRedirect(folder);
@@ -64,7 +65,7 @@ async function listFound(check: RedirectCheck): Promise<Found[]> {
 }
 
 export async function hasJar({ cluster, record }: Hold): Promise<boolean> {
-  return (await cluster.files.list(record.folder)).some(({ name }) => name === 'hold.jar');
+  return (await cluster.files.list(record.folder)).some(({ name }) => name === HOLD_JAR);
 }
 
 /** Between the mark and READONLY, only the servers say which tables have moved. */
@@ -80,7 +81,7 @@ async function judgeMeta(hold: Hold, probe: RedirectProbe | undefined): Promise<
   if (probe !== undefined) return probe.problem ? [{ code: 'redirect-target', detail: probe.problem }] : [];
   return [
     (await isListedInMeta(hold))
-      ? { code: 'redirect-meta', detail: `${hold.folder}/hold.jar` }
+      ? { code: 'redirect-meta', detail: `${hold.folder}/${HOLD_JAR}` }
       : { code: 'redirect-removed' },
   ];
 }

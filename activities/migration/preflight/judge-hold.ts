@@ -1,6 +1,7 @@
 /** Where the fence `hold` and its redirect can run, and what they ask of the clients. */
 import { META_TABLE, wantsRedirect } from '../../../workflows/contract/migration/hold.ts';
 import { type PreflightFinding, preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { SOURCE_SHELL } from '../../../workflows/contract/migration/redirect-troubles.ts';
 import { formatDuration, formatSome } from '../../../workflows/contract/quantities.ts';
 import type { PreflightFacts, SideFacts } from '../../facts/facts.ts';
 import { isOfPhoenix } from '../../facts/phoenix.ts';
@@ -14,8 +15,6 @@ type HoldFacts = Pick<PreflightFacts, 'request' | 'source' | 'target' | 'tables'
 /** Earlier lines write increments past our hook, and HBase 3 has other types for endpoints. */
 const LINES = ['2.4', '2.5', '2.6'];
 const DEFAULT_CODEC = 'org.apache.hadoop.hbase.codec.KeyValueCodec';
-/** A client with this codec and HBase's user counts as replication, which stays on the source (HB176). */
-const SOURCE_SHELL = 'hbase shell -Dhbase.client.rpc.codec=org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
 /** HBase's own and Ranger's coprocessors that no application calls over a range of regions. */
 const NO_RANGE_ENDPOINT =
   /(?:^|\.)(?:AccessController|VisibilityController|TokenProvider|SecureBulkLoadEndpoint|MultiRowMutationEndpoint|ConstraintProcessor|ReplicationObserver|BackupObserver|Ranger\w*Coprocessor)$/;

@@ -3,6 +3,7 @@ import type { StepContext } from '../../step/context.ts';
 import type { RunSide } from '../../step/define-step.ts';
 import { waitUntil } from '../../step/wait-until.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
+import { isReadable } from '../../facts/silent-servers.ts';
 import type { HBaseCluster, UnloggedCount } from '../../hbase/cluster.ts';
 import { leaveOutCopied } from '../draining/bulk-loads.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
@@ -170,8 +171,4 @@ function toBaseline(counts: readonly UnloggedCount[]): UnloggedBaseline {
 function toUnknown(counts: readonly UnloggedCount[]): Record<string, string> {
   const blind = counts.filter((count) => !isReadable(count));
   return Object.fromEntries(blind.map(({ server, why = 'no answer' }) => [server, why]));
-}
-
-function isReadable({ mutations }: UnloggedCount): boolean {
-  return mutations !== undefined;
 }

@@ -22,7 +22,7 @@ export function toTroubleKey({ code, cluster, table = '' }: RedirectTrouble): st
 }
 
 /** The servers take a call for one of HBase's own only with this codec, and let it reach the copy (HB176). */
-const OWN_SHELL = 'hbase shell -Dhbase.client.rpc.codec=org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
+export const SOURCE_SHELL = 'hbase shell -Dhbase.client.rpc.codec=org.apache.hadoop.hbase.codec.KeyValueCodecWithTags';
 
 interface Facts extends Required<RedirectTrouble> {
   /** The cluster that has the live tables. */
@@ -96,7 +96,7 @@ function adviseOnCall({ home }: Facts): string {
 }
 
 function adviseOnCopy({ cluster }: Facts, command: string): string {
-  return `as HBase's user, start "${OWN_SHELL}", and run ${formatShellCommands([{ cluster, command }])}`;
+  return `as HBase's user, start "${SOURCE_SHELL}", and run ${formatShellCommands([{ cluster, command }])}`;
 }
 
 function adviseOnLoading(jar: string): string {
