@@ -15,7 +15,7 @@ import type { StepWorld } from '../../step/define-step.ts';
 import type { RootCatalogue } from '../catalogue/create-catalogue.ts';
 import { openCatalogue } from '../roots/open-catalogue.ts';
 import { hasManyBytes, readFiles, sumBytes, toGroups, toPaths } from './file-digests.ts';
-import { readKnownFiles } from './known-files.ts';
+import { findProvenEarlier, type KnownFiles, readKnownFiles } from './known-files.ts';
 
 /** The limit for one checksum request. The checksum of an HDFS block takes up to 150 ms, so a request takes seconds. */
 const CHECKSUMS = { files: 500, bytes: 32 * 1024 ** 3 };
@@ -58,12 +58,7 @@ interface Proving {
   hasChecksums: boolean;
   checksum: CopyResult['checksum'];
   isByJobs: boolean;
-  known: Map<string, BackedUpFile>;
-  /**
-   * When the record of the earlier backup was written, by the storage's clock. A file with a later modification time
-   * was rewritten after the earlier backup had proven it, so it must be proven again.
-   */
-  knownUntilMs: number;
+  known: KnownFiles;
   /** The paths of the files whose checksums match their originals'. */
   same: Set<string>;
   read: Set<string>;
@@ -76,7 +71,7 @@ export async function openExportProof(input: ExportToRootInput, world: StepWorld
   let dueMs = ctx.nowMs() + MIN_PAUSE_MS;
   let arrived: SnapshotFile[] = [];
   return {
-    known: proving.known,
+    known: proving.known.byPath,
     proveArrived: async () => {
       const startedMs = ctx.nowMs();
       if (startedMs >= dueMs) {
@@ -91,13 +86,12 @@ export async function openExportProof(input: ExportToRootInput, world: StepWorld
 }
 
 async function open(input: ExportToRootInput, world: StepWorld): Promise<Proving> {
-  const { run, table, toRoot, backupId, knownBy } = input;
+  const { run, table, toRoot, backupId } = input;
   const cluster = await world.deps.cluster(run.source);
   const catalogue = await openCatalogue(world.deps, { cluster: run.source, rootUri: toRoot });
-  const [facts, known, sealedMs, digested] = await Promise.all([
+  const [facts, known, digested] = await Promise.all([
     cluster.readFacts(),
     readKnownFiles(catalogue, input),
-    knownBy === undefined ? undefined : catalogue.readSealedMs(knownBy),
     catalogue.readDigests({ id: backupId, table }),
   ]);
   const isInBucket = [toRoot, facts.rootDir].some((uri) => getStorageKind(uri) === 'objects');
@@ -107,7 +101,7 @@ async function open(input: ExportToRootInput, world: StepWorld): Promise<Proving
   const isByJobs = isYarn(facts) && hasManyBytes(input.totalBytes);
   const progress = { same: new Set<string>(), read: new Set(toPaths(digested)), tried: new Set<string>() };
   const ways = { hasChecksums: !isInBucket, checksum, isByJobs } as const;
-  return { input, world, cluster, catalogue, ...ways, known, knownUntilMs: sealedMs ?? 0, ...progress };
+  return { input, world, cluster, catalogue, ...ways, known, ...progress };
 }
 
 async function listArrived({ input: { snapshot, toRoot }, cluster }: Proving): Promise<SnapshotFile[]> {
@@ -115,17 +109,13 @@ async function listArrived({ input: { snapshot, toRoot }, cluster }: Proving): P
   return (files ?? []).filter(({ missing }) => !missing);
 }
 
-function isProvenEarlier({ known, knownUntilMs }: Proving, file: SnapshotFile): boolean {
-  return known.get(file.path)?.bytes === file.bytes && (file.modifiedMs ?? Infinity) <= knownUntilMs;
-}
-
 function needsChecksum(proving: Proving, file: SnapshotFile): boolean {
-  return proving.hasChecksums && !isProvenEarlier(proving, file) && !proving.same.has(file.path);
+  return proving.hasChecksums && !findProvenEarlier(proving.known, file) && !proving.same.has(file.path);
 }
 
 function needsDigest(proving: Proving, file: SnapshotFile): boolean {
   const { input, hasChecksums, known, read } = proving;
-  const isKnown = isProvenEarlier(proving, file) && known.get(file.path)?.sha256 !== undefined;
+  const isKnown = findProvenEarlier(known, file)?.sha256 !== undefined;
   return (!hasChecksums || input.digests === true) && !isKnown && !read.has(file.path);
 }
 
@@ -203,9 +193,9 @@ async function proveRest(proving: Proving): Promise<boolean> {
   // The checksums of files that an earlier backup has proven are not compared again. If the cluster has since lost
   // blocks of one of those originals, only this listing notices it (H56).
   const own =
-    proving.known.size === 0 ? [] : await proving.cluster.listSnapshotFiles({ name: snapshot, look: 'blocks' });
+    proving.known.byPath.size === 0 ? [] : await proving.cluster.listSnapshotFiles({ name: snapshot, look: 'blocks' });
   if (own?.some(({ lost }) => lost)) return false;
-  const newBytes = sumBytes(files.filter((file) => !isProvenEarlier(proving, file)));
+  const newBytes = sumBytes(files.filter((file) => !findProvenEarlier(proving.known, file)));
   const maxReadBytes = digests === true ? 0 : newBytes / 2;
   const unproven: SnapshotFile[] = [];
   let done = 0;

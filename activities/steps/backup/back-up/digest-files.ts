@@ -2,7 +2,7 @@ import type { DigestFilesInput } from '../../../../workflows/contract/backup/bac
 import type { BackedUpFile, BackedUpTable } from '../../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { type FilesToRead, readFiles, toPaths } from '../../../backup/compare/file-digests.ts';
-import { readKnownFiles } from '../../../backup/compare/known-files.ts';
+import { findProvenEarlier, readKnownFiles } from '../../../backup/compare/known-files.ts';
 import { noteAdoption } from '../../../backup/roots/note-adoption.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import type { FileDigest } from '../../../hbase/backup-verbs.ts';
@@ -36,12 +36,10 @@ async function digest(input: DigestFilesInput, world: StepWorld): Promise<Requir
   const listed = await cluster.listSnapshotFiles({ name: snapshot, rootUri: root.uri, look });
   if (!listed) throw new Failure('backup.failed', `${root.uri}: the export of ${table} is gone.`, { table });
   const known = await readKnownFiles(catalogue, input);
-  const knownUntilMs = (input.knownBy && (await catalogue.readSealedMs(input.knownBy))) || 0;
-  const files = listed.map(({ path, bytes, modifiedMs = 0 }) => {
-    const earlier = known.get(path);
-    // The earlier digest says nothing about a file that was rewritten since (H43).
-    const isSame = earlier?.bytes === bytes && modifiedMs <= knownUntilMs;
-    return { path, bytes, sha256: isSame ? earlier.sha256 : undefined };
+  // The files of somebody else's export are listed without times, so only their lengths can be compared.
+  const files = listed.map((file) => {
+    const earlier = findProvenEarlier(known, { ...file, modifiedMs: file.modifiedMs ?? 0 });
+    return { path: file.path, bytes: file.bytes, sha256: earlier?.sha256 };
   });
   const fresh = files.filter(({ sha256 }) => sha256 === undefined);
   const done = new Set((await catalogue.readDigests({ id, table })).map(({ path }) => path));
