@@ -193,7 +193,7 @@ module TemporalHBase
 
     # The master gives new tables their file tracker, whatever the gateway's files say. One that starts again has a new name.
     def with_master_tracker(found, status)
-      return found if status.version =~ /\A(1\.|2\.[0-4]\.)/
+      return found if status.version =~ Status::BEFORE_2_5
       name = status.master.to_s
       @master_trackers = { name => read_master_tracker(status) } unless @master_trackers.key?(name)
       tracker = @master_trackers[name]

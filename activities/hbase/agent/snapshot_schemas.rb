@@ -35,7 +35,7 @@ module TemporalHBase
     # From HBase 2.5 on, the master retries for ever to clone a region that has files of a deleted family (HB258). No reader
     # sees those files, so the manifest can do without them.
     def remove_deleted_families(request)
-      return if Status.read_version(@cluster) =~ /\A(1\.|2\.[0-4]\.)/
+      return if Status.read_version(@cluster) =~ Status::BEFORE_2_5
       name = request.fetch('name')
       root = Root.new(@cluster, nil)
       path = HadoopFs::Path.new(HadoopFs::Path.new(root.snapshots, name), Manifest::DATA)

@@ -2,6 +2,7 @@ module TemporalHBase
   # What the master says about the cluster now: `ClusterMetrics` on 2.x and later, `ClusterStatus` on 1.x.
   class Status
     MIB = 1_048_576
+    BEFORE_2_5 = /\A(1\.|2\.[0-4]\.)/
 
     def self.read(cluster)
       cluster.admin do |admin|

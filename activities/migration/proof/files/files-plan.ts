@@ -46,7 +46,7 @@ export async function planFiles(compare: FilesCompare, start: FilesStart): Promi
     untilMs === undefined
       ? undefined
       : await keepFirst(compare, `newer-${digestOf(regions).slice(0, 32)}`, () =>
-          compareNewerCells(comparison, untilMs),
+          compareUntilLagPasses(comparison, untilMs),
         );
   const listings = { regions, families: listFamilies(compare, source) };
   const { hashedPaths, ...known } = await findSameFiles(compare, listings);
@@ -58,7 +58,7 @@ export async function planFiles(compare: FilesCompare, start: FilesStart): Promi
  * The flushes of the snapshots can make replication lag, so that more rows differ than can be kept for a recheck. Such a
  * result is not usable. It is cheap to repeat now, but not after hours of decoding, when far more cells are newer.
  */
-async function compareNewerCells(comparison: Comparison, untilMs: number): Promise<Tally> {
+async function compareUntilLagPasses(comparison: Comparison, untilMs: number): Promise<Tally> {
   const newer = onlyCellsSince(comparison, untilMs);
   let tally = await compareWhole(newer);
   for (const pauseMs of LAG_PAUSES_MS) {
