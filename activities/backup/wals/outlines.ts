@@ -69,7 +69,7 @@ function listLoads({ tables, name }: ArchivedWal): ChainBreak[] {
   return tables
     .filter(({ bulkLoadFiles }) => bulkLoadFiles > 0)
     .map(({ table, firstMs, lastMs, firstLoadMs = firstMs, lastLoadMs = lastMs, bulkLoadFiles }) => {
-      const why = `${plural(bulkLoadFiles, 'file was', 'files were')} bulk-loaded, whose rows are in no WAL (${name})`;
+      const why = `the rows of ${plural(bulkLoadFiles, 'bulk-loaded file')} are in no WAL (${name})`;
       return { table, kind: 'bulk-load', fromMs: firstLoadMs, toMs: lastLoadMs, why };
     });
 }

@@ -126,7 +126,7 @@ function compareContent(recorded: ContentDigest, found: ContentDigest): string[]
   if (recorded.cells !== found.cells) return [`${plural(found.cells, 'cell')} instead of ${recorded.cells}`];
   return recorded.digest === found.digest
     ? []
-    : [`the ${plural(found.cells, 'cell is', 'cells are')} not those in the backup`];
+    : [`the content of the ${plural(found.cells, 'cell')} differs from the backup`];
 }
 
 type Attributes = Record<string, string>;

@@ -94,6 +94,6 @@ async function compareSmall(
  */
 async function requireReadable(cluster: HBaseCluster, { table: { table, disabled } }: FencedTable): Promise<void> {
   if (disabled || (await cluster.isTableEnabled(table))) return;
-  const message = `${cluster.name}: ${table} is disabled, so its last writes cannot be compared.`;
+  const message = `${cluster.name}: ${table} is disabled or dropped, so its last writes cannot be compared.`;
   throw new Failure('cutover.failed', message, { cluster: cluster.name, table });
 }
