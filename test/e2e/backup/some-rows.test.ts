@@ -165,6 +165,11 @@ test('rows of an instant are restored into the live table, and the runbook resto
       expect(exitCode, stderr.slice(-2_000)).toBe(0);
     }
     expect(await other.readCells(table)).toEqual(atInstant);
+
+    // The scripts leave the snapshot on the other cluster, and the runbook says how to delete it.
+    const [, clean = ''] = /temporal-hbase (clean [^`]+)`/.exec(stdout) ?? [];
+    expect(await runCli(bench, clean.split(' '))).toMatchObject({ exitCode: 0 });
+    expect(await other.readCells(table)).toEqual(atInstant);
   } finally {
     await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
   }
