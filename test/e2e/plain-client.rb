@@ -92,6 +92,15 @@ def regions(name)
   plain_admin.getRegions(table_name(name)).sort_by { |region| String.from_java_bytes(region.getStartKey) }
 end
 
+def primary_regions(name)
+  regions(name).select { |region| region.getReplicaId.zero? }
+end
+
+# A master of 2.4 refuses the flush of a table while it flushes another one.
+def flush_regions(name)
+  primary_regions(name).each { |region| plain_admin.flushRegion(region.getRegionName) }
+end
+
 def borders(name)
   regions(name).map { |region| [region.getStartKey, region.getEndKey].map { |key| String.from_java_bytes(key) }.join('..') }.join(' ')
 end

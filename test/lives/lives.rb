@@ -35,10 +35,6 @@ def family_name(name, index)
   family_at(name, index).getNameAsString
 end
 
-def primary_regions(name)
-  regions(name).select { |region| region.getReplicaId.zero? }
-end
-
 def region_at(name, index)
   found = primary_regions(name)
   found[index % found.size]
@@ -136,11 +132,6 @@ end
 
 def wait_for_compactions(name)
   sleep 0.2 until plain_admin.getCompactionState(table_name(name)).to_s == 'NONE'
-end
-
-# A master of 2.4 refuses the flush of a table while it flushes another one.
-def flush_regions(name)
-  primary_regions(name).each { |region| plain_admin.flushRegion(region.getRegionName) }
 end
 
 # On HBase 2.6 the flush of a READONLY table never ends.

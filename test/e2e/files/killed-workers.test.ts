@@ -13,7 +13,7 @@ test('a worker is killed after each step of a compare by files, while a write is
   let worker = steered.runWorker();
   await source.run(`create_namespace '${name}'`);
   await Promise.all(
-    tables.map((table) => source.run(`create '${table}', 'd'; fill '${table}', 'd', 1..99; flush '${table}'`)),
+    tables.map((table) => source.run(`create '${table}', 'd'; fill '${table}', 'd', 1..99; flush_regions '${table}'`)),
   );
   const verify = { by: 'files', fullInsideFenceCells: 0 };
   const { workflowId } = await steered.startMigration({ tables, verify, copy: { parallelTables: 8 } });

@@ -50,7 +50,7 @@ def wait_for(what)
 end
 
 def compact_to(name, files)
-  flush name
+  flush_regions name
   compact name
   wait_for("#{files} files of #{name}") { count_open_files(name) == files }
 end

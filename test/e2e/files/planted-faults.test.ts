@@ -6,7 +6,7 @@ import { openSteeredBench, SLOWLY } from './steering.ts';
 
 const KEEPS_FILES = "CONFIGURATION => { 'hbase.hstore.compaction.min' => '20' }";
 const SMALL_BLOCKS = "{ NAME => 'd', BLOCKSIZE => 1024 }";
-const PLAIN = `create T, ${SMALL_BLOCKS}, ${KEEPS_FILES}; fill T, 'd', 1..99, 'v', 1000; mutate T, to_put('r011', 'marked', 1000); flush T`;
+const PLAIN = `create T, ${SMALL_BLOCKS}, ${KEEPS_FILES}; fill T, 'd', 1..99, 'v', 1000; mutate T, to_put('r011', 'marked', 1000); flush_regions T`;
 
 interface Planted {
   /** On the source, before the run. `T` is the table. */
@@ -19,7 +19,7 @@ interface Planted {
 
 const TABLES: Record<string, Planted> = {
   rows: {
-    create: `create T, ${SMALL_BLOCKS}, SPLITS => %w[r100 r200 r300], ${KEEPS_FILES}; fill T, 'd', 1..399, 'v', 1000; mutate T, to_put('r311', 'marked', 1000); flush T; mutate T, to_put('r211', 'second-file', 2000); flush T`,
+    create: `create T, ${SMALL_BLOCKS}, SPLITS => %w[r100 r200 r300], ${KEEPS_FILES}; fill T, 'd', 1..399, 'v', 1000; mutate T, to_put('r311', 'marked', 1000); flush_regions T; mutate T, to_put('r211', 'second-file', 2000); flush_regions T`,
     onSource: [
       "unlogged T, to_put('r011', 'new')",
       "unlogged T, to_put('r012x', 'old', 5)",
@@ -41,15 +41,15 @@ const TABLES: Record<string, Planted> = {
   },
   // Both sides compact the files around a bulk load. Only the target has got the older value again, which wins there.
   tie: {
-    create: `create T, 'd'; mutate T, to_put('r011', 'a', 5); flush T; load_excluded T, (1..99).map { |at| [format('r%03d', at), 5, 'b'] }; mutate T, to_put('r001', 'v', 9); flush T`,
+    create: `create T, 'd'; mutate T, to_put('r011', 'a', 5); flush_regions T; load_excluded T, (1..99).map { |at| [format('r%03d', at), 5, 'b'] }; mutate T, to_put('r001', 'v', 9); flush_regions T`,
     onSource: ["mutate T, to_put('r002', 'v', 9); compact_to T, 2"],
     onTarget: ["mutate T, to_put('r011', 'a', 5); compact_to T, 2"],
     differentRows: 1,
   },
   // A common marker hides the version 20, so the source shows the version 10.
   aged: {
-    create: `create T, { NAME => 'd', BLOCKSIZE => 1024, TTL => 86400, MIN_VERSIONS => 1 }, ${KEEPS_FILES}; fill T, 'd', (1..99).to_a - [11], 'v', 1000; mutate T, to_delete_version('r011', 20); flush T`,
-    onSource: ["unshipped T, to_put('r011', 'hidden', 20); flush T; unshipped T, to_put('r011', 'shown', 10)"],
+    create: `create T, { NAME => 'd', BLOCKSIZE => 1024, TTL => 86400, MIN_VERSIONS => 1 }, ${KEEPS_FILES}; fill T, 'd', (1..99).to_a - [11], 'v', 1000; mutate T, to_delete_version('r011', 20); flush_regions T`,
+    onSource: ["unshipped T, to_put('r011', 'hidden', 20); flush_regions T; unshipped T, to_put('r011', 'shown', 10)"],
     onTarget: ["mutate T, to_put('r011', 'hidden', 20)"],
     differentRows: 1,
   },
