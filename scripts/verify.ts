@@ -21,7 +21,7 @@ import {
 } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
 import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
-import { formatSeconds, Tally } from './testing/tally.ts';
+import { formatSeconds, listFailures, Tally } from './testing/tally.ts';
 import { judgeFile } from './testing/verdicts.ts';
 
 const USAGE = `npm run verify                       every test file that has not passed on this code
@@ -128,6 +128,8 @@ function withoutWaiting(outcome: FileOutcome): FileOutcome {
 }
 
 function record(outcome: FileOutcome): void {
+  // Vitest says why a test failed only when its shard ends, which can be hours later.
+  for (const line of listFailures(outcome)) console.log(`\nfailed: ${line}`);
   if (!recordOutcome(outcome, checkout) && checkout.getDigest(outcome) !== undefined)
     console.log(`\n${toKey(outcome)} is not recorded: a file that it runs has changed since ${checkout.commit}.`);
 }

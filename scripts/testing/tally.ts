@@ -12,7 +12,7 @@ export class Tally {
 
   addRun(title: string, { outcomes, error }: VitestRun): void {
     this.#outcomes.push(...outcomes);
-    this.#failures.push(...outcomes.flatMap((file) => file.failures.map((line) => `${toKey(file)} > ${line}`)));
+    this.#failures.push(...outcomes.flatMap(listFailures));
     if (error !== undefined) this.#failures.push(`${title}: ${error}`);
   }
 
@@ -45,6 +45,10 @@ export class Tally {
     console.log(`${passed} passed, ${this.#failures.length} failed, ${skipped} skipped`);
     process.exitCode = this.#failures.length + skipped === 0 ? 0 : 1;
   }
+}
+
+export function listFailures(file: FileOutcome): string[] {
+  return file.failures.map((line) => `${toKey(file)} > ${line}`);
 }
 
 /** `75` becomes `1:15`. */
