@@ -9,6 +9,7 @@ import { isNamedSetting } from './reopenings.ts';
 import {
   awaitEnd,
   keepResidues,
+  keepResiduesBeforeReset,
   type Schedule,
   type ScheduleOptions,
   type ScheduleResult,
@@ -107,7 +108,7 @@ export function disturb(schedule: Schedule, { mayCancel = true } = {}): void {
     note?.(`someone does this: ${kind}`);
     told.add(`move disturbed: ${kind}`);
     usedUp.forget();
-    if (kind === 'reset') void keepResidues(schedule, handle);
+    if (kind === 'reset') void keepResiduesBeforeReset(schedule, handle);
     if (kind === 'cancel') handle.signal('cancelMigration', { by: 'eve' });
     else if (kind === 'reset') handle.reset(random.between(0, handle.tasks() - 1));
     else handle.terminate();

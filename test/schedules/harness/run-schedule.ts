@@ -149,6 +149,17 @@ export async function keepResidues({ residues }: Schedule, handle: SimHandle): P
   residues.push(...status.residues.map(describeResidue));
 }
 
+/** A reset can come while no worker answers. Whoever resets the run then knows only its last status. */
+export async function keepResiduesBeforeReset(schedule: Schedule, handle: SimHandle): Promise<void> {
+  const last = schedule.lastStatus.value;
+  try {
+    await keepResidues(schedule, handle);
+  } catch (error) {
+    if (!String(error).includes('nobody answers')) throw error;
+    schedule.residues.push(...(last?.residues ?? []).map(describeResidue));
+  }
+}
+
 function describeEnd(ending: string, { cutOver }: End): string {
   return cutOver.length > 0 ? `${ending}, cut over` : ending;
 }
