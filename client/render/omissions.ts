@@ -15,7 +15,10 @@ export function formatOmissions(status: OperationStatus): string[] {
   ]);
 }
 
-/** One command to a line, with nothing beside it, so that the lines can be pasted together. */
+/**
+ * One command to a line, with nothing beside it, so that the lines can be pasted together. They are indented further
+ * than the wrapped text of their finding, which must not be pasted with them.
+ */
 export function formatCommands({ commands = [] }: Pick<Finding, 'commands'>): string[] {
-  return commands.map((command) => `    ${command}`);
+  return commands.map((command) => `      ${command}`);
 }

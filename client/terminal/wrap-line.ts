@@ -1,5 +1,5 @@
-/** Matches an HBase shell command that `splitAtShellCommands` has put on its own line. */
-const SHELL_LINE = /^\s*(?:[a-z]\w* '|\[")/;
+/** Matches an HBase shell command on a line of its own. */
+const SHELL_LINE = /^\s*(?:[a-z]\w* (?:'|[A-Z_]+ =>)|\[")/;
 /** Text in backticks, quotes or brackets is never broken, since its punctuation may be part of a command. */
 const KEPT_WHOLE = /`[^`]*`|(?<!\w)'(?:[^']|'\\'')*'|"[^"]*"|\((?:[^()']|'[^']*')*\)|\{[^{}]*\}/g;
 /**

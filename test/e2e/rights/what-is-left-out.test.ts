@@ -36,7 +36,7 @@ async function succeed(args: string[]): Promise<string> {
 }
 
 /** The lines that an operator pastes into the HBase shell. */
-const toCommands = (output: string): string[] => output.match(/(?<=^ {4})[a-z_]+ .*/gm) ?? [];
+const toCommands = (output: string): string[] => output.match(/(?<=^ {6})[a-z_]+ .*/gm) ?? [];
 
 /** Permissions, quotas and properties of a table and its namespace, as HBase's own client lists them. */
 async function readAround(shell: PlainClient, table: string): Promise<string[]> {

@@ -43,7 +43,7 @@ describe.concurrent('the plan and the result name what is left out', () => {
       const command = ['backup', 'restore', '--cluster', 'old', '--root', PLACE.root, '--set', 'shop'];
       for (const option of ['--plan', '--wait']) {
         const { stdout } = await cliOn(env, site.taskQueue)([...command, option]);
-        expect(stdout.split('\n')).toContain(`    grant 'app', 'RW', '${TABLE}'`);
+        expect(stdout.split('\n')).toContain(`      grant 'app', 'RW', '${TABLE}'`);
       }
     });
   });

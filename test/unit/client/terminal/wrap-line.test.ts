@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { formatCommands } from '../../../../client/render/omissions.ts';
 import { wrapLine } from '../../../../client/terminal/wrap-line.ts';
 import { toShellWord } from '../../../../workflows/contract/shell-words.ts';
 
@@ -10,9 +11,20 @@ test('a line is broken before its advice, and what follows is indented', () => {
   ]);
 });
 
-test('a command of the HBase shell is never broken', () => {
-  const line = "    alter 'shop:orders', READONLY => 'true', METADATA => 'x'";
+test.each([
+  "    alter 'shop:orders', READONLY => 'true', METADATA => 'x'",
+  "      set_quota TYPE => THROTTLE, TABLE => 'shop:orders', LIMIT => '9000req/sec'",
+])('a command of the HBase shell is never broken: %s', (line) => {
   expect(wrapLine(line, 20)).toEqual([line]);
+});
+
+test("a finding's commands are indented further than the rest of its wrapped text", () => {
+  const lines = ['  left out: the quotas, the group → set them', ...formatCommands({ commands: ["grant 'app', 'R'"] })];
+  expect(lines.flatMap((line) => wrapLine(line, 25))).toEqual([
+    '  left out: the quotas,',
+    '    the group → set them',
+    "      grant 'app', 'R'",
+  ]);
 });
 
 test('a command stays on one line whatever its arguments are, and no word is lost', () => {
