@@ -231,7 +231,7 @@ test('an attempt to carry a bulk load keeps the files that an earlier one has co
   };
   const rows = ['71', '72', '73', '74', '75', '76'];
   for (const row of rows) run.old.bulkLoad('shop:orders', [put(row)]);
-  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('6 files')));
+  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('6 bulk-loaded files')));
   expect([copies, rows.filter((row) => !hasRow(run.new, row))]).toEqual([7, []]);
 });
 
@@ -242,7 +242,7 @@ test('a bulk load is carried no faster than one table is copied', async () => {
     if (verb === 'copyFile') limits.push([run.clock.nowMs(), copy.bandwidthMb]);
   };
   for (const row of ['71', '72']) run.old.bulkLoad('shop:orders', [put(row)]);
-  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('2 files')));
+  await run.until(({ notices }) => notices.some(({ message }) => message.startsWith('2 bulk-loaded files')));
   expect(limits.map(([, bandwidthMb]) => bandwidthMb)).toEqual([6, 6]);
   expect(limits[1][0] - limits[0][0], 'the second file waits for the first one').toBeGreaterThanOrEqual(20);
 });
