@@ -67,7 +67,7 @@ test('following an expiry shows what is in the trash, and when the grace period 
     const onWrite = (text: string) => void (text.includes('trash holds') && handle.cancel());
     const { stdout } = await cliOn(env, site.taskQueue)(['backup', 'follow', handle.workflowId], { onWrite });
     const end = new Date(Date.parse(since) + 3_600_000).toISOString();
-    expect(stdout).toMatch(new RegExp(`the trash holds 2 snapshot manifests and .*; at ${end} it is checked again`));
+    expect(stdout).toMatch(new RegExp(`the trash holds 2 snapshot manifests and .*;\\s+at ${end} it is checked again`));
     expect(stdout).not.toContain('copied');
     expect(await readBlockers()).toEqual([]);
   });
