@@ -45,7 +45,7 @@ async function expire(operation: Operation<ExpiryPlan>): Promise<ExpiryReport> {
   const input: ExpiryInput = { run: ref, root };
   live.update({ set: request.set });
   live.notice(
-    `would expire ${planned.filter(({ action }) => action === 'expire').length} of ${planned.length} backups`,
+    `plans to expire ${planned.filter(({ action }) => action === 'expire').length} of ${planned.length} backups`,
   );
   await holdRoot(operation);
   const { decisions } = await step('decideExpiry', { ...input, request }, { summary: 'decide which backups go' });
