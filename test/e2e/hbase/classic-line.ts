@@ -84,12 +84,14 @@ export function defineClassicLineTests(line: HBaseLineName): void {
         const changes = [cluster.alterTable(table, { attributes: { OWNER_NOTE: 'x' } })];
         const [first] = await waitForWork(cluster, table, []);
         changes.push(...[1, 2].map(() => cluster.alterTable(table, { readOnly: true }, { markPath })));
+        // A fence that finds the mark fails at once, so its failure needs a handler already now.
+        const settled = Promise.allSettled(changes);
         await waitForWork(cluster, table, [first]);
         await cluster.files.create(markPath, '{}');
         await cluster.giveBack(table, { readOnly: false, enable: false });
         expect(await cluster.readTable(table)).toMatchObject({ readOnly: false });
         expect(await cluster.probeFence(table)).toMatchObject({ rejected: 0, unknown: [] });
-        await Promise.allSettled(changes);
+        await settled;
         expect(await cluster.readTableLocks([table])).toEqual([{ table, waitsFor: [] }]);
         expect(await cluster.probeFence(table)).toMatchObject({ rejected: 0, unknown: [] });
         await cluster.files.remove(`/tmp/${namespace}`, { recursive: true });
