@@ -3,7 +3,7 @@ import { Failure } from '../workflows/contract/failure.ts';
 import type { FailureCode } from '../workflows/contract/failures.ts';
 import { findProxy } from './find-proxy.ts';
 
-/** The connection timeout. The SDK would wait for minutes on a port that accepts connections and never answers. */
+/** The connection timeout. The SDK can wait for minutes on a port that accepts connections and never answers. */
 const ANSWER_SECONDS = 30;
 
 /** The gRPC statuses with which a server refuses a namespace. */
@@ -60,8 +60,7 @@ async function connectInTime(place: TemporalPlace): Promise<NativeConnection> {
   if (connection !== undefined) return connection;
   // The attempt to connect cannot be cancelled, so close its connection if it still succeeds, and ignore its failure.
   void Promise.allSettled([connecting.then((tooLate) => tooLate.close())]);
-  const message = `no Temporal server answers at ${getAddress(place)}: timed out after ${ANSWER_SECONDS} s`;
-  throw new Failure('temporal.unreachable', message);
+  throw new Failure('temporal.unreachable', describeTimeout(place));
 }
 
 async function connectAndAsk(place: TemporalPlace): Promise<NativeConnection> {
@@ -121,6 +120,8 @@ function readCause(
   if (!/tonic::|GetSystemInfo/.test(text)) {
     return { code: 'temporal.unreachable', message: `the Temporal server at ${address} refuses this worker: ${why}` };
   }
+  // The SDK's own timeout for its first call is as long as ours, so on a busy host either can come first.
+  if (why === 'Timeout expired') return { code: 'temporal.unreachable', message: describeTimeout(place) };
   // An error that mentions GetSystemInfo means that the port accepted the connection, and then closed it without giving
   // a reason. The message then lists the likely causes.
   const needed = place.connection.tls ? 'a client certificate' : 'TLS';
@@ -136,6 +137,10 @@ function findTlsProblem(text: string): string | undefined {
   if (ofServer !== undefined) return `the certificate of the server is not accepted (${ofServer})`;
   const [, alert] = /(?:AlertReceived\(|received fatal alert: )(\w+)/.exec(text) ?? [];
   return alert === undefined ? undefined : `the server refuses the connection (${alert})`;
+}
+
+function describeTimeout(place: TemporalPlace): string {
+  return `no Temporal server answers at ${getAddress(place)}: timed out after ${ANSWER_SECONDS} s`;
 }
 
 function describeNoNamespace(place: TemporalPlace): string {
