@@ -64,6 +64,6 @@ test.each<[string, Partial<OperationStatus>, boolean]>([
   (_, change, hasLines) => {
     const commands = ["grant 'app', 'R', 't0'"];
     const findings = [{ code: 'restore.no-permissions', level: 'info' as const, message: 'No rights.', commands }];
-    expect(formatOperation(toView({ ...change, findings })).includes(`    ${commands[0]}`)).toBe(hasLines);
+    expect(formatOperation(toView({ ...change, findings })).includes(`      ${commands[0]}`)).toBe(hasLines);
   },
 );
