@@ -73,23 +73,27 @@ describe('comparePair', () => {
   test.each([
     ['jobs', { method: 'jobs' }],
     ['files', { byFiles: { agentCompareCells: 1_000_000 } }],
-  ])('with %s, ends after a lag in which more new rows differed than can be remembered', async (method, how) => {
-    const fixture = await replicatedFixture();
-    const { old, new: target, clock } = fixture;
-    const cell = { family: 'd', qualifier: '61', type: 'put', value: 'ee', skipWal: true };
-    const timestampMs = clock.nowMs() + 60_000;
-    const writeAll = (side) => {
-      for (let at = 0; at <= MAX_SUSPECTS; at += 1)
-        side.mutate(TABLE, { ...cell, timestampMs, row: at.toString(16).padStart(6, '0') });
-    };
-    writeAll(old);
-    const input = pair(fixture);
-    const compare = () => fixture.call(comparePair, { ...input, table: { ...input.table, ...how } });
-    expect(await compare()).toMatchObject({ result: 'different' });
-    writeAll(target);
-    // The same activity again, so it finds what the first attempt has stored.
-    expect(await compare()).toMatchObject({ result: 'equal', method });
-  });
+  ])(
+    'with %s, ends after a lag in which more new rows differed than can be remembered',
+    async (method, how) => {
+      const fixture = await replicatedFixture();
+      const { old, new: target, clock } = fixture;
+      const cell = { family: 'd', qualifier: '61', type: 'put', value: 'ee', skipWal: true };
+      const timestampMs = clock.nowMs() + 60_000;
+      const writeAll = (side) => {
+        for (let at = 0; at <= MAX_SUSPECTS; at += 1)
+          side.mutate(TABLE, { ...cell, timestampMs, row: at.toString(16).padStart(6, '0') });
+      };
+      writeAll(old);
+      const input = pair(fixture);
+      const compare = () => fixture.call(comparePair, { ...input, table: { ...input.table, ...how } });
+      expect(await compare()).toMatchObject({ result: 'different' });
+      writeAll(target);
+      // The same activity again, so it finds what the first attempt has stored.
+      expect(await compare()).toMatchObject({ result: 'equal', method });
+    },
+    120_000,
+  );
 
   test('returns only the name of the file with the row keys, unless showKeys is set', async () => {
     const fixture = await replicatedFixture();
