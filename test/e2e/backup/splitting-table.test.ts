@@ -6,6 +6,8 @@ import { ACCEPTED, approveWhenReady, BACKUP_ROOT, openSharedBench, runWorkflow, 
 import { untilLater } from './until-later.ts';
 
 const SPLIT_EVERY_MS = 20_000;
+/** Without compactions each region collects dozens of files. On two cores, reopening all of them can exceed the default bound. */
+const CUTOVER = { switchClients: 'switch-writers', maxWritePause: '2m' };
 const NOTHING_WRONG = { lost: [], resurrected: [], unexpected: [] };
 
 /** Splits a region at once, and then another one every 20 s. */
@@ -63,7 +65,7 @@ test('a table that splits every 20 s under a writer is backed up, restored to an
   await target.run(`disable '${table}'; drop '${table}'`);
 
   const request = { source: 'old', target: 'new', tables: [table], name, acceptWarnings: ACCEPTED };
-  const { workflowId } = await bench.hbase.startMigration({ ...request, cutover: { switchClients: 'switch-writers' } });
+  const { workflowId } = await bench.hbase.startMigration({ ...request, cutover: CUTOVER });
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done' });
   await writer.stop();
