@@ -32,8 +32,11 @@ npm run verify -- --ci               only the files that CI chooses by the folde
 npm run verify -- --status           runs nothing; lists the shards, and the verdict of each file; also with --ci
 npm run verify -- --record           runs nothing; writes this clone's results into test/results.jsonl, as a release does`;
 
-/** A shard counts as hung when it exceeds its estimate by this time. That leaves room for the downloads of a first run. */
-const SPARE_SECONDS = 60 * 60;
+/**
+ * A shard counts as hung when it exceeds its estimate by this time. It is the longest timeout of any test
+ * (`thirty-servers`), so a test that is only slow ends by its own rule.
+ */
+const SPARE_SECONDS = 3 * 60 * 60;
 
 const { values: options, positionals: pathParts } = parseCommandLine(USAGE, {
   allowPositionals: true,

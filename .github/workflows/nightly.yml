@@ -32,7 +32,8 @@ jobs:
     container:
       image: node:24-bookworm
       options: --init --privileged
-    timeout-minutes: 90
+    # `thirty-servers` may take three hours.
+    timeout-minutes: 200
     strategy:
       fail-fast: false
       matrix:
