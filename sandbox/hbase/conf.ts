@@ -295,6 +295,8 @@ const SHARED_JVM: Properties = {
   'hfile.block.cache.size': 0.01,
   'hbase.regionserver.enable.table.latencies': false,
   'hbase.regionserver.user.metrics.enabled': false,
+  // The balancer starts its moves as if each server had its own processors. They would queue for over a minute.
+  'hbase.master.balancer.maxRitPercent': 0.01,
 };
 
 /** Sandbox only: shorter pauses, so that tests need not wait for what takes minutes on a real cluster. */
