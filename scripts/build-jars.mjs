@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installHBase } from '../sandbox/hbase/install.ts';
+import { getJavaTools } from '../sandbox/hbase/java.ts';
 import { runProgramOrFail } from '../sandbox/host/run-program.ts';
 
 // Another major version of javac produces different bytes from the same sources.
-const JAVAC_VERSION = 17;
+const JAVAC_VERSION = 25;
 
 const agent = fileURLToPath(new URL('../activities/hbase/agent/', import.meta.url));
 
@@ -18,7 +19,8 @@ await build('mappers', '1.7.1');
 await build('hold', '2.4.17');
 
 async function build(jar, line) {
-  const { folder, java } = await installHBase(line);
+  const { folder } = await installHBase(line);
+  const java = getJavaTools();
   const compiler = (await runProgramOrFail([java.javac, '-version'], { timeoutMs: 60_000 })).trim();
   if (!compiler.startsWith(`javac ${JAVAC_VERSION}`))
     throw new Error(
@@ -27,6 +29,7 @@ async function build(jar, line) {
   const names = (await readdir(join(agent, jar), { recursive: true })).filter((name) => name.endsWith('.java'));
   const sources = names.toSorted().map((name) => join(agent, jar, name));
   const classes = await mkdtemp(join(tmpdir(), `${jar}-`));
+  // Gateways and region servers may have any Java from 8 on.
   const flags = ['-nowarn', '--release', '8', '-Xlint:-options', '-proc:none', '-cp', join(folder, 'lib', '*')];
   await runProgramOrFail([java.javac, ...flags, '-d', classes, ...sources], { timeoutMs: 120_000 });
   // Use a fixed date, so that the same source always produces the same jar.

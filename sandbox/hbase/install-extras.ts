@@ -10,7 +10,6 @@ import { HBASE_LINES, type HBaseLineName, STORAGE_CLIENTS, type StorageName } fr
 import { withScratch } from '../host/with-scratch.ts';
 import { copyJars } from './copy-jars.ts';
 import type { InstallOptions } from './install.ts';
-import { getJavaTools } from './java.ts';
 import { formatClientPom, formatHadoopPom } from './pom.ts';
 import { createReporter, reportWhile } from './progress.ts';
 
@@ -71,9 +70,8 @@ async function installPom(
   await withFileLock(`${folder}.lock`, async () => {
     if (existsSync(folder)) return;
     const report = createReporter(what, onProgress);
-    const java = getJavaTools();
     await withScratch(folder, (scratch) =>
-      reportWhile(report, 'fetching with Maven', copyJars({ pom, folder: scratch, java })),
+      reportWhile(report, 'fetching with Maven', copyJars({ pom, folder: scratch })),
     );
   });
   return (await readdir(join(folder, 'lib'))).toSorted().map((jar) => join(folder, 'lib', jar));

@@ -4,14 +4,13 @@ import { copyFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { Failure } from '../../workflows/contract/failure.ts';
-import { CONDAS, findConda, installFromConda } from '../host/conda.ts';
 import { withFileLock } from '../host/file-lock.ts';
 import { defaultCacheDir } from '../host/folders.ts';
 import { runProgramOrFail } from '../host/run-program.ts';
 import { HBASE_LINES, type HBaseLine, type HBaseLineName } from '../host/versions.ts';
+import { installClusterJdk, installJdk } from './cluster-jdk.ts';
 import { copyJars } from './copy-jars.ts';
-import { getJavaTools, type JavaTools } from './java.ts';
+import type { JavaTools } from './java.ts';
 import { createMavenProgress } from './maven-progress.ts';
 import { formatPom } from './pom.ts';
 import { createReporter, type OnProgress, reportWhile } from './progress.ts';
@@ -31,6 +30,7 @@ export interface HBaseInstallation {
   jars: string[];
   /** The jar of JRuby. The shell and JRuby scripts have it before `jars` on their class path. */
   jruby: string;
+  /** The JDK that the cluster runs on. */
   java: JavaTools;
   /** The gateway's JDK, if this HBase version needs a different JDK there. */
   gatewayJava?: string;
@@ -47,37 +47,19 @@ export interface HBaseInstallation {
  */
 export async function installHBase(name: HBaseLineName, options: InstallOptions = {}): Promise<HBaseInstallation> {
   const line = HBASE_LINES[name];
-  const java = getJavaTools();
-  const parent = join(options.cacheDir ?? defaultCacheDir(), 'hbase');
-  const folder = join(parent, `${name}-${getInstallationHash(line)}`);
+  const { cacheDir = defaultCacheDir() } = options;
+  const folder = join(cacheDir, 'hbase', `${name}-${getInstallationHash(line)}`);
   const report = createReporter(`HBase ${name}`, options.onProgress);
+  const java = await installClusterJdk({ cacheDir, report });
   if (!(await isComplete(folder))) {
     await withFileLock(`${folder}.lock`, async () => {
       if (!(await isComplete(folder))) await install({ line, folder, java, report });
     });
     report('installed');
   }
-  const gatewayJava = line.gatewayJdk === undefined ? {} : { gatewayJava: await installJdk(line.gatewayJdk, parent) };
-  return { ...(await describe({ line, folder, java })), ...gatewayJava };
-}
-
-/** Installs a complete old JDK from conda-forge. */
-async function installJdk(version: string, parent: string): Promise<string> {
-  const folder = join(parent, `openjdk-${version}`);
-  const java = join(folder, 'environment', 'bin', 'java');
-  await withFileLock(`${folder}.lock`, async () => {
-    if (existsSync(java)) return;
-    const conda = await findConda();
-    if (conda === undefined) {
-      const message = `The gateway of this HBase needs JDK ${version}: install ${CONDAS.join(', ')} and the sandbox gets it by itself.`;
-      throw new Failure('sandbox.missing-tool', message);
-    }
-    await rm(folder, { recursive: true, force: true });
-    await mkdir(folder, { recursive: true });
-    await installFromConda(conda, `openjdk=${version}`, folder);
-    await rm(join(folder, 'packages'), { recursive: true, force: true });
-  });
-  return java;
+  const installation = await describe({ line, folder, java });
+  if (line.gatewayJdk === undefined) return installation;
+  return { ...installation, gatewayJava: (await installJdk(line.gatewayJdk, { cacheDir, report })).java };
 }
 
 interface Install {
@@ -103,9 +85,9 @@ async function install({ line, folder, java, report }: Install): Promise<void> {
   }
 }
 
-async function resolveJars({ line, folder, java, report }: Install): Promise<void> {
+async function resolveJars({ line, folder, report }: Install): Promise<void> {
   const progress = createMavenProgress(line);
-  await reportWhile(report, progress.describe, copyJars({ pom: formatPom(line), folder, java, onLine: progress.read }));
+  await reportWhile(report, progress.describe, copyJars({ pom: formatPom(line), folder, onLine: progress.read }));
 }
 
 /**

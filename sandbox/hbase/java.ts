@@ -7,22 +7,31 @@ export interface JavaTools {
   java: string;
   javac: string;
   jar: string;
-  jcmd: string;
 }
 
 /** The JDK of `JAVA_HOME`, else the one `javac` on PATH belongs to. Throws `Failure('sandbox.missing-tool')`. */
 export function getJavaTools(env: NodeJS.ProcessEnv = process.env): JavaTools {
   const home = env['JAVA_HOME'] ? env['JAVA_HOME'] : getHomeOf(getOnPath('javac', env));
-  const bin = (name: string): string => join(home ?? '', 'bin', name);
-  if (home === undefined || !isExecutable(bin('java')) || !isExecutable(bin('javac'))) {
+  if (home === undefined || !isJdk(home)) {
     throw new Failure(
       'sandbox.missing-tool',
-      'The sandbox needs a JDK (17 is the tested one) to run HBase: no `javac` in JAVA_HOME' +
+      'The sandbox needs a JDK: no `javac` in JAVA_HOME' +
         `${env['JAVA_HOME'] ? ` (${env['JAVA_HOME']})` : ' (not set)'} or on PATH. ` +
-        'Install it (Debian: apt-get install openjdk-17-jdk-headless; macOS: brew install openjdk@17) or set JAVA_HOME.',
+        'Install it (Debian: apt-get install default-jdk-headless; macOS: brew install openjdk) or set JAVA_HOME.',
     );
   }
-  return { javaHome: home, java: bin('java'), javac: bin('javac'), jar: bin('jar'), jcmd: bin('jcmd') };
+  return toJavaTools(home);
+}
+
+/** Whether the folder has a compiler too, which a mere runtime lacks. */
+export function isJdk(home: string): boolean {
+  const { java, javac } = toJavaTools(home);
+  return isExecutable(java) && isExecutable(javac);
+}
+
+export function toJavaTools(home: string): JavaTools {
+  const bin = (name: string): string => join(home, 'bin', name);
+  return { javaHome: home, java: bin('java'), javac: bin('javac'), jar: bin('jar') };
 }
 
 /** Maven, from `MAVEN_HOME` or PATH. Throws `Failure('sandbox.missing-tool')`. */

@@ -1,6 +1,6 @@
 import type { ClusterTraits } from './traits.ts';
 
-/** Hadoop and HBase reflect into the JDK; this list serves HBase 1.7 to 2.6 on JDK 17 to 25. */
+/** Hadoop and HBase reflect into the JDK; this list serves HBase 1.7 to 2.6 on JDK 17 to 22. */
 const OPENED_PACKAGES = [
   'java.io java.nio java.net java.lang java.lang.reflect java.security java.util java.util.concurrent java.util.regex',
   'sun.nio.ch sun.security.x509 sun.security.util jdk.internal.ref jdk.internal.util.random',

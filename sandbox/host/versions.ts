@@ -25,6 +25,9 @@ export const LIBSECRET_VERSION = '0.21.7';
 /** Version of `krb5` on conda-forge: MIT's Kerberos server and its clients. */
 export const KERBEROS_VERSION = '1.22.2';
 
+/** Version of `openjdk` on conda-forge: the clusters run on it if no installed JDK fits. */
+export const JDK_17 = '17.0.18';
+
 /** Storage services that the sandbox can start beside the clusters. */
 export const STORAGES = ['s3', 'azure'] as const;
 export type StorageName = (typeof STORAGES)[number];

@@ -1,6 +1,6 @@
 import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { installClusterJdk } from '../../../sandbox/hbase/cluster-jdk.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
 
@@ -14,7 +14,7 @@ export async function startCountingRegions({ stateDir, clusters }: SandboxDescri
   const folder = path.join(stateDir, 'region-counter');
   const [classes, manifest, jarFile] = ['classes', 'manifest', 'counter.jar'].map((name) => path.join(folder, name));
   await mkdir(classes, { recursive: true });
-  const { javac, jar } = getJavaTools();
+  const { javac, jar } = await installClusterJdk();
   const classPath = await runProgramOrFail([path.join(clusters.old.binDir, 'hbase'), 'classpath'], LIMIT);
   const source = path.join(import.meta.dirname, 'RegionCounter.java');
   await runProgramOrFail([javac, '-proc:none', '-cp', classPath.trim(), '-d', classes, source], LIMIT);

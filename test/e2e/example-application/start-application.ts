@@ -5,7 +5,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { parse, stringify } from 'yaml';
-import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { installClusterJdk } from '../../../sandbox/hbase/cluster-jdk.ts';
 import { findFreePorts } from '../../../sandbox/host/free-ports.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
@@ -38,7 +38,8 @@ export async function installApplication(sandbox: SandboxDescription): Promise<I
   const hbase = path.join(sandbox.clusters.old.binDir, 'hbase');
   const classPath = await runProgramOrFail([hbase, 'classpath'], { timeoutMs: 30_000 });
   const sources = [path.join(EXAMPLES, 'FencedWrites.java'), path.join(import.meta.dirname, 'Load.java')];
-  const compile = [getJavaTools().javac, '-proc:none', '-cp', classPath.trim(), '-d', folder, ...sources] as const;
+  const { javac } = await installClusterJdk();
+  const compile = [javac, '-proc:none', '-cp', classPath.trim(), '-d', folder, ...sources] as const;
   await runProgramOrFail(compile, { timeoutMs: 120_000 });
 
   const [port] = await findFreePorts(1);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { parse, stringify } from 'yaml';
 import { installExtras } from '../../../sandbox/hbase/install-extras.ts';
-import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { installClusterJdk } from '../../../sandbox/hbase/cluster-jdk.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
 
@@ -48,7 +48,8 @@ export async function installBusyWriter(sandbox: SandboxDescription): Promise<In
   const classPath = [(await runProgramOrFail([hbase, 'classpath'], { timeoutMs: 30_000 })).trim(), ...ycsb].join(':');
   const names = (await readdir(import.meta.dirname)).filter((name) => name.endsWith('.java'));
   const sources = names.map((name) => path.join(import.meta.dirname, name));
-  const compile = [getJavaTools().javac, '-proc:none', '-cp', classPath, '-d', folder, ...sources] as const;
+  const { javac } = await installClusterJdk();
+  const compile = [javac, '-proc:none', '-cp', classPath, '-d', folder, ...sources] as const;
   await runProgramOrFail(compile, { timeoutMs: 120_000 });
 
   const switchFile = path.join(folder, 'cluster');

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { getJavaTools } from '../../../sandbox/hbase/java.ts';
+import { installClusterJdk } from '../../../sandbox/hbase/cluster-jdk.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxDescription } from '../../../sandbox/index.ts';
 import { waitUntil } from '../wait-until.ts';
@@ -108,6 +108,7 @@ export async function compileClients({ stateDir, clusters }: SandboxDescription)
   });
   const sources = ['StockClient.java', 'WriteRates.java'].map((name) => path.join(import.meta.dirname, name));
   const flags = ['-proc:none', '-cp', classPath.trim(), '-d', folder];
-  await runProgramOrFail([getJavaTools().javac, ...flags, ...sources], { timeoutMs: 120_000 });
+  const { javac } = await installClusterJdk();
+  await runProgramOrFail([javac, ...flags, ...sources], { timeoutMs: 120_000 });
   return folder;
 }

@@ -1,7 +1,7 @@
 /** The Java of this folder, which stands for users' applications and coprocessors. */
 import { mkdtemp, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { getJavaTools } from '../../../../sandbox/hbase/java.ts';
+import { installClusterJdk } from '../../../../sandbox/hbase/cluster-jdk.ts';
 import { runProgramOrFail } from '../../../../sandbox/host/run-program.ts';
 import type { StartedSandbox } from '../../../../sandbox/index.ts';
 import type { PlainClient } from '../../plain-client.ts';
@@ -11,7 +11,7 @@ const LIMIT = { timeoutMs: 180_000 };
 
 /** Compiles it, and puts the jar on the clusters of these shells. @returns the path of the local jar. */
 export async function installUsersCode({ stateDir, clusters }: StartedSandbox, shells: PlainClient[]): Promise<string> {
-  const { javac, jar } = getJavaTools();
+  const { javac, jar } = await installClusterJdk();
   const classes = await mkdtemp(path.join(stateDir, 'users-code-'));
   const classPath = await runProgramOrFail([path.join(clusters.old.binDir, 'hbase'), 'classpath'], LIMIT);
   const names = (await readdir(import.meta.dirname)).filter((name) => name.endsWith('.java'));
