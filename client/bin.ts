@@ -2,10 +2,9 @@
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 // The published executable. Older versions of Node cannot parse what `main` imports, so check the version first.
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 22 || (major === 22 && minor < 18)) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   console.error(
-    `temporal-hbase needs Node.js 22.18 or newer; this is ${process.version}. Install a newer one and run again.`,
+    `temporal-hbase needs Node.js 26 or newer; this is ${process.version}. Install a newer one and run again.`,
   );
   process.exit(14);
 }

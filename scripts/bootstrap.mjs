@@ -10,14 +10,17 @@ const stamp = new URL('node_modules/.bootstrap', root);
 const lock = createHash('sha256')
   .update(readFileSync(new URL('package-lock.json', root)))
   .digest('hex');
-const runtime = new URL('node_modules/.bin/node', root);
 
-const isCurrent = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lock && existsSync(runtime);
+const isCurrent = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lock;
 
 function fail(message) {
   console.error(`bootstrap: ${message}`);
   process.exit(14);
 }
+
+// npm only warns about `engines`, and an older Node would fail on the sources with a syntax error.
+if (Number.parseInt(process.versions.node, 10) < 26)
+  fail(`temporal-hbase needs Node.js 26 or newer; this is ${process.version}. Install a newer one and run again.`);
 
 if (!isCurrent()) {
   console.error('bootstrap: installing the packages of package-lock.json (about a minute, once)');
@@ -28,10 +31,8 @@ if (!isCurrent()) {
     stdio: ['ignore', 2, 2],
     timeout: 15 * 60_000,
   });
-  if (npm.error) fail(`npm could not be started (${npm.error.message}). Install Node.js with npm, 20 or newer.`);
+  if (npm.error) fail(`npm could not be started (${npm.error.message}). Install Node.js with npm.`);
   if (npm.status !== 0) fail(`npm ci failed with ${npm.status ?? npm.signal}. Run \`npm ci\` to see why.`);
-  if (!existsSync(runtime))
-    fail('node_modules/.bin/node is missing: npm blocked its install script. Run `npm rebuild node`.');
   mkdirSync(new URL('node_modules/', root), { recursive: true });
   writeFileSync(stamp, lock);
 }

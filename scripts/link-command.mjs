@@ -1,5 +1,5 @@
-// Makes `npx temporal-hbase` work in a clone, by linking it into node_modules/.bin like an installed package. The
-// lockfile's Node 24 is there too, and runs the sources directly.
+// Makes `npx temporal-hbase` work in a clone, by linking it into node_modules/.bin like an installed package. Node
+// runs the sources directly.
 import { chmodSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 
 const root = new URL('..', import.meta.url);

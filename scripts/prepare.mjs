@@ -1,5 +1,5 @@
 // Makes dist/ when npm packs this folder (`prepack`) or installs it for another project (`prepare`): from a git URL, by
-// its path, or globally. Plain JavaScript without packages: it may run on Node 20, in a clone where nothing is installed.
+// its path, or globally. Plain JavaScript without packages: it may run in a clone where nothing is installed.
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

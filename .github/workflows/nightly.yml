@@ -30,7 +30,7 @@ jobs:
     runs-on: ubuntu-latest
     # The tests install Debian's packages and create network namespaces, so they run as root in a container.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     # `thirty-servers` may take three hours.
     timeout-minutes: 200

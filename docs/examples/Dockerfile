@@ -1,6 +1,6 @@
 # Its CMD and its HEALTHCHECK are run in a test. It has never been built by a container engine.
 # Build it in a folder with the file that `npm pack` has written. Temporal's SDK needs glibc, so Alpine does not work.
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*
 COPY temporal-hbase-*.tgz /tmp/temporal-hbase.tgz
 # An older SDK cannot continue a run that a newer one has worked on, so every build must get the same one.
