@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { linkCommand } from './link-command.mjs';
 
 const root = new URL('..', import.meta.url);
@@ -18,8 +19,10 @@ function fail(message) {
   process.exit(14);
 }
 
-// npm only warns about `engines`, and an older Node would fail on the sources with a syntax error.
-if (Number.parseInt(process.versions.node, 10) < 26)
+// npm only warns about `engines`, and an older Node would fail on the sources with a syntax error. An earlier lockfile
+// may have left its own Node in node_modules, which `npm run` prefers: the install below removes that one.
+const isLeftOver = process.execPath.startsWith(fileURLToPath(new URL('node_modules/', root)));
+if (Number.parseInt(process.versions.node, 10) < 26 && !isLeftOver)
   fail(`temporal-hbase needs Node.js 26 or newer; this is ${process.version}. Install a newer one and run again.`);
 
 if (!isCurrent()) {
