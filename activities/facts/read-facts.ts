@@ -41,10 +41,11 @@ export interface WaveInput {
 /** Reads everything the preflight judges, from both clusters at once. Writes nothing but probe files. */
 export async function readPreflightFacts(input: WaveInput, world: StepWorld): Promise<PreflightFacts> {
   const { request, tables, stagingRoot } = input;
+  const sourceCluster = await world.deps.cluster(request.source);
   // Run these in parallel. If a server hangs, counting the writes blocks, and `readSettledSide` can meanwhile name that
   // server in the step's progress.
   const [measureWrites, source, target] = await Promise.all([
-    startCountingWrites(await world.deps.cluster(request.source), tables, world.ctx),
+    startCountingWrites(sourceCluster, tables, world.ctx),
     readSettledSide(request.source, world),
     readSettledSide(request.target, world),
   ]);

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { JRUBY } from '../../activities/hbase/jruby.ts';
 import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
@@ -13,7 +13,7 @@ const SCRIPT = new URL('json.rb', import.meta.url).pathname;
 const toAscii = (json) =>
   json.replaceAll(/[^ -~\t]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-const VALUES = fc.sample(fc.jsonValue({ stringUnit: 'binary' }), 500);
+const VALUES = await fc.sample(fc.jsonValue({ stringUnit: 'binary' }), { numRuns: 500 });
 const DOCUMENTS = [
   ...VALUES.map((value) => toAscii(JSON.stringify([value]))),
   ...VALUES.slice(0, 100).map((value) => toAscii(JSON.stringify([value], null, '\t').replaceAll('\n', ' '))),

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { AgentClient } from '../../activities/hbase/agent-client.ts';
 import type { FileStore } from '../../activities/hbase/file-store.ts';
@@ -178,7 +178,7 @@ describe.each(JRUBY_VERSIONS)('the agent under JRuby %s', (version) => {
 
     test('any text reaches the disk as UTF-8, and comes back unchanged', async () => {
       const examples: [string][] = [[''], ['"\\/\b\f\n\r\t\0\x7f'], ['Größe 表 😀'], ['#{1} \\u0041 %s'], ['a\n']];
-      const property = fc.asyncProperty(fc.string({ unit: 'binary' }), async (text) => {
+      const property = fc.property(fc.string({ unit: 'binary' }), async (text) => {
         const file = path.join(await mkdtemp(`${folder}/text-`), 'file');
         await files.create(file, text);
         expect(await readFile(file, 'utf8')).toBe(text);

@@ -1,5 +1,5 @@
 /** The tests of the proof judge a model of `WalRows.java`. Here the shipped Java gets each question that the model has got. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { callAlone } from '../../activities/hbase/batch-verbs.ts';
 import { ANY_WRITES, FAULTS, plantAmongWrites, playWrites } from '../unit/activities/migration/proof/planted-faults.ts';
@@ -80,7 +80,7 @@ test('the Java code lists the same rows as the model, for planted faults and for
   const readings = [];
   for (const [fault, plant] of Object.entries(FAULTS))
     readings.push(...(await recordReadings(fault, (proof) => plantAmongWrites(proof, plant))));
-  for (const [at, writes] of fc.sample(ANY_WRITES, RANDOM_CASES).entries())
+  for (const [at, writes] of (await fc.sample(ANY_WRITES, { numRuns: RANDOM_CASES })).entries())
     readings.push(...(await recordReadings(`random case ${at}`, (proof) => playWrites(proof, writes))));
   expect(readings.filter(({ answer }) => answer.tables[0]?.rows.length > 0).length).toBeGreaterThan(40);
 

@@ -1,5 +1,5 @@
 /** The story of one table as plain data: how it is drawn, how it becomes smaller, and how it reads in HBase's shell. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAMAGES, type EventKind, EVENTS, type Rest, RESTS } from './events.ts';
 import { APPLICATIONS, type ApplicationSchema, type Setting, SETTINGS } from './schemas.ts';
 
@@ -58,8 +58,8 @@ function anyLife(line: Line): fc.Arbitrary<Life> {
   });
 }
 
-export function drawLives({ seed, count, line }: { seed: number; count: number; line: Line }): Life[] {
-  return fc.sample(anyLife(line), { seed, numRuns: count, unbiased: true });
+export function drawLives({ seed, count, line }: { seed: number; count: number; line: Line }): Promise<Life[]> {
+  return fc.sample(anyLife(line), { seed, numRuns: count, plugins: [fc.unbiased()] });
 }
 
 const PLAIN_FAMILIES = { a: '', b: '' };

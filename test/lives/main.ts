@@ -65,7 +65,7 @@ async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
   let seed = options.seed;
   async function playOn(): Promise<void> {
     while (seed <= lastSeed && Date.now() < endMs) {
-      const drawn = drawRound(seed++, { commands: options.command, count: options.lives });
+      const drawn = await drawRound(seed++, { commands: options.command, count: options.lives });
       const draw = {
         ...drawn,
         lives: drawn.lives.filter((life) => !options.without.some((text) => mentions(life, text))),

@@ -16,14 +16,14 @@ export const LINES = { old: '2.4', new: '2.6' } as const;
  * One seed is one round. Consecutive seeds go through the commands and change the line each time, so that four turns give
  * each command both lines and both variants.
  */
-export function drawRound(
+export async function drawRound(
   seed: number,
   { commands, count }: { commands: readonly CommandName[]; count: number },
-): Draw {
+): Promise<Draw> {
   const [turn, index] = [Math.floor(seed / commands.length), seed % commands.length];
   const home = (turn + index) % 2 === 0 ? 'old' : 'new';
   const command = commands[index] as CommandName;
-  return { seed, command, home, isVariant: turn % 4 >= 2, lives: drawLives({ seed, count, line: LINES[home] }) };
+  return { seed, command, home, isVariant: turn % 4 >= 2, lives: await drawLives({ seed, count, line: LINES[home] }) };
 }
 
 /** Every life has an outcome afterwards. The tables of a round with a failure stay, for a person to look at. */

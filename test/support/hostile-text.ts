@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** What acts in a terminal, in markdown, in HTML or in a shell, with a few ordinary words to put between. */
 const PIECES = [

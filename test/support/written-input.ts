@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The ways in which editors and shells save one text. Each must read like the text itself. */
 export const SAVINGS: [name: string, save: (text: string) => Buffer][] = [

@@ -7,7 +7,7 @@ import { openSharedBench } from '../support.ts';
 test('with fixed seeds, a snapshot restored in place on either cluster gives the table of that moment', async () => {
   await using bench = await openSharedBench();
   await using stage = await openStage(bench.sandbox, bench.taskQueue);
-  const draws = [0, 1].map((seed) => drawRound(seed, { commands: ['snapshot'], count: 2 }));
+  const draws = await Promise.all([0, 1].map((seed) => drawRound(seed, { commands: ['snapshot'], count: 2 })));
   const subjects = (await Promise.all(draws.map((draw) => playRound(stage, draw)))).flat();
   const outcomes = subjects.map((one) => (one.outcome?.verdict === 'right' ? 'right' : formatStory(one)));
   expect(outcomes).toEqual(['right', 'right', 'right', 'right']);

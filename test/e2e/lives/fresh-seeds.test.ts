@@ -14,7 +14,9 @@ test('random table histories of two new seeds end right, or are rightly refused'
   await using bench = await openSharedBench();
   await using stage = await openStage(bench.sandbox, bench.taskQueue);
   const first = randomInt(1_000_000_000);
-  const draws = [first, first + 1].map((seed) => drawRound(seed, { commands: COMMAND_NAMES, count: LIVES }));
+  const draws = await Promise.all(
+    [first, first + 1].map((seed) => drawRound(seed, { commands: COMMAND_NAMES, count: LIVES })),
+  );
   const subjects = (await Promise.all(draws.map((draw) => playRound(stage, draw)))).flat();
   const again = `npm run lives -- --seed ${first} --rounds 2 --lives ${LIVES}`;
   expect(formatFailures(subjects.filter(hasFailed)), again).toEqual([]);

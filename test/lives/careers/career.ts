@@ -1,7 +1,7 @@
 /** A round in which the same tables go through several commands, with events on either cluster between and during them. */
 import type { WorkflowHandle } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import type { DrawnEvent } from '../life.ts';
@@ -41,7 +41,7 @@ const UNCOMPACTED_ONE_IN = 3;
 const SPLIT_WITHOUT_COMPACTIONS = "alter $T, COMPACTION_ENABLED => 'false'; flush_regions $T; split_at $T, 50";
 
 export async function playCareer(round: Round): Promise<void> {
-  const [commands = []] = fc.sample(ANY_CAREER, { seed: round.seed, numRuns: 1, unbiased: true });
+  const [commands = []] = await fc.sample(ANY_CAREER, { seed: round.seed, numRuns: 1, plugins: [fc.unbiased()] });
   await using backups = new CareerBackups(round);
   await new Career(round, { commands, backups }).play();
 }

@@ -1,5 +1,5 @@
 /** The last event of a career: its operator pastes all that was printed, and the tables in use must keep every cell (H73). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pLimit from 'p-limit';
 import { type PlainClient, ShellError } from '../../e2e/plain-client.ts';
 import { judgeCells, type TableState } from '../judge.ts';
@@ -24,7 +24,7 @@ export async function pasteEverything(round: Round, printed: PrintedCommands): P
 
   const { all } = printed;
   const shuffled = fc.shuffledSubarray(all, { minLength: all.length });
-  const [commands = []] = fc.sample(shuffled, { seed: round.seed, numRuns: 1 });
+  const [commands = []] = await fc.sample(shuffled, { seed: round.seed, numRuns: 1 });
   await pLimit(COMMANDS_AT_ONCE).map(commands, (command) => paste(round, command));
 
   await shell.run(`outlast_canary '${canary}'`);

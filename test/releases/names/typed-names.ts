@@ -16,7 +16,7 @@ import {
   isTypeNode,
   type Node,
   type ReturnStatement,
-} from 'typescript/unstable/ast';
+} from 'typescript/ast';
 import {
   API,
   ModifierFlags,
@@ -26,7 +26,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /** The source file of each entry of the package. */
 const ENTRIES = {
@@ -55,7 +55,7 @@ export function listTypedNames(root: string, commands: readonly CommandSource[])
   const api = new API({ cwd: root });
   try {
     const config = path.join(root, 'tsconfig.build.json');
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     if (project === undefined) throw new Error(`The compiler cannot open ${config}.`);
     const sources = new Sources(root, project);
     return [

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatAudit } from '../../../client/commands/backup/audit.ts';
 import { formatCatalogue } from '../../../client/render/backup/catalogue.ts';
@@ -16,8 +16,9 @@ test('a key is printed as by the HBase shell', () => {
   expect(toQuotedKey(Buffer.from('user 42|a\x00\\', 'latin1').toString('hex'))).toBe(String.raw`'user 42|a\x00\x5C'`);
 });
 
-test('any printed key is the same key after a shell has read it', () => {
-  const keys = fc.sample(fc.uint8Array({ minLength: 1 }), 500).map((bytes) => Buffer.from(bytes).toString('hex'));
+test('any printed key is the same key after a shell has read it', async () => {
+  const samples = await fc.sample(fc.uint8Array({ minLength: 1 }), { numRuns: 500 });
+  const keys = samples.map((bytes) => Buffer.from(bytes).toString('hex'));
   const script = `printf '%s\\n' ${keys.map(toQuotedKey).join(' ')}`;
   const words = execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1);
   expect(words.map(parseRowKey)).toEqual(keys);

@@ -67,21 +67,23 @@ describe('judgeTable, which checks a table after a random history', () => {
 describe('the rounds that seeds generate', () => {
   const draw = (seed: number, count = 1) => drawRound(seed, { commands: COMMAND_NAMES, count });
 
-  test('four turns give each command both HBase lines and both variants', () => {
-    const rounds = Array.from({ length: 4 * COMMAND_NAMES.length }, (_, seed) => draw(seed));
+  test('four turns give each command both HBase lines and both variants', async () => {
+    const rounds = await Array.fromAsync({ length: 4 * COMMAND_NAMES.length }, (_, seed) => draw(seed));
     expect(new Set(rounds.map(({ command, home, isVariant }) => [command, home, isVariant].join())).size).toBe(
       rounds.length,
     );
   });
 
-  test('a seed always gives the same table histories, and the next seed gives others', () => {
-    const [first, again, next] = [7, 7, 8].map((seed) => draw(seed, 10).lives.map(toCreation));
+  test('a seed always gives the same table histories, and the next seed gives others', async () => {
+    const [first, again, next] = await Array.fromAsync([7, 7, 8], async (seed) =>
+      (await draw(seed, 10)).lives.map(toCreation),
+    );
     expect(again).toEqual(first);
     expect(next).not.toEqual(first);
   });
 
-  test('a table history with all optional parts removed is a plain table', () => {
-    for (const life of draw(3, 20).lives) {
+  test('a table history with all optional parts removed is a plain table', async () => {
+    for (const life of (await draw(3, 20)).lives) {
       const bare = listRemovals(life).reduce((from, remove) => remove(from), life);
       expect([listRemovals(bare), toCreation(bare)[0]]).toEqual([
         [],

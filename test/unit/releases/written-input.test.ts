@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { digestOf } from '../../../activities/digest.ts';
@@ -20,7 +20,7 @@ const first = await import(`${checkOutRelease('0.1.0')}/activities/inventory/loa
 const surroundings = { file: '/etc/backups.yaml', nowMs: Date.UTC(2026, 10, 20) };
 
 /** Today's reader gives the released one's result wherever that has one. Only such inputs count as a run. */
-function expectSameResults<Input>(
+async function expectSameResults<Input>(
   inputs: fc.Arbitrary<Input>,
   readers: Record<'before' | 'now', (input: Input) => unknown>,
   examples: [Input][] = [],
@@ -36,7 +36,7 @@ function expectSameResults<Input>(
     fc.pre(before?.result !== undefined);
     expect(now).toEqual(before);
   });
-  fc.assert(property, { numRuns: 50, examples });
+  await fc.assert(property, { numRuns: 50, examples });
 }
 
 const toTexts = (sample: object) =>
@@ -50,8 +50,8 @@ const toTexts = (sample: object) =>
     })
     .map(({ value, start, lineEnd, ...style }) => (start + stringify(value, style)).replaceAll('\n', lineEnd));
 
-test('a clusters file that 0.2.0 accepted still has the same meaning', () => {
-  expectSameResults(toTexts(CLUSTERS), {
+test('a clusters file that 0.2.0 accepted still has the same meaning', async () => {
+  await expectSameResults(toTexts(CLUSTERS), {
     before: (text) => old.parseInventory('/etc/clusters.yaml', text),
     now: (text) => ({ ...parseInventory('/etc/clusters.yaml', text), digest: undefined }),
   });
@@ -69,9 +69,9 @@ function asReleased(schedule) {
   return { ...schedule, shape, digest: digestOf(shape) };
 }
 
-test('a backups file that 0.2.0 accepted gives the same schedules, with the same digests', () => {
+test('a backups file that 0.2.0 accepted gives the same schedules, with the same digests', async () => {
   const withoutMappers = stringify({ sets: { nightly: { ...BACKUPS.sets.nightly, copy: { parallelTables: 2 } } } });
-  expectSameResults(
+  await expectSameResults(
     toTexts(BACKUPS),
     {
       before: (text) => old.toDesiredSchedules(old.parseBackupsFile(text, surroundings), { taskQueue: 'q' }),
@@ -107,13 +107,16 @@ const withNewDefault = (request) =>
     ? request
     : { ...request, verify: { ...request.verify, by: 'auto' } };
 
-test.each(Object.keys(old.REQUESTS) as (keyof typeof REQUESTS)[])("%s: 0.2.0's inputs parse as before", (type) => {
-  const kind = old.REQUESTS[type];
-  expectSameResults(changed(kind.example, listFields(kind.toJsonSchema())), {
-    before: (input) => withNewDefault(kind.parse(input).request),
-    now: (input) => (REQUESTS[type].parse(input) as { request?: unknown }).request,
-  });
-});
+test.each(Object.keys(old.REQUESTS) as (keyof typeof REQUESTS)[])(
+  "%s: 0.2.0's inputs parse as before",
+  async (type) => {
+    const kind = old.REQUESTS[type];
+    await expectSameResults(changed(kind.example, listFields(kind.toJsonSchema())), {
+      before: (input) => withNewDefault(kind.parse(input).request),
+      now: (input) => (REQUESTS[type].parse(input) as { request?: unknown }).request,
+    });
+  },
+);
 
 const clustersWith = (cluster: string, uri = 'hdfs://ns/backups') => `
 clusters: { old: { ssh: { host: gw, user: ops, useAgent: true }, ${cluster} } }

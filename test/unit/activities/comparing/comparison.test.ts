@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findDifferentRows, toBounds, toIgnoreBefore } from '../../../../activities/comparing/comparison.ts';
 
@@ -51,7 +51,7 @@ describe('toBounds', () => {
   });
 });
 
-test('a row differs if one side has it and the other side has no equal row', () => {
+test('a row differs if one side has it and the other side has no equal row', async () => {
   const side = fc
     .uniqueArray(
       fc.record({
@@ -62,7 +62,7 @@ test('a row differs if one side has it and the other side has no equal row', () 
       { selector: ({ row }) => row },
     )
     .map((rows) => rows.toSorted((a, b) => (a.row < b.row ? -1 : 1)));
-  fc.assert(
+  await fc.assert(
     fc.property(side, side, (onSource, onTarget) => {
       const lone = (rows, others) =>
         rows.filter((one) => !others.some(({ row, digest }) => row === one.row && digest === one.digest));

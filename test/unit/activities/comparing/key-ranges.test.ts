@@ -25,9 +25,9 @@ describe('toKeyRanges', () => {
     expect(toKeyRanges([])).toEqual([{ startRow: '', stopRow: '' }]);
   });
 
-  test('property: every key is in exactly one range', () => {
+  test('property: every key is in exactly one range', async () => {
     const hex = fc.uint8Array({ maxLength: 4 }).map((bytes) => Buffer.from(bytes).toString('hex'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(hex, hex)), hex, (pairs, key) => {
         const ranges = toKeyRanges(pairs.map(([startKey, endKey]) => region(startKey, endKey)));
         const holding = ranges.filter(({ startRow, stopRow }) => startRow <= key && (stopRow === '' || key < stopRow));

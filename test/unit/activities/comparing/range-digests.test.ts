@@ -32,8 +32,8 @@ const key = fc.integer({ min: 0, max: 255 }).map((byte) => byte.toString(16).pad
 const table = fc.array(fc.tuple(key, fc.nat(9)), { maxLength: 40 }).map((rows) => new Map(rows));
 const changes = fc.array(fc.tuple(key, fc.option(fc.nat(9))), { maxLength: 4 });
 
-test('alignChunks puts every differing row into a range to check, and counts all other rows once', () => {
-  fc.assert(
+test('alignChunks puts every differing row into a range to check, and counts all other rows once', async () => {
+  await fc.assert(
     fc.property(table, changes, (source, changed) => {
       const target = new Map(source);
       for (const [row, value] of changed) {

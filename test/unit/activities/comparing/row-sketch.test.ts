@@ -17,8 +17,8 @@ const table = fc.array(fc.tuple(key, fc.nat(3)), { maxLength: 80, size: 'max' })
 const changes = fc.array(fc.tuple(key, fc.option(fc.nat(3), { freq: 2 })), { maxLength: 30, size: 'max' });
 const slots = fc.constantFrom(1, 4, 32, 128);
 
-test('for any two tables and sketch sizes, the sketches name exactly the differing rows or give no result', () => {
-  fc.assert(
+test('for any two tables and sketch sizes, the sketches name exactly the differing rows or give no result', async () => {
+  await fc.assert(
     fc.property(table, changes, fc.tuple(slots, slots), (source, changed, [here, there]) => {
       const target = new Map([...source, ...changed]);
       for (const [row, value] of target) if (value === null) target.delete(row);

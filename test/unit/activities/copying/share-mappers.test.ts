@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { shareMappers } from '../../../../activities/copying/share-mappers.ts';
 
@@ -34,8 +34,8 @@ test('keeps the requested mappers with a mapper or bandwidth limit, local MapRed
   expect(share([4, 0])).toEqual([undefined, undefined]);
 });
 
-test('each table gets at least four mappers, and tables that run together stay within the budget', () => {
-  fc.assert(
+test('each table gets at least four mappers, and tables that run together stay within the budget', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(5_000)), fc.integer({ min: 1, max: 12 }), (sizes, parallelTables) => {
       const mappers = share([5, ...sizes], { copy: { parallelTables } }).toSorted((a, b) => b - a);
       expect(mappers.at(-1)).toBeGreaterThanOrEqual(4);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findSharedHost, isSameKey, parseQuorum, toShippingEndpoints } from '../../../../activities/facts/endpoints.ts';
 
@@ -19,9 +19,9 @@ describe('parseQuorum', () => {
     expect(parseQuorum(key).map(({ host, port }) => `${host}:${port}`)).toEqual(expected);
   });
 
-  test('returns any list of hosts with one client port unchanged', () => {
+  test('returns any list of hosts with one client port unchanged', async () => {
     const host = fc.stringMatching(/^[a-z][a-z0-9.-]{0,20}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(host, { minLength: 1, maxLength: 5 }),
         fc.integer({ min: 1, max: 65_535 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { resolveTables } from '../../../../activities/facts/resolve-tables.ts';
 
@@ -9,9 +9,9 @@ test("resolveTables: of the namespace backup, only the tables of HBase's own bac
   expect(resolve(['*:*'], existing).tables).toEqual(['backup:orders']);
 });
 
-test('resolveTables: a star stands for any characters', () => {
+test('resolveTables: a star stands for any characters', async () => {
   const word = (...letters: string[]) => fc.string({ unit: fc.constantFrom(...letters), minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(word('a', 'b', '*'), word('a', 'b'), (pattern, table) => {
       const isMeant = new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(table);
       expect(resolve([pattern], [table]).tables).toEqual(isMeant ? [table] : []);

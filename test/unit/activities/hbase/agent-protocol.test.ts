@@ -5,8 +5,8 @@ import { formatRequest, parseReply } from '../../../../activities/hbase/agent-pr
 const REQUEST = { id: 7, verb: 'createFile', operation: 'wf/1/2', beforeMs: 1234 };
 
 describe('formatRequest', () => {
-  test('a request is one line of printable ASCII, whatever its text', () => {
-    fc.assert(
+  test('a request is one line of printable ASCII, whatever its text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (content) => {
         const line = formatRequest({ ...REQUEST, args: { content } });
         const { args } = JSON.parse(line) as { args: { content: string } };

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { loadInventory, parseInventory } from '../../../../activities/inventory/load-inventory.ts';
@@ -145,8 +145,8 @@ describe.each([
   test.each([
     ['other values', changed(sample).map((value) => stringify(value))],
     ['typing mistakes', mistyped(stringify(sample))],
-  ])('with %s, the file loads or each problem names its line', (_how, texts) => {
-    fc.assert(
+  ])('with %s, the file loads or each problem names its line', async (_how, texts) => {
+    await fc.assert(
       fc.property(texts, (text) => {
         expect(problemsOf(() => parse(text)).filter((problem) => !/^f.yaml:\d+:\d+/.test(problem))).toEqual([]);
       }),

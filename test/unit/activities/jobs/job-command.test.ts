@@ -56,9 +56,9 @@ test('an export in its own JVM defaults to four local mappers and small buffers,
   expect(toSettings({ 'snapshot.export.buffer.size': '7' })).toEqual(['-Dsnapshot.export.buffer.size=7']);
 });
 
-test('shared: any settings and arguments pass through the input of the runner unchanged', () => {
+test('shared: any settings and arguments pass through the input of the runner unchanged', async () => {
   const text = fc.string({ unit: 'grapheme' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), fc.dictionary(fc.string({ minLength: 1 }), text), (args, settings) => {
       const job = tool({ args, settings, runIn: 'shared' });
       const { input } = toJobCommand(job, { cluster: clusterOn([]), scripts });

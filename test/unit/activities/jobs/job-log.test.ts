@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { countWholeBytes, parseCounters } from '../../../../activities/jobs/job-log.ts';
 
-test('log: a chunk cut at any byte is trimmed to whole characters, and loses at most three bytes', () => {
-  fc.assert(
+test('log: a chunk cut at any byte is trimmed to whole characters, and loses at most three bytes', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), fc.nat(), (text, where) => {
       const bytes = Buffer.from(text);
       const chunk = bytes.subarray(0, where % (bytes.length + 1));
@@ -14,8 +14,8 @@ test('log: a chunk cut at any byte is trimmed to whole characters, and loses at 
   );
 });
 
-test('log: bytes that are not valid text are still passed on', () => {
-  fc.assert(
+test('log: bytes that are not valid text are still passed on', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 8, maxLength: 40 }), (bytes) => {
       expect(countWholeBytes(Buffer.from(bytes))).toBeGreaterThan(bytes.length - 4);
     }),

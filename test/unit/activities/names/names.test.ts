@@ -19,8 +19,8 @@ const word = fc.stringMatching(/^[A-Za-z0-9_]{1,250}$/);
 const tableName = fc.tuple(word, word).map(([namespace, qualifier]) => `${namespace}:${qualifier}`);
 
 describe('names that a run generates', () => {
-  test('a snapshot name is valid and has at most 180 characters for any table', () => {
-    fc.assert(
+  test('a snapshot name is valid and has at most 180 characters for any table', async () => {
+    await fc.assert(
       fc.property(tableName, (table) => {
         const name = mintSnapshotName('abc123', { table });
         expect(name).toMatch(SNAPSHOT_NAME);
@@ -33,9 +33,9 @@ describe('names that a run generates', () => {
     expect(mintSnapshotName('r1', { table: 'a_b:c' })).not.toBe(mintSnapshotName('r1', { table: 'a:b_c' }));
   });
 
-  test("the name of a drill's table is short enough to clone, for any table name", () => {
+  test("the name of a drill's table is short enough to clone, for any table name", async () => {
     const cluster = { rootDir: 'hdfs://new:8020/hbase', settings: {} };
-    fc.assert(
+    await fc.assert(
       fc.property(tableName, (table) => {
         const scratch = `${scratchNamespace('0123456789')}:${mintScratchName(table)}`;
         expect(judgeCloneName({ table: scratch }, cluster)).not.toBe('too-long');
@@ -64,8 +64,8 @@ describe('names that a run generates', () => {
     expect(retry.snapshot).not.toBe(mintSnapshotName('abc123', { table: 'shop:orders' }));
   });
 
-  test('the marker table gets one split key per server, sorted and unique', () => {
-    fc.assert(
+  test('the marker table gets one split key per server, sorted and unique', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 500 }), (servers) => {
         const keys = mintMarkerSplitKeys(servers);
         expect(keys).toHaveLength(servers);

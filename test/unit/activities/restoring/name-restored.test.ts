@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nameRestored } from '../../../../activities/restoring/name-restored.ts';
 import type { RestoreRequest } from '../../../../workflows/contract/backup/requests.ts';
@@ -59,11 +59,11 @@ describe('nameRestored', () => {
     ]);
   });
 
-  test('returns only valid and distinct names if it reports no problem', () => {
+  test('returns only valid and distinct names if it reports no problem', async () => {
     const part = fc.stringMatching(/^[A-Za-z0-9_]{1,12}$/);
     const table = fc.tuple(part, part).map(([namespace, qualifier]) => `${namespace}:${qualifier}`);
     const as = fc.record({ namespace: part, suffix: part }, { requiredKeys: [] });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(table, { minLength: 1, maxLength: 6 }), as, (tables, renamed) => {
         const { names, problems } = name(tables, { as: renamed });
         if (problems.length > 0) return;

@@ -231,8 +231,8 @@ describe('list', () => {
 });
 
 describe('encodePathName', () => {
-  test('gives different names different paths, and short names can be decoded', () => {
-    fc.assert(
+  test('gives different names different paths, and short names can be decoded', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (a, b) => {
         expect(encodePathName(a) === encodePathName(b)).toBe(a === b);
         expect(encodePathName(a)).toMatch(/^[A-Za-z0-9_~-]{0,255}$/);

@@ -20,8 +20,8 @@ const argument = fc
   )
   .filter((text) => !text.includes('\0'));
 
-test.each(['sh', 'bash'])('quote: any arguments pass unchanged through %s', (shell) => {
-  fc.assert(
+test.each(['sh', 'bash'])('quote: any arguments pass unchanged through %s', async (shell) => {
+  await fc.assert(
     fc.property(fc.array(argument, { minLength: 1, maxLength: 20 }), (argv) => {
       expect(argumentsSeenBy(shell, argv.map(quote).join(' '))).toEqual(argv);
     }),

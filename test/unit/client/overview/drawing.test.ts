@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeRun } from '../../../../client/overview/judge-runs.ts';
 import { LagSeries } from '../../../../client/overview/lag-series.ts';
@@ -39,9 +39,9 @@ test('the bar distinguishes expired times, gaps, and times that only some tables
   ]);
 });
 
-test('the bar is full exactly where every table can be restored', () => {
+test('the bar is full exactly where every table can be restored', async () => {
   const interval = fc.tuple(fc.nat(30), fc.nat(30)).map((ends) => ends.toSorted((a, b) => a - b));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(interval, { maxLength: 3 }), { minLength: 1, maxLength: 3 }),
       fc.nat(19),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatColumns } from '../../../../client/render/columns.ts';
 import { ACTIVE_CHARACTER, hostileText } from '../../../support/hostile-text.ts';
@@ -7,9 +7,9 @@ test('formatColumns: cells of a column begin at one place, and no line ends in b
   expect(formatColumns([['a', 'bb', 'c'], ['long', '', 'd'], ['x']])).toEqual(['a     bb  c', 'long      d', 'x']);
 });
 
-test('formatColumns: every cell can be found at the start of its column', () => {
+test('formatColumns: every cell can be found at the start of its column', async () => {
   const cell = fc.stringMatching(/^[a-z]{1,9}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(cell, { minLength: 3, maxLength: 3 }), { minLength: 1 }), (rows) => {
       const lines = formatColumns(rows);
       const starts = [0, 1, 2].map((at) =>
@@ -23,8 +23,8 @@ test('formatColumns: every cell can be found at the start of its column', () => 
   );
 });
 
-test('formatColumns: no text can forge a row or a cell', () => {
-  fc.assert(
+test('formatColumns: no text can forge a row or a cell', async () => {
+  await fc.assert(
     fc.property(hostileText, (text) => {
       const [line = ''] = formatColumns([['  keep', `${text}.`, 'detail']]);
       expect(line).not.toMatch(ACTIVE_CHARACTER);

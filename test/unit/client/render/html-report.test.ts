@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { renderHtmlReport, type ReportedRun } from '../../../../client/render/html-report.ts';
 import type { MigrationReport } from '../../../../workflows/contract/migration/status.ts';
@@ -37,10 +37,10 @@ test('renderHtmlReport: escapes a table name that contains a script tag', () => 
   expect(page).toContain('&#60;script&#62;');
 });
 
-test('renderHtmlReport: whatever the names are, the page has the same elements', () => {
+test('renderHtmlReport: whatever the names are, the page has the same elements', async () => {
   const elementsOf = (page: string): string => (page.match(/<[/!a-z][^>]*>/g) ?? []).join('');
   const expected = elementsOf(render('x'));
-  fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => elementsOf(render(text)) === expected));
+  await fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => elementsOf(render(text)) === expected));
 });
 
 test('renderHtmlReport: needs no network and no script', () => {

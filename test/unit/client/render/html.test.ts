@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { escapeHtml } from '../../../../client/render/html.ts';
 import { toPlainLine } from '../../../../workflows/contract/plain-text.ts';
 import { ACTIVE_CHARACTER, hostileText } from '../../../support/hostile-text.ts';
 
-test('escapeHtml: any text appears as one plain line, in an element and in an attribute', () => {
-  fc.assert(
+test('escapeHtml: any text appears as one plain line, in an element and in an attribute', async () => {
+  await fc.assert(
     fc.property(hostileText, (text) => {
       const html = escapeHtml(text);
       expect(html).not.toMatch(/[<>"']|&(?!#\d+;)/);

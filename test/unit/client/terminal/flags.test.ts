@@ -1,5 +1,5 @@
 import type { Command, RouteMap } from '@stricli/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createApp } from '../../../../client/app.ts';
 import type { AppContext } from '../../../../client/terminal/context.ts';
@@ -31,7 +31,7 @@ test.each(COMMANDS)('%s: no option values cause an internal error', async (comma
     ['cluster', 'root'].filter((name) => options.includes(name)).map((name) => [name, 'old']),
   );
   await fc.assert(
-    fc.asyncProperty(fc.dictionary(fc.constantFrom(...options), values, { maxKeys: 3 }), async (typed) => {
+    fc.property(fc.dictionary(fc.constantFrom(...options), values, { maxKeys: 3 }), async (typed) => {
       const args = Object.entries({ ...places, ...typed }).map(([name, value]) => `--${name}=${value}`);
       const { stderr, exitCode } = await runCli([...command.split(' '), ...args]);
       expect(stderr).not.toContain('error internal');

@@ -1,5 +1,5 @@
 import { ApplicationFailure } from '@temporalio/common';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { ACTIVE_CHARACTER, FORGERY, hostileText } from '../../../support/hostile-text.ts';
@@ -47,7 +47,7 @@ test.each(COMMANDS)('%s: untrusted text adds no line and no control character', 
   const ordinary = await print(args, toAnswers('ordinary'));
   expect(ordinary.join('\n')).toContain('ordinary');
   await fc.assert(
-    fc.asyncProperty(hostileText, async (text) => {
+    fc.property(hostileText, async (text) => {
       const lines = await print(args, toAnswers(text));
       expect(lines).toHaveLength(ordinary.length);
       expect(lines.join('')).not.toMatch(ACTIVE_CHARACTER);

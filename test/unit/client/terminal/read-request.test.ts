@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { readRequest } from '../../../../client/terminal/read-request.ts';
 import { mistyped, SAVINGS } from '../../../support/written-input.ts';
@@ -62,7 +62,7 @@ test.each([
 
 test('any input is either read or refused as request.invalid', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(
         mistyped(TEXT),
         fc.uint8Array().map((bytes) => Buffer.from(bytes)),

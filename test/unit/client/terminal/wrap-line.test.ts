@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatCommands } from '../../../../client/render/omissions.ts';
 import { wrapLine } from '../../../../client/terminal/wrap-line.ts';
@@ -27,12 +27,12 @@ test("a finding's commands are indented further than the rest of its wrapped tex
   ]);
 });
 
-test('a command stays on one line whatever its arguments are, and no word is lost', () => {
+test('a command stays on one line whatever its arguments are, and no word is lost', async () => {
   const id = fc.string({
     unit: fc.constantFrom('a', ' ', ';', ',', '.', ':', '(', ')', "'", '"', '`', '→'),
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(id, fc.integer({ min: 10, max: 120 }), (workflowId, maxLength) => {
       const command = `temporal-hbase resume ${toShellWord(`w${workflowId}`)} --what disk`;
       const line = `the table's disk is full (91 %), so it waits → free space; or ${command}`;

@@ -144,8 +144,8 @@ const histories = fc.array(
 );
 
 describe('against a model of HBase', () => {
-  test('compareRow: reports no loss for any result that HBase can produce', () => {
-    fc.assert(
+  test('compareRow: reports no loss for any result that HBase can produce', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const { ops, row } = play(steps);
         expect(kinds(ops, row.read())).toEqual([]);
@@ -154,8 +154,8 @@ describe('against a model of HBase', () => {
     );
   });
 
-  test('compareRow: reports an acknowledged version as lost when it is gone', () => {
-    fc.assert(
+  test('compareRow: reports an acknowledged version as lost when it is gone', async () => {
+    await fc.assert(
       fc.property(histories, fc.nat(), (steps, choice) => {
         const { ops, row } = play(steps);
         const versions = row.read();
@@ -165,8 +165,8 @@ describe('against a model of HBase', () => {
     );
   });
 
-  test('compareRow: reports a version as resurrected when it reappears after an acknowledged delete', () => {
-    fc.assert(
+  test('compareRow: reports a version as resurrected when it reappears after an acknowledged delete', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const { ops, row } = play(steps);
         const last = remove('DELETE_ROW', { sequence: ops.length + 1, timestamp: 50 });

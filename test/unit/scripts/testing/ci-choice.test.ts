@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SOURCE_FOLDERS } from '../../../../scripts/checks/files.mjs';
 import { BUDGET_SECONDS, chooseForCi, formatChoice } from '../../../../scripts/testing/ci-choice.ts';
@@ -95,9 +95,9 @@ describe('the choice for a change', () => {
     expect(toNames(chosen)).toEqual([...CI_SETS[0].first, 'table-copy/copy-tables']);
   });
 
-  test('stays within the budget if everything has changed, and names each file once, as chosen or as left', () => {
+  test('stays within the budget if everything has changed, and names each file once, as chosen or as left', async () => {
     const durations = fc.array(fc.integer({ min: 1, max: 450 }), { minLength: NAMES.length, maxLength: NAMES.length });
-    fc.assert(
+    await fc.assert(
       fc.property(durations, (seconds) => {
         const { chosen, left, record } = select(PATHS, (index) => seconds[index]!);
         const toShare = ({ project }) => (project.startsWith('e2e') || project === 'package' ? 1 : 0.5);

@@ -1,5 +1,5 @@
 import { globSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   estimateSeconds,
@@ -47,8 +47,8 @@ describe('shards', () => {
       ...files.map(({ project, path }, index) => ({ project, path, seconds: seconds[index % seconds.length]! })),
     );
 
-  test('have each file once, one project each, and at most 15 minutes', () => {
-    fc.assert(
+  test('have each file once, one project each, and at most 15 minutes', async () => {
+    await fc.assert(
       fc.property(durations, (seconds) => {
         const results = withDurations(seconds);
         const shards = planShards(files, results);

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromColumns, toColumns } from '../../../../workflows/contract/columns.ts';
 
 const asSent = (value) => JSON.parse(JSON.stringify(value));
 
-test('any list of objects is the same after it was sent by column', () => {
+test('any list of objects is the same after it was sent by column', async () => {
   const key = fc.constantFrom('table', 'same', 'each', 'nested', 'count', 'columns');
   const { row } = fc.letrec((tie) => ({
     row: fc.dictionary(key, tie('cell'), { maxKeys: 4 }),
@@ -15,7 +15,7 @@ test('any list of objects is the same after it was sent by column', () => {
       fc.array(fc.integer()),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row), (rows) => {
       expect(fromColumns(asSent(toColumns(rows)))).toEqual(asSent(rows));
     }),

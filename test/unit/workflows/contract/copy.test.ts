@@ -30,9 +30,9 @@ describe('shareBandwidth', () => {
     expect(shareBandwidth(limits, 1)).toMatchObject({ mappers: 4, bandwidthMb: 25, parallelTables: 1 });
   });
 
-  test('for any limits, all copies together stay within the total, and at least one can run', () => {
+  test('for any limits, all copies together stay within the total, and at least one can run', async () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
-    fc.assert(
+    await fc.assert(
       fc.property(
         upTo(1_000),
         upTo(64),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toMarkdownCode, toMarkdownSummary, toMarkdownText } from '../../../../workflows/contract/markdown.ts';
 import { shorten } from '../../../../workflows/contract/plain-text.ts';
@@ -13,7 +13,7 @@ test.each([
   ['at the start of an item', '- ', ['root', 'list', 'listItem', 'paragraph']],
 ])('toMarkdownText: %s a reader sees the text, and no markup', async (_, before, frame) => {
   await fc.assert(
-    fc.asyncProperty(visibleText, async (given) => {
+    fc.property(visibleText, async (given) => {
       const { kinds, text } = await readMarkdown(`${before}${toMarkdownText(given)}`);
       expect(kinds.filter((kind) => !isText(kind))).toEqual(frame);
       expect(text).toBe(shorten(given));
@@ -34,7 +34,7 @@ test('toMarkdownText: options and JSON survive the typography of the Web UI, so 
 
 test('toMarkdownCode: no text can break out of the code span', async () => {
   await fc.assert(
-    fc.asyncProperty(visibleText, async (given) => {
+    fc.property(visibleText, async (given) => {
       expect(await readMarkdown(`a ${toMarkdownCode(given)} b`)).toEqual({
         kinds: ['root', 'paragraph', 'text', 'inlineCode', 'text'],
         text: `a ${shorten(given)} b`,
@@ -46,7 +46,7 @@ test('toMarkdownCode: no text can break out of the code span', async () => {
 test('toMarkdownSummary: fits 200 bytes, and the cut leaves no markup open', async () => {
   expect(toMarkdownSummary('ä'.repeat(150))).toBe(`${'ä'.repeat(98)}…`);
   await fc.assert(
-    fc.asyncProperty(visibleText, async (given) => {
+    fc.property(visibleText, async (given) => {
       const summary = toMarkdownSummary(given.repeat(30));
       expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(200);
       const { kinds } = await readMarkdown(summary);

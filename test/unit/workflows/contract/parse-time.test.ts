@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration, parseInstant, parseSince } from '../../../../workflows/contract/parse-time.ts';
 import { durationSchema } from '../../../../workflows/contract/requests/duration.ts';
@@ -35,9 +35,9 @@ describe('parseInstant', () => {
     expect(parseInstant(written)).toEqual({ ms: MS });
   });
 
-  test('parses any instant in any time zone correctly', () => {
+  test('parses any instant in any time zone correctly', async () => {
     const anyInstant = fc.integer({ min: DAY_MS, max: Date.UTC(2999, 11, 30) });
-    fc.assert(
+    await fc.assert(
       fc.property(anyInstant, fc.integer({ min: -14 * 60, max: 14 * 60 }), (ms, offsetMinutes) => {
         const local = new Date(ms + offsetMinutes * 60_000).toISOString().replace('Z', '');
         const two = (part: number): string => String(Math.trunc(Math.abs(part))).padStart(2, '0');
@@ -88,9 +88,9 @@ describe('parseDuration', () => {
     expect(forms.map(parseDuration)).toEqual(forms.map(() => ({ ms })));
   });
 
-  test('a duration of several parts is their sum', () => {
+  test('a duration of several parts is their sum', async () => {
     const unit = fc.constantFrom(['ms', 1] as const, ['s', 1_000] as const, ['m', 60_000] as const);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(10_000), unit), { minLength: 1, maxLength: 4 }), (parts) => {
         const text = parts.map(([count, [name]]) => `${count}${name}`).join('');
         expect(parseDuration(text)).toEqual({ ms: parts.reduce((sum, [count, [, ms]]) => sum + count * ms, 0) });
@@ -152,10 +152,10 @@ describe('parseSince', () => {
     expect(parseSince(written, MS)).toEqual({ rule: expect.stringContaining(cause) });
   });
 
-  test('any input gives either a broken rule or a time that fits a Date', () => {
+  test('any input gives either a broken rule or a time that fits a Date', async () => {
     const pieces = fc.constantFrom('2026', '-', '12', '31', '99999999', 'T', ' ', ':', '00', 'Z', '+', '.', 'd', 'P');
     const typed = fc.oneof(fc.string({ unit: pieces, maxLength: 16 }), fc.anything());
-    fc.assert(
+    await fc.assert(
       fc.property(typed, (written) => {
         const parsed = parseSince(written, MS);
         expect('rule' in parsed ? parsed.rule : new Date(parsed.ms).toISOString()).not.toBe('');

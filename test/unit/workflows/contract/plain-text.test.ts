@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shorten, toChatText, toJsonText, toPlainLine } from '../../../../workflows/contract/plain-text.ts';
 import { ACTIVE_CHARACTER, hostileText } from '../../../support/hostile-text.ts';
@@ -19,8 +19,8 @@ describe('toPlainLine', () => {
     expect(toPlainLine(text)).toBe(text);
   });
 
-  test('leaves no terminal control character, and is idempotent', () => {
-    fc.assert(
+  test('leaves no terminal control character, and is idempotent', async () => {
+    await fc.assert(
       fc.property(hostileText, (text) => {
         const line = toPlainLine(text);
         expect(line).not.toMatch(ACTIVE_CHARACTER);
@@ -30,10 +30,10 @@ describe('toPlainLine', () => {
   });
 });
 
-test('shorten: returns one plain line within the limit, and never cuts a character in two', () => {
+test('shorten: returns one plain line within the limit, and never cuts a character in two', async () => {
   expect(shorten('  a   b\nc ', 5)).toBe('a b c');
   expect(shorten('abc🙂def', 5)).toBe('abc…');
-  fc.assert(
+  await fc.assert(
     fc.property(hostileText, fc.integer({ min: 1, max: 30 }), (text, most) => {
       const line = shorten(text, most);
       expect(line.length).toBeLessThanOrEqual(most);
@@ -43,8 +43,8 @@ test('shorten: returns one plain line within the limit, and never cuts a charact
   );
 });
 
-test('toJsonText: keeps the exact text, and escapes terminal control characters', () => {
-  fc.assert(
+test('toJsonText: keeps the exact text, and escapes terminal control characters', async () => {
+  await fc.assert(
     fc.property(hostileText, (text) => {
       const json = toJsonText({ [text]: text });
       expect(JSON.parse(json)).toEqual({ [text]: text });

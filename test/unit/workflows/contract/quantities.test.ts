@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatBytes, formatDuration, formatSince } from '../../../../workflows/contract/quantities.ts';
 
@@ -14,9 +14,9 @@ describe('formatBytes', () => {
     expect(formatBytes(bytes)).toBe(expected);
   });
 
-  test('prints any size as a number below 1024 with its unit, accurate to a tenth', () => {
+  test('prints any size as a number below 1024 with its unit, accurate to a tenth', async () => {
     const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: 2 ** 52 }), (bytes) => {
         const [value = '', unit = ''] = formatBytes(bytes).split(' ');
         expect(Number(value)).toBeLessThan(1_024);
@@ -42,9 +42,9 @@ describe('formatDuration', () => {
     expect(formatDuration(durationMs)).toBe(expected);
   });
 
-  test('never prints a part that is as large as the next unit', () => {
+  test('never prints a part that is as large as the next unit', async () => {
     const limits = { ms: 1_000, s: 60, min: 60, h: 24, d: Infinity } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1e12, noNaN: true }), (durationMs) => {
         const parts = [...formatDuration(durationMs).matchAll(/([\d.]+) (ms|s|min|h|d)/g)];
         expect(parts.length).toBeGreaterThan(0);

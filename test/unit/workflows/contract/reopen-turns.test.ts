@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toReopenTurns } from '../../../../workflows/contract/reopen-turns.ts';
 
-test('toReopenTurns: keeps the tables in order, and lets only small tables reopen together', () => {
+test('toReopenTurns: keeps the tables in order, and lets only small tables reopen together', async () => {
   const table = fc.record({ regions: fc.integer({ min: 1, max: 40 }), replicas: fc.integer({ min: 1, max: 3 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(table, { maxLength: 40 }), (tables) => {
       const turns = toReopenTurns(tables);
       expect(turns.flat()).toEqual(tables);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toRunAttributes, toRunSummary } from '../../../../workflows/contract/run-labels.ts';
 
@@ -20,10 +20,10 @@ test.each([
   expect([toRunSummary(type, input), toValues(type, input)]).toEqual([summary, attributes]);
 });
 
-test('even an invalid request has labels that Temporal accepts, so the worker can report the mistake', () => {
+test('even an invalid request has labels that Temporal accepts, so the worker can report the mistake', async () => {
   const field = fc.oneof(fc.anything(), fc.string({ minLength: 200, maxLength: 3_000, size: 'max' }));
   const request = fc.dictionary(fc.constantFrom('source', 'cluster', 'clusters', 'set', 'sets', 'tables'), field);
-  fc.assert(
+  await fc.assert(
     fc.property(request, (input) => {
       expect(Buffer.byteLength(toRunSummary('backUpTables', input))).toBeLessThanOrEqual(200);
       for (const value of toValues('backUpTables', input).flat()) expect(value).toMatch(/^.{1,255}$/s);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CompareStatus } from '../../../../workflows/contract/comparing/compare-tables.ts';
 import type { OperationStatus } from '../../../../workflows/contract/operation-status.ts';
@@ -46,7 +46,7 @@ test.each([
 ])('untrusted text adds no markup to the details of %s', async (_, toDetails) => {
   const ordinary = await readStructure(toDetails('ordinary'));
   await fc.assert(
-    fc.asyncProperty(hostileText, async (text) => {
+    fc.property(hostileText, async (text) => {
       const details = toDetails(`${text}.`);
       const structure = await readStructure(details);
       expect(new Set([...ordinary, ...structure])).toEqual(new Set(ordinary));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toWatchState } from '../../../../../activities/backup/alerts/watch-state.ts';
 import { decideAlerts, type SeenSet } from '../../../../../activities/backup/alerts/decide-alerts.ts';
@@ -146,10 +146,10 @@ test('message: is one line, says when the problem began, and has a unique id', (
   expect(new Set(outbox.map(({ message }) => message.id)).size).toBe(3);
 });
 
-test('alerts: in any sequence of problems, each is raised once before it recovers', () => {
+test('alerts: in any sequence of problems, each is raised once before it recovers', async () => {
   const kinds = ['overdue', 'partial', 'damaged', 'unproven'] as const;
   const looks = fc.array(fc.tuple(fc.subarray([...kinds]), fc.integer({ min: 1, max: 40 })), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(looks, (list) => {
       let hour = 0;
       const told = toldBy(

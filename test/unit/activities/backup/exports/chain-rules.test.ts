@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decideRange, findReasonsForBase, followChain } from '../../../../../activities/backup/exports/chain-rules.ts';
 import type { ExportChain, ExportRecord } from '../../../../../workflows/contract/backup/export.ts';
@@ -114,8 +114,8 @@ describe('decideRange', () => {
   });
 
   /** A write is stamped by its server's clock, and can be seen a little later. */
-  test('every write with a server timestamp is in exactly one range, which is read after the write is visible', () => {
-    fc.assert(
+  test('every write with a server timestamp is in exactly one range, which is read after the write is visible', async () => {
+    await fc.assert(
       fc.property(runs, ({ skewsMs, steps }) => {
         let nowMs = 1_000_000;
         const writes: { stampMs: number; seenMs: number }[] = [];

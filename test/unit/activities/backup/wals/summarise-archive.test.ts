@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createWalArchive } from '../../../../../activities/backup/catalogue/wal-archive.ts';
 import { listOutdatedNotes } from '../../../../../activities/backup/wals/outdated-notes.ts';
@@ -53,7 +53,7 @@ test('the stored summary agrees with a read of all files, whatever an old releas
   const kinds = ['tick', 'unrecorded tick', 'store', 'lose', 'damage', 'lose tick', 'damage tick', 'damage summary'];
   const changes = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat()), { maxLength: 25, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(changes, async (drawn) => {
+    fc.property(changes, async (drawn) => {
       const { archive, contents } = open();
       const { index, ticks, summaries } = archive.paths;
       await fill(archive, 3);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { NamedTick } from '../../../../../activities/backup/catalogue/wal-archive.ts';
 import {
@@ -58,8 +58,8 @@ function toGaps(ticks: readonly NamedTick[], dropped: number | null): [number, n
 }
 
 describe('for every chain of ticks', () => {
-  test('an allowed instant has a base before it, no gap or break in between, and all its WALs', () => {
-    fc.assert(
+  test('an allowed instant has a base before it, no gap or break in between, and all its WALs', async () => {
+    await fc.assert(
       fc.property(chains, fc.integer({ min: 0, max: 500 }), ({ facts, gaps }, toMs) => {
         const answer = judgeInstant(facts, { tables: [TABLE], toMs });
         if ('refused' in answer) return;
@@ -78,8 +78,8 @@ describe('for every chain of ticks', () => {
     );
   });
 
-  test('an instant is in an interval exactly when it is allowed', () => {
-    fc.assert(
+  test('an instant is in an interval exactly when it is allowed', async () => {
+    await fc.assert(
       fc.property(chains, fc.integer({ min: 0, max: 500 }), ({ facts }, toMs) => {
         const allowed = !('refused' in judgeInstant(facts, { tables: [TABLE], toMs }));
         const inside = findIntervals(facts, TABLE).some((one) => one.fromMs <= toMs && toMs <= one.toMs);
@@ -89,8 +89,8 @@ describe('for every chain of ticks', () => {
     );
   });
 
-  test('expiry leaves every instant of the window restorable', () => {
-    fc.assert(
+  test('expiry leaves every instant of the window restorable', async () => {
+    await fc.assert(
       fc.property(chains, ({ facts, windowFromMs }) => {
         const { bases, walsFromMs } = findNeededBases(facts, windowFromMs);
         const after = {
@@ -113,8 +113,8 @@ describe('for every chain of ticks', () => {
     );
   });
 
-  test('every restorable range lies within a span that the archive covers', () => {
-    fc.assert(
+  test('every restorable range lies within a span that the archive covers', async () => {
+    await fc.assert(
       fc.property(chains, ({ facts }) => {
         for (const { fromMs, toMs, walsFromMs } of findReaches(facts, TABLE)) {
           expect(walsFromMs).toBeLessThanOrEqual(fromMs);

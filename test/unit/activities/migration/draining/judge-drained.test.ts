@@ -192,12 +192,12 @@ describe('judgeDrained', () => {
     expect(judge({}, []).drained).toBe(false);
   });
 
-  test('property: whatever is listed, one WAL from before the roll is never overlooked', () => {
+  test('property: whatever is listed, one WAL from before the roll is never overlooked', async () => {
     const anyWal = fc.record({
       server: fc.constantFrom('a', 'b', 'dead'),
       startedMs: fc.integer({ min: 0, max: 400 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyWal), (wals) => {
         const servers = ['a', 'b', 'dead'];
         const queues = servers.map((server) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { forecastPlan } from '../../../../../activities/migration/forecast/forecast-plan.ts';
 import { REQUEST } from '../../steps/steps-fixture.ts';
@@ -56,7 +56,7 @@ test("a fence by the application's command reopens no regions", async () => {
 test('the suggested waves contain each table once, and each wave fits when it is planned by itself', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 8, maxLength: 30 });
   await fc.assert(
-    fc.asyncProperty(sizes, async (counts) => {
+    fc.property(sizes, async (counts) => {
       const regions = Object.fromEntries([1, 900, ...counts].map((count, at) => [`t${at}`, count]));
       const { pauseForecast, waves } = await forecast(regions);
       const withBound = await forecast(regions, { cutover: { maxWritePauseMs: pauseForecast.neededBoundMs } });

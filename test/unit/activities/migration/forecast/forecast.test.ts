@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   assumeRehearsal,
@@ -39,9 +39,9 @@ describe('toForecast', () => {
     expect(forecast.reason).toContain('it does not fit');
   });
 
-  test('the suggested bound fits even if the next forecast is 10% longer', () => {
+  test('the suggested bound fits even if the next forecast is 10% longer', async () => {
     const time = fc.integer({ min: 0, max: 600_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(time, time, (fenceMs, unfenceMs) => {
         const { neededBoundMs } = toForecast({ ...costs, fenceMs, unfenceMs }, 1_000);
         const slower = { ...costs, fenceMs: 1.1 * fenceMs, unfenceMs: 1.1 * unfenceMs };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readCells } from '../../../../model/row-verbs.ts';
 import { TABLE } from '../../steps/steps-fixture.ts';
@@ -104,7 +104,7 @@ test('a WAL that has lost cells since it was summed makes the table outdated', a
 
 test('with any reordered, repeated, lost or compacted writes, the verdict is equal only for equal rows', async () => {
   await fc.assert(
-    fc.asyncProperty(ANY_WRITES, async (steps) => {
+    fc.property(ANY_WRITES, async (steps) => {
       const proof = await startProof();
       if (!(await playWrites(proof, steps))) return;
       const { result } = await proof.fence();

@@ -1,5 +1,5 @@
 /** Faults and random writes for the proof. Their WALs are read by the model, and by the shipped Java in test/agent. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TABLE } from '../../steps/steps-fixture.ts';
 import { toKey } from './proof-fixture.ts';
 

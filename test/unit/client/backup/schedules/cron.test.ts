@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   CALENDAR_FIELDS,
@@ -55,7 +55,7 @@ test.each([
   expect(read(line)).toContain(word);
 });
 
-test('parseCron returns a calendar or a problem for any text, and never throws', () => {
+test('parseCron returns a calendar or a problem for any text, and never throws', async () => {
   const part = fc.constantFrom(
     '*',
     '0',
@@ -73,7 +73,7 @@ test('parseCron returns a calendar or a problem for any text, and never throws',
     '@daily',
     '100',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 8 }), (words) => {
       const parsed = parseCron(words.join(' '));
       if ('problem' in parsed) return parsed.problem.length > 0;
@@ -88,10 +88,10 @@ function isWithin(calendar: Calendar, field: (typeof CALENDAR_FIELDS)[number]): 
   return (values.length > 0 || field === 'year') && values.every((value) => value >= least && value <= most);
 }
 
-test('cron: a formatted calendar parses to the same calendar', () => {
+test('cron: a formatted calendar parses to the same calendar', async () => {
   const values = (least: number, most: number) =>
     fc.uniqueArray(fc.integer({ min: least, max: most }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(values(0, 59), values(0, 23), values(1, 12), values(0, 6), (minute, hour, month, day) => {
       const line = `${minute.join()} ${hour.join()} * ${month.join()} ${day.join()}`;
       expect(read(read(line))).toBe(read(line));

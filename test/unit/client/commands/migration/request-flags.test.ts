@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readMigration } from '../../../../../client/commands/migration/request-flags.ts';
 import { splitList } from '../../../../../client/terminal/flags.ts';
@@ -118,9 +118,9 @@ describe('readMigration', () => {
   });
 });
 
-test('splitList splits names that are joined by commas and spaces', () => {
+test('splitList splits names that are joined by commas and spaces', async () => {
   const name = fc.stringMatching(/^[a-z:*]{1,8}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name), fc.stringMatching(/^ {0,2},? ?, ?$/), (names, comma) => {
       expect(splitList(names.join(comma))).toEqual(names);
     }),

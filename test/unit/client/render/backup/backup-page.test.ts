@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeDay, MARKS, toCalendar } from '../../../../../client/render/backup/backup-calendar.ts';
 import { renderBackupPage } from '../../../../../client/render/backup/backup-page.ts';
@@ -22,8 +22,8 @@ test('calendar: has thirteen weeks from Monday to Sunday, with today in the last
   ]);
 });
 
-test('calendar: on any date, the last week contains today, and the days are consecutive', () => {
-  fc.assert(
+test('calendar: on any date, the last week contains today, and the days are consecutive', async () => {
+  await fc.assert(
     fc.property(fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true }), (now) => {
       const days = toCalendar({ set: 'x', entries: [], damaged: new Set(), nowMs: now.getTime(), weeks: 3 }).flat();
       expect(days.slice(-7).map(({ date }) => date)).toContain(now.toISOString().slice(0, 10));
@@ -79,11 +79,11 @@ test('page: shows the level, ages and objectives, restore time, WAL archive, byt
   expect(page).toContain(new Date(NOW).toISOString());
 });
 
-test('page: whatever the names are, it has the same elements, no script and no network', () => {
+test('page: whatever the names are, it has the same elements, no script and no network', async () => {
   const elementsOf = (page: string): string => (page.match(/<[/!a-z][^>]*>/g) ?? []).join('');
   const withoutTitles = (text: string): string => elementsOf(render(text).replace(/aria-label="[^"]*"/g, ''));
   const expected = withoutTitles('x');
-  fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => withoutTitles(text) === expected));
+  await fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => withoutTitles(text) === expected));
   expect(render('<script>alert(1)</script>')).not.toMatch(/https?:|<script|<link|@import|url\(|style="/);
 });
 

@@ -43,11 +43,11 @@ describe.each(KINDS)('a $noun', ({ noun, parse, example, schema }) => {
     expect(fieldsOf(parse({ ...example, root: 'hdfs://x/$(id)' }))).toEqual(['root']);
   });
 
-  test('parsing never throws, whatever the JSON is', () => {
-    fc.assert(fc.property(fc.jsonValue(), (input) => void parse(input)));
+  test('parsing never throws, whatever the JSON is', async () => {
+    await fc.assert(fc.property(fc.jsonValue(), (input) => void parse(input)));
     const fields = Object.keys((schema() as { properties: object }).properties);
     const anything = fc.dictionary(fc.constantFrom(...fields), fc.jsonValue());
-    fc.assert(fc.property(anything, (changed) => void parse({ ...example, ...changed })));
+    await fc.assert(fc.property(anything, (changed) => void parse({ ...example, ...changed })));
   });
 
   test('the example has every required field of the JSON schema, which allows no unknown field', () => {

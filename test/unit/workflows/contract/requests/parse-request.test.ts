@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { REQUESTS } from '../../../../../workflows/contract/both/requests.ts';
 import { changed, listFields } from '../../../../support/written-input.ts';
@@ -6,12 +6,12 @@ import { changed, listFields } from '../../../../support/written-input.ts';
 const { backUpTables, migrateTables, restoreSnapshot } = REQUESTS;
 const names = (count: number) => Array.from({ length: count }, (_, index) => `t${index}`);
 
-test.each(Object.entries(REQUESTS))('%s: answers any input with a request or with problems', (_, kind) => {
+test.each(Object.entries(REQUESTS))('%s: answers any input with a request or with problems', async (_, kind) => {
   const inputs = fc.oneof(
     { weight: 9, arbitrary: changed(kind.example, listFields(kind.toJsonSchema())) },
     { weight: 1, arbitrary: fc.jsonValue() },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(inputs, (input) => {
       const parsed = kind.parse(input);
       // NaN would become null on its way through Temporal.

@@ -13,8 +13,8 @@ describe('row keys', () => {
     expect(parseRowKey(text)).toBe(hex);
   });
 
-  test('every key is the same after it was formatted and parsed', () => {
-    fc.assert(
+  test('every key is the same after it was formatted and parsed', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const hex = Buffer.from(bytes).toString('hex');
         const text = formatRowKey(hex);

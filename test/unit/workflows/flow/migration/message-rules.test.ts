@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MessageName } from '../../../../../workflows/contract/migration/messages.ts';
 import { RESUMABLE, OperatorRequests } from '../../../../../workflows/flow/migration/requests/operator-requests.ts';
@@ -214,9 +214,9 @@ test('resume: names what it lifts and what still waits, and lifts one by its cod
   expect(inbox.tracker.status).toMatchObject({ paused: false, blockers: [] });
 });
 
-test('resume: never lifts a rejection without its code, whatever the other blockers are', () => {
+test('resume: never lifts a rejection without its code, whatever the other blockers are', async () => {
   const codes = fc.subarray([...RESUMABLE, 'lag', 'approval', 'bulk-load']);
-  fc.assert(
+  await fc.assert(
     fc.property(codes, fc.option(fc.constantFrom(...RESUMABLE, 'lag'), { nil: undefined }), (standing, code) => {
       const inbox = inboxAtGate();
       for (const each of standing) inbox.tracker.block({ code: each, message: each });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatStatus } from '../../../../../client/render/migration/migration-status.ts';
 import { toCurrentDetails } from '../../../../../workflows/flow/migration/status/current-details.ts';
@@ -36,9 +36,9 @@ function show({ tracker, approval }: OperatorRequests) {
   return { shown, terminal, details: toCurrentDetails(shown) };
 }
 
-test('at the gate: an approval is offered exactly when it would be accepted, whatever happened before', () => {
+test('at the gate: an approval is offered exactly when it would be accepted, whatever happened before', async () => {
   const names = Object.keys(EVENTS) as (keyof typeof EVENTS)[];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...names), { maxLength: 6 }), (events) => {
       const inbox = openGate();
       for (const event of events) EVENTS[event](inbox);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { buildState, buildTable, disproved, proven } from '../../../backup/roots/build-backup.ts';
 import { chooseForDrill, toPlanned } from '../../../../../../activities/steps/backup/drill/plan-drill.ts';
@@ -33,9 +33,9 @@ test('chooseForDrill: never chooses a partial, damaged or expiring backup, or on
   expect(choose([...unfit, buildState(DAYS[2])], 'shop')).toBe(DAYS[2]);
 });
 
-test('chooseForDrill: successive drills reach every backup, whatever the order of the catalogue', () => {
+test('chooseForDrill: successive drills reach every backup, whatever the order of the catalogue', async () => {
   const order = fc.shuffledSubarray([...DAYS], { minLength: DAYS.length });
-  fc.assert(
+  await fc.assert(
     fc.property(order, (days) => {
       const states = new Map(days.map((day) => [day as string, buildState(day)]));
       const seen = DAYS.map((_, turn) => {

@@ -108,8 +108,8 @@ describe('MIGRATION.parse', () => {
     ]);
   });
 
-  test('parsing never throws, whatever the JSON is', () => {
-    fc.assert(fc.property(fc.jsonValue(), (input) => void MIGRATION.parse(input)));
+  test('parsing never throws, whatever the JSON is', async () => {
+    await fc.assert(fc.property(fc.jsonValue(), (input) => void MIGRATION.parse(input)));
   });
 });
 
