@@ -9,11 +9,6 @@ const SUFFIX = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 export const WORKFLOWS_PATH = fileURLToPath(new URL(`../workflows/index.${SUFFIX}`, import.meta.url));
 
-/**
- * The bundler of newer SDKs (seen in 1.28) copies every property of `node:fs`, and Node 24 warns about the deprecated
- * ones. The warning is turned off, since no operator can act on it, and its plain text would break a JSON log.
- */
-const WITHOUT_FS_WARNING = '--disable-warning=DEP0176';
 const TIME_LIMIT_MS = 10 * 60_000;
 
 /**
@@ -25,7 +20,8 @@ export function bundleOurWorkflows(logger: Logger, dataConverter: DataConverter 
   const { payloadConverterPath, failureConverterPath } = dataConverter;
   const order: BundlerOrder = { workflowsPath: WORKFLOWS_PATH, payloadConverterPath, failureConverterPath };
   const bundler = fork(new URL(`./bundler.${SUFFIX}`, import.meta.url), [JSON.stringify(order)], {
-    execArgv: [WITHOUT_FS_WARNING],
+    // The flags of the worker's own Node, such as `--inspect`, are not for the bundler.
+    execArgv: [],
     serialization: 'advanced',
     timeout: TIME_LIMIT_MS,
   });
