@@ -7,8 +7,15 @@ runs:
       run: |
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         apt-get update
-        apt-get install --yes --no-install-recommends openjdk-17-jdk-headless maven postgresql python3-pip python3-venv
-    # The sandbox fetches Temporal, JDK 8, MinIO and Kerberos from conda-forge.
+        apt-get install --yes --no-install-recommends postgresql python3-pip python3-venv
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: stCarolas/setup-maven@v5
+      with:
+        maven-version: 3.10.3
+    # The sandbox also fetches Temporal, the JDKs of its clusters, MinIO and Kerberos from conda-forge.
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
