@@ -19,9 +19,8 @@ const DOCUMENTS = [
   ...VALUES.slice(0, 100).map((value) => toAscii(JSON.stringify([value], null, '\t').replaceAll('\n', ' '))),
   String.raw`["\/\b\f\n\r\t\u00E4", 9007199254740991, 1E3, -2.5e-7, 1e+21, {"a": 1, "a": 2}, {}, []]`,
 ];
-const CUT = fc
-  .sample(fc.tuple(fc.constantFrom(...DOCUMENTS), fc.nat()), 500)
-  .map(([document, at]) => document.slice(0, at % document.length));
+const CUTS = await fc.sample(fc.tuple(fc.constantFrom(...DOCUMENTS), fc.nat()), { numRuns: 500 });
+const CUT = CUTS.map(([document, at]) => document.slice(0, at % document.length));
 
 /** The agent leaves out a field without a value. */
 const parse = (json) =>
