@@ -80,7 +80,7 @@ test('the Java code lists the same rows as the model, for planted faults and for
   const readings = [];
   for (const [fault, plant] of Object.entries(FAULTS))
     readings.push(...(await recordReadings(fault, (proof) => plantAmongWrites(proof, plant))));
-  for (const [at, writes] of (await fc.sample(ANY_WRITES, { numRuns: RANDOM_CASES })).entries())
+  for (const [at, writes] of (await fc.sample(ANY_WRITES, RANDOM_CASES)).entries())
     readings.push(...(await recordReadings(`random case ${at}`, (proof) => playWrites(proof, writes))));
   expect(readings.filter(({ answer }) => answer.tables[0]?.rows.length > 0).length).toBeGreaterThan(40);
 
