@@ -181,7 +181,7 @@ export class Round {
   }
 
   /** The tables at home must be as their last event has left them, whether the command has worked or refused. */
-  async judgeHarm(subjects: Subject[], mayDiffer?: RegExp): Promise<void> {
+  async judgeHarm(subjects: Subject[], mayDiffer?: RegExp, toExpected = (last: TableState) => last): Promise<void> {
     const shell = this.stage.shells[this.home];
     await this.forEach(subjects, async (subject) => {
       const { table, last } = subject;
@@ -191,7 +191,7 @@ export class Round {
       }
       const readable =
         found?.isEnabled === false ? await shell.run(`enable '${table}'`).then(() => readState(shell, table)) : found;
-      const problems = judgeTable(readable, { states: [last], ...(mayDiffer && { mayDiffer }) });
+      const problems = judgeTable(readable, { states: [toExpected(last)], ...(mayDiffer && { mayDiffer }) });
       if (problems.length > 0) subject.end('harmed', `${table} on ${this.home}: ${problems.join('; ')}`);
     });
   }

@@ -3,6 +3,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import type { TableState } from '../judge.ts';
 import { RUN_LIMIT_MS, waitForEnd } from '../operator.ts';
 import type { ClusterName, Round } from '../round.ts';
 import type { Subject } from '../subject.ts';
@@ -13,10 +14,14 @@ const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
 /** A table keeps the scopes and the file tracker of its own cluster. */
 const OF_ITS_CLUSTER = /:REPLICATION_SCOPE$|^hbase\.store\.file-tracker\.impl$/;
 
-/** Before HBase 2.6, a table in use keeps the run's hold of delete markers. The table that takes over must not have it. */
+/** Before HBase 2.6, a table in use keeps the run's hold of delete markers. In the end, neither table may have it. */
+function withoutPurgeHold(state: TableState): TableState {
+  const { [PURGE_HOLD]: _hold, ...settings } = state.settings;
+  return { ...state, settings };
+}
+
 function toEndTruth(subject: Subject) {
-  const { [PURGE_HOLD]: _hold, ...settings } = subject.last.settings;
-  return { ...toTruthOfCopy(subject, OF_ITS_CLUSTER), states: [{ ...subject.last, settings }] };
+  return { ...toTruthOfCopy(subject, OF_ITS_CLUSTER), states: [withoutPurgeHold(subject.last)] };
 }
 
 /** `during` happens at home from the start on, and `after` on the other cluster, when the clients are there. */
@@ -47,7 +52,7 @@ export async function rollBack(round: Round): Promise<void> {
   if (round.open.length === 0) await takeRollbackBack(handle);
   await resetPurgeHolds(round, await complete(handle));
   await round.judge({ cluster: round.away, truthOf: toEndTruth });
-  await round.judgeHarm(round.open, FENCED);
+  await round.judgeHarm(round.open, FENCED, withoutPurgeHold);
 }
 
 /** `after` happens when the copies are up to date. A copy counts as soon as the time that the failover names is later. */
