@@ -12,7 +12,11 @@ const META_PORT =
 const IN_TIME = { timeout: 75_000, interval: 3_000 };
 /** The commands need about 25 s to be sure. They may wait for the server too, so their end cannot end the hang. */
 const MIN_HANG_MS = 40_000;
-const COMMANDS = ['advise --source old --target new', 'check old', 'plan --source old --target new --tables staying'];
+const COMMANDS = [
+  'advise --source old --target new --tables staying',
+  'check old',
+  'plan --source old --target new --tables staying',
+];
 
 test('advise, check, plan and status name a server that hangs, and forget it when it answers again', async () => {
   await using started = await startSandbox({ regionServers: 2, defaultTimings: true });
