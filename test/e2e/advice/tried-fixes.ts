@@ -205,11 +205,12 @@ const FIXES_OF_SURROUNDINGS: readonly TriedFix[] = [
     code: 'restore.no-permissions',
     of: 'restore',
     request: { as: { suffix: '_then' } },
-    onSource: "grant 'reader', 'R', $T",
+    // The row above lets `reader` read the whole namespace, and so the restored table too.
+    onSource: "grant 'auditor', 'R', $T",
     isAfterwards: true,
     at: 'source',
     proof:
-      "org.apache.hadoop.hbase.security.access.AccessControlClient.getUserPermissions(plain_connection, $T + '_then').any? { |one| one.getUser == 'reader' }",
+      "org.apache.hadoop.hbase.security.access.AccessControlClient.getUserPermissions(plain_connection, $T + '_then').any? { |one| one.getUser == 'auditor' }",
   },
   {
     code: 'group.missing',
