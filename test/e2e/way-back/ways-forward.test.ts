@@ -33,9 +33,11 @@ test.concurrent('new tables and a new family move with a cutover and with its ro
   await operator.until('the newest table', hasBlocker('not-replicated', third));
   await operator.run('rollback');
   expect((await operator.until('the wait for a person', isWaiting)).canCutOver).toBe(false);
+  const askedMs = Date.now();
   await operator.run('retry', first);
   // While a table is copied, the run refuses the retry of another.
-  await operator.until('the new copy', (status) => isWaiting(status) && !hasBlocker('schema-changed', first)(status));
+  const isNewCopy = ({ table, phase, since }) => table === first && phase === 'verified' && Date.parse(since) > askedMs;
+  await operator.until('the new copy', (status) => status.tables.some(isNewCopy));
   await operator.run('retry', third);
   await operator.approve();
   await operator.until('the way forward', isOfferedFrom('old'));
