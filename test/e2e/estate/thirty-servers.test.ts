@@ -107,7 +107,7 @@ async function waitFor(bench: Bench, workflowId: string, what: string, is: (stat
 }
 
 /**
- * With one write pause. Until HBase has handed over the queue of a dead server (HB14), the run may
+ * Writes may pause only once. Until HBase has handed over the queue of a dead server (HB14), the run may
  * refuse an approval before it pauses any write. Its operator then approves again.
  */
 async function cutOver(bench: Bench, workflowId: string): Promise<void> {
