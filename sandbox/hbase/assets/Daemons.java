@@ -60,7 +60,7 @@ public class Daemons {
       case "namenode": return Hdfs.startNameNode(conf, role.length > 1 ? role[1] : null);
       case "datanode": return Hdfs.startDataNode(conf);
       case "zookeeper": return startZooKeeper();
-      case "master": return startHBase("org.apache.hadoop.hbase.master.HMaster", conf);
+      case "master": return startHBase("org.apache.hadoop.hbase.master.HMaster", withMasterHandlers(conf));
       case "regionserver": return startHBase(REGION_SERVER, withPorts(conf, role));
       case "resourcemanager":
         return startYarn("org.apache.hadoop.yarn.server.resourcemanager.ResourceManager", conf);
@@ -72,6 +72,12 @@ public class Daemons {
   private static Configuration readConf() {
     Configuration conf = HBaseConfiguration.create();
     conf.addResource("hdfs-site.xml");
+    return conf;
+  }
+
+  /** HBase never reads its own key for the master's handlers. A master takes the region servers' number. */
+  private static Configuration withMasterHandlers(Configuration conf) {
+    conf.set("hbase.regionserver.handler.count", conf.get("hbase.master.handler.count"));
     return conf;
   }
 
