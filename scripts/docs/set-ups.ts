@@ -68,10 +68,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
       files: [...own('estate/whole-cluster'), ...shared('migrate/follow-other-peers', 'migrate/custom-endpoint')],
     },
     {
-      title:
-        '30 servers, 80 tables and 3,000 regions in four waves, through a rolling restart and a killed server; a backup and a restore of all',
+      title: '30 servers, 80 tables and 3,000 regions in four waves, through a rolling restart and a killed server',
       files: own('estate/thirty-servers'),
     },
+    { title: 'A backup of those 80 tables, and their restore on 10 servers', files: own('estate/thirty-backed-up') },
     {
       title:
         'Printed shell lines for peers on HBase 1.2 and 1.4 (in a stand-in for the shell), 2.0 and 2.6 (in the shell of 2.4.17); those for tables, quotas and grants on 2.6',

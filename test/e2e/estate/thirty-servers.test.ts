@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ESTATE_NAMESPACES, listEstateTables } from '../../../sandbox/estate-tables.ts';
+import { ESTATE_NAMESPACES } from '../../../sandbox/estate-tables.ts';
 import { getClusterFolders, readClusterState } from '../../../sandbox/hbase/cluster-state.ts';
 import type { StartedHBaseCluster } from '../../../sandbox/hbase/started-cluster.ts';
 import { startSandbox } from '../../../sandbox/index.ts';
@@ -9,19 +9,18 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { tellCutover } from '../bound/waves.ts';
 import { listAborts, listTraces, REDIRECTED } from '../hold/traces.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
-import { BACKUP_ROOT, type Bench, openBench, runWorkflow, waitForStatus } from '../support.ts';
+import { type Bench, openBench, waitForStatus } from '../support.ts';
+import { readDigests, TABLES } from './all-tables.ts';
 
-const TABLES = ESTATE_NAMESPACES.flatMap((namespace) => listEstateTables(namespace).map(({ name }) => name));
 /** Each wave has a table in use. The clients of both lines know only the source. */
 const IN_USE = { old: ['shop:t00', 'billing:t04', 'logs:t02'], new: ['billing:t19', 'crm:t01'] };
 const QUIET = TABLES.filter((table) => ![...IN_USE.old, ...IN_USE.new].includes(table));
-const RESTORED = '_restored';
 const MAX_APPROVALS = 3;
 /** Forty servers share this machine's cores, so its speed decides the pause. `test/e2e/bound` has the default bound. */
 const CUTOVER = { ...REDIRECTED.cutover, maxWritePause: '60s' };
 
 test(
-  'thirty servers move in four waves, through a rolling restart and a killed server, and all tables are backed up and restored',
+  'thirty servers move in four waves, through a rolling restart and a killed server',
   { timeout: 3 * 3_600_000 },
   async () => {
     await using sandbox = await startSandbox({ like: 'estate', pinnedTemporal: true });
@@ -68,17 +67,6 @@ test(
     expect(await readDigests(onNew, QUIET)).toEqual(loaded);
     for (const namespace of ESTATE_NAMESPACES) await endRedirect(bench, `migrate-${namespace}`);
     for (const shell of [onOld, onNew]) expect(await listTraces(shell, [...TABLES, 'hbase:meta'])).toEqual([]);
-
-    const place = { cluster: 'new', root: BACKUP_ROOT, set: 'estate' };
-    await runWorkflow(bench, 'backUpTables', { ...place, tables: ['*:*'] });
-    log('backed up');
-    await runWorkflow(bench, 'restoreTables', { ...place, as: { suffix: RESTORED } });
-    log('restored');
-    expect(await readDigests(onNew, TABLES, RESTORED)).toEqual(await readDigests(onNew, TABLES));
-    expect([await older.check('new', RESTORED), await newer.check('new', RESTORED)]).toMatchObject([
-      UNHARMED,
-      UNHARMED,
-    ]);
     // A stopped server's threads stay in the shared JVM, and one that wakes up without ZooKeeper logs an abort.
     const aborts = (await listAborts(sandbox)).filter((line) => !stopped.some((name) => line.includes(`${name}:`)));
     expect([await bench.findNewLeaks(), aborts]).toEqual([[], []]);
@@ -87,12 +75,6 @@ test(
 
 function log(text: string): void {
   console.log(`${new Date().toISOString()} ${text}`);
-}
-
-async function readDigests(shell: PlainClient, tables: string[], suffix = ''): Promise<Record<string, string>> {
-  const digests: Record<string, string> = {};
-  for (const table of tables) digests[table] = await shell.run(`digest_cells '${table}${suffix}'`);
-  return digests;
 }
 
 async function startWave(bench: Bench, namespace: string): Promise<string> {

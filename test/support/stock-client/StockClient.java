@@ -19,8 +19,7 @@ import org.apache.hbase.thirdparty.com.google.gson.Gson;
 /**
  * An application that knows one cluster, has HBase's default retries, and repeats nothing itself. It shares no code with the product.
  * Arguments: cluster key, tables with commas between them, name, pause in ms. A table needs the family "a". It answers each line of its
- * input with JSON: "report", and "check CLUSTER_KEY [SUFFIX]", which ends the work and reads all of it from that cluster, where the
- * names of the tables have that suffix.
+ * input with JSON: "report", and "check CLUSTER_KEY", which ends the work and reads all of it from that cluster.
  */
 public final class StockClient {
   private static final byte[] FAMILY = Bytes.toBytes("a");
@@ -46,7 +45,7 @@ public final class StockClient {
     workers.forEach(Thread::start);
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = input.readLine()) != null;) {
-      if (line.startsWith("check ")) check(line.substring(6).split(" "));
+      if (line.startsWith("check ")) check(line.substring(6));
       Map<String, Object> report = new HashMap<>();
       report.put("errors", errors);
       report.put("wrong", wrong);
@@ -71,12 +70,11 @@ public final class StockClient {
     return conf;
   }
 
-  private static void check(String[] keyAndSuffix) throws Exception {
+  private static void check(String clusterKey) throws Exception {
     isStopped = true;
     for (Worker worker : workers) worker.join();
-    String suffix = keyAndSuffix.length > 1 ? keyAndSuffix[1] : "";
-    try (Connection direct = ConnectionFactory.createConnection(configure(keyAndSuffix[0]))) {
-      for (Worker worker : workers) worker.check(direct.getTable(TableName.valueOf(worker.sync.getName() + suffix)));
+    try (Connection direct = ConnectionFactory.createConnection(configure(clusterKey))) {
+      for (Worker worker : workers) worker.check(direct.getTable(worker.sync.getName()));
     }
   }
 

@@ -90,8 +90,8 @@ export async function startStockClient(sandbox: SandboxDescription, options: Cli
     waitForProgress,
     /** Those that had ended at the last `waitForProgress`. */
     slowCalls,
-    /** Stops it, and reads all that it has written directly from this cluster, where the tables' names have `suffix`. */
-    check: (cluster: Cluster, suffix = '') => ask(`check ${clusters[cluster].clusterKey} ${suffix}`),
+    /** Stops it, and reads all that it has written directly from this cluster. */
+    check: (cluster: Cluster) => ask(`check ${clusters[cluster].clusterKey}`),
     async [Symbol.asyncDispose]() {
       child.kill();
       await closed;
