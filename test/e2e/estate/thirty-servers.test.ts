@@ -18,6 +18,14 @@ const QUIET = TABLES.filter((table) => ![...IN_USE.old, ...IN_USE.new].includes(
 const MAX_APPROVALS = 3;
 /** Forty servers share this machine's cores, so its speed decides the pause. `test/e2e/bound` has the default bound. */
 const CUTOVER = { ...REDIRECTED.cutover, maxWritePause: '60s' };
+/**
+ * On shared cores, a server may need more than a default client's 60 s to close its regions, also those of tables that
+ * no run has touched. So these clients wait five minutes. Those of `test/e2e/hold` have the defaults.
+ */
+const CLIENT = {
+  pauseMs: 2_000,
+  settings: { 'hbase.client.scanner.timeout.period': 300_000, 'hbase.client.retries.number': 25 },
+};
 
 test(
   'thirty servers move in four waves, through a rolling restart and a killed server',
@@ -29,9 +37,8 @@ test(
     await using bench = await openBench(sandbox.description, 'thirty');
     expect(await onOld.run('plain_admin.isBalancerEnabled')).toBe('true');
     const loaded = await readDigests(onOld, QUIET);
-    await using older = await startStockClient(bench.sandbox, { table: IN_USE.old.join(), pauseMs: 2_000 });
-    const withNewJars = { table: IN_USE.new.join(), jarsOf: 'new' as const, pauseMs: 2_000 };
-    await using newer = await startStockClient(bench.sandbox, withNewJars);
+    await using older = await startStockClient(bench.sandbox, { ...CLIENT, table: IN_USE.old.join() });
+    await using newer = await startStockClient(bench.sandbox, { ...CLIENT, table: IN_USE.new.join(), jarsOf: 'new' });
     const expectUnharmed = async (after: string) => {
       const reports = await Promise.all([older.waitForProgress(), newer.waitForProgress()]);
       log(`longest calls until after ${after}: ${reports.map((one) => one.longestCallMs).join(' and ')} ms`);

@@ -18,8 +18,8 @@ import org.apache.hbase.thirdparty.com.google.gson.Gson;
 
 /**
  * An application that knows one cluster, has HBase's default retries, and repeats nothing itself. It shares no code with the product.
- * Arguments: cluster key, tables with commas between them, name, pause in ms. A table needs the family "a". It answers each line of its
- * input with JSON: "report", and "check CLUSTER_KEY", which ends the work and reads all of it from that cluster.
+ * Arguments: cluster key, tables with commas between them, name, pause in ms, and any settings as KEY=VALUE. A table needs the family "a".
+ * It answers each line of its input with JSON: "report", and "check CLUSTER_KEY", which ends the work and reads all of it from that cluster.
  */
 public final class StockClient {
   private static final byte[] FAMILY = Bytes.toBytes("a");
@@ -31,11 +31,13 @@ public final class StockClient {
   private static final List<Worker> workers = new ArrayList<>();
   private static final AtomicLong longestCallMs = new AtomicLong();
   private static final List<Object> slowCalls = new ArrayList<>();
+  private static final List<String[]> settings = new ArrayList<>();
   private static volatile boolean isStopped;
   private static Connection blocking;
   private static AsyncConnection nonBlocking;
 
   public static void main(String[] args) throws Exception {
+    for (int at = 4; at < args.length; at++) settings.add(args[at].split("=", 2));
     blocking = ConnectionFactory.createConnection(configure(args[0]));
     nonBlocking = ConnectionFactory.createAsyncConnection(configure(args[0])).get();
     for (String table : args[1].split(","))
@@ -64,6 +66,7 @@ public final class StockClient {
   private static Configuration configure(String clusterKey) throws Exception {
     Configuration conf = HBaseConfiguration.createClusterConf(HBaseConfiguration.create(), clusterKey);
     conf.setInt("hbase.client.retries.number", 15);
+    for (String[] setting : settings) conf.set(setting[0], setting[1]);
     if (conf.get("sandbox.writer.principal") == null) return conf;
     conf.set("hbase.client.keytab.principal", conf.get("sandbox.writer.principal"));
     conf.set("hbase.client.keytab.file", conf.get("sandbox.writer.keytab"));

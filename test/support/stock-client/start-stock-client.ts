@@ -34,6 +34,8 @@ interface ClientOptions {
   /** Each client of a table needs its own. @default `jarsOf` */
   name?: string;
   pauseMs?: number;
+  /** Keys of HBase's client that differ from their defaults. */
+  settings?: Record<string, number>;
 }
 
 export const UNHARMED = { errors: [], wrong: [] };
@@ -45,9 +47,10 @@ export function toCreate(table: string, regions: number, versions = 3): string {
 
 /** Runs StockClient.java, which knows only `old`, and resolves when each kind of call has succeeded. */
 export async function startStockClient(sandbox: SandboxDescription, options: ClientOptions) {
-  const { table, jarsOf = 'old', name = jarsOf, pauseMs = 400 } = options;
+  const { table, jarsOf = 'old', name = jarsOf, pauseMs = 400, settings = {} } = options;
   const { clusters } = sandbox;
-  const args = ['StockClient', clusters.old.clusterKey, table, name, String(pauseMs)];
+  const pairs = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
+  const args = ['StockClient', clusters.old.clusterKey, table, name, String(pauseMs), ...pairs];
   const env = { ...process.env, HBASE_CLASSPATH: await compileClients(sandbox) };
   const child = spawn(path.join(clusters[jarsOf].binDir, 'hbase'), args, { env });
   const closed = once(child, 'close');
