@@ -123,7 +123,7 @@ function launch(sshd: string, { folder, configFile }: { folder: string; configFi
 async function endWithSessions(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise((resolve) => child.once('exit', resolve));
-  for (const pid of [...childrenOf(child.pid), child.pid]) signal(pid, 'SIGTERM');
+  for (const pid of [...childrenOf(child.pid), child.pid]) signalIfAlive(pid, 'SIGTERM');
   await ended;
 }
 
@@ -135,7 +135,7 @@ export function childrenOf(pid: number): number[] {
   return text.trim().split(/\s+/).filter(Boolean).map(Number);
 }
 
-function signal(pid: number, name: NodeJS.Signals): void {
+export function signalIfAlive(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch (error) {

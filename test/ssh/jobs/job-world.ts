@@ -9,7 +9,7 @@ import { createJobs, type JobsOptions } from '../../../activities/jobs/remote-jo
 import { createConnectionPool } from '../../../activities/ssh/connection-pool.ts';
 import { createGateway } from '../../../activities/ssh/gateway.ts';
 import { createMemoryFiles } from '../../support/memory-files.ts';
-import { clusterOn, startTestSshd, type TestSshd } from '../../support/sshd.ts';
+import { clusterOn, signalIfAlive, startTestSshd, type TestSshd } from '../../support/sshd.ts';
 import { tell } from '../../support/tell.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -50,7 +50,7 @@ export async function startJobWorld(shell = '/bin/sh'): Promise<JobWorld> {
       ...options,
     });
   };
-  onTestFinished(() => killAll(sshd.folder));
+  onTestFinished(() => killAll(workDir));
   return { sshd, files, bootFile, workDir, newJobs };
 }
 
@@ -88,12 +88,7 @@ function isNoSearch(pid: number): boolean {
   }
 }
 
-function killAll(folder: string): void {
-  for (const pid of processesOf(`${folder}/work dir`)) {
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
-  }
+/** Kills the processes of the gateway's work folder. A short one, such as a `sleep`, may end before its turn. */
+export function killAll(workDir: string): void {
+  for (const pid of processesOf(workDir)) signalIfAlive(pid, 'SIGKILL');
 }

@@ -5,7 +5,7 @@ import { toJobTag } from '../../../activities/jobs/job-tag.ts';
 import type { JobState } from '../../../activities/jobs/jobs.ts';
 import { startTcpProxy } from '../../support/tcp-proxy.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { processesOf, processIds, shellJob, startJobWorld, waitForPhase, type JobWorld } from './job-world.ts';
+import { killAll, processesOf, processIds, shellJob, startJobWorld, waitForPhase, type JobWorld } from './job-world.ts';
 
 const KEY = 'run000001/export/t1/1';
 const lines = (file: string): string[] =>
@@ -131,9 +131,11 @@ test('job: is lost after a reboot of the host', async () => {
   const jobs = world.newJobs();
   const job = shellJob(waitingJob(world));
   await jobs.ensure(job);
+  await waitUntil('it has started', () => lines(startsOf(world)).length > 0);
   writeFileSync(world.bootFile, 'boot-2\n');
-  // The processes of before the boot are not there any more.
-  for (const pid of processesOf(world.workDir)) process.kill(pid, 'SIGKILL');
+  // A reboot ends every process. The supervisor goes first, or it would write down the job's exit code.
+  process.kill(processIds(world).supervisor, 'SIGKILL');
+  killAll(world.workDir);
   expect(await waitForPhase(jobs, job, 'lost')).toMatchObject({ key: KEY });
   expect(await jobs.ensure(job)).toMatchObject({ phase: 'lost' });
   expect(lines(startsOf(world))).toHaveLength(1);
