@@ -3,9 +3,9 @@ module TemporalHBase
   class Digests
     CACHING = 1000
     MAX_RANGE_ROWS = 20_000
-    MOST_EXACT = 2**53 - 1
+    MAX_EXACT = 2**53 - 1
     # As a bound: no cell of the family is read.
-    WHOLE_FAMILY = MOST_EXACT
+    WHOLE_FAMILY = MAX_EXACT
 
     def initialize(cluster)
       @cluster = cluster
@@ -67,7 +67,7 @@ module TemporalHBase
 
     # The largest number that JSON carries exactly means: no end. Clients may stamp by nanoseconds.
     def upper_end(to_ms)
-      to_ms >= MOST_EXACT ? java.lang.Long::MAX_VALUE : to_ms
+      to_ms >= MAX_EXACT ? java.lang.Long::MAX_VALUE : to_ms
     end
 
     def digest_keys(request)

@@ -4,7 +4,7 @@ module TemporalHBase
     LOADER = 'org.apache.hadoop.hbase.tool.BulkLoadHFiles'
     LOADER_OF_2_0 = 'org.apache.hadoop.hbase.tool.LoadIncrementalHFiles'
     # The target may have fewer regions than the source, so that one of them gets more files than the default of 32.
-    MOST_FILES = 'hbase.mapreduce.bulkload.max.hfiles.perRegion.perFamily'
+    MAX_FILES_KEY = 'hbase.mapreduce.bulkload.max.hfiles.perRegion.perFamily'
 
     def initialize(cluster, wals)
       @cluster = cluster
@@ -27,7 +27,7 @@ module TemporalHBase
     # HBase splits a file that spans regions, and moves the files out of the folder.
     def load_files(request)
       conf = HB::HBaseConfiguration.create(@cluster.conf)
-      conf.setInt(MOST_FILES, java.lang.Integer::MAX_VALUE)
+      conf.setInt(MAX_FILES_KEY, java.lang.Integer::MAX_VALUE)
       conf.set('create.table', 'no')
       folder = HadoopFs::Path.new(request.fetch('folder'))
       folder = folder.getFileSystem(conf).makeQualified(folder)

@@ -12,7 +12,7 @@ module TemporalHBase
     RENEWED_AT = 0.5
     # What Kerberos allows if `krb5.conf` names nothing else. Beyond it a server refuses each ticket, and HBase's client tries
     # again for long.
-    MOST_SKEW_SECONDS = 300
+    MAX_SKEW_SECONDS = 300
     # Where HBase looks for the login to ZooKeeper.
     ZOOKEEPER = %w[hbase.zookeeper.client.keytab.file hbase.zookeeper.client.kerberos.principal]
 
@@ -132,7 +132,7 @@ module TemporalHBase
     def most_skew_seconds
       file = java.lang.System.getProperty('java.security.krb5.conf') || '/etc/krb5.conf'
       named = File.readable?(file) && File.read(file)[/^\s*clockskew\s*=\s*(\d+)\s*$/, 1]
-      named ? named.to_i : MOST_SKEW_SECONDS
+      named ? named.to_i : MAX_SKEW_SECONDS
     end
 
     # Hadoop shows its tickets to no one.

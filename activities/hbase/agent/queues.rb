@@ -3,7 +3,7 @@ module TemporalHBase
   # cannot be read raises: an empty answer would pass for "drained" (H2).
   class Queues
     QUEUE_TABLE = 'org.apache.hadoop.hbase.replication.TableReplicationQueueStorage'
-    MOST_OLD_SIZES = 200_000
+    MAX_OLD_SIZES = 200_000
 
     def initialize(cluster, wals)
       @cluster = cluster
@@ -105,7 +105,7 @@ module TemporalHBase
 
     # The watch asks every few seconds, and a way back holds days of WALs. A WAL in oldWALs keeps its size.
     def old_sizes(names)
-      @old_sizes.clear if @old_sizes.size > MOST_OLD_SIZES
+      @old_sizes.clear if @old_sizes.size > MAX_OLD_SIZES
       sizes = names.inject({}) { |map, name| map.update(name => @old_sizes.get(name)) }
       @wals.find_old(names.reject { |name| sizes[name] }).each do |status|
         @old_sizes.put(status.getPath.getName, sizes[status.getPath.getName] = status.getLen)

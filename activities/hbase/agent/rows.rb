@@ -3,7 +3,7 @@ module TemporalHBase
   class Rows
     # The cells of one row, which travel to the worker and back in one message.
     class Versions
-      MOST_BYTES = 32 << 20
+      MAX_BYTES = 32 << 20
       # A reply ends with the rows that bring it above this size.
       ENOUGH_BYTES = 1 << 20
       attr_reader :found, :bytes
@@ -17,8 +17,8 @@ module TemporalHBase
 
       def add(part)
         @bytes += HBClient::Result.getTotalSizeOfCells(part)
-        if @bytes > MOST_BYTES
-          raise Refusal.new('not-offered', "a row of #{@table} has more than #{MOST_BYTES >> 20} MB, and #{@remedy}")
+        if @bytes > MAX_BYTES
+          raise Refusal.new('not-offered', "a row of #{@table} has more than #{MAX_BYTES >> 20} MB, and #{@remedy}")
         end
         part.rawCells.each do |cell|
           @found << { 'family' => HBUtil::Bytes.toString(HB::CellUtil.cloneFamily(cell)),

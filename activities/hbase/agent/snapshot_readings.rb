@@ -109,7 +109,7 @@ module TemporalHBase
 
   # One restored snapshot and the scanners that stand in the middle of it, each waiting for its next page.
   class SnapshotReading
-    MOST_WAITING = 8
+    MAX_WAITING = 8
 
     attr_reader :folder
 
@@ -181,7 +181,7 @@ module TemporalHBase
     def keep(place, rows)
       @lock.synchronize do
         left = [@waiting.delete(place)]
-        left << @waiting.delete(@waiting.keys.first) if @waiting.size >= MOST_WAITING
+        left << @waiting.delete(@waiting.keys.first) if @waiting.size >= MAX_WAITING
         @waiting[place] = rows
         left.compact.each { |other| other.close }
       end

@@ -3,7 +3,7 @@ module TemporalHBase
   class Surroundings
     CONNECT_TIMEOUT_MS = 3000
     # A source that has shipped nothing yet reports the largest number there is.
-    LONGEST_LAG_MS = 31_536_000_000
+    MAX_LAG_MS = 31_536_000_000
     CHECKER = 'org.apache.hadoop.hbase.util.TableDescriptorChecker'
     # Codecs, keys and classes of the servers, which a gateway need not have.
     OF_SERVERS = ['hbase.master.check.compression', 'hbase.master.check.encryption']
@@ -235,7 +235,7 @@ module TemporalHBase
     def lags(server, load)
       load.getReplicationLoadSourceList.map do |source|
         { 'server' => server, 'peer' => source.getPeerID.split('-')[0],
-          'lagMs' => [source.getReplicationLag, LONGEST_LAG_MS].min, 'queuedWals' => source.getSizeOfLogQueue }
+          'lagMs' => [source.getReplicationLag, MAX_LAG_MS].min, 'queuedWals' => source.getSizeOfLogQueue }
       end
     end
 

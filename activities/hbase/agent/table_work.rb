@@ -7,10 +7,10 @@ module TemporalHBase
     POLL_SECONDS = 0.1
     FENCE_POLL_SECONDS = 0.5
     # The master answers when a change gets its turn, and a snapshot that never ends may have come before it.
-    PATIENCE_SECONDS = 5
+    ANSWER_TIMEOUT_SECONDS = 5
     # Less than a request is valid for.
     OTHERS_MS = 20_000
-    MOST_SNAPSHOT_STEPS = 30
+    MAX_SNAPSHOT_STEPS = 30
     DENIED = 'org.apache.hadoop.hbase.security.AccessDeniedException'
 
     def initialize(cluster, tables)
@@ -123,7 +123,7 @@ module TemporalHBase
     end
 
     def patiently(&work)
-      @cluster.fan_out.submit(&work).get(PATIENCE_SECONDS, java.util.concurrent.TimeUnit::SECONDS)
+      @cluster.fan_out.submit(&work).get(ANSWER_TIMEOUT_SECONDS, java.util.concurrent.TimeUnit::SECONDS)
     rescue Java::JavaUtilConcurrent::TimeoutException
       nil
     end
@@ -139,7 +139,7 @@ module TemporalHBase
     def submit_shared(table, read_only, mark_path)
       line = Descriptors::Modern
       descriptor = @cluster.admin { |admin| line.changed(line.read(admin, table), 'readOnly' => read_only) }
-      yield lambda { SharedAlter.new(@cluster.connection, mark_path).attempt(descriptor, PATIENCE_SECONDS * 1000) }
+      yield lambda { SharedAlter.new(@cluster.connection, mark_path).attempt(descriptor, ANSWER_TIMEOUT_SECONDS * 1000) }
     end
 
     # A master remembers for a quarter of an hour what has ended (HB104), and the client makes JSON of all of it: seconds for
@@ -166,7 +166,7 @@ module TemporalHBase
     # time share one reading. That reading begins after they have asked, so it is as fresh as one of their own.
     class SharedReading
       REST_FACTOR = 4
-      MOST_REST_MS = 2000
+      MAX_REST_MS = 2000
 
       def initialize
         @lock = Mutex.new
@@ -190,7 +190,7 @@ module TemporalHBase
             started_ms = TemporalHBase.monotonic_ms
             @answer = [yield]
             ended_ms = TemporalHBase.monotonic_ms
-            @rested_ms = ended_ms + [REST_FACTOR * (ended_ms - started_ms), MOST_REST_MS].min
+            @rested_ms = ended_ms + [REST_FACTOR * (ended_ms - started_ms), MAX_REST_MS].min
           end
           @answer
         end
@@ -249,7 +249,7 @@ module TemporalHBase
 
       # The procedures of this snapshot that have taken more steps than a snapshot has.
       def looping_snapshots(name)
-        own = @procedures.select { |p| p['className'].to_s =~ /\.SnapshotProcedure\z/ && (p['stackId'] || []).size > MOST_SNAPSHOT_STEPS }
+        own = @procedures.select { |p| p['className'].to_s =~ /\.SnapshotProcedure\z/ && (p['stackId'] || []).size > MAX_SNAPSHOT_STEPS }
         own.select { |p| messages(p).any? { |m| m['snapshot'] && m['snapshot']['name'] == name } }.map { |p| p['procId'].to_i }
       end
 

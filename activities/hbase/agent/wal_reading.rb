@@ -2,9 +2,9 @@ module TemporalHBase
   # Remembers the most recently used of many things. Forgetting all at once would make every look of a large cluster read
   # everything again.
   class RecentlyUsed
-    MOST = 100_000
+    MAX_ENTRIES = 100_000
 
-    def initialize(most = MOST)
+    def initialize(most = MAX_ENTRIES)
       @most = most
       @lock = Mutex.new
       # In the order of use, oldest first.

@@ -2,7 +2,7 @@ module TemporalHBase
   # Which rows the entries of a WAL touch, by the time of the write: a delete of one version carries the time of the cell
   # that it deletes, and clients set times as they like, so a scan by the times of cells does not see them all.
   class WalRows
-    MOST_WAITING = 16
+    MAX_WAITING = 16
 
     def initialize(cluster)
       @cluster = cluster
@@ -37,7 +37,7 @@ module TemporalHBase
     # The one that has waited longest makes room, and is opened again if it is wanted after all.
     def keep(request, reading)
       left = @lock.synchronize do
-        oldest = @waiting.size >= MOST_WAITING ? @waiting.delete(@waiting.keys.first) : nil
+        oldest = @waiting.size >= MAX_WAITING ? @waiting.delete(@waiting.keys.first) : nil
         same = @waiting.delete(place(request, reading.entries))
         @waiting[place(request, reading.entries)] = reading
         [oldest, same].compact

@@ -6,8 +6,8 @@ require 'java'
 
 module JobRunner
   # A local job does all its work in this JVM. One on YARN only waits here: as many as a run may copy tables at once.
-  MOST_LOCAL = 4
-  MOST_ON_YARN = 64
+  MAX_LOCAL = 4
+  MAX_ON_YARN = 64
   TICK_SECONDS = 0.1
   # Threads that serve all jobs of the JVM: an interrupt would hurt the others.
   SHARED_THREADS = /\AIPC |LeaseRenewer|StatisticsDataReferenceCleaner|SendThread|EventThread|Timer|RpcClient|netty/i
@@ -174,7 +174,7 @@ module JobRunner
     end
 
     def most_at_once
-      @most_at_once ||= JobRunner.local?(org.apache.hadoop.hbase.HBaseConfiguration.create) ? MOST_LOCAL : MOST_ON_YARN
+      @most_at_once ||= JobRunner.local?(org.apache.hadoop.hbase.HBaseConfiguration.create) ? MAX_LOCAL : MAX_ON_YARN
     end
 
     def begin_job(entry)

@@ -10,16 +10,16 @@ import java.util.Base64;
  */
 public final class RowSketch {
   private static final int PARTS = 4;
-  private static final int MOST_SLOTS = 16_384;
+  private static final int MAX_SLOTS = 16_384;
   /** Fewer slots would often fail to separate even a few rows. */
   private static final int FEWEST_SLOTS = 32;
   /** About one row in a hundred may differ. With more, a scan of the range costs less than reading them by their keys. */
   private static final int ROWS_PER_SLOT = 200;
   /** The agent reads files of 16 MB at most, and keys may be long. */
-  private static final int MOST_BYTES = 6 << 20;
+  private static final int MAX_BYTES = 6 << 20;
   private static final int DIGEST_BYTES = 16;
 
-  private byte[][][] parts = new byte[PARTS][MOST_SLOTS][0];
+  private byte[][][] parts = new byte[PARTS][MAX_SLOTS][0];
   private long bytes;
   private long rows;
 
@@ -30,7 +30,7 @@ public final class RowSketch {
     entry.putInt(0, toChecksum(entry.array()));
     for (int part = 0; part < PARTS; part++) xor(parts[part], entry.getInt(Integer.BYTES * (1 + part)), entry.array());
     rows += 1;
-    while (bytes > MOST_BYTES) fold();
+    while (bytes > MAX_BYTES) fold();
   }
 
   String tell() {

@@ -18,7 +18,7 @@ import temporalhbase.WalEntries;
 /** What one page of a WAL says about one table. */
 final class TouchedTable {
   /** The largest number that JSON carries exactly. */
-  private static final long MOST_EXACT = (1L << 53) - 1;
+  private static final long MAX_EXACT = (1L << 53) - 1;
 
   private final Set<ByteBuffer> rows = new HashSet<>();
   /** The latest timestamp of each row that has a cell from the future. */
@@ -47,7 +47,7 @@ final class TouchedTable {
   }
 
   void addFutureRow(Cell cell) {
-    futureRows.merge(ByteBuffer.wrap(CellUtil.cloneRow(cell)), Math.min(cell.getTimestamp(), MOST_EXACT), Math::max);
+    futureRows.merge(ByteBuffer.wrap(CellUtil.cloneRow(cell)), Math.min(cell.getTimestamp(), MAX_EXACT), Math::max);
   }
 
   void addExpiringRow(Cell cell, long expiresMs) {

@@ -13,8 +13,8 @@ import temporalhbase.TaskMapper;
  */
 public final class WalSummaries extends TaskMapper {
   private static final int WORDS_OF_WAL = 4;
-  private static final int MOST_ROWS = 100_000;
-  private static final int MOST_CHARS = 8 << 20;
+  private static final int MAX_ROWS = 100_000;
+  private static final int MAX_CHARS = 8 << 20;
 
   @Override
   protected void run(String name, String[] words, Writer out, Context context) throws IOException {
@@ -23,8 +23,8 @@ public final class WalSummaries extends TaskMapper {
     for (int at = 0; at < words.length; at += WORDS_OF_WAL) {
       try (WalRows reading = open(conf, words[at + 1], Long.parseLong(words[at + 2]))) {
         CellOrder order = askForOrder(reading, conf, Long.parseLong(words[at + 3]), tail);
-        String page = reading.read(MOST_ROWS, context);
-        if (!reading.hasMore() && page.length() <= MOST_CHARS) publish(words[at], page, context);
+        String page = reading.read(MAX_ROWS, context);
+        if (!reading.hasMore() && page.length() <= MAX_CHARS) publish(words[at], page, context);
         tail = order == null || reading.hasMore() ? null : order.tellTail();
       }
     }
