@@ -31,6 +31,7 @@ const SHARED = [
   'fences',
   'holds',
   'looping_snapshots',
+  'late_snapshots',
   'snapshots',
   'manifests',
   'storage_classes',

@@ -317,9 +317,7 @@ const QUICK: Properties = {
   // Unreferenced WALs and HFiles are deleted within seconds, so a test that needs one must retain it, as in production.
   'hbase.master.cleaner.interval': 5000,
   'hbase.master.logcleaner.ttl': 5000,
-  // The 2.4 master can miss that a snapshot has released its lock: `LockProcedure` checks for the release and then
-  // suspends itself, and a release in between does not wake it. The snapshot then waits for this timeout, whose default
-  // is 10 minutes.
+  // A snapshot on 2.4 sometimes waits for this timeout, whose default is 10 minutes (HB261).
   'hbase.master.procedure.local.master.locks.timeout.ms': 20_000,
 };
 

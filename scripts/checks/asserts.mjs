@@ -35,6 +35,7 @@ const BY_THE_CLOCK = {
   'test/support/plain-context.ts': 'is the clock of a step outside of Temporal',
   'test/support/tcp-proxy.ts': 'is a slow network',
   'test/e2e/hbase/wal-rows-tests.ts': 'looks again and again; on the model by its clock',
+  'test/e2e/hbase/late-snapshot.test.ts': "outlasts a time limit of HBase's client",
   'test/support/keep-looking.ts': 'looks again and again until it is stopped',
   'test/e2e/migrate/beside-other-peers.test.ts': 'is the pace of a writer',
   'test/e2e/faults/dying-worker.ts': 'kills itself in the middle of a long step',

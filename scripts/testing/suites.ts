@@ -40,7 +40,7 @@ const BACKUPS_IN_BUCKET = e2e('backup/{backup-restore,export-import,point-in-tim
 /** These files start clusters of their own, or need none, so the shared pair is not started for them. */
 const OWN_SANDBOX: Record<string, string[]> = {
   'hbase-1': e2e('hbase/line-*', 'migrate/{from-1.*,beside-other-peers-1.7}'),
-  'hbase-2': e2e('migrate/{from-2.*,unusual-*-2.6}', 'hbase/refusal-classes'),
+  'hbase-2': e2e('migrate/{from-2.*,unusual-*-2.6}', 'hbase/{refusal-classes,late-snapshot}'),
   shells: e2e('shells/*'),
   yarn: e2e('migrate/{on-yarn,compare-on-yarn}', 'backup/*-on-yarn', 'files/busy-table'),
   kerberos: e2e('migrate/{with-kerberos,two-realms,kerberos-from-1.7}'),

@@ -30,7 +30,9 @@ module TemporalHBase
         arguments = [request.fetch('name'), request.table, type(request['skipFlush'] ? :SKIPFLUSH : :FLUSH)]
         arguments << properties if ttl?(admin)
         was_held = held?(admin, request.table)
-        @looping.guard(request.fetch('name'), request.table) { request.change { admin.snapshot(*arguments) } }
+        @looping.guard(request.fetch('name'), request.table) do
+          request.change { LateSnapshots.await(admin) { admin.snapshot(*arguments) } }
+        end
         SnapshotSchemas.new(@cluster).remove_holds(request) if was_held || held?(admin, request.table)
       end
       nil
