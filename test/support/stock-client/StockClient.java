@@ -19,7 +19,8 @@ import org.apache.hbase.thirdparty.com.google.gson.Gson;
 /**
  * An application that knows one cluster, has HBase's default retries, and repeats nothing itself. It shares no code with the product.
  * Arguments: cluster key, tables with commas between them, name, pause in ms, and any settings as KEY=VALUE. A table needs the family "a".
- * It answers each line of its input with JSON: "report", and "check CLUSTER_KEY", which ends the work and reads all of it from that cluster.
+ * It answers each line of its input with JSON: "report"; "stacks", which adds where each thread is; and "check CLUSTER_KEY", which ends
+ * the work and reads all of it from that cluster.
  */
 public final class StockClient {
   private static final byte[] FAMILY = Bytes.toBytes("a");
@@ -52,6 +53,7 @@ public final class StockClient {
       report.put("errors", errors);
       report.put("wrong", wrong);
       report.put("rounds", workers.stream().map(worker -> worker.done).toArray());
+      if (line.equals("stacks")) report.put("stacks", workers.stream().map(Worker::formatStack).toArray());
       report.put("longestCallMs", longestCallMs.getAndSet(0));
       synchronized (slowCalls) {
         report.put("slowCalls", new ArrayList<>(slowCalls));
@@ -110,6 +112,12 @@ public final class StockClient {
       } catch (Exception error) {
         errors.add(getName() + " of " + sync.getName() + ": " + error);
       }
+    }
+
+    String formatStack() {
+      StringBuilder text = new StringBuilder(getName() + " of " + sync.getName());
+      for (StackTraceElement frame : getStackTrace()) text.append("\n    at ").append(frame);
+      return text.toString();
     }
 
     private void work() throws Exception {

@@ -17,6 +17,8 @@ export interface ClientReport {
   wrong: string[];
   rounds: number[];
   longestCallMs: number;
+  /** Where each thread is, in the order of `rounds`. Only the question `stacks` gets them. */
+  stacks?: string[];
 }
 
 /** A call that took at least 250 ms. */
@@ -78,12 +80,19 @@ export async function startStockClient(sandbox: SandboxDescription, options: Cli
   async function waitForProgress(): Promise<ClientReport> {
     const before = await ask('report');
     let last = before;
+    const isBehind = (_: unknown, at: number) => last.rounds[at]! < before.rounds[at]! + 2;
     const hasAdvanced = async () => {
       last = await ask('report');
       if (last.errors.length > 0) throw new Error(last.errors.join('\n'));
-      return last.rounds.every((rounds, at) => rounds >= before.rounds[at]! + 2);
+      return !last.rounds.some(isBehind);
     };
-    await waitUntil(`the client of ${table} has made further calls`, hasAdvanced, 180_000);
+    try {
+      await waitUntil(`the client of ${table} has made further calls`, hasAdvanced, 180_000);
+    } catch (error) {
+      const { stacks = [] } = await ask('stacks');
+      console.error(['These threads are behind:', ...stacks.filter(isBehind), 'Its log ends with:', log].join('\n'));
+      throw error;
+    }
     longestCallMs = 0;
     return last;
   }
