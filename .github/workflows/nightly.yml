@@ -57,3 +57,9 @@ jobs:
           name: results-${{ matrix.shard }}
           path: report/results.jsonl
           if-no-files-found: ignore
+      - uses: actions/upload-artifact@v4
+        if: ${{ failure() }}
+        with:
+          name: logs-${{ matrix.shard }}
+          path: report/logs
+          if-no-files-found: ignore

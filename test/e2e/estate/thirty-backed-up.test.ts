@@ -4,9 +4,11 @@ import { listAborts } from '../hold/traces.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { BACKUP_ROOT, openBench, runWorkflow } from '../support.ts';
 import { readDigests, TABLES } from './all-tables.ts';
+import { keepLogs } from './keep-logs.ts';
 
 test('all tables of thirty servers are backed up, and restored on ten others', { timeout: 2 * 3_600_000 }, async () => {
   await using sandbox = await startSandbox({ like: 'estate', pinnedTemporal: true });
+  await using _logs = keepLogs(sandbox, 'thirty-backed-up');
   await using onOld = openPlainClient(sandbox.clusters.old);
   await using onNew = openPlainClient(sandbox.clusters.new);
   await using bench = await openBench(sandbox.description, 'thirty');

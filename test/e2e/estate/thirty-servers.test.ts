@@ -11,6 +11,7 @@ import { listAborts, listTraces, REDIRECTED } from '../hold/traces.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
 import { type Bench, openBench, waitForStatus } from '../support.ts';
 import { readDigests, TABLES } from './all-tables.ts';
+import { keepLogs } from './keep-logs.ts';
 
 /** Each wave has a table in use. The clients of both lines know only the source. */
 const IN_USE = { old: ['shop:t00', 'billing:t04', 'logs:t02'], new: ['billing:t19', 'crm:t01'] };
@@ -32,6 +33,7 @@ test(
   { timeout: 3 * 3_600_000 },
   async () => {
     await using sandbox = await startSandbox({ like: 'estate', pinnedTemporal: true });
+    await using _logs = keepLogs(sandbox, 'thirty-servers');
     await using onOld = openPlainClient(sandbox.clusters.old);
     await using onNew = openPlainClient(sandbox.clusters.new);
     await using bench = await openBench(sandbox.description, 'thirty');
