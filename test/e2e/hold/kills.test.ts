@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { startSandbox } from '../../../sandbox/index.ts';
 import { createRandom } from '../../model/random.ts';
-import { startStockClient, toCreate } from '../../support/stock-client/start-stock-client.ts';
+import { startStockClient, toCreate, UNHARMED, withoutRepeats } from '../../support/stock-client/start-stock-client.ts';
 import { killAgents } from '../faults/session-programs.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { openBench, waitForStatus } from '../support.ts';
@@ -13,9 +13,6 @@ const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const VICTIMS = ['server of hbase:meta', 'worker', 'master', 'gateway', 'other server'] as const;
 const STEPS = ['guard', 'fence', 'drain', 'compare', 'confirm', 'mark', 'open', 'switch'];
 const TABLE = 'orders';
-
-/** A server that dies loses answers, and HBase's client then repeats a write that was applied. That loses nothing. */
-const REPEATED = /its check: 0|the cells of its rows/;
 
 test(
   `${CUTOVERS} cutovers back and forth, each with a kill, lose no write (SEED=${SEED})`,
@@ -68,9 +65,9 @@ test(
         : bench.hbase.startCutover(workflowId, { by: 'test' }));
     }
     const { source, moves = [] } = await bench.hbase.readStatus(workflowId);
-    const { errors, wrong } = await client.check(source as 'old' | 'new');
-    console.log(`${moves.length} moves; repeated: ${wrong.join('; ')}`);
-    expect([errors, wrong.filter((line) => !REPEATED.test(line)), await listAborts(sandbox)]).toEqual([[], [], []]);
+    const report = await client.check(source as 'old' | 'new');
+    console.log(`${moves.length} moves; repeated: ${report.wrong.join('; ')}`);
+    expect([withoutRepeats(report), await listAborts(sandbox)]).toEqual([UNHARMED, []]);
     expect(moves.length).toBeGreaterThanOrEqual(CUTOVERS / 3);
   },
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { startSandbox } from '../../../sandbox/index.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { startStockClient, toCreate, UNHARMED } from '../../support/stock-client/start-stock-client.ts';
+import { startStockClient, toCreate, UNHARMED, withoutRepeats } from '../../support/stock-client/start-stock-client.ts';
 import { runCli } from '../cli/run-cli.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { openBench, waitForStatus } from '../support.ts';
@@ -14,8 +14,6 @@ const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
 const MOVE_SECONDS = 10;
 /** A region gets a higher number each time it opens. */
 const READ_OPENINGS = `${JSON.stringify(TABLES)}.flat_map { |name| plain_connection.getRegionLocator(table_name(name)).getAllRegionLocations.map(&:getSeqNum) }.join(' ')`;
-/** A server that dies loses answers, and the client then repeats a write that was applied. */
-const REPEATED = /its check: 0|the cells of its rows/;
 
 test(
   'dying servers and a moving region only delay a hold, and no region of the target reopens under its clients',
@@ -78,8 +76,7 @@ test(
     expect([phase, leaks, await onNew.run(READ_OPENINGS)]).toEqual(['done', [], await openings]);
     const readScope = "plain_admin.getDescriptor(table_name('orders')).hasGlobalReplicationScope";
     expect([await onNew.run(`setting 'orders', '${PURGE_HOLD}'`), await onNew.run(readScope)]).toEqual(['', 'false']);
-    const { errors, wrong } = await client.check('new');
-    expect({ errors, wrong: wrong.filter((line) => !REPEATED.test(line)) }).toEqual(UNHARMED);
+    expect(withoutRepeats(await client.check('new'))).toEqual(UNHARMED);
 
     await onNew.run(...residues.filter(({ cluster }) => cluster === 'new').map(({ command }) => command));
     const before = (await openings).split(' ');

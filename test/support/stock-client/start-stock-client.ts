@@ -42,6 +42,11 @@ interface ClientOptions {
 
 export const UNHARMED = { errors: [], wrong: [] };
 
+/** A server that dies loses answers, and HBase's client then repeats a write that was applied. That loses nothing. */
+export function withoutRepeats({ errors, wrong }: ClientReport): Pick<ClientReport, 'errors' | 'wrong'> {
+  return { errors, wrong: wrong.filter((line) => !/its check: 0|the cells of its rows/.test(line)) };
+}
+
 /** A line for HBase's shell. With several versions, a write that was applied twice shows. */
 export function toCreate(table: string, regions: number, versions = 3): string {
   return `create '${table}', {NAME => 'a', VERSIONS => ${versions}}, {NUMREGIONS => ${regions}, SPLITALGO => 'HexStringSplit'}`;
