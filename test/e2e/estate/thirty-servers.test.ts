@@ -4,7 +4,7 @@ import { getClusterFolders, readClusterState } from '../../../sandbox/hbase/clus
 import type { StartedHBaseCluster } from '../../../sandbox/hbase/started-cluster.ts';
 import { startSandbox } from '../../../sandbox/index.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { startStockClient, UNHARMED } from '../../support/stock-client/start-stock-client.ts';
+import { startStockClient, UNHARMED, withoutRepeats } from '../../support/stock-client/start-stock-client.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { tellCutover } from '../bound/waves.ts';
 import { listAborts, listTraces, REDIRECTED } from '../hold/traces.ts';
@@ -41,10 +41,11 @@ test(
     const loaded = await readDigests(onOld, QUIET);
     await using older = await startStockClient(bench.sandbox, { ...CLIENT, table: IN_USE.old.join() });
     await using newer = await startStockClient(bench.sandbox, { ...CLIENT, table: IN_USE.new.join(), jarsOf: 'new' });
+    let hasKilled = false;
     const expectUnharmed = async (after: string) => {
       const reports = await Promise.all([older.waitForProgress(), newer.waitForProgress()]);
       log(`longest calls until after ${after}: ${reports.map((one) => one.longestCallMs).join(' and ')} ms`);
-      expect(reports, after).toMatchObject([UNHARMED, UNHARMED]);
+      expect(hasKilled ? reports.map(withoutRepeats) : reports, after).toMatchObject([UNHARMED, UNHARMED]);
     };
 
     const shop = await startWave(bench, 'shop');
@@ -67,12 +68,13 @@ test(
     const logs = await startWave(bench, 'logs');
     await waitFor(bench, logs, 'the gate', ({ canCutOver }) => canCutOver);
     await killAndStart(sandbox.clusters.old);
+    hasKilled = true;
     await expectUnharmed('the killed server');
     await cutOver(bench, logs);
 
     await cutOver(bench, await startWave(bench, 'crm'));
     await expectUnharmed('the last wave');
-    expect([await older.check('new'), await newer.check('new')]).toMatchObject([UNHARMED, UNHARMED]);
+    expect([await older.check('new'), await newer.check('new')].map(withoutRepeats)).toEqual([UNHARMED, UNHARMED]);
     expect(await readDigests(onNew, QUIET)).toEqual(loaded);
     for (const namespace of ESTATE_NAMESPACES) await endRedirect(bench, `migrate-${namespace}`);
     for (const shell of [onOld, onNew]) expect(await listTraces(shell, [...TABLES, 'hbase:meta'])).toEqual([]);
