@@ -43,9 +43,9 @@ test(
     await using newer = await startStockClient(bench.sandbox, { ...CLIENT, table: IN_USE.new.join(), jarsOf: 'new' });
     let hasKilled = false;
     const expectUnharmed = async (after: string) => {
-      const reports = await Promise.all([older.waitForProgress(), newer.waitForProgress()]);
+      const reports = await Promise.all([older, newer].map((client) => waitForProgress(client, after)));
       log(`longest calls until after ${after}: ${reports.map((one) => one.longestCallMs).join(' and ')} ms`);
-      expect(hasKilled ? reports.map(withoutRepeats) : reports, after).toMatchObject([UNHARMED, UNHARMED]);
+      expect.soft(hasKilled ? reports.map(withoutRepeats) : reports, after).toMatchObject([UNHARMED, UNHARMED]);
     };
 
     const shop = await startWave(bench, 'shop');
@@ -74,10 +74,11 @@ test(
 
     await cutOver(bench, await startWave(bench, 'crm'));
     await expectUnharmed('the last wave');
-    expect([await older.check('new'), await newer.check('new')].map(withoutRepeats)).toEqual([UNHARMED, UNHARMED]);
-    expect(await readDigests(onNew, QUIET)).toEqual(loaded);
+    const checked = [await older.check('new'), await newer.check('new')];
+    expect.soft(checked.map(withoutRepeats)).toEqual([UNHARMED, UNHARMED]);
+    expect.soft(await readDigests(onNew, QUIET)).toEqual(loaded);
     for (const namespace of ESTATE_NAMESPACES) await endRedirect(bench, `migrate-${namespace}`);
-    for (const shell of [onOld, onNew]) expect(await listTraces(shell, [...TABLES, 'hbase:meta'])).toEqual([]);
+    for (const shell of [onOld, onNew]) expect.soft(await listTraces(shell, [...TABLES, 'hbase:meta'])).toEqual([]);
     // A stopped server's threads stay in the shared JVM, and one that wakes up without ZooKeeper logs an abort.
     const aborts = (await listAborts(sandbox)).filter((line) => !stopped.some((name) => line.includes(`${name}:`)));
     expect([await bench.findNewLeaks(), aborts]).toEqual([[], []]);
@@ -86,6 +87,17 @@ test(
 
 function log(text: string): void {
   console.log(`${new Date().toISOString()} ${text}`);
+}
+
+/** A stalled client fails the test. The run still goes on, since its later steps would otherwise cost another hour. */
+async function waitForProgress(client: Awaited<ReturnType<typeof startStockClient>>, after: string) {
+  try {
+    return await client.waitForProgress();
+  } catch (stall) {
+    log(`after ${after}: ${String(stall)}`);
+    expect.soft(stall, after).toBeUndefined();
+    return client.waitForProgress();
+  }
 }
 
 async function startWave(bench: Bench, namespace: string): Promise<string> {
