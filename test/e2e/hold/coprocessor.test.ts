@@ -1,6 +1,7 @@
 /** The rules of docs/internals/hold.md, on the coprocessors alone. HBase's shell is the client and the judge. */
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
@@ -209,6 +210,26 @@ test('two holds share hbase:meta, and the table settings are restored when the l
   await second[Symbol.asyncDispose]();
   expect(await listTraces(onOld, [META, second.table])).toEqual([]);
   expect(await onOld.run(`setting '${first.table}', 'hbase.coprocessor.abortonerror'`)).toBe('true');
+});
+
+/** Linux names a thread by the first 15 characters of its name in Java. */
+async function countPoolThreads() {
+  const { pid } = sandbox.clusters.old.processes.findLast(({ what }) => what.endsWith('regionserver-1'));
+  const threads = await readdir(`/proc/${pid}/task`);
+  const names = await Promise.allSettled(threads.map((id) => readFile(`/proc/${pid}/task/${id}/comm`, 'utf8')));
+  return names.filter(({ value }) => value?.startsWith('hconnection')).length;
+}
+
+test('a standing redirect does not fill the server of hbase:meta with threads', async () => {
+  await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
+  await onNew.run(`create '${hold.table}', 'd'`);
+  await hold.install();
+  await hold.cutOver();
+  const before = await countPoolThreads();
+  // The redirect reads the target about 80 times meanwhile.
+  await sleep(20_000);
+  expect(before).toBeGreaterThan(0);
+  expect((await countPoolThreads()) - before).toBeLessThan(10);
 });
 
 test("another user can neither write an order for the coprocessor nor bypass the table's permissions", async () => {

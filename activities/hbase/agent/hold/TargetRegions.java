@@ -33,6 +33,8 @@ final class TargetRegions {
   private static final long MAX_AGE_MS = 60_000;
   /** This limits the load on the target: a table of 10,000 regions is read at most every two seconds. */
   private static final int MAX_REGIONS_PER_MS = 5;
+  /** HBase's client starts a thread for each scan until its pool is full, by default at 256 (HB263). Only one scan runs at a time. */
+  private static final int MAX_POOL_THREADS = 4;
 
   private final Orders orders;
   private final Map<String, TableCopy> copies = new ConcurrentHashMap<>();
@@ -124,6 +126,7 @@ final class TargetRegions {
     Configuration conf = HBaseConfiguration.createClusterConf(orders.connection.getConfiguration(), key);
     conf.set("hbase.client.registry.impl", "org.apache.hadoop.hbase.client.ZKConnectionRegistry");
     conf.unset(HConstants.CLIENT_ZOOKEEPER_QUORUM);
+    conf.setInt("hbase.hconnection.threads.max", MAX_POOL_THREADS);
     conf.setInt(HConstants.HBASE_CLIENT_RETRIES_NUMBER, 4);
     conf.setInt("zookeeper.recovery.retry", 3);
     conf.setInt(HConstants.HBASE_RPC_TIMEOUT_KEY, TIMEOUT_MS);
