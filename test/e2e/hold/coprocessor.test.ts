@@ -1,8 +1,8 @@
 /** The rules of docs/internals/hold.md, on the coprocessors alone. HBase's shell is the client and the judge. */
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { getClusterFolders, readClusterState } from '../../../sandbox/hbase/cluster-state.ts';
 import { startSandbox, type StartedSandbox } from '../../../sandbox/index.ts';
 import { type OpenedClusters, openClusters } from '../hbase/open-clusters.ts';
 import { runShell } from '../migrate/run-shell.ts';
@@ -220,14 +220,21 @@ async function countPoolThreads() {
   return names.filter(({ value }) => value?.startsWith('hconnection')).length;
 }
 
+async function countScansOfTarget() {
+  const { regionServers } = await readClusterState(getClusterFolders(sandbox.stateDir, 'new'));
+  const query = 'qry=Hadoop:service=HBase,name=RegionServer,sub=Server';
+  const { beans } = await (await fetch(`http://127.0.0.1:${regionServers[0].infoPort}/jmx?${query}`)).json();
+  return beans[0].rpcScanRequestCount;
+}
+
 test('a standing redirect does not fill the server of hbase:meta with threads', async () => {
   await using hold = await createHold({ target: sandbox.clusters.new.clusterKey });
   await onNew.run(`create '${hold.table}', 'd'`);
   await hold.install();
   await hold.cutOver();
   const before = await countPoolThreads();
-  // The redirect reads the target about 80 times meanwhile.
-  await sleep(20_000);
+  const scans = await countScansOfTarget();
+  await expect.poll(countScansOfTarget, { ...SOON, interval: 1_000 }).toBeGreaterThan(scans + 80);
   expect(before).toBeGreaterThan(0);
   expect((await countPoolThreads()) - before).toBeLessThan(10);
 });
