@@ -297,7 +297,7 @@ const SHARED_JVM: Properties = {
   'hbase.regionserver.user.metrics.enabled': false,
   // The balancer starts its moves as if each server had its own processors. They would queue for over a minute.
   'hbase.master.balancer.maxRitPercent': 0.01,
-  // Twenty minutes after a server has aborted, HBase halts its JVM (HB262), and with it all the others. So it waits a year.
+  // When this time has passed after an abort, HBase halts the JVM with all its servers (HB262). The default is 20 minutes.
   'hbase.regionserver.abort.timeout': 365 * 86_400_000,
 };
 
