@@ -131,6 +131,9 @@ async function startDaemons(
   const ownConf = listFurtherDataNodes(traits).includes(daemons.process)
     ? [toProcessConf(folders.confDir, daemons.process)]
     : [];
+  // Region servers that share a JVM need JRuby's library for native calls. See SharedJvm.java.
+  const isShared = daemons.roles.filter((role) => role.startsWith('regionserver:')).length > 1;
+  const nativeCalls = isShared ? [installation.jruby] : [];
   return startRecorded(stateDir, {
     what,
     ...runAt(host, installation.java.java, [
@@ -146,7 +149,7 @@ async function startDaemons(
     cwd: folders.clusterDir,
     // Pass the class path in the environment, not as an argument, so that `ps` stays readable.
     env: {
-      CLASSPATH: [...installation.jars, ...ownConf, folders.confDir, ...serverJars].join(':'),
+      CLASSPATH: [...installation.jars, ...ownConf, folders.confDir, ...serverJars, ...nativeCalls].join(':'),
       HADOOP_USER_NAME: HDFS_USER,
     },
     logFile: join(folders.logsDir, `${daemons.process}.log`),

@@ -1,3 +1,8 @@
+import com.kenai.jffi.Function;
+import com.kenai.jffi.HeapInvocationBuffer;
+import com.kenai.jffi.Invoker;
+import com.kenai.jffi.Library;
+import com.kenai.jffi.Type;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -25,9 +30,14 @@ import org.apache.hadoop.security.UserGroupInformation;
  */
 public final class SharedJvm {
   private static final InheritableThreadLocal<Server> CURRENT = new InheritableThreadLocal<>();
+  private static final long PR_FUTEX_HASH = 78;
+  private static final long PR_FUTEX_HASH_SET_SLOTS = 1;
+  private static final long PR_FUTEX_HASH_GET_SLOTS = 2;
+  private static final long FUTEX_SLOTS = 16_384;
 
   /** Call it before anything asks for the JVM's MBeans. */
   static void install() throws Exception {
+    if (System.getProperty("os.name").equals("Linux")) enlargeFutexHash();
     System.setProperty("javax.management.builder.initial", MBeansOfEachServer.class.getName());
     Class<?> storage = Class.forName("org.apache.hadoop.hbase.CompatibilitySingletonFactory$SingletonStorage");
     Field factories = storage.getDeclaredField("instances");
@@ -36,6 +46,25 @@ public final class SharedJvm {
     Class<?> coprocessors = Class.forName("org.apache.hadoop.hbase.util.CoprocessorClassLoader");
     setStaticFinal(coprocessors.getDeclaredField("classLoadersCache"), new MapOfEachServer());
     setStaticFinal(coprocessors.getDeclaredField("locker"), new LocksOfEachServer());
+  }
+
+  /**
+   * Recent Linux kernels keep the waiting threads of a process in a hash table with 16 slots on two cores. With the thousands
+   * of threads of this JVM, each wake-up would search a list of hundreds. An older kernel has no such table, and answers -1.
+   */
+  private static void enlargeFutexHash() {
+    prctl(PR_FUTEX_HASH, PR_FUTEX_HASH_SET_SLOTS, FUTEX_SLOTS, 0, 0);
+    System.out.println("SANDBOX futex slots: " + prctl(PR_FUTEX_HASH, PR_FUTEX_HASH_GET_SLOTS, 0, 0, 0));
+  }
+
+  /** JDK 17 has no stable API for native calls, so this uses the library in JRuby's jar. */
+  private static int prctl(long... args) {
+    Type[] types = new Type[args.length];
+    java.util.Arrays.fill(types, Type.UINT64);
+    Function prctl = new Function(Library.getDefault().getSymbolAddress("prctl"), Type.SINT, types);
+    HeapInvocationBuffer buffer = new HeapInvocationBuffer(prctl);
+    for (long arg : args) buffer.putLong(arg);
+    return Invoker.getInstance().invokeInt(prctl, buffer);
   }
 
   /** All threads that `start` creates belong to a new server. */
