@@ -73,6 +73,7 @@ public final class SharedJvm {
     ClassLoader metrics = new MetricsLoader();
     Thread.currentThread().setContextClassLoader(metrics);
     delayMetricsRestarts(metrics);
+    omitJvmMetrics(metrics);
     // Hadoop keeps one client and one NameNode connection for each user object, even if their names are equal.
     return UserGroupInformation.createRemoteUser(UserGroupInformation.getLoginUser().getUserName()).doAs(start);
   }
@@ -93,11 +94,26 @@ public final class SharedJvm {
     }
   }
 
+  /**
+   * At each restart of its metrics, a server would inspect all threads of the JVM. Threads that end meanwhile compete for a lock
+   * that the garbage collector needs too. Hadoop does not register the JVM's metrics if it already has an instance of them.
+   */
+  private static void omitJvmMetrics(ClassLoader metrics) throws Exception {
+    Class<?> singleton = Class.forName("org.apache.hadoop.metrics2.source.JvmMetrics$Singleton", true, metrics);
+    Field instance = singleton.getDeclaredField("impl");
+    instance.setAccessible(true);
+    instance.set(singleton.getEnumConstants()[0], getUnsafe().allocateInstance(instance.getType()));
+  }
+
   private static void setStaticFinal(Field field, Object value) throws Exception {
+    sun.misc.Unsafe unsafe = getUnsafe();
+    unsafe.putObjectVolatile(unsafe.staticFieldBase(field), unsafe.staticFieldOffset(field), value);
+  }
+
+  private static sun.misc.Unsafe getUnsafe() throws Exception {
     Field instance = sun.misc.Unsafe.class.getDeclaredField("theUnsafe");
     instance.setAccessible(true);
-    sun.misc.Unsafe unsafe = (sun.misc.Unsafe) instance.get(null);
-    unsafe.putObjectVolatile(unsafe.staticFieldBase(field), unsafe.staticFieldOffset(field), value);
+    return (sun.misc.Unsafe) instance.get(null);
   }
 
   private static final class Server {
