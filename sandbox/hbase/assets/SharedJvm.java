@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.security.PrivilegedExceptionAction;
+import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -60,7 +61,7 @@ public final class SharedJvm {
   /** JDK 17 has no stable API for native calls, so this uses the library in JRuby's jar. */
   private static int prctl(long... args) {
     Type[] types = new Type[args.length];
-    java.util.Arrays.fill(types, Type.UINT64);
+    Arrays.fill(types, Type.UINT64);
     Function prctl = new Function(Library.getDefault().getSymbolAddress("prctl"), Type.SINT, types);
     HeapInvocationBuffer buffer = new HeapInvocationBuffer(prctl);
     for (long arg : args) buffer.putLong(arg);
@@ -95,8 +96,8 @@ public final class SharedJvm {
   }
 
   /**
-   * At each restart of its metrics, a server would inspect all threads of the JVM. Threads that end meanwhile compete for a lock
-   * that the garbage collector needs too. Hadoop does not register the JVM's metrics if it already has an instance of them.
+   * Each server would inspect the threads of all servers whenever it restarts its metrics, which takes over a second on a busy
+   * machine. Hadoop does not register the JVM's metrics if it already has an instance of them, so it gets an empty one.
    */
   private static void omitJvmMetrics(ClassLoader metrics) throws Exception {
     Class<?> singleton = Class.forName("org.apache.hadoop.metrics2.source.JvmMetrics$Singleton", true, metrics);
@@ -178,7 +179,7 @@ public final class SharedJvm {
     }
 
     private static boolean namesHadoopBean(Object[] args) {
-      return args != null && java.util.Arrays.stream(args).anyMatch(arg -> arg instanceof ObjectName && ((ObjectName) arg).getDomain().equals("Hadoop"));
+      return args != null && Arrays.stream(args).anyMatch(arg -> arg instanceof ObjectName && ((ObjectName) arg).getDomain().equals("Hadoop"));
     }
   }
 }
