@@ -30,6 +30,8 @@ export interface DaemonProcess {
   process: string;
   roles: string[];
   heapMb: number;
+  /** Whether several region servers run in this JVM. */
+  isShared?: boolean;
 }
 
 /**
@@ -79,7 +81,7 @@ function getRegionServerProcesses(state: ClusterState): DaemonProcess[] {
     return regionServers.map((_, position) => getRegionServerProcess(state, position + 1));
   }
   const roles = regionServers.slice(0, -1).map(toRole);
-  const shared = { process: 'regionserver-0', roles, heapMb: 2048 + 100 * roles.length };
+  const shared = { process: 'regionserver-0', roles, heapMb: 2048 + 100 * roles.length, isShared: roles.length > 1 };
   return [shared, getRegionServerProcess(state, regionServers.length)];
 }
 
@@ -132,8 +134,7 @@ async function startDaemons(
     ? [toProcessConf(folders.confDir, daemons.process)]
     : [];
   // Region servers that share a JVM need JRuby's library for native calls. See SharedJvm.java.
-  const isShared = daemons.roles.filter((role) => role.startsWith('regionserver:')).length > 1;
-  const nativeCalls = isShared ? [installation.jruby] : [];
+  const nativeCalls = daemons.isShared ? [installation.jruby] : [];
   return startRecorded(stateDir, {
     what,
     ...runAt(host, installation.java.java, [
