@@ -27,8 +27,9 @@ public class Daemons {
     DefaultMetricsSystem.setMiniClusterMode(true);
     try {
       initializeRegionInfo();
-      boolean isShared = Arrays.stream(args).filter(role -> role.startsWith("regionserver:")).count() > 1;
-      if (isShared) SharedJvm.install();
+      long servers = Arrays.stream(args).filter(role -> role.startsWith("regionserver:")).count();
+      boolean isShared = servers > 1;
+      if (isShared) SharedJvm.install(servers);
       List<Object> regionServers = new ArrayList<>();
       boolean master = false;
       for (int i = 1; i < args.length; i++) {

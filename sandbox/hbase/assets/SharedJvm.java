@@ -3,11 +3,16 @@ import com.kenai.jffi.HeapInvocationBuffer;
 import com.kenai.jffi.Invoker;
 import com.kenai.jffi.Library;
 import com.kenai.jffi.Type;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.security.PrivilegedExceptionAction;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,10 +40,14 @@ public final class SharedJvm {
   private static final long PR_FUTEX_HASH_SET_SLOTS = 1;
   private static final long PR_FUTEX_HASH_GET_SLOTS = 2;
   private static final long FUTEX_SLOTS = 16_384;
+  private static final Path AUTOGROUP = Paths.get("/proc/self/autogroup");
+  private static final double SERVERS_PER_CPU_SHARE = 5;
+  private static final double WEIGHT_PER_NICE_STEP = 1.25;
 
   /** Call it before anything asks for the JVM's MBeans. */
-  static void install() throws Exception {
+  static void install(long servers) throws Exception {
     if (System.getProperty("os.name").equals("Linux")) enlargeFutexHash();
+    if (servers > SERVERS_PER_CPU_SHARE && Files.exists(AUTOGROUP)) raiseCpuShare(servers);
     System.setProperty("javax.management.builder.initial", MBeansOfEachServer.class.getName());
     Class<?> storage = Class.forName("org.apache.hadoop.hbase.CompatibilitySingletonFactory$SingletonStorage");
     Field factories = storage.getDeclaredField("instances");
@@ -56,6 +65,21 @@ public final class SharedJvm {
   private static void enlargeFutexHash() {
     prctl(PR_FUTEX_HASH, PR_FUTEX_HASH_SET_SLOTS, FUTEX_SLOTS, 0, 0);
     System.out.println("SANDBOX futex slots: " + prctl(PR_FUTEX_HASH, PR_FUTEX_HASH_GET_SLOTS, 0, 0, 0));
+  }
+
+  /**
+   * With autogroups, Linux gives each session an equal share of the processors, so these servers together would get as much as
+   * one client. On busy cores their threads then need seconds to reach each safepoint, and all servers stall for minutes.
+   */
+  private static void raiseCpuShare(long servers) {
+    long nice = -Math.round(Math.log(servers / SERVERS_PER_CPU_SHARE) / Math.log(WEIGHT_PER_NICE_STEP));
+    try {
+      Files.write(AUTOGROUP, Long.toString(nice).getBytes(StandardCharsets.US_ASCII));
+      System.out.println("SANDBOX nice value of the session: " + nice);
+    } catch (IOException refusal) {
+      // It needs CAP_SYS_NICE. The servers also work without it, given enough cores.
+      System.out.println("SANDBOX could not raise the CPU share of " + servers + " servers: " + refusal);
+    }
   }
 
   /** JDK 17 has no stable API for native calls, so this uses the library in JRuby's jar. */
