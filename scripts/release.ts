@@ -14,15 +14,7 @@ import { readSections, toNamesSeal } from '../test/releases/names/names-file.ts'
 import { addSeals } from '../test/releases/seals.ts';
 import { CHECKSUMS, sha256, STORED_FOLDER } from '../test/releases/stored-data.ts';
 import { RELEASES } from '../test/support/releases.ts';
-import {
-  INSTALL_PAGES,
-  type NewRelease,
-  toNextVersion,
-  withDatedChangelog,
-  withInstalledRelease,
-  withRelease,
-  withVersion,
-} from './release/edits.ts';
+import { type NewRelease, toNextVersion, withDatedChangelog, withRelease, withVersion } from './release/edits.ts';
 import { ensureTags } from './release/tags.ts';
 import { readCommit } from './testing/checkout.ts';
 import { readResults, updateRecord } from './testing/results.ts';
@@ -117,10 +109,7 @@ edit('test/support/releases.ts', (text) => withRelease(text, release));
 sealNamesAndStoredData(release);
 runScript('scripts/release/seal-histories.ts', release.version);
 beginNextVersion(release);
-const releases = { ...RELEASES, [release.version]: release.commit };
-if (Object.keys(releases).at(-1) === release.version)
-  for (const page of INSTALL_PAGES) edit(page, (text) => withInstalledRelease(text, release));
-ensureTags(ROOT, releases);
+ensureTags(ROOT, { ...RELEASES, [release.version]: release.commit });
 console.log(
   `release: ${release.version} is ${release.commit}. Run npm test, commit the changes, and push with --tags.`,
 );

@@ -28,16 +28,6 @@ export function withDatedChangelog(text: string, { version, date, commit }: NewR
   return dated.includes(`## [${next}]`) ? dated : dated.replace(heading, `## [${next}] - unreleased\n\n${heading}`);
 }
 
-/** The pages whose command installs the newest release. */
-export const INSTALL_PAGES = ['README.md', 'docs/installation.md'];
-
-/** Updates a page's install command. It names the commit, since a copy of the repository may lack its tags. */
-export function withInstalledRelease(page: string, { version, commit }: Omit<NewRelease, 'date'>): string {
-  const command = /^(npm install git\+\S+?)(?:#\w+)? +#(?: release [\d.]+,)?/m;
-  if (!command.test(page)) throw new Error('The page has no line "npm install git+… # comment".');
-  return page.replace(command, `$1#${commit.slice(0, 8)}   # release ${version},`);
-}
-
 /** Takes the text of package.json, or of the lockfile, which has the version twice. */
 export function withVersion(json: string, version: string): string {
   const manifest = JSON.parse(json) as { version: string; packages?: { '': { version: string } } };

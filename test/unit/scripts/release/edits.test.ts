@@ -1,13 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import {
-  INSTALL_PAGES,
-  toNextVersion,
-  withDatedChangelog,
-  withInstalledRelease,
-  withRelease,
-  withVersion,
-} from '../../../../scripts/release/edits.ts';
+import { toNextVersion, withDatedChangelog, withRelease, withVersion } from '../../../../scripts/release/edits.ts';
 import { RELEASES } from '../../../support/releases.ts';
 
 const RELEASE = { version: '7.9.1', commit: 'abc', date: '2027-01-02' };
@@ -42,10 +35,6 @@ test.each(Object.entries(RELEASES))('the changelog gives the commit of %s', (ver
   expect(read('CHANGELOG.md')).toMatch(new RegExp(`^## \\[${version}\\] - [\\d-]+\\n\\nCommit \`${commit}\``, 'm'));
 });
 
-test.each(INSTALL_PAGES)('%s installs the newest release, and a release replaces it', (file) => {
-  const [version, commit] = Object.entries(RELEASES).at(-1)!;
-  expect(read(file)).toContain(`/clone#${commit.slice(0, 8)}   # release ${version},`);
-  const next = withInstalledRelease(read(file), RELEASE);
-  expect(next).toContain('/clone#abc   # release 7.9.1,');
-  expect(withInstalledRelease(next, { version, commit })).toBe(read(file));
+test.each(['README.md', 'docs/installation.md'])('%s installs main, and names no commit', (file) => {
+  expect(read(file)).toMatch(/^npm install git\+file:\/\/\/path\/to\/clone +#/m);
 });
