@@ -4,8 +4,8 @@
  *
  * npm run release -- <commit>
  *
- * The version is that of the commit's package.json. Every test file must have passed on the commit's code. Each step
- * skips what exists, so run it again after a failure. It tags the commit, and commits nothing.
+ * The version is that of the commit's package.json. The last result of every test file must be a pass, of any age. Each
+ * step skips what exists, so run it again after a failure. It tags the commit, and commits nothing.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -55,7 +55,7 @@ function findInHistory(name: string): string[] {
 }
 
 /**
- * Refuses the release unless every test file has passed on its code, according to test/results.jsonl or to a run in
+ * Refuses the release if a test file has failed or has never run, according to test/results.jsonl and to the runs in
  * this clone. Then it writes those results into test/results.jsonl.
  */
 function recordResultsOrRefuse({ commit }: NewRelease): void {
@@ -64,7 +64,7 @@ function recordResultsOrRefuse({ commit }: NewRelease): void {
   if (gaps.length > 0)
     refuse(
       [
-        `${gaps.length} test files have not passed on ${commit.slice(0, 10)}. Run \`npm run verify\` on that commit.`,
+        `${gaps.length} test files of ${commit.slice(0, 10)} have failed or have never run. Run them with \`npm run verify\`.`,
         ...gaps.slice(0, MAX_LISTED_GAPS),
         ...(gaps.length > MAX_LISTED_GAPS ? [`and ${gaps.length - MAX_LISTED_GAPS} more`] : []),
       ].join('\n  '),

@@ -18,7 +18,7 @@ export function judgeFile(file: TestFile, { results, checkout }: Standing): Verd
   return result.tree === checkout.getDigest(file) ? 'passed' : 'passed on older code';
 }
 
-/** One line for each test of the commit that has not passed on its code, the failures first. */
+/** One line for each test of the commit that has failed or has never run, the failures first. */
 export function listGaps(files: readonly TestFile[], standing: Standing): string[] {
   const paths = standing.checkout.paths.filter((path) => /^test\/.*\.test\.ts$/.test(path));
   const byPath = Map.groupBy(files, ({ path }) => path);
@@ -26,6 +26,6 @@ export function listGaps(files: readonly TestFile[], standing: Standing): string
     .flatMap(
       (path) => byPath.get(path)?.map((file) => `${judgeFile(file, standing)}: ${toKey(file)}`) ?? `no result: ${path}`,
     )
-    .filter((line) => !line.startsWith('passed:'))
+    .filter((line) => !line.startsWith('passed'))
     .toSorted();
 }

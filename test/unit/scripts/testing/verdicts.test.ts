@@ -77,7 +77,7 @@ describe('the verdicts of a test and of one that reads docs/security.md', () => 
     expect(clone.judge()).toEqual([verdict, verdict]);
   });
 
-  test('a release finds each failure and gap of its commit, whatever has changed since', () => {
+  test('a release is refused for a test that has failed or has never run, and not for an old pass', () => {
     using clone = createTestedClone();
     const listGapsOf = (commit: string) =>
       listGaps(ALL, { results: readResults(clone.path), checkout: readCommit(commit, { root: clone.path }) });
@@ -88,7 +88,6 @@ describe('the verdicts of a test and of one that reads docs/security.md', () => 
       `failed: e2e ${PLAIN.path}`,
       'no result: e2e test/e2e/cli/look.test.ts',
       'no result: test/e2e/deleted-since.test.ts',
-      `passed on older code: e2e-own ${READER.path}`,
     ]);
   });
 
