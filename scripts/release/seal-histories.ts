@@ -29,7 +29,7 @@ if (!hasEveryStory() && withReleaseCopy(version, [], (copy) => recordStories(cop
   process.exit(1);
 }
 const replay = (copy: string): number =>
-  runVitest(copy, ['--project', 'replay', 'replay.test', '-t', `${version}/.* gives the same commands`]);
+  runVitest(copy, ['--project', 'replay', 'replay.test', '-t', `${version}/.* replays with the same commands`]);
 if (withReleaseCopy(version, [`${RELATIVE}/${version}`], replay) !== 0) {
   console.error(`release: the code of ${version} does not replay these histories. Delete them, and run it again.`);
   process.exit(1);
