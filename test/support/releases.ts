@@ -10,6 +10,7 @@ export const RELEASES = {
   '0.3.0': '1a316fa342c37d9dfd8952050a009b97ca29ff8b',
   '0.4.0': 'd28e063f84533da2f4cb7260b937b5dc9177d1b9',
   '0.5.0': '02d8f967ea8e2d2512782fd0b28532a509917b71',
+  '0.6.0': '2535565a7aa6b17e0680925108039c3cba78ab70',
 } as const;
 
 export type Release = keyof typeof RELEASES;
