@@ -37,7 +37,7 @@ const pages = globSync('docs/**/*.md', { cwd: root });
 const wanted = {
   ...Object.fromEntries(pages.map((page) => [page, fillBlocks(read(page), blocks, transcripts)])),
   'docs/troubleshooting.md': formatTroubleshooting(),
-  'docs/names.md': formatNames(),
+  'docs/names.md': await formatNames(),
   'docs/compatibility.md': formatCompatibility(results),
   'docs/pictures/overview.svg': formatSvg(),
 };

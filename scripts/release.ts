@@ -1,6 +1,6 @@
 /**
  * Releases a commit. That commit's own code writes the data against which later versions are tested for compatibility:
- * public names, stored data and workflow histories. Checksums keep this data from being changed afterwards.
+ * stored data and workflow histories. Checksums keep this data from being changed afterwards.
  *
  * npm run release -- <commit>
  *
@@ -10,8 +10,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readSections, toNamesSeal } from '../test/releases/names/names-file.ts';
-import { addSeals } from '../test/releases/seals.ts';
+import { addSeal } from '../test/releases/seals.ts';
 import { CHECKSUMS, sha256, STORED_FOLDER } from '../test/releases/stored-data.ts';
 import { RELEASES } from '../test/support/releases.ts';
 import { type NewRelease, toNextVersion, withDatedChangelog, withRelease, withVersion } from './release/edits.ts';
@@ -83,15 +82,14 @@ function runScript(file: string, ...args: string[]): void {
   execFileSync(process.execPath, [file, ...args], { cwd: ROOT, stdio: 'inherit' });
 }
 
-function sealNamesAndStoredData({ version }: NewRelease): void {
-  if (!readSections().has(version)) runScript('test/releases/update-public-names.ts', version);
+function sealStoredData({ version }: NewRelease): void {
   const checksums = path.join(STORED_FOLDER, version, CHECKSUMS);
   if (!existsSync(checksums)) {
     // The checksums are written last, so a folder without them was left by an interrupted run.
     rmSync(path.dirname(checksums), { recursive: true, force: true });
     runScript('test/releases/write-stored.ts', version);
   }
-  addSeals(version, { names: toNamesSeal(readSections().get(version) ?? []), stored: sha256(readFileSync(checksums)) });
+  addSeal(version, sha256(readFileSync(checksums)));
 }
 
 function beginNextVersion(release: NewRelease): void {
@@ -106,7 +104,7 @@ if (name === undefined || more.length > 0) refuse('name one commit: npm run rele
 const release = readRelease(name);
 if (!(release.version in RELEASES)) recordResultsOrRefuse(release);
 edit('test/support/releases.ts', (text) => withRelease(text, release));
-sealNamesAndStoredData(release);
+sealStoredData(release);
 runScript('scripts/release/seal-histories.ts', release.version);
 beginNextVersion(release);
 ensureTags(ROOT, { ...RELEASES, [release.version]: release.commit });

@@ -2,24 +2,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 const FILE = new URL('seals.json', import.meta.url);
 
-/** Digests of what a release has promised, so that deleting a name or writing its data again cannot go unnoticed. */
-export interface Seals {
-  /** Of its section in `public-names.txt`. */
-  names: string;
-  /** Of the file of checksums of its stored data. */
-  stored?: string;
+/** For each release, the digest of the checksums of its stored data, so that writing that data again cannot go unnoticed. */
+export function readSeals(): Record<string, string> {
+  return JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, string>;
 }
 
-/** By the title of the section in `public-names.txt`. */
-export function readSeals(): Record<string, Seals> {
-  return JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, Seals>;
-}
-
-/** @throws if the release has other seals already. */
-export function addSeals(version: string, seals: Seals): void {
+/** @throws if the release has another seal already. */
+export function addSeal(version: string, seal: string): void {
   const all = readSeals();
-  const { names, stored } = all[version] ?? seals;
-  if (names !== seals.names || stored !== seals.stored)
-    throw new Error(`The names or the stored data of ${version} have changed since they were sealed. Restore them.`);
-  writeFileSync(FILE, `${JSON.stringify({ ...all, [version]: seals }, null, 2)}\n`);
+  if ((all[version] ?? seal) !== seal)
+    throw new Error(`The stored data of ${version} has changed since it was sealed. Restore it.`);
+  writeFileSync(FILE, `${JSON.stringify({ ...all, [version]: seal }, null, 2)}\n`);
 }

@@ -43,7 +43,7 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
     const folder = path.join(STORED_FOLDER, version);
     const checksums = readFileSync(path.join(folder, CHECKSUMS), 'utf8');
     expect(listChecksums(folder)).toBe(checksums);
-    expect(sha256(checksums)).toBe(readSeals()[version]?.stored);
+    expect(sha256(checksums)).toBe(readSeals()[version]);
   });
 
   test('is listed, shown and audited with every value that the release itself gave', async () => {
