@@ -121,14 +121,12 @@ import { planMigration } from '../activities/steps/migration/plan/plan-migration
 import { compareInsideFence } from '../activities/steps/migration/compare/compare-inside-fence.ts';
 import { compareTable } from '../activities/steps/migration/compare/compare-table.ts';
 import { closeProofWindow } from '../activities/steps/migration/compare/close-proof-window.ts';
-import { compareTouchedRows } from '../activities/steps/migration/compare/compare-touched-rows.ts';
 import { openProofWindow } from '../activities/steps/migration/compare/open-proof-window.ts';
 import { readQuietHours } from '../activities/steps/migration/run/read-quiet-hours.ts';
 import { sealEvidence } from '../activities/steps/migration/run/seal-evidence.ts';
 import { renewProofs } from '../activities/steps/migration/compare/renew-proofs.ts';
 import { waitForCluster } from '../activities/steps/migration/run/wait-for-cluster.ts';
 import { watchClusters } from '../activities/steps/migration/run/watch-clusters.ts';
-import { watchRun } from '../activities/steps/migration/run/watch-run.ts';
 import { claimRun } from '../activities/steps/migration/run/claim-run.ts';
 import { listRuns } from '../activities/steps/run/list-runs.ts';
 import { mintRetry } from '../activities/steps/migration/run/mint-retry.ts';
@@ -229,12 +227,10 @@ const STEPS = {
   compareTable,
   openProofWindow,
   renewProofs,
-  compareTouchedRows,
   closeProofWindow,
   readQuietHours,
   sealEvidence,
   watchClusters,
-  watchRun,
   waitForCluster,
   predictCutover,
   checkClientSwitch,

@@ -185,8 +185,6 @@ export const CI_SETS: readonly CiSet[] = [
       ...below('activities', ['alerts/', 'steps/alerts/']),
       // CI always runs the demo, and unit tests cover what is printed.
       ...below('client', ['demo/', 'render/', 'terminal/']),
-      // Only runs of 0.2.0 take this flow, and `npm test` replays their histories.
-      'workflows/migration/flow-0.2/',
     ],
     first: [],
     more: [],

@@ -1,4 +1,4 @@
-import { patched, sleep, workflowInfo } from '@temporalio/workflow';
+import { sleep, workflowInfo } from '@temporalio/workflow';
 import type { ExpiryPlan } from '../contract/backup/plans.ts';
 import type { EmptiedTrash, ExpiryCounts, ExpiryInput, ExpiryReport } from '../contract/backup/expiry.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
@@ -6,6 +6,7 @@ import { formatBytes, formatDuration, plural, toIso } from '../contract/quantiti
 import { isDryRun, noteWait } from '../flow/dry-run.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, toEndOfWorkflow } from '../flow/workflow-failure.ts';
+import { markPatch } from '../flow/retired-patches.ts';
 
 /**
  * Deletes the backups that no retention rule keeps, and the files that no backup needs any more. It holds the root
@@ -95,11 +96,12 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
   requireNoStops(plan.root.name, stops);
   if (inTrash.files + inTrash.manifests === 0) return folders;
   live.notice(`${describeTrash(inTrash)}; it is checked again in ${formatDuration(plan.graceMs)}`);
-  const isFree = patched('expiry-frees-root');
-  if (isFree) {
-    const summary = `let others use ${plan.root.name} meanwhile`;
-    await step('settleNotes', { run: ref, side: 'source', kind: 'root-lease', outcome: 'completed' }, { summary });
-  }
+  markPatch('expiry-frees-root');
+  await step(
+    'settleNotes',
+    { run: ref, side: 'source', kind: 'root-lease', outcome: 'completed' },
+    { summary: `let others use ${plan.root.name} meanwhile` },
+  );
   noteWait({
     cluster: plan.cluster.name,
     summary: `wait ${formatDuration(plan.graceMs)}, so that an export by another tool can end`,
@@ -118,7 +120,7 @@ async function moveAndWait(operation: Operation<ExpiryPlan>, input: ExpiryInput)
   } finally {
     live.unblock(GRACE);
   }
-  if (isFree) await holdRoot(operation, true);
+  await holdRoot(operation, true);
   return folders;
 }
 

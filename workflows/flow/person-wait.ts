@@ -3,13 +3,14 @@
  * screen shows only the names of timers and steps. For the list of runs it sets a search attribute. Each workflow run
  * has its own instance of this module.
  */
-import { CancellationScope, patched, sleep, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, sleep, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
 import { type Blocker, needsPerson } from '../contract/findings.ts';
 import { ENDED } from '../contract/run.ts';
 import { type WaitAttributeFact, WAIT_ATTRIBUTE } from '../contract/run-labels.ts';
 import { isDryRun } from './dry-run.ts';
 import { waitForOtherCommands } from './other-commands.ts';
 import { ignoreCancellation } from './workflow-failure.ts';
+import { markPatch } from './retired-patches.ts';
 
 const SUMMARY = 'waits for a person: see the tab User Metadata';
 /** The timer exists only to display its name. Nothing happens when it fires. */
@@ -67,6 +68,5 @@ function writeAttribute(): void {
 }
 
 function showsWaits(): boolean {
-  // WARNING: this name is in recorded histories; never rename it.
-  return !isDryRun() && patched('shows-waits');
+  return !isDryRun() && markPatch('shows-waits');
 }

@@ -1,8 +1,8 @@
-import { patched } from '@temporalio/workflow';
 import type { OperationPlan, TablePublication } from '../contract/operation.ts';
 import type { Operation } from './operation.ts';
 import { step } from './step-proxies.ts';
 import { isCancelled } from './workflow-failure.ts';
+import { markPatch } from './retired-patches.ts';
 
 /**
  * Makes the region servers release their WALs from before the restore. Until then, a crash would replay those writes
@@ -13,7 +13,8 @@ export async function retireWals(
   published: readonly TablePublication[],
 ): Promise<void> {
   const tables = published.filter(({ reusesRegions }) => reusesRegions).map(({ table }) => table);
-  if (!patched('restore-retires-wals') || tables.length === 0) return;
+  markPatch('restore-retires-wals');
+  if (tables.length === 0) return;
   try {
     await step('retireWals', { run: ref, tables }, { summary: 'retire the WALs from before the restore' });
   } catch (error) {

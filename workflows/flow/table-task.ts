@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { TableName } from '../contract/names.ts';
 import type { OperationTable } from '../contract/operation-status.ts';
 import type { RunRef } from '../contract/run.ts';
@@ -6,6 +5,7 @@ import { mapBounded } from './bounded.ts';
 import { isDryRun, noteWait } from './dry-run.ts';
 import type { LiveOperation } from './live-operation.ts';
 import { divideIntoBatches, runBatch, TABLES_IN_BATCH } from './table-batches.ts';
+import { markPatch } from './retired-patches.ts';
 
 /** What a run does with each of its tables in one phase. `workflows/work-on-tables.ts` lists all tasks. */
 export interface TableTask<Settings, Table extends { table: TableName }, Result> {
@@ -57,7 +57,7 @@ export async function forEachTable<Settings, Table extends { table: TableName },
     noteOthers(ref, tables.length - TABLES_IN_BATCH);
     return results;
   }
-  if (!patched('tables-in-batches')) return mapBounded(tables, atOnce, work);
+  markPatch('tables-in-batches');
   const batches = divideIntoBatches(tables, { rows: live.status.tables, atOnce });
   const results = await mapBounded(batches, atOnce, async (batch) => {
     // The child has run the same task, so its results are of the task's type.

@@ -6,8 +6,8 @@ export type MessageVerdict = Acceptance | { refused: string };
 
 interface Acceptance {
   accept(): string;
-  /** An additional check for signals only. It may call `patched()`, which a validator must not. */
-  refuseSignal?(): string | undefined;
+  /** Issues the markers of patches before a signal is accepted. An update has none. */
+  markSignal?(): void;
 }
 
 interface MessageTaker {
@@ -34,9 +34,9 @@ export function takeMessage(name: string, { description, judge, refuseUpdate, no
   };
   const onSignal = (body: unknown): void => {
     const judged = judge(body);
-    const refused = 'accept' in judged ? judged.refuseSignal?.() : judged.refused;
-    if (refused !== undefined) notice(`${name} was refused: ${refused}`);
-    else if ('accept' in judged) judged.accept();
+    if ('refused' in judged) return notice(`${name} was refused: ${judged.refused}`);
+    judged.markSignal?.();
+    judged.accept();
   };
   setHandler(defineSignal<[unknown]>(name), onSignal, { description });
   setHandler(defineUpdate<string, [unknown]>(name), (body) => requireAccepted(body).accept(), {

@@ -1,4 +1,4 @@
-import { CancellationScope, patched, setWorkflowOptions, sleep } from '@temporalio/workflow';
+import { CancellationScope, setWorkflowOptions, sleep } from '@temporalio/workflow';
 import { NO_ACCESS as holdsOn } from '../contract/failures.ts';
 import type { BootstrapTableInput, BootstrapTableResult } from '../contract/migration/bootstrap.ts';
 import { copySnapshot } from '../flow/migration/copy/copy-snapshot.ts';
@@ -7,6 +7,7 @@ import { mayBeginForMs } from '../flow/open-work.ts';
 import { step } from '../flow/step-proxies.ts';
 import { failWith, isCancelled, rethrowable, toCancellation, toCause } from '../flow/workflow-failure.ts';
 import { rewriteMobFiles } from '../flow/rewrite-mob-files.ts';
+import { markPatch } from '../flow/retired-patches.ts';
 
 /** Copies one table: snapshot, export and restore. The disabled peer retains what clients write meanwhile. */
 export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> {
@@ -47,7 +48,8 @@ export async function copyTable(copy: TableCopy): Promise<BootstrapTableResult> 
 export async function bootstrapTable(input: BootstrapTableInput): Promise<BootstrapTableResult> {
   requireInput(input);
   const copy = new TableCopy(input);
-  copy.listen({ probesClusters: patched('migration-2') });
+  markPatch('migration-2');
+  copy.listen();
   try {
     return await copyTable(copy);
   } catch (error) {

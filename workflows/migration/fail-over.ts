@@ -9,7 +9,6 @@ import {
 import { waitForFailback } from '../flow/migration/failover/wait-for-failback.ts';
 import { HistoryIsLong } from '../flow/migration/history-limit.ts';
 import { MUST_FINISH } from '../flow/migration/retry-on-resume.ts';
-import { startAgeTimer } from '../flow/migration/run-age.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { unless } from '../flow/migration/unless.ts';
 import { dropWayBack } from '../flow/migration/way-back/prepare-way-back.ts';
@@ -24,7 +23,6 @@ export async function failOver(run: Run, abandoned: Promise<unknown>): Promise<E
 
 /** Waits for the source and then for an operator, possibly for months. After continue-as-new, the run resumes here. */
 export async function waitAfterFailover(run: Run, abandoned: Promise<unknown>): Promise<Ending> {
-  startAgeTimer(); // A run that began on release 0.3.0 has no timer yet.
   const hasReturned = run.state.finishedPhases.includes('old-source') || (await settleOldSource(run, abandoned));
   const next = hasReturned ? await waitForFailback(run) : undefined;
   if (next !== undefined) return { next };

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
@@ -16,8 +15,8 @@ import { kindOf } from '../flow/migration/run-kind.ts';
 import { runMigration } from '../flow/migration/run-migration.ts';
 import type { Ending, Run } from '../flow/migration/run.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { markPatch } from '../flow/retired-patches.ts';
 import { approveAndCutOver } from './cut-over.ts';
-import { migrateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
 
 /** Runs the phases of an online migration. Clients write to the source until the fence of the cutover. */
@@ -49,9 +48,8 @@ export async function migrate(run: Run): Promise<Ending> {
  */
 export function migrateTables(input?: unknown): Promise<MigrationReport>;
 export function migrateTables(input?: unknown, handedOver?: ContinuedRun | CarriedRun): Promise<MigrationReport> {
-  return patched('migration-2')
-    ? runMigration({ input, handedOver }, (run) =>
-        kindOf(run.tracker.status).isWayBack ? keepWayBack(run) : migrate(run),
-      )
-    : migrateAsReleased(input);
+  markPatch('migration-2');
+  return runMigration({ input, handedOver }, (run) =>
+    kindOf(run.tracker.status).isWayBack ? keepWayBack(run) : migrate(run),
+  );
 }

@@ -1,4 +1,4 @@
-import { condition, patched } from '@temporalio/workflow';
+import { condition } from '@temporalio/workflow';
 import type { CarriedRun } from '../contract/migration/carried-run.ts';
 import type { ContinuedRun } from '../contract/migration/run-state.ts';
 import type { MigrationReport } from '../contract/migration/status.ts';
@@ -21,9 +21,9 @@ import { keepInStep } from '../flow/migration/standing/keep-in-step.ts';
 import { releaseCopies } from '../flow/migration/standing/release-copies.ts';
 import { catchUpAndRenew } from '../flow/migration/standing/start-cutover.ts';
 import { verifyTables } from '../flow/migration/verify/verify-tables.ts';
+import { markPatch } from '../flow/retired-patches.ts';
 import { approveAndCutOver } from './cut-over.ts';
 import { failOver, waitAfterFailover } from './fail-over.ts';
-import { replicateAsReleased } from './flow-0.2/index.ts';
 import { keepWayBack } from './keep-way-back.ts';
 
 /**
@@ -67,12 +67,11 @@ async function cutOverAsPlanned(run: Run): Promise<void> {
  * The input is one JSON object, e.g. `{"source": "old", "target": "new", "tables": ["shop:*"]}`. Without an input, the
  * workflow fails at once and shows an example. The query `status` returns a `MigrationStatus`.
  *
- * @param carried is internal. The previous run passes it when the workflow continues as new.
  * @throws ApplicationFailure with a code from the failure table; `details[1]` is the report.
  */
-export function replicateTables(input?: unknown, carried?: CarriedRun): Promise<MigrationReport>;
+export function replicateTables(input?: unknown): Promise<MigrationReport>;
 export function replicateTables(input?: unknown, handedOver?: CarriedRun | ContinuedRun): Promise<MigrationReport> {
-  if (!patched('migration-2')) return replicateAsReleased(input, handedOver as CarriedRun | undefined);
+  markPatch('migration-2');
   return runMigration({ input, handedOver, isStanding: true }, (run) =>
     kindOf(run.tracker.status).isWayBack ? keepWayBack(run) : replicate(run),
   );

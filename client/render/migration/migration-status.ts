@@ -109,13 +109,7 @@ function formatNotes(status: MigrationStatus): string[] {
 }
 
 /** These steps only monitor, in the background of the run's work. */
-const BACKGROUND: ReadonlySet<string> = new Set([
-  'watchClusters',
-  'watchRun',
-  'recordRequests',
-  'watchRedirect',
-  'readRedirect',
-]);
+const BACKGROUND: ReadonlySet<string> = new Set(['watchClusters', 'recordRequests', 'watchRedirect', 'readRedirect']);
 
 /** A background step is shown only while it waits for a cluster that does not answer. */
 function isWorthShowing({ step, phase }: StepProgress): boolean {

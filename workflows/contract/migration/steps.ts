@@ -193,8 +193,6 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
    * returns when it finds an event that the workflow must react to.
    */
   watchClusters(input: WatchClustersInput): Promise<WatchEvent>;
-  /** `watchClusters` as runs of 0.2.0 call it, with the planned tables in the input. */
-  watchRun(input: WatchRunInput): Promise<WatchEvent>;
 
   // --- cutover
   /**
@@ -300,8 +298,6 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
    * WALs, so a write is found whatever its timestamp is.
    */
   renewProofs(input: RenewProofsInput): Promise<RenewedProofs>;
-  /** `renewProofs` as runs of 0.2.0 call it, with the planned tables in the input and every verdict in the result. */
-  compareTouchedRows(input: CompareTouchedInput): Promise<TouchedVerdicts>;
   /** Removes the run's disabled peers that retain WALs for compares, except the one with the number `keep`. */
   closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
   /**

@@ -1,7 +1,7 @@
 import { CancellationScope, CancelledFailure, condition, workflowInfo } from '@temporalio/workflow';
 import { isDryRun } from '../dry-run.ts';
 import { isCancelled } from '../workflow-failure.ts';
-import { checkRunAge, isRunOld } from './run-age.ts';
+import { isRunOld } from './run-age.ts';
 
 /**
  * Interrupts the running phase, so that the workflow can continue as new. It extends `CancelledFailure`, so that the
@@ -40,7 +40,6 @@ export class HistoryLimit {
    * @throws HistoryIsLong
    */
   stopIfLong(): void {
-    if (!isDryRun()) checkRunAge();
     if (this.isLong) throw new HistoryIsLong();
   }
 

@@ -46,7 +46,6 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     timeout: 'idleWatch',
     dryRun: ({ once }) => (once === true ? CHECKED_EVENT : CancellationScope.current().cancelRequested),
   },
-  watchRun: { timeout: 'watch' },
   recordRequests: { timeout: 'record', dryRun: () => CancellationScope.current().cancelRequested },
   waitForCluster: { timeout: 'probe' },
   predictCutover: {
@@ -79,7 +78,6 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   proveDrained: { timeout: 'fence', dryRun: () => ({ rolled: [], passes: [], sentinels: 0, durationMs: 0 }) },
   waitForClocks: { timeout: 'fence', dryRun: () => ({ sourceClockMs: 0, targetClockMs: 0 }) },
   openProofWindow: { timeout: 'change', creates: ['wal-holder'], dryRun: () => ({ heldFromMs: Date.now() }) },
-  compareTouchedRows: { timeout: 'job' },
   renewProofs: {
     timeout: 'job',
     dryRun: ({ tables }) => ({

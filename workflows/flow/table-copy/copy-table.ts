@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import {
   chooseCompareMethod,
   type CompareScope,
@@ -7,6 +6,7 @@ import {
 import type { CopiedTable, PlannedTableCopy, TableCopyPlan } from '../../contract/table-copy/copy-tables.ts';
 import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
+import { markPatch } from '../retired-patches.ts';
 
 /** Above this many cells, a table is compared by a job on each cluster. `compareTables` has the same default. */
 const AGENT_CELLS = 5_000_000;
@@ -19,10 +19,7 @@ export async function copyTable(operation: Operation<TableCopyPlan>, planned: Pl
   const { plan, ref, live } = operation;
   const { table, targetTable, before } = planned;
   await cloneSource(operation, planned);
-  // Keep the snapshot until the clone is dropped. After a recent region split, the clone refers to files that only the
-  // snapshot protects from deletion (HB128).
-  const keepsSnapshot = patched('copy-keeps-snapshot');
-  if (!keepsSnapshot) await deleteSnapshot(operation, planned);
+  markPatch('copy-keeps-snapshot');
   const { peerAddress, request } = plan;
   const input = { run: ref, table: planned, families: request.families };
   const about = before === 'absent' ? `create ${targetTable} like ${table}` : `note that ${targetTable} is written`;
@@ -36,7 +33,9 @@ export async function copyTable(operation: Operation<TableCopyPlan>, planned: Pl
   live.setTable(table, { phase: 'comparing', copiedBytes: planned.sizeBytes });
   const compared = await compare(operation, planned);
   await step('dropTableClone', input, { summary: `drop the clone of ${table}` });
-  if (keepsSnapshot) await deleteSnapshot(operation, planned);
+  // The snapshot goes last. After a recent region split, the clone refers to files that only the snapshot protects from
+  // deletion (HB128).
+  await deleteSnapshot(operation, planned);
   live.setTable(table, { phase: 'done' });
   return { table, targetTable, rows, created: before === 'absent', ...compared };
 }

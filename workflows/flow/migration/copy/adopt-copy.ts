@@ -3,7 +3,7 @@ import type { SnapshotName, TableName } from '../../../contract/names.ts';
 import { rewriteMobFiles } from '../../rewrite-mob-files.ts';
 import { step } from '../../step-proxies.ts';
 import { getPlannedTable, type Run } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * Uses the table that already exists on the target instead of a new copy. Its rows may be out of date, so the next
@@ -27,7 +27,7 @@ export async function adoptCopy(
   state.loadedUntilMs[table] ??= Date.parse(run.plan.createdAt);
   if (!state.restoredTables.includes(table)) state.restoredTables.push(table);
   // The run that left this copy may have ended before the regions had rewritten their MOB files (H60).
-  if (input.table.rewritesMob && hasSafeRecovery())
+  if (input.table.rewritesMob && markPatch('safe-recovery'))
     await rewriteMobFiles(ref, { ...input.table, snapshot }, { holdsOn });
   tracker.setTable(table, { phase: 'restored' });
 }

@@ -2,11 +2,10 @@ import { type ReplannedTable, withTable } from '../../../contract/migration/plan
 import type { TableName } from '../../../contract/names.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
-import { followsChanges } from '../follows-changes.ts';
 import { kindOf } from '../run-kind.ts';
 import { type Run, toWaitingTable } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 const REFUSED = ' The retry was refused: ';
 
@@ -22,7 +21,8 @@ export function needsNewPlan({ plan, tracker, state }: Run, table: TableName): b
     state.watched.seen.some(
       (seen) => seen.table === table && seen.kind === 'schema-changed' && !seen.key.endsWith(':scope'),
     );
-  return isOutdated && (kindOf(tracker.status).isStanding || hasSafeRecovery());
+  if (isOutdated && !kindOf(tracker.status).isStanding) markPatch('safe-recovery');
+  return isOutdated;
 }
 
 /**
@@ -36,7 +36,8 @@ export async function replanTable({ ref, plan, tracker }: Run, table: TableName)
     plan.tables = withTable(plan.tables, replanned.planned);
     // Drop the forecast of the write pause. A forecast records the number of its tables, but not their names. So it
     // would still look valid if one table is added and another is left out.
-    if (tracker.status.pauseForecast !== undefined && followsChanges()) tracker.update({ pauseForecast: undefined });
+    if (tracker.status.pauseForecast !== undefined && markPatch('follows-changes'))
+      tracker.update({ pauseForecast: undefined });
     if (tracker.getTable(table) === undefined)
       tracker.update({ tables: [...tracker.status.tables, toWaitingTable(replanned.planned)] });
     return replanned;

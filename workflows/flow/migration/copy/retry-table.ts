@@ -7,7 +7,6 @@ import { addPeer, catchUp, enablePeer, takeTablesFromPeer } from '../peers/peers
 import { setReplicationScope } from '../prepare/set-replication-scopes.ts';
 import { kindOf } from '../run-kind.ts';
 import { getPlannedTable, type Run } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { listLeftOnSource } from '../status/readiness.ts';
 import { verifyTable } from '../verify/verify-tables.ts';
 import { copyByChild } from './copy-by-child.ts';
@@ -15,6 +14,7 @@ import { quarantineOnFailure } from './quarantine.ts';
 import { adoptCopy } from './adopt-copy.ts';
 import { needsNewPlan, replanTable } from './replan-table.ts';
 import { restartWatch } from '../monitor/watch.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * Handles `retryTable` after the peer has started to ship: copies the table again, repairs its rows, or only compares
@@ -31,12 +31,13 @@ export async function retryTable(run: Run, table: TableName, { repair }: { repai
   // replace the target's table, which is the only other copy of the rows.
   const isBeyondRepair =
     row?.phase === 'quarantined' || row?.verification?.needsCopy === true || stopsQueue(run, table);
-  if (isWayBack && !repair && isBeyondRepair && hasSafeRecovery()) return followSource(run, table, { mustCopy: true });
+  if (isWayBack && !repair && isBeyondRepair && markPatch('safe-recovery'))
+    return followSource(run, table, { mustCopy: true });
   if (needsNewPlan(run, table)) return followSource(run, table);
   if (row === undefined || row.leftOutBy !== undefined) return;
   const isBlockedByWatch = tracker.status.blockers.some((one) => one.table === table && one.code !== 'verification');
   const hasOnlyCompareFailed = row.phase === 'restored' && row.failure !== undefined && !isBlockedByWatch;
-  const mendsWayBack = isWayBack && isBlockedByWatch && hasSafeRecovery();
+  const mendsWayBack = isWayBack && isBlockedByWatch && markPatch('safe-recovery');
   tracker.unblockTable(table);
   await quarantineOnFailure(run, table, async () => {
     if (!hasOnlyCompareFailed && !repair && !isWayBack) await copyAgain(run, table);

@@ -54,16 +54,15 @@ export class TableCopy {
   }
 
   /**
-   * Registers the child workflow's handlers. With `probesClusters`, a step that keeps failing waits until its cluster
-   * answers again, and the parent gets one signal for each cause. Children that began on release 0.2.0 run without
-   * `probesClusters`: they wait for a timer, and signal after every failed series of attempts.
+   * Registers the child workflow's handlers. A step that keeps failing waits until its cluster answers again, and the
+   * parent gets one signal for each cause.
    */
-  listen({ probesClusters }: { probesClusters: boolean }): void {
+  listen(): void {
     const board = createChildBoard(
       () => this.#status.table,
       (held) => this.#update({ held }),
     );
-    setHeldStepBoard(probesClusters ? withFewSignals(board) : board);
+    setHeldStepBoard(withFewSignals(board));
     setHandler(defineQuery<BootstrapStatus>(STATUS_QUERY), () => this.#status, {
       description: 'Phase of this table, as JSON.',
     });

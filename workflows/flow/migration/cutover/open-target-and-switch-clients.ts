@@ -1,4 +1,4 @@
-import { CancellationScope, condition, patched } from '@temporalio/workflow';
+import { CancellationScope, condition } from '@temporalio/workflow';
 import { describeOpenTarget } from '../../../contract/migration/describe-switch.ts';
 import { wantsRedirect } from '../../../contract/migration/hold.ts';
 import type { TableName } from '../../../contract/names.ts';
@@ -15,6 +15,7 @@ import { getWave, type Run, getLiveWave } from '../run.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
 import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed, toUnfence } from '../../../contract/migration/plan.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /** After the mark: opens the target for writes, switches the clients, and stops the fence guard. */
 export async function openTargetAndSwitchClients(run: Run): Promise<void> {
@@ -82,11 +83,12 @@ export async function switchClients(
   const { tracker, requests, plan } = run;
   const isHeldByApplication = plan.request.cutover.fence === 'command';
   const alertAt = toIso(Date.now() + (command === undefined ? 0 : COMMAND_ALERT_MS));
+  markPatch('clients-alert');
   tracker.block({
     code: 'clients',
     message: describeOpenTarget(tracker.status, { command, isHeldByApplication }),
     fix: 'switch the clients, then send clientsSwitched',
-    ...((isDryRun() || patched('clients-alert')) && { alertAt }),
+    alertAt,
   });
   tracker.recordMilestone('wait');
   const isConfirmed = (): boolean => requests.clientsSwitchedBy !== undefined;

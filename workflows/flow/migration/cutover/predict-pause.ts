@@ -1,17 +1,16 @@
 /** Forecasts the write pause. The gate shows a forecast before the approval, and each attempt makes a new one. */
-import { patched } from '@temporalio/workflow';
 import { countTableCells } from '../../../contract/comparing/compare-tables.ts';
 import type { CutoverForecast, RecentRehearsal } from '../../../contract/migration/fencing.ts';
 import { isForecastOf, type PredictedWave, toPauseForecast } from '../../../contract/migration/pause-forecast.ts';
 import type { TableName } from '../../../contract/names.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
-import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { endsTheRun, toCause } from '../../workflow-failure.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { getLiveWave, type Run } from '../run.ts';
 import { isProven, provenTables } from '../status/readiness.ts';
 import { getRehearsedPause } from './rehearsed-pauses.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 interface Purpose {
   isPreview?: true;
@@ -61,9 +60,8 @@ export async function predictPauseForGate(run: Run): Promise<void> {
   // Repeat until the forecast is current, since an operator may change the wave or its settings while it is measured.
   while (isProven(tracker.status) && !isForecastOf(tracker.status.pauseForecast, toMeasuredWave(run))) {
     tracker.update({ pauseForecast: undefined });
-    // WARNING: this name is in recorded histories; never rename it.
-    const isPatched = isDryRun() || patched('forecast-at-gate');
-    if (!isPatched || (await previewPause(run)) === undefined) return;
+    markPatch('forecast-at-gate');
+    if ((await previewPause(run)) === undefined) return;
   }
 }
 

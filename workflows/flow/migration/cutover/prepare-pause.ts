@@ -12,12 +12,12 @@ import { catchUp } from '../peers/peers.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run } from '../run.ts';
 import { unless } from '../unless.ts';
-import { hasBusyProofs } from '../verify/follow-writes.ts';
 import { listOutdatedTables, renewProofs } from '../verify/renew-proofs.ts';
 import type { Attempt } from './cutover-attempt.ts';
 import { followWals } from './fence-and-prove.ts';
 import { getBoundMs } from './guarded-pause.ts';
 import { predictPause, timeCutoverSteps } from './predict-pause.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /** A proof of at most this age counts as current. Renewing it would hardly shorten the compare inside the fence. */
 const CURRENT_MS = 10_000;
@@ -45,7 +45,7 @@ export async function liftBandwidthLimit(run: Run): Promise<void> {
  */
 export async function proveAgain(run: Run, compares: { wasWhole: boolean }, givesUp?: () => boolean): Promise<void> {
   run.tracker.enter('verifying');
-  const needsWhole = (): boolean => run.proofs.areAllOutdated && !(compares.wasWhole && hasBusyProofs());
+  const needsWhole = (): boolean => run.proofs.areAllOutdated && !(compares.wasWhole && markPatch('busy-proofs'));
   const areAllWhole = needsWhole();
   // Keep the old holders (disabled peers that retain WALs). Removing one takes seconds, in which more rows are written,
   // and the clean-up after the mark removes them anyway.

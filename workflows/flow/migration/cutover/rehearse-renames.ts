@@ -3,7 +3,7 @@ import { plural } from '../../../contract/quantities.ts';
 import { step } from '../../step-proxies.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { getLiveWave, type Run } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * Tests before the fence that the target's tables can be renamed, by creating and dropping clones. The real renames
@@ -11,7 +11,8 @@ import { hasSafeRecovery } from '../safe-recovery.ts';
  */
 export async function rehearseRenames(run: Run): Promise<void> {
   const renamed = getLiveWave(run).filter(isRenamed);
-  if (renamed.length === 0 || !hasSafeRecovery()) return;
+  if (renamed.length === 0) return;
+  markPatch('safe-recovery');
   const summary = `rehearse the new names of ${plural(renamed.length, 'table')}`;
   await retryOnResume(run.tracker, { what: summary }, () =>
     step('rehearseRenames', { run: run.ref, renamed }, { summary }),

@@ -3,8 +3,8 @@ import type { FenceInput } from '../../../contract/migration/fencing.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
-import { followsChanges } from '../follows-changes.ts';
 import { getLiveWave, type Run } from '../run.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * How often `warmFenceGuard` is called. That step starts a fence guard's JVM in advance, and the JVM exits an hour
@@ -40,7 +40,8 @@ export function keepGuardWarm(run: Run, isGateAhead: () => boolean = () => false
       const warmed = JSON.stringify(input.tables);
       const isOutdated = (): boolean => tracker.status.canCutOver && JSON.stringify(toWarmInput(run).tables) !== warmed;
       const timer = { summary: 'until the waiting fence guard is renewed' };
-      await (followsChanges() ? condition(isOutdated, RENEWED_EVERY, timer) : sleep(RENEWED_EVERY, timer));
+      markPatch('follows-changes');
+      await condition(isOutdated, RENEWED_EVERY, timer);
       await condition(() => tracker.status.canCutOver || isGateAhead());
     }
   });

@@ -4,9 +4,9 @@ import { step } from '../../step-proxies.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { isRunOld } from '../run-age.ts';
 import type { Run } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { unless } from '../unless.ts';
 import { getFailover, insist } from './open-after-failover.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 const WAITING = 'old-source';
 
@@ -84,7 +84,7 @@ async function exportOrGiveUp(run: Run): Promise<void> {
  * waiting for the step, which may never succeed: the source may be lost again, or a WAL may be damaged.
  */
 export function isCompletedWhileHeld({ requests, tracker }: Run): boolean {
-  return requests.moves.completedBy !== undefined && tracker.isBlockedBy('held') && hasSafeRecovery();
+  return requests.moves.completedBy !== undefined && tracker.isBlockedBy('held') && markPatch('safe-recovery');
 }
 
 /** The kinds of notes to settle on the target. The migrated tables stay. */

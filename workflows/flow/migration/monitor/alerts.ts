@@ -1,4 +1,4 @@
-import { CancellationScope, condition, patched } from '@temporalio/workflow';
+import { CancellationScope, condition } from '@temporalio/workflow';
 import {
   type Alarm,
   type AlarmCode,
@@ -17,6 +17,7 @@ import { waitForOtherCommands } from '../../other-commands.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
 import { kindOf } from '../run-kind.ts';
 import { getNextDueMs, listAlarms, toEndAlarm } from './alarms.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /** The alert targets of a request, and the age from which a blocker is reported. */
 interface AlertSettings {
@@ -98,9 +99,8 @@ class AlertSender {
   constructor(settings: SenderSettings, alerted: readonly Alarm[]) {
     this.#settings = settings;
     this.#alerted = new Map(alerted.map((alarm) => [alarm.key, alarm]));
-    this.#sending = this.#scope
-      .run(() => (repeatsAlerts() ? this.#sendInTurn() : this.#sendAllOnce()))
-      .catch(ignoreCancellation);
+    markPatch('repeats-alerts');
+    this.#sending = this.#scope.run(() => this.#sendInTurn()).catch(ignoreCancellation);
   }
 
   /**
@@ -125,7 +125,7 @@ class AlertSender {
         await this.#sending;
         // Send no alert for a request that the planning refused. The operator who started the run sees that anyway.
         const isNews = tracker.status.runId !== undefined || this.#hasSent;
-        if (reportsEnd && repeatsAlerts()) await this.#sendLastRecoveries();
+        if (reportsEnd) await this.#sendLastRecoveries();
         if (reportsEnd && isNews) await this.#send('raised', toEndAlarm(tracker.status, toIso(Date.now())));
       })
       .catch(ignoreCancellation)
@@ -191,24 +191,6 @@ class AlertSender {
     this.#failuresInRow = this.#undelivered.has(alarm.key) ? this.#failuresInRow + 1 : 0;
   }
 
-  /**
-   * Sends each alert once, and does not repeat an undelivered one. Only runs without the patch `repeats-alerts` use it.
-   */
-  async #sendAllOnce(): Promise<void> {
-    for (;;) {
-      if (!isDryRun()) await waitForOtherCommands();
-      if (this.#isClosing) return;
-      const { raised, recovered } = this.#listChanges();
-      for (const alarm of raised) this.#alerted.set(alarm.key, alarm);
-      for (const { key } of recovered) this.#alerted.delete(key);
-      await Promise.all([
-        ...raised.map((alarm) => this.#send('raised', alarm)),
-        ...recovered.map((alarm) => this.#send('recovered', alarm)),
-      ]);
-      await this.#waitForChange();
-    }
-  }
-
   #listChanges(): { raised: Alarm[]; recovered: Alarm[] } {
     const { tracker, timing } = this.#settings;
     const alarms = listAlarms(tracker.status, { ...timing, nowMs: Date.now() });
@@ -262,11 +244,6 @@ class AlertSender {
       throw error;
     }
   }
-}
-
-function repeatsAlerts(): boolean {
-  // WARNING: this name is in recorded histories; never rename it.
-  return isDryRun() || patched('repeats-alerts');
 }
 
 function toMessage(status: MigrationStatus, { event, alarm }: { event: AlertEvent; alarm: Alarm }): AlertMessage {

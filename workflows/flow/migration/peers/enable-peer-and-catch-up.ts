@@ -5,11 +5,11 @@ import { definePhase, type Phase } from '../define-phase.ts';
 import { stopsQueue } from '../monitor/open-events.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { type Run, waitWhilePaused } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { unless } from '../unless.ts';
 import { catchUp, enablePeer, listLeftOut, setPeerTables, takeTablesFromPeer } from './peers.ts';
 import { isLive } from '../../../contract/migration/plan.ts';
 import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * Enables the peer, which ships everything written since it was added. Tables that were left out are first removed from
@@ -41,7 +41,8 @@ export const enablePeerAndCatchUp: Phase = definePhase(
 async function catchUpPastRefusals(run: Run): Promise<void> {
   const { state, tracker, ref } = run;
   const listRefused = (peer: Peer): TableName[] => peer.tables.filter((table) => stopsQueue(run, table));
-  const isStopped = (): boolean => state.peers.some((peer) => listRefused(peer).length > 0) && hasSafeRecovery();
+  const isStopped = (): boolean =>
+    state.peers.some((peer) => listRefused(peer).length > 0) && markPatch('safe-recovery');
   const tryToCatchUp = (): Promise<true> => catchUp(run, ref.target).then(() => true);
   while (isStopped() || !(await unless(isStopped, tryToCatchUp))) {
     for (const peer of state.peers.filter((one) => listRefused(one).length > 0)) {

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MessageVerdict } from '../../take-message.ts';
 import type { Body } from './message-bodies.ts';
@@ -24,18 +23,18 @@ interface Spec<B> {
   body: Body<B>;
   refuse: (requests: OperatorRequests, body: B) => string | undefined;
   accept: (requests: OperatorRequests, body: B) => string;
-  /** A further check, for signals only. Unlike `refuse`, it may call `patched()`, since no update validator runs it. */
-  refuseSignal?: (requests: OperatorRequests, body: B) => string | undefined;
+  /** Issues the markers of patches before a signal is accepted. The validator of an update must not do that. */
+  markSignal?: (requests: OperatorRequests, body: B) => void;
 }
 
-export const defineRule = <B>({ description, body, refuse, accept, refuseSignal }: Spec<B>): MessageRule => ({
+export const defineRule = <B>({ description, body, refuse, accept, markSignal }: Spec<B>): MessageRule => ({
   description: `${description}\nJSON: ${body.example}`,
   judge: (requests, raw) => {
     const parsed = body.read(raw);
     if (parsed === undefined) return { refused: `the body must be ${body.example}` };
     const refused = refuse(requests, parsed);
     if (refused !== undefined) return { refused };
-    return { accept: () => accept(requests, parsed), refuseSignal: () => refuseSignal?.(requests, parsed) };
+    return { accept: () => accept(requests, parsed), markSignal: () => markSignal?.(requests, parsed) };
   },
 });
 
@@ -49,10 +48,4 @@ export const refuseStanding = ({ tracker }: OperatorRequests): string | undefine
   kindOf(tracker.status).isStanding && tracker.status.requested === undefined
     ? 'no one has asked this replication for a cutover; send startCutover first'
     : undefined;
-/**
- * Refuses a signal during the replay of a history of release 0.3.0 or earlier. The worker of that release refused or
- * ignored the signal, so the replay must not act on it either.
- */
-export const refuseAsReleased = (): string | undefined =>
-  patched('change-wave') ? undefined : 'a worker of an earlier release has got it; send it again';
 export const who = ({ by }: Remark): string => by ?? 'someone';

@@ -15,19 +15,12 @@ import type {
 } from '../../../contract/migration/messages.ts';
 import { isPhoenixCatalogue } from '../../../contract/names.ts';
 import { toCopyId } from '../reset/forgotten-copies.ts';
-import {
-  defineRule,
-  type MessageRule,
-  refuseAsReleased,
-  refuseAtEnd,
-  refusePastMark,
-  refuseStanding,
-  who,
-} from './define-rule.ts';
+import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, refuseStanding, who } from './define-rule.ts';
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
 import { readBody } from './message-bodies.ts';
 import { isFencing, isProven, listLeftOnSource, listNewTables, stuckTables, waveTables } from '../status/readiness.ts';
 import { toShownStatus } from '../status/shown-status.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -92,7 +85,9 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     body: readBody.cutOverWithout,
     refuse: (requests, { tables }) =>
       refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseLeavingOut(requests, tables),
-    refuseSignal: (requests, { tables }) => (listHealthy(requests, tables).length > 0 ? refuseAsReleased() : undefined),
+    markSignal: (requests, { tables }) => {
+      if (listHealthy(requests, tables).length > 0) markPatch('change-wave');
+    },
     accept: (requests, { by, tables }) => {
       requests.leaveOut(by, tables);
       return `cutting over without ${tables.join(', ')}`;

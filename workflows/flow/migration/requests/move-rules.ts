@@ -1,30 +1,21 @@
 import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
 import type { Remark } from '../../../contract/migration/messages.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
-import { followsChanges } from '../follows-changes.ts';
 import { wasReset } from '../reset/was-reset.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { isFencing } from '../status/readiness.ts';
 import { kindOf } from '../run-kind.ts';
-import {
-  defineRule,
-  type MessageRule,
-  refuseAsReleased,
-  refuseAtEnd,
-  refusePastMark,
-  refuseStanding,
-  who,
-} from './define-rule.ts';
+import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, refuseStanding, who } from './define-rule.ts';
 import { failBackRule, failOverRule } from './failover-rules.ts';
 import { readBody } from './message-bodies.ts';
 import type { OperatorRequests } from './operator-requests.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
   startCutover: defineRule<StartCutover>({
     description: 'Cut over a standing replication, or cut over again after a rollback. It asks for an approval first.',
     body: readBody.startCutover,
     refuse: refuseCutover,
-    refuseSignal: refuseReturnAsReleased,
+    markSignal: markReturn,
     accept: (requests, { by, ...settings }) => {
       if (kindOf(requests.tracker.status).isStanding) requests.moves.unchecked = settings;
       requests.requestMove('cutover', who({ by }));
@@ -40,7 +31,7 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
         return `it is rolled back already; send startCutover to move the clients to ${wayBack.to} again`;
       return refuseReturn(requests);
     },
-    refuseSignal: refuseReturnAsReleased,
+    markSignal: markReturn,
     accept: (requests, remark) => {
       requests.requestMove('rollback', who(remark));
       return 'the rollback is prepared: the run catches up and compares, and then asks for an approval';
@@ -67,10 +58,10 @@ export const MOVE_RULES: Record<MoveMessageName, MessageRule> = {
     body: readBody.changeCutover,
     refuse: (requests, change) =>
       refusePastMark(requests) ?? refuseAtEnd(requests) ?? refuseStanding(requests) ?? refuseChange(requests, change),
-    refuseSignal: (requests) =>
-      requests.moves.cutoverChange === undefined || followsChanges()
-        ? refuseAsReleased()
-        : refuseSecondChange(requests),
+    markSignal: ({ moves }) => {
+      if (moves.cutoverChange !== undefined) markPatch('follows-changes');
+      markPatch('change-wave');
+    },
     accept: (requests, change) => {
       requests.beginCutoverChange(change);
       return 'the new settings are being checked; a notice in the status says whether they are in force';
@@ -120,12 +111,9 @@ function refuseReturn(requests: OperatorRequests): string | undefined {
   return undefined;
 }
 
-/**
- * Release 0.3.0 refused this signal while a way back had a changed or dropped table, so a replay must refuse it too.
- */
-function refuseReturnAsReleased({ tracker }: OperatorRequests): string | undefined {
-  const wasRefused = tracker.status.wayBack !== undefined && tracker.isBlockedBy('schema-changed', 'table-dropped');
-  return wasRefused && !hasSafeRecovery() ? 'a worker of an earlier release has got it; send it again' : undefined;
+function markReturn({ tracker }: OperatorRequests): void {
+  if (tracker.status.wayBack !== undefined && tracker.isBlockedBy('schema-changed', 'table-dropped'))
+    markPatch('safe-recovery');
 }
 
 function refuseClosed({ tracker, moves, isStopping }: OperatorRequests): string | undefined {

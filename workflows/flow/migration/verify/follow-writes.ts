@@ -1,21 +1,15 @@
 /** Keeps the proofs current for a busy wave, which is one with a high write rate. */
-import { patched } from '@temporalio/workflow';
 import { BUSY_WRITES_PER_SECOND, type RenewedProofs } from '../../../contract/migration/proof-window.ts';
 import { formatBytes, formatDuration } from '../../../contract/quantities.ts';
-import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isCancelled, toCause } from '../../workflow-failure.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import type { Run } from '../run.ts';
 import { provenTables } from '../status/readiness.ts';
 import { getOldestNeededHolder, toProofEnd } from './proof-windows.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 export const BEHIND = 'proof-behind';
-
-export function hasBusyProofs(): boolean {
-  // WARNING: this name is in recorded histories; never rename it.
-  return isDryRun() || patched('busy-proofs');
-}
 
 /**
  * Whether the wave has a high write rate. If so, the run asks for an approval only when the proofs cover all but the
@@ -23,8 +17,7 @@ export function hasBusyProofs(): boolean {
  */
 export function keepsProofCurrent(run: Run): boolean {
   const isBusy = run.proofs.wasSummed === true || wasBusyWhenCompared(run);
-  // WARNING: this name is in recorded histories; never rename it.
-  return isBusy && (isDryRun() || patched('current-proofs'));
+  return isBusy && markPatch('current-proofs');
 }
 
 /**
@@ -32,8 +25,8 @@ export function keepsProofCurrent(run: Run): boolean {
  * renewal of the proofs is enough. After an approval, the comparing continues until the next renewal begins.
  */
 export async function followWritesDuring(run: Run, wait: () => Promise<unknown>): Promise<void> {
-  const isFollowed = hasBusyProofs() && (keepsProofCurrent(run) || (run.proofs.wasSummed ?? wasBusyWhenCompared(run)));
-  if (!isFollowed || isQuiet(run)) {
+  markPatch('busy-proofs');
+  if (!keepsProofCurrent(run) || isQuiet(run)) {
     await wait();
     return;
   }
@@ -47,10 +40,11 @@ export async function followWritesDuring(run: Run, wait: () => Promise<unknown>)
 
 /** Shows or lifts the blocker `proof-behind`. It is only informative: the forecast decides whether a cutover fits. */
 export function showWhetherBehind({ tracker }: Run, { behind, lookMs }: RenewedProofs): void {
-  if (behind === undefined || !hasBusyProofs()) {
+  if (behind === undefined) {
     tracker.unblock(BEHIND);
     return;
   }
+  markPatch('busy-proofs');
   const [written, proven] = [behind.writtenPerSecond, behind.provenPerSecond].map((bytes) => formatBytes(bytes));
   const { shippingMs = 0, recheckMs = 0 } = behind;
   const waited = `; the last round waited ${formatDuration(shippingMs)} for replication and ${formatDuration(recheckMs)} for rows in flight`;

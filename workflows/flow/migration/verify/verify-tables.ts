@@ -10,10 +10,10 @@ import { definePhase, type Phase } from '../define-phase.ts';
 import { runOutsideQuietHours } from '../monitor/quiet-hours.ts';
 import { getPeerIdOf } from '../peers/peers.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { openFirstWindow } from './proof-windows.ts';
 import { blockAsUnproven, recordVerdict } from './verdicts.ts';
 import { carryBulkLoads } from '../copy/carry-bulk-loads.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 export const PARALLEL_COMPARES = 4;
 
@@ -57,7 +57,7 @@ export async function verifyTable(run: Run, table: PlannedTable, options: WholeC
     // If only a new copy can fix the table, queue a retry. Do not queue one if the request adopted the target's table,
     // or if that table has families that the source lacks, because a new copy makes the table unavailable for a while.
     const mayCopy = verdict.needsCopy && !table.adopted && !table.keptOnTarget;
-    if (mayCopy && !run.requests.retries.includes(table.table) && hasSafeRecovery())
+    if (mayCopy && !run.requests.retries.includes(table.table) && markPatch('safe-recovery'))
       run.requests.retry({ table: table.table });
     return true;
   } catch (error) {

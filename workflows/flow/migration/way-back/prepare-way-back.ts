@@ -4,10 +4,10 @@ import type { Side } from '../../../contract/run.ts';
 import { forEachBounded } from '../../bounded.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
-import { followsChanges } from '../follows-changes.ts';
 import { toPeerRef } from '../peers/peers.ts';
 import { BEFORE_MARK, type ResumePolicy, retryOnResume } from '../retry-on-resume.ts';
 import { getLiveWave, getWave, type Run, toFirstState } from '../run.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /**
  * A way back keeps a rollback possible. It is a second run with source and target swapped. It has its own record, peer
@@ -24,7 +24,7 @@ export function wantsWayBack(run: Run): boolean {
  */
 export function getRollbackWindowMs(run: Run): number | undefined {
   const { rollbackWindowMs } = run.plan.request.cutover;
-  const isPointless = rollbackWindowMs !== undefined && getLiveWave(run).length === 0 && followsChanges();
+  const isPointless = rollbackWindowMs !== undefined && getLiveWave(run).length === 0 && markPatch('follows-changes');
   return isPointless ? undefined : rollbackWindowMs;
 }
 

@@ -7,10 +7,10 @@ import { checkClustersNow, restartWatch } from '../monitor/watch.ts';
 import { retryOnResume } from '../retry-on-resume.ts';
 import { kindOf } from '../run-kind.ts';
 import { getWave, type Run, waitWhilePaused } from '../run.ts';
-import { hasSafeRecovery } from '../safe-recovery.ts';
 import { waveTables } from '../status/readiness.ts';
 import { openFirstWindow } from '../verify/proof-windows.ts';
 import { compareWholeAgain, renewProofs } from '../verify/renew-proofs.ts';
+import { markPatch } from '../../retired-patches.ts';
 
 /** The first phase of a rollback: lets the tables that the clients have left accept replicated writes again. */
 export const openTargetToSink: Phase = definePhase(
@@ -66,8 +66,9 @@ export async function takeRollbackBack(run: Run): Promise<void> {
     await step('disablePeer', { run: ref, peerId: peer.id }, { summary: `disable peer ${peer.id}` });
     peer.state = 'held';
   }
+  markPatch('safe-recovery');
   // The running watch expects the peers to ship, and would report that someone has disabled them.
-  if (hasSafeRecovery()) await restartWatch(run);
+  await restartWatch(run);
   await fenceAgain(run);
   // The proofs are not renewed while the way back waits, so the next rollback compares whole tables.
   await step('closeProofWindow', { run: ref, keep: 0 }, { summary: 'release the WALs that were kept for the compare' });
