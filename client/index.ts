@@ -3,24 +3,14 @@
  * loads no native code.
  */
 export { BackupClient } from './backup/backup-client.ts';
-export type {
-  Operations,
-  BackupOperation,
-  /** @deprecated The name in 0.1.0. Use `BackupOperation`. */
-  BackupOperation as OperationType,
-} from './backup/backup-client.ts';
+export type { Operations, BackupOperation } from './backup/backup-client.ts';
 export { SnapshotClient } from './local-snapshots/snapshot-client.ts';
 export type { SnapshotOperations } from './local-snapshots/snapshot-client.ts';
 export { MigrationClient, toMigrationId } from './migration/migration-client.ts';
-export { HBaseClient } from './migration/hbase-client.ts';
 export type { StartedMigration } from './migration/migration-client.ts';
 export type { RootCopyReport, RootOpeningReport } from '../workflows/contract/root-copy/copy-root.ts';
 export type { TableCopyReport } from '../workflows/contract/table-copy/copy-tables.ts';
-export type {
-  ClientOptions,
-  /** @deprecated The name in 0.1.0. Use `ClientOptions`. */
-  ClientOptions as HBaseClientOptions,
-} from './runs/cluster-client.ts';
+export type { ClientOptions } from './runs/cluster-client.ts';
 export type { StartedOperation } from './runs/operation-client.ts';
 export { toReportedFailure, type ReportedFailure } from './temporal/reported-failure.ts';
 export type { MigrateTablesInput } from '../workflows/contract/migration/requests/migrate-tables.ts';

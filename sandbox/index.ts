@@ -9,11 +9,7 @@ export { DEFAULT_HBASE_PAIR, HBASE_PAIRS, isHBasePair, type HBasePair, type Prof
 export type { LinkFault, LinkName, Links } from './network/links.ts';
 export { checkLedger, type LedgerCheck, type LedgerCheckOptions } from './writer/check-ledger.ts';
 export { compareWithDeleted, deleteRows, type ComparedRows, type DeletedRows } from './writer/delete-rows.ts';
-export type {
-  RowFinding,
-  /** @deprecated The name in 0.1.0. Use `RowFinding`. */
-  RowFinding as Finding,
-} from './writer/compare-row.ts';
+export type { RowFinding } from './writer/compare-row.ts';
 export { loadTables, WRITER_FAMILIES, type FamilySpec, type TableSpec } from './writer/load-tables.ts';
 export {
   startWriter,

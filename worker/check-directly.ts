@@ -12,9 +12,8 @@ import { sleepAnyway } from '../activities/step/context.ts';
 import type { StepDeps } from '../activities/step/deps.ts';
 import { bindActivity, type StepHost } from '../activities/step/host.ts';
 import { checkClusters } from '../activities/steps/clusters/check-clusters.ts';
-import { toClusterReport } from '../workflows/contract/cluster-report.ts';
 import { Failure } from '../workflows/contract/failure.ts';
-import type { ClusterReport, Finding } from '../workflows/contract/findings.ts';
+import { type ClusterReport, compareLevels, type Finding } from '../workflows/contract/findings.ts';
 import { CHECK } from '../workflows/contract/requests/short-requests.ts';
 import { createDeps } from './deps.ts';
 
@@ -83,7 +82,8 @@ async function addRoots(reports: ClusterReport[], deps: StepDeps): Promise<Clust
       ...report.facts,
       ...own.map(({ root, access }) => ({ fact: `storage root ${root.name}`, value: access })),
     ];
-    return toClusterReport({ cluster: report.cluster, facts, findings: [...report.findings, ...own.flatMap(judge)] });
+    const findings = [...report.findings, ...own.flatMap(judge)].toSorted(compareLevels);
+    return { cluster: report.cluster, facts, findings };
   });
 }
 

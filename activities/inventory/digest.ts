@@ -1,5 +1,5 @@
 import { digestOf } from '../digest.ts';
-import type { ClusterConfig, Inventory, NamedCommand, SshTarget, StorageRoot } from './inventory.ts';
+import type { ClusterConfig, Inventory, NamedCommand, StorageRoot } from './inventory.ts';
 
 /** What one run uses of the clusters file, by name. */
 export interface InventoryUse {
@@ -47,18 +47,6 @@ export function digestCluster(
 ): string {
   const users = [...new Set(gateways.map(({ user }) => user))].toSorted();
   return digestValue({ ...seen, workDir, sudoUser, users });
-}
-
-/**
- * Digests the parts of the file on which all workers of a task queue must agree. Credentials are left out, since each
- * worker may have its own.
- */
-export function digestInventory({ clusters, commands, storageRoots }: Omit<Inventory, 'file' | 'alerts'>): string {
-  const toShared = ({ host, port, user, hostKeys, jump }: SshTarget): object => {
-    return { host, port, user, hostKeys, jump: jump && toShared(jump) };
-  };
-  const shared = [...clusters].map(([name, one]) => [name, { ...one, gateways: one.gateways.map(toShared) }] as const);
-  return digestOf([Object.fromEntries(shared), Object.fromEntries(commands), Object.fromEntries(storageRoots)]);
 }
 
 /** The commands and roots whose definitions in this file differ from the digest `wanted`. */

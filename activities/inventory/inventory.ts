@@ -77,9 +77,4 @@ export interface Inventory {
   commands: Map<string, NamedCommand>;
   storageRoots: Map<string, StorageRoot>;
   alerts: Map<string, AlertTarget>;
-  /**
-   * A hash of the file, set by `loadInventory`. It is equal for files that differ only in comments, order, alert
-   * targets and how a worker logs in.
-   */
-  digest?: string;
 }

@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import { inEachEntry, widenings } from '../../workflows/contract/requests/widening-nulls.ts';
 import { checkInventory } from './check-inventory.ts';
 import { type FileKind, parseConfigFile, readConfigFile, refuseConfigFile } from './config-file.ts';
-import { digestInventory } from './digest.ts';
 import type { Inventory } from './inventory.ts';
 import { toAlertTarget, toClusterConfig, toNamedCommand } from './normalise.ts';
 import { type ClusterInput, inventorySchema } from './schema.ts';
@@ -37,12 +36,12 @@ const CLUSTERS_FILE: FileKind<typeof inventorySchema> = {
  *
  * @throws Failure `inventory.invalid` with every problem at once, each with file, line, column, value and rule.
  */
-export function loadInventory(file: string): Inventory & { digest: string } {
+export function loadInventory(file: string): Inventory {
   const path = resolve(file);
   return parseInventory(path, readConfigFile(CLUSTERS_FILE, path));
 }
 
-export function parseInventory(file: string, text: string): Inventory & { digest: string } {
+export function parseInventory(file: string, text: string): Inventory {
   const { data, source } = parseConfigFile(CLUSTERS_FILE, { file, text });
   const clusters = mapValues(data.clusters, (name, input) =>
     toClusterConfig(name, { input: { ...input, environment: toEnvironment(name, { input, source }) }, file }),
@@ -57,14 +56,7 @@ export function parseInventory(file: string, text: string): Inventory & { digest
     auditMs: auditFor,
   }));
   const alerts = mapValues(data.alerts, (name, input) => toAlertTarget(name, { input, file }));
-  return {
-    file,
-    clusters,
-    commands,
-    storageRoots,
-    alerts,
-    digest: digestInventory({ clusters, commands, storageRoots }),
-  };
+  return { file, clusters, commands, storageRoots, alerts };
 }
 
 /** Environment variables are text, so `1.10` and `0022` stay as written, although YAML parses them as 1.1 and 22. */

@@ -77,7 +77,7 @@ async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport
     backedUp,
     root: root.name,
     cluster: request.cluster,
-    tables: restored.map((table) => withReplayed(table, replayed)),
+    tables: restored,
     ...(replayed === undefined ? {} : { replayed }),
     bytes: restored.reduce((sum, { bytes }) => sum + bytes, 0),
     omissions: listOmissions(live.status),
@@ -127,17 +127,6 @@ function toPublished({ plan }: Operation<RestorePlan>, error: unknown): Error {
     code,
     `${message} The restored tables stay on ${plan.cluster.name}, and clients may use them: ${names}.`,
   );
-}
-
-/**
- * Adds the figures of the WAL replay to a table's report. A worker of release 0.2.0 returns no `editsByTable`, and the
- * report then stays as it is.
- */
-function withReplayed(table: RestoredTable, replayed: ReplayedWals | undefined): RestoredTable {
-  const edits = replayed?.editsByTable?.[table.from];
-  if (replayed === undefined || edits === undefined) return table;
-  const { wals, bytes, entries } = replayed;
-  return { ...table, replayed: { wals, bytes, entries, edits } };
 }
 
 /**

@@ -54,8 +54,6 @@ export interface AlertMessage {
   root: string;
   level: Health;
   code: TroubleCode | AlarmCode | 'test';
-  /** The same as `code`, for receivers written against 0.1.0. Every message that is delivered has it. */
-  kind?: AlertMessage['code'];
   /** Set only in an alert about a migration. `set` and `root` are then empty, and `cluster` is the source. */
   migration?: { workflowId: string; target: ClusterName };
   /** What the problem is about, such as a file, a table or a part of the schedule. */

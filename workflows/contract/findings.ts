@@ -82,14 +82,4 @@ export interface ClusterReport {
   facts: ClusterFact[];
   /** Worst first. */
   findings: Finding[];
-  /**
-   * This field and the following ones exist for scripts that read the report rows of release 0.1.0. They describe the
-   * worst finding. If there is no warning or error, `fact` is `health`.
-   */
-  fact: string;
-  value: string;
-  level: 'OK' | 'WARN' | 'FAILED';
-  fix?: string;
-  /** The gateway that did not answer. */
-  host?: string;
 }

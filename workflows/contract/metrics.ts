@@ -62,7 +62,7 @@ export const METRICS = {
   troubles: spec(
     ['temporal_hbase_backup_troubles', 'gauge', 'count'],
     [...SET, 'level'],
-    'Problems of the set, by level `warn` and `error`; `critical` repeats `error`, so always select a level',
+    'Problems of the set, by level `warn` and `error`',
   ),
   gaps: spec(
     ['temporal_hbase_backup_wal_chain_gap', 'gauge', 'count'],

@@ -87,7 +87,7 @@ function decideTrouble(
 ): AlertDecision {
   const message = trouble.message.slice(0, MAX_LETTERS);
   const { set } = seen.watched;
-  const reported: StandingTrouble = { since: at, toldAt: at, ...stood, set, ...trouble, kind: trouble.code, message };
+  const reported: StandingTrouble = { since: at, toldAt: at, ...stood, set, ...trouble, message };
   const isWorse = stood?.level === 'warn' && trouble.level === 'error';
   if (stood === undefined || isWorse) {
     const standing = { ...reported, toldAt: at };
@@ -131,7 +131,6 @@ function toMessage({ watched, status }: SeenSet, { event, trouble, at }: AlertOc
     root,
     level,
     code,
-    kind: code,
     subject,
     message,
     text: toAlertText({ event, level, since, message, place: `backups of ${set} (${cluster} → ${root})` }),

@@ -35,9 +35,6 @@ export function recordSetMetrics(metrics: Metrics | undefined, { watched, status
   for (const level of ['warn', 'error'] as const) {
     const count = problems.filter((problem) => problem.level === level).length;
     metrics.record(METRICS.troubles, count, { ...labels, level });
-    // Errors are also recorded under the level `critical`, their name in 0.1.0. Alert rules and dashboards that were
-    // written for that release would otherwise stay silent.
-    if (level === 'error') metrics.record(METRICS.troubles, count, { ...labels, level: 'critical' });
   }
   const { rpoMs, provenMs: provenObjectiveMs } = objective;
   if (rpoMs !== undefined) metrics.record(METRICS.rpo, rpoMs / 1_000, labels);

@@ -16,13 +16,10 @@ export function toWatchState(before: unknown): WatchState {
   };
 }
 
-/**
- * Fills in both `code` and `kind`, two names for the same value. Release 0.1.0 stored only `kind`, and 0.2.0 only
- * `code`.
- */
-function withCode<T extends { code?: string; kind?: string }>(stored: T): T {
-  const code = stored.code ?? stored.kind;
-  return { ...stored, code, kind: code };
+/** Release 0.1.0 stored the code as `kind`, and 0.3.0 to 0.6.0 stored it under both names. */
+function withCode<T extends { code?: string }>(stored: T & { kind?: string }): T {
+  const { kind, ...rest } = stored;
+  return { ...(rest as T), code: stored.code ?? kind };
 }
 
 /** Release 0.1.0 called the worst level `critical`. */

@@ -1,4 +1,4 @@
-import { compareLevels, type Finding } from '../../../workflows/contract/findings.ts';
+import { compareLevels } from '../../../workflows/contract/findings.ts';
 import type { MigrationPlan, PlanMigrationInput } from '../../../workflows/contract/migration/plan.ts';
 import type { MigrationRequest } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { type TableName, toCanonicalName } from '../../../workflows/contract/names.ts';
@@ -65,7 +65,7 @@ export async function planByFacts({ facts, isPreview, ...names }: Planning, worl
   ].toSorted(compareLevels);
   if (isPreview !== true || findings.some(({ level }) => level === 'error')) {
     const refusal = `${request.source} → ${request.target} cannot be ${request.standing ? 'replicated' : 'migrated'} yet`;
-    requireAcceptable(findings, { refusal, acceptWarnings: listAccepted(request, findings) });
+    requireAcceptable(findings, { refusal, acceptWarnings: request.acceptWarnings });
   }
   // Check now that a job on the gateway outlives its SSH connection. Otherwise the first fence guard would reveal the
   // problem only after days of copying.
@@ -99,21 +99,4 @@ async function resolve(request: MigrationRequest, { deps, ctx }: StepWorld): Pro
   const { tables, problems } = resolveTables(patterns, { existing, cluster: request.source });
   refuse(problems, request.standing !== undefined);
   return tables;
-}
-
-/**
- * Returns the accepted warning codes, and adds the current code for each code of an older release. Release 0.1.0
- * reported a nearly full source as `disk.source-nearly-full`. That code stands for `disk.nearly-full` only if the
- * target is not nearly full too. Up to 0.5.0, a hanging server was reported as `metrics.unreadable`.
- */
-function listAccepted({ source, acceptWarnings }: MigrationRequest, findings: Finding[]): string[] {
-  const isOnlySource = findings.every(({ code, cluster }) => code !== 'disk.nearly-full' || cluster === source);
-  const hasOldName = acceptWarnings.includes('disk.source-nearly-full');
-  const isSilenceAccepted =
-    acceptWarnings.includes('metrics.unreadable') && findings.some(({ code }) => code === 'cluster.silent-server');
-  return [
-    ...acceptWarnings,
-    ...(hasOldName && isOnlySource ? ['disk.nearly-full'] : []),
-    ...(isSilenceAccepted ? ['cluster.silent-server'] : []),
-  ];
 }

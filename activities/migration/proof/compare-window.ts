@@ -52,7 +52,7 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
     new Map(verdicts.filter(({ verdict, carried }) => carried.length >= verdict.differentRows).map(toCarried)),
   );
   return {
-    verdicts: verdicts.map(({ verdict }) => ({ ...verdict, lookMs })),
+    verdicts: verdicts.map(({ verdict }) => verdict),
     failures: judged.flatMap((one) => ('failure' in one ? [one.failure] : [])),
     walBytes,
     lookMs,

@@ -23,13 +23,10 @@ export const sendAlert = defineActivity({
       throw new Failure('request.invalid', `${file} has no alert target "${name}"; known targets: ${known}`);
     }
     const count = (outcome: string): void => deps.metrics?.record(METRICS.alerts, 1, { target: name, outcome });
-    const body = { ...message, kind: message.code };
-    await deliverAlert({ target, message: body, environment: process.env, signal: ctx.signal }).catch(
-      (error: unknown) => {
-        count('failed');
-        throw error;
-      },
-    );
+    await deliverAlert({ target, message, environment: process.env, signal: ctx.signal }).catch((error: unknown) => {
+      count('failed');
+      throw error;
+    });
     count('delivered');
     return { changed: true };
   },

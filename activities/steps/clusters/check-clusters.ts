@@ -1,8 +1,7 @@
 import { preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import { toFinalHint } from '../../../workflows/contract/failures.ts';
-import { type ClusterReport, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
-import { toClusterReport } from '../../../workflows/contract/cluster-report.ts';
+import { type ClusterReport, compareLevels, type Finding, worstLevel } from '../../../workflows/contract/findings.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { judgeOwnPorts } from '../../facts/closed-ports.ts';
@@ -66,20 +65,20 @@ async function checkOne(cluster: ClusterName, world: StepWorld): Promise<Cluster
     // session: its purpose is to lift the fence when the worker is lost.
     ...judgeGateways(cluster, survival ?? []),
   ];
-  return toClusterReport({ cluster, facts: [...describeCluster(side), ...phoenix], findings });
+  return { cluster, facts: [...describeCluster(side), ...phoenix], findings: findings.toSorted(compareLevels) };
 }
 
 async function checkRoot(cluster: ClusterName, uri: string, { deps }: StepWorld): Promise<ClusterReport> {
-  const findings = await readRootFindings(await deps.cluster(cluster), uri);
+  const findings = (await readRootFindings(await deps.cluster(cluster), uri)).toSorted(compareLevels);
   const verdict = worstLevel(findings) === 'error' ? 'no' : 'yes';
-  return toClusterReport({ cluster, facts: [{ fact: `can start on ${uri}`, value: verdict }], findings });
+  return { cluster, facts: [{ fact: `can start on ${uri}`, value: verdict }], findings };
 }
 
 function toUnanswered(cluster: ClusterName, error: unknown): ClusterReport {
   if (!(error instanceof Failure)) throw error;
-  const { code, message, place } = error;
+  const { code, message } = error;
   const findings: Finding[] = [{ code, level: 'error', cluster, message, fix: toFinalHint(code) }];
-  return toClusterReport({ cluster, facts: [], findings, host: place.host });
+  return { cluster, facts: [], findings };
 }
 
 async function checkStateFolder(name: ClusterName, { deps }: StepWorld): Promise<Finding[]> {

@@ -159,10 +159,7 @@ export type AdviceEntry = Omit<Advice, 'way'> & { way: Way | 'none'; estate?: Es
 
 const toNone = (why: string): AdviceEntry => ({ way: 'none', why, loses: 'nothing' });
 
-/**
- * Programs written for earlier releases treat every entry as advice on the requested tables. So the survey of the whole
- * cluster (`estate`) is a key of the first entry, not a separate entry.
- */
+/** Every entry is advice on the requested tables, so the survey of the whole cluster is a key of the first one. */
 export function toAdviceDocument(advice: readonly GroupableAdvice[], estate: Estate): AdviceEntry[] {
   const entries = advice.map(({ codes: _codes, sizeBytes: _sizeBytes, ...entry }) => entry);
   const elsewhere = estate.tables

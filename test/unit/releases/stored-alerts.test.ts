@@ -20,19 +20,20 @@ describe.each(Object.keys(RELEASES) as Release[])('the alert state of %s', (vers
     const { state, before, messages } = await watchAfter(version, { isDelivered: true });
     const since = before.at;
     expect(messages).toMatchObject([
-      { event: 'recovered', code: 'no-backup', kind: 'no-backup', since },
-      { event: 'recovered', code: 'wal-behind', kind: 'wal-behind', since },
+      { event: 'recovered', code: 'no-backup', since },
+      { event: 'recovered', code: 'wal-behind', since },
     ]);
-    expect(state.standing).toMatchObject([{ code: 'unproven', kind: 'unproven', since, toldAt: since }]);
+    expect(state.standing).toMatchObject([{ code: 'unproven', since, toldAt: since }]);
   });
 
   test('undelivered alerts keep their IDs, and get the current keys and level', async () => {
     const { before, messages } = await watchAfter(version, { isDelivered: false });
     const ids = before.state.outbox.map(({ message }) => message.id);
     expect(messages.slice(0, 3)).toMatchObject([
-      { id: ids[0], event: 'raised', code: 'no-backup', kind: 'no-backup', level: 'error', status: { level: 'error' } },
-      { id: ids[1], event: 'raised', code: 'wal-behind', kind: 'wal-behind', level: 'error' },
-      { id: ids[2], event: 'raised', code: 'unproven', kind: 'unproven', level: 'warn' },
+      { id: ids[0], event: 'raised', code: 'no-backup', level: 'error', status: { level: 'error' } },
+      { id: ids[1], event: 'raised', code: 'wal-behind', level: 'error' },
+      { id: ids[2], event: 'raised', code: 'unproven', level: 'warn' },
     ]);
+    for (const message of messages) expect(message).not.toHaveProperty('kind');
   });
 });

@@ -81,7 +81,7 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
     const question = { set: 'shop', cluster: 'old', catalogue, archive, nowMs: clock.nowMs() };
     expect(judgeSet({ ...question, objective: { provenMs: 60_000 } })).toMatchObject({
       level: 'warn',
-      problems: [{ code: 'unproven', kind: 'unproven' }],
+      problems: [{ code: 'unproven' }],
       lastComplete: { id: backups.newest },
       lastProven: { id: backups.kept },
       archive: { gaps: 0, wals: 1 },
@@ -97,8 +97,7 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
     const report = await run('restoreTables', { ...PLACE, set: 'shop', to, as: { suffix: '_then' } });
     expect([await read('shop:a_then', '10'), await read('shop:a_then', '90')]).toEqual(['05', 'aa']);
     expect(report.backupId).toBe(backups.newest);
-    const [a, b] = report.tables.map(({ replayed }) => replayed);
-    expect([a?.wals, a?.edits, b?.edits, report.replayed?.edits]).toEqual([1, 7, 1, 8]);
+    expect(report.replayed).toMatchObject({ wals: 1, edits: 8, editsByTable: { 'shop:a': 7, 'shop:b': 1 } });
 
     await run('importTables', { ...PLACE, chain: 'shop', as: { suffix: '_in' } });
     expect([await read('shop:a_in', '10'), await read('shop:b_in', '20')]).toEqual(['06', 'bb']);

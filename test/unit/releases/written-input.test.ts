@@ -53,7 +53,7 @@ const toTexts = (sample: object) =>
 test('a clusters file that 0.2.0 accepted still has the same meaning', async () => {
   await expectSameResults(toTexts(CLUSTERS), {
     before: (text) => old.parseInventory('/etc/clusters.yaml', text),
-    now: (text) => ({ ...parseInventory('/etc/clusters.yaml', text), digest: undefined }),
+    now: (text) => parseInventory('/etc/clusters.yaml', text),
   });
 });
 

@@ -46,11 +46,14 @@ test.concurrent('check and plan name a server that hangs, and blame neither cloc
 );
 
 test.concurrent(
-  'a request that accepts metrics.unreadable still runs beside a hanging server on the source and on the target',
+  'a request that accepts cluster.silent-server runs beside a hanging server on the source and on the target',
   () =>
     withServers(async (site) => {
       for (const member of [site.source, site.target]) silence(member);
-      const run = await site.start({ ...requestFor(['shop:a']), acceptWarnings: [...ACCEPTED, 'metrics.unreadable'] });
+      const run = await site.start({
+        ...requestFor(['shop:a']),
+        acceptWarnings: [...ACCEPTED, 'cluster.silent-server'],
+      });
       const { findings } = await until(run, ({ runId }) => Boolean(runId));
       expect(findings.filter(({ code }) => code === 'cluster.silent-server')).toMatchObject([
         { cluster: 'old', level: 'warn' },

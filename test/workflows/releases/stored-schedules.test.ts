@@ -76,8 +76,7 @@ describe.each(Object.keys(RELEASES) as Release[])('the schedules of %s', (versio
       await Promise.all(handles.map((handle) => handle.delete()));
     });
     const bodies = hook.received.map(({ body }) => body);
-    const eventsOf = (kind: string) => bodies.filter((body) => body.kind === kind).map(({ event }) => event);
-    expect(bodies.map(({ kind }) => kind)).toEqual(bodies.map(({ code }) => code));
+    const eventsOf = (code: string) => bodies.filter((body) => body.code === code).map(({ event }) => event);
     expect(eventsOf('no-backup')).toEqual(['recovered']);
     // By today's clock these two still exist, and their reminder is due.
     expect([eventsOf('unproven'), eventsOf('wal-behind')]).toEqual([['reminder'], ['reminder']]);

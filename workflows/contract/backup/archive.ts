@@ -193,5 +193,5 @@ export interface ReplayedWals {
   /** The edits of the restored tables in the WALs that were read, including those after the restore point. */
   edits: number;
   /** `edits` for each table, keyed by its name in the backup. */
-  editsByTable?: Record<TableName, number>;
+  editsByTable: Record<TableName, number>;
 }

@@ -48,7 +48,7 @@ export function judgeSet(question: SetQuestion): SetStatus {
     set,
     cluster,
     level: worstLevel(problems),
-    problems: problems.map((problem) => ({ ...problem, kind: problem.code })),
+    problems,
     backups: backups.length,
     ...(complete ? { lastComplete: { ...pick(complete), ageMs: nowMs - Date.parse(complete.finishedAt) } } : {}),
     ...(proven ? { lastProven: proven } : {}),

@@ -115,11 +115,6 @@ export interface RestoredTable {
   why?: string;
   /** Present only if `compare` is `before` and the table has no coprocessors. */
   checkedCells?: CheckedCells;
-  /**
-   * For a point-in-time restore: the figures of the WAL replay. `edits` counts only this table, and the other figures
-   * cover all tables.
-   */
-  replayed?: Omit<ReplayedWals, 'editsByTable'>;
   /** Set only in a restore of some rows. The rows are counted just before they are written. */
   rows?: RowCounts;
   /** Snapshot of the table as it was before the restore. It stays until someone deletes it. */

@@ -8,8 +8,6 @@ import type { BackupObjective } from './requests/watch-backups.ts';
 
 export interface Trouble extends Finding {
   code: TroubleCode;
-  /** The same as `code`, for programs written against 0.1.0. Every status and every stored problem has it. */
-  kind?: TroubleCode;
   level: 'warn' | 'error';
 }
 

@@ -90,8 +90,6 @@ export interface VerificationVerdict extends ComparedRows {
    * `provenUntilMs`.
    */
   scope: 'table' | 'window';
-  /** How long the first pass took, not counting the rereading of rows that differed. */
-  lookMs?: number;
   /** The verdict covers all writes that were acknowledged before this time, in ms by the source's clock. */
   provenUntilMs: number;
   /**

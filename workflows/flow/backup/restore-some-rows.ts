@@ -8,7 +8,7 @@ import { step } from '../step-proxies.ts';
 import { openImport, recordRestore, replayToInstant, toImportSettings } from './bring-in-backup.ts';
 import { IMPORT_TABLE } from './restore-table.ts';
 
-type BackupCopy = Pick<RestoredTable, 'copiedBytes' | 'compared' | 'why' | 'replayed'>;
+type BackupCopy = Pick<RestoredTable, 'copiedBytes' | 'compared' | 'why'> & Pick<RestoreReport, 'replayed'>;
 
 const READ_IN_ROOT: BackupCopy = {
   copiedBytes: 0,
@@ -23,7 +23,7 @@ export async function restoreSomeRows(started: Operation<RestorePlan>, rows: Pla
   const { plan, ref, live } = operation;
   const startedMs = Date.now();
   await openImport(operation, `restore of rows of ${plan.backupId}`);
-  const copy = rows.linksUri === undefined ? await copyToScratch(operation, rows) : READ_IN_ROOT;
+  const { replayed, ...copy } = rows.linksUri === undefined ? await copyToScratch(operation, rows) : READ_IN_ROOT;
 
   live.setTable(table, { phase: 'comparing', copiedBytes: copy.copiedBytes });
   const input = { run: ref, root: plan.root, rows };
@@ -42,7 +42,7 @@ export async function restoreSomeRows(started: Operation<RestorePlan>, rows: Pla
     root: plan.root.name,
     cluster: plan.request.cluster,
     tables: [{ table, from, bytes, ...copy, rows: counts, ...(failsafe && { failsafe: failsafe.snapshot }) }],
-    ...(copy.replayed && { replayed: copy.replayed }),
+    ...(replayed && { replayed }),
     bytes,
     omissions: listOmissions(live.status),
     durationMs: Date.now() - startedMs,

@@ -79,7 +79,7 @@ export const BACKUP_STEPS: StepTable<BackupSteps> = {
     dryRun: () => ({ tick: '', coveredFromMs: 0, coveredToMs: 0, breaks: [], blind: [], needsBase: false }),
   },
   expireWals: { timeout: 'job', dryRun: () => ({ wals: 0, bytes: 0, horizonMs: 0 }) },
-  replayWals: { timeout: 'job', dryRun: () => ({ wals: 0, bytes: 0, entries: 0, edits: 0 }) },
+  replayWals: { timeout: 'job', dryRun: () => ({ wals: 0, bytes: 0, entries: 0, edits: 0, editsByTable: {} }) },
   readInstants: { timeout: 'change' },
   closeArchive: {
     timeout: 'change',

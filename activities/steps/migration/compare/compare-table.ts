@@ -67,7 +67,6 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   await waitOutListedWrites(future, { cluster: source.cluster, ctx: world.ctx, measureWrites });
   const comparison = await startProof(input, world);
   const { byFiles, ...check } = await checkOnce(input, { comparison, plan, world });
-  const lookMs = world.ctx.nowMs() - comparison.startedMs;
   const live = { peerId, markerTable };
   const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...check, repair }, world.deps);
   const sinceMs = verdict.provenUntilMs;
@@ -84,7 +83,6 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
     ...byFiles,
     ...(hasRepairFailed && { needsCopy: true }),
     proof,
-    lookMs,
     ...(writesPerSecond !== undefined && { writesPerSecond }),
   };
 }

@@ -298,7 +298,17 @@ describe('the steps of a migration on the model', () => {
     const bench = createBench();
     bench.decide = ({ cluster }) => (cluster === 'new' ? { kind: 'refused' } : { kind: 'none' });
     const [old, dead] = await bench.run((steps) => steps.checkClusters({}));
-    expect(dead).toMatchObject({ cluster: 'new', facts: [], findings: [{ level: 'error' }] });
+    expect(dead).toEqual({ cluster: 'new', facts: [], findings: [expect.objectContaining({ level: 'error' })] });
     expect(old?.facts.length).toBeGreaterThan(8);
+  });
+
+  test('a stored request may accept a code that no longer exists, which then accepts nothing', async () => {
+    const bench = createBench();
+    await fillSource(bench);
+    const accepted = ['disk.source-nearly-full'];
+    expect((await plan(bench, {}, accepted)).request.acceptWarnings).toContain(accepted[0]);
+    bench.old.state.traits.capacityBytes = 100_000;
+    bench.old.state.fileSystem.usedBytes = 96_000;
+    await expect(plan(bench, {}, accepted)).rejects.toThrow(/To accept the warnings: .*"disk\.nearly-full"/);
   });
 });

@@ -77,7 +77,6 @@ describe('compareTable', () => {
     const startedMs = fixture.clock.nowMs();
     const verdict = await fixture.call(compareTable, compareInput(fixture));
     expect(verdict).toMatchObject({ result: 'equal', rowsSource: 20, rowsTarget: 20, cells: 20, differentRows: 0 });
-    expect(verdict.lookMs).toBeLessThanOrEqual(fixture.clock.nowMs() - startedMs);
     expect(verdict.provenUntilMs).toBeLessThanOrEqual(startedMs + 5_000);
     expect(verdict.provenUntilMs).toBeLessThan(fixture.clock.nowMs() + 1);
     expect(verdict).not.toHaveProperty('examplesFile');

@@ -7,7 +7,7 @@ import { createHandle } from '../../../sandbox/hbase/started-cluster.ts';
 import { signal, startRecorded } from '../../../sandbox/host/processes.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-test('a cluster of the sandbox has its quorum, and pauses and resumes a region server, as in 0.1.0', async () => {
+test('a cluster of the sandbox has its quorum, and pauses and resumes a region server', async () => {
   const stateDir = mkdtempSync(join(tmpdir(), 'handle-'));
   const program = { command: 'sleep', args: ['600'], cwd: stateDir, env: {}, logFile: join(stateDir, 'log') };
   const server = startRecorded(stateDir, { what: 'hbase/old/regionserver-1', ...program });
