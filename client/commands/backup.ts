@@ -7,13 +7,7 @@ import { backupKeepCommand } from './backup/keep.ts';
 import { backupCopyCommand, backupMoveCommand } from './backup/copy.ts';
 import { backupExpireCommand } from './backup/expire.ts';
 import { backupExportCommand, backupExportsCommand, backupImportCommand } from './backup/export.ts';
-import {
-  backupAdoptCommand,
-  backupDrillCommand,
-  backupFollowCommand,
-  backupNowCommand,
-  backupRestoreCommand,
-} from './backup/operations.ts';
+import { backupAdoptCommand, backupDrillCommand, backupNowCommand, backupRestoreCommand } from './backup/operations.ts';
 import { backupRunbookCommand } from './backup/runbook.ts';
 import { backupStatusCommand } from './backup/status.ts';
 import { backupScheduleRoutes } from './backup/schedule.ts';
@@ -38,7 +32,6 @@ export const backupRoutes = buildRouteMap<string, AppContext>({
     export: backupExportCommand,
     exports: backupExportsCommand,
     import: backupImportCommand,
-    follow: backupFollowCommand,
     schedule: backupScheduleRoutes,
   },
   docs: { brief: 'Backups on a schedule, with tests that restore them' },

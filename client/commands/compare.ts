@@ -5,7 +5,6 @@ import { count, flag, splitList, text } from '../terminal/flags.ts';
 import { DIFFERENT } from '../render/compare.ts';
 import { readRequest } from '../terminal/read-request.ts';
 import type { CompareTablesInput } from '../../workflows/contract/requests/compare-tables.ts';
-import { requireShownBy } from '../runs/shown-by.ts';
 import { ClusterClient, toClientOptions } from '../runs/cluster-client.ts';
 
 interface CompareFlags {
@@ -29,7 +28,6 @@ export const compareCommand = defineCommand<CompareFlags>({
     "temporal-hbase compare --source old --target new --tables 'shop:*'",
     'temporal-hbase compare --source old --target old --tables orders --target-table orders_restored --show-keys',
     "temporal-hbase compare --source old --target replica --tables 'shop:*' --repair",
-    'temporal-hbase compare compare-3f2a9c01 --json',
   ],
   flags: {
     input: text('JSON file with the request, - for standard input; flags win (default: flags only)', 'file'),
@@ -55,28 +53,23 @@ export const compareCommand = defineCommand<CompareFlags>({
     parallelTables: count('Tables compared at the same time (default: 2)'),
     mappers: count('Mappers that read each cluster at the same time, where tables are large (default: 32)'),
   },
-  arguments: [
-    { placeholder: 'workflow-id', brief: 'Come back to this compare instead of starting one', optional: true },
-  ],
   exits: { 1: 'nothing was started: the answer was no', [DIFFERENT]: 'a table differs, or could not be compared' },
   run: compare,
 });
 
 async function compare(call: CommandCall<CompareFlags>): Promise<number> {
   const { flags, context, output } = call;
-  const [known] = call.arguments;
-  const request = known === undefined ? await toRequest(flags) : undefined;
+  const request = await toRequest(flags);
   const question = `Write into tables of ${flags.target ?? 'the target'} where they differ from the source?`;
-  if (request?.repair === true && !(await confirm(context, { question, isAgreed: flags.yes === true }))) {
+  if (request.repair === true && !(await confirm(context, { question, isAgreed: flags.yes === true }))) {
     output.note('nothing was started');
     return 1;
   }
   await using connected = await context.connect(flags);
-  if (known !== undefined) await requireShownBy('compare', connected.client, known);
   await requireWorker(connected);
   const client = new ClusterClient(toClientOptions(connected, output));
-  const workflowId = request === undefined ? (known ?? '') : await client.startCompare(request);
-  if (request !== undefined) output.note(`started ${workflowId}`);
+  const workflowId = await client.startCompare(request);
+  output.note(`started ${workflowId}`);
   const { watchCompare } = await import('../runs/show-run.ts');
   return await watchCompare({ connected, workflowId, context, output });
 }

@@ -23,7 +23,6 @@ export const listCommand = defineCommand<RunFilter>({
     cluster: text('Only runs on this cluster; needs the search attributes (default: every cluster)', 'name'),
     set: text('Only runs of this set; needs the search attributes (default: every set)', 'set'),
     waiting: flag('Only runs that wait for a person'),
-    oldFlow: flag('Only open runs that began on release 0.2.0 and still follow its flow'),
   },
   async run({ flags, context, output }) {
     await using connected = await context.connect(flags);
@@ -38,9 +37,7 @@ export const listCommand = defineCommand<RunFilter>({
       run.detailsLink,
     ]);
     for (const line of formatColumns(rows)) output.line(line);
-    const isFiltered = [flags.kind, flags.cluster, flags.set, flags.waiting, flags.oldFlow].some(
-      (given) => given !== undefined,
-    );
+    const isFiltered = [flags.kind, flags.cluster, flags.set, flags.waiting].some((given) => given !== undefined);
     for (const queue of silent) {
       for (const line of describeStandstill(queue, isFiltered ? 'its runs' : 'its migrations')) output.note(line);
     }

@@ -1,7 +1,7 @@
 import { buildRouteMap } from '@stricli/core';
 import type { AppContext } from '../terminal/context.ts';
 import { snapshotListCommand, snapshotRemoveCommand } from './local-snapshots/listing.ts';
-import { snapshotFollowCommand, snapshotRestoreCommand, snapshotTakeCommand } from './local-snapshots/operations.ts';
+import { snapshotRestoreCommand, snapshotTakeCommand } from './local-snapshots/operations.ts';
 
 export const snapshotRoutes = buildRouteMap<string, AppContext>({
   routes: {
@@ -9,7 +9,6 @@ export const snapshotRoutes = buildRouteMap<string, AppContext>({
     list: snapshotListCommand,
     restore: snapshotRestoreCommand,
     remove: snapshotRemoveCommand,
-    follow: snapshotFollowCommand,
   },
   docs: { brief: 'Snapshots as rollback points on their own cluster, taken in seconds' },
 });

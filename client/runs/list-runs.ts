@@ -24,8 +24,6 @@ export interface RunFilter {
   set?: string;
   /** Only runs that wait for a person. */
   waiting?: boolean;
-  /** Only open runs that were started by release 0.2.0, and still execute that release's sequence of steps. */
-  oldFlow?: boolean;
 }
 
 interface ListFilter extends RunFilter {
@@ -97,7 +95,6 @@ async function readRuns({ client, target }: ConnectedClient, filter: ListFilter)
   const lastKnown = new Map<string, LastKnown>();
   try {
     for await (const run of client.workflow.list({ query: toQuery(filter) })) {
-      if (filter.oldFlow === true && !followsOldFlow(run)) continue;
       const { workflowId, type, status, startTime, closeTime, taskQueue } = run;
       const about = { workflowId, kind: getKind(type as StartedType), status: status.name, startTime, closeTime };
       const links = { uiLink: toUiLink(target, workflowId), detailsLink: toDetailsLink(target, run) };
@@ -121,7 +118,7 @@ async function readRuns({ client, target }: ConnectedClient, filter: ListFilter)
 /**
  * Builds the visibility query. It selects kinds by workflow type, so that it also finds runs without search attributes.
  */
-function toQuery({ kind, cluster, set, waiting, oldFlow, isOpen }: ListFilter): string {
+function toQuery({ kind, cluster, set, waiting, isOpen }: ListFilter): string {
   const isFiltered = cluster !== undefined || set !== undefined || waiting === true || isOpen === true;
   const usual = isFiltered ? RUN_KINDS.filter((one) => !SHORT_KINDS.has(one)) : (['migration', 'replication'] as const);
   const types = listTypesOf(kind === undefined ? usual : [kind]);
@@ -131,24 +128,13 @@ function toQuery({ kind, cluster, set, waiting, oldFlow, isOpen }: ListFilter): 
   return [
     isFiltered || kind !== undefined ? ofTypes : `(${ofTypes} OR (${runningCompare}))`,
     // Exclude runs that have continued as new, so that only the newest run of such a workflow is listed.
-    waiting === true || oldFlow === true || isOpen === true
-      ? "ExecutionStatus = 'Running'"
-      : "ExecutionStatus != 'ContinuedAsNew'",
+    waiting === true || isOpen === true ? "ExecutionStatus = 'Running'" : "ExecutionStatus != 'ContinuedAsNew'",
     ...(cluster === undefined ? [] : [`${SEARCH_ATTRIBUTES.clusters.name} = ${quote(cluster)}`]),
     ...(set === undefined ? [] : [`${SEARCH_ATTRIBUTES.set.name} = ${quote(set)}`]),
   ].join(' AND ');
 }
 
 const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
-
-/**
- * Whether the run still executes the steps of release 0.2.0. The memo `LAST_KNOWN` of such a run has no field `flow`.
- * Only migrations and replications have this memo, and they write it in their first workflow task.
- */
-function followsOldFlow({ memo }: WorkflowExecutionInfo): boolean {
-  const known = memo?.[LAST_KNOWN];
-  return isLastKnown(known) && known.flow === undefined;
-}
 
 function readMemo({ memo }: WorkflowExecutionInfo): Pick<ListedRun, 'phase' | 'waitsFor'> {
   const known = memo?.[LAST_KNOWN];

@@ -11,7 +11,7 @@ import { toClientOptions } from './cluster-client.ts';
 import { isAttended, type WatchedRun } from './follow-run.ts';
 import { followStatus, readRunView, type RunView } from './follow-status.ts';
 import { OperationClient } from './operation-client.ts';
-import { type ShowCommand, toFollowCommand } from './shown-by.ts';
+import { type RunFamily, toFollowCommand } from './run-family.ts';
 import { watchOperation } from './watch-operation.ts';
 
 /** Maps Temporal's execution status to a phase. */
@@ -26,17 +26,17 @@ const PLAIN_PHASES: Partial<Record<string, string>> = {
 /** Implements `status` for a compare or an operation, and returns the exit code. */
 export async function showRun(
   watch: WatchedRun,
-  { command, isWatched }: { command: ShowCommand; isWatched: boolean },
+  { family, isWatched }: { family: RunFamily; isWatched: boolean },
 ): Promise<number> {
   const { connected, workflowId, output } = watch;
   const client = new OperationClient(toClientOptions(connected, output));
-  if (command === 'compare')
+  if (family === 'compare')
     return isWatched ? watchCompare(watch) : showOnce(watch, () => client.readCompare(workflowId), drawCompare);
   if (!isWatched) return showOnce(watch, () => client.readOperation(workflowId), drawOperation);
   const report = await watchOperation(watch);
   output.document(report);
-  if (command === 'copy') for (const line of formatCopyReport(report as TableCopyReport)) output.line(line);
-  if (command === 'root follow') for (const line of formatRootReport(report)) output.line(line);
+  if (family === 'copy') for (const line of formatCopyReport(report as TableCopyReport)) output.line(line);
+  if (family === 'root') for (const line of formatRootReport(report)) output.line(line);
   return 0;
 }
 

@@ -11,7 +11,7 @@ import type { AppContext } from '../terminal/context.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { flag, text, WAIT } from '../terminal/flags.ts';
 import { toClientOptions } from './cluster-client.ts';
-import { toFollowCommand } from './shown-by.ts';
+import { toFollowCommand } from './run-family.ts';
 
 /** Flags of every command that starts an operation. */
 export interface StartFlags {

@@ -72,7 +72,9 @@ test('the command line follows a compare, and its exit code says whether tables 
       tables: [{ result: 'equal' }, { exampleRows: [{ row: '10' }, { row: '95', kind: 'onlyOnTarget' }] }],
     });
     const [, workflowId = ''] = /started (\S+)/.exec(different.stderr) ?? [];
-    expect((await cli(['compare', workflowId])).stdout).toContain('2 rows differ: 1 only on the target, 1 other cells');
+    expect((await cli(['status', workflowId, '--watch'])).stdout).toContain(
+      '2 rows differ: 1 only on the target, 1 other cells',
+    );
   });
 });
 

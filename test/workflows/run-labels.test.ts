@@ -101,21 +101,3 @@ test('runs work without the search attributes, and set them as soon as they exis
     await untilListed('--waiting', ['restore-late']);
   });
 });
-
-test('list --old-flow: names the open runs whose memo is that of release 0.2.0', async () => {
-  await env.withWorld(async ({ addTables, start, taskQueue }) => {
-    await addTables(['shop:a']);
-    await until(await start(requestFor(['shop:a']), 'of-today'), ({ canCutOver }) => canCutOver);
-    const since = new Date().toISOString();
-    const about = { since, asOf: since, source: 'old', target: 'new', paused: false, tables: { total: 1, done: 0 } };
-    const memo = { lastKnown: { formatVersion: 1, phase: 'copying', waitsFor: [], ...about } };
-    const startOld = (workflowId) => env.plain.start('migrateTables', { taskQueue: 'unpolled', workflowId, memo });
-    await (await startOld('ended')).terminate();
-    await startOld('of-release');
-    const list = async (...filter) =>
-      (await cliOn(env.plain, taskQueue)(['list', '--json', ...filter])).document().map(({ workflowId }) => workflowId);
-    await waitUntil('all are listed', async () => (await list()).filter((id) => id.startsWith('of-')).length === 2);
-    await waitUntil('only one is listed', async () => (await list('--old-flow')).length === 1);
-    expect(await list('--old-flow')).toEqual(['of-release']);
-  });
-});

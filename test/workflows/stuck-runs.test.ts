@@ -172,12 +172,12 @@ describe.concurrent('a run of 0.1.0', () => {
       return { finished: first.workflowId, backupId: report.backupId, open: second };
     });
     await site.withWorker('today', async () => {
-      const shown = await site.cli(['backup', 'follow', finished]);
+      const shown = await site.cli(['status', finished, '--watch']);
       expect(shown).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('COMPLETED') });
-      expect((await site.cli(['backup', 'follow', finished, '--json'])).document()).toMatchObject({ backupId });
-      await expectStuck(site, [['backup', 'follow', open.workflowId]]);
+      expect((await site.cli(['status', finished, '--watch', '--json'])).document()).toMatchObject({ backupId });
+      await expectStuck(site, [['status', open.workflowId, '--watch']]);
       await open.terminate();
-      expect((await site.cli(['backup', 'follow', open.workflowId])).stderr).toContain('error run.leaks');
+      expect((await site.cli(['status', open.workflowId, '--watch'])).stderr).toContain('error run.leaks');
       const [{ run }] = (await site.cli(['leaks', '--json'])).document();
       expect((await site.cli(['clean', run.runId, '--yes'])).exitCode).toBe(0);
       expect((await site.cli(['leaks', '--json'])).document()).toEqual([]);
@@ -203,6 +203,6 @@ test("a terminated run of today's version is not shown as waiting, and no comman
     const backup = await site.start('backUpTables', { ...PLACE, tables: [TABLE], set: 'shop' });
     await until(backup, ({ phase }) => phase === 'working');
     await backup.terminate();
-    expect((await cli(['backup', 'follow', backup.workflowId])).stderr).toContain('error run.leaks');
+    expect((await cli(['status', backup.workflowId, '--watch'])).stderr).toContain('error run.leaks');
   });
 });

@@ -52,10 +52,10 @@ test('status and messages report a workflow task that keeps failing, with its fa
   });
 });
 
-test('backup follow without a worker says so and keeps watching, and Ctrl-C leaves the run running', async () => {
+test('status --watch of a backup without a worker says so and keeps watching, and Ctrl-C leaves the run running', async () => {
   const { handle, taskQueue } = await startUnattended('backUpTables');
   const ctrlC = new AbortController();
-  const { stdout, stderr, exitCode } = await cliOn(env, taskQueue)(['backup', 'follow', handle.workflowId], {
+  const { stdout, stderr, exitCode } = await cliOn(env, taskQueue)(['status', handle.workflowId, '--watch'], {
     interrupted: ctrlC.signal,
     onWrite: (text) => {
       if (/no worker has polled/.test(text)) ctrlC.abort(new Interruption('SIGINT'));

@@ -2,7 +2,7 @@ import { inParallel } from '../../../activities/in-parallel.ts';
 import type { ConnectedClient } from '../../temporal/connect.ts';
 import type { Output } from '../../terminal/output.ts';
 import { reportPickup } from '../../runs/report-pickup.ts';
-import { toFollowCommand } from '../../runs/shown-by.ts';
+import { toFollowCommand } from '../../runs/run-family.ts';
 
 interface Stops {
   connected: ConnectedClient;

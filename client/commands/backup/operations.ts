@@ -3,7 +3,6 @@ import type { RestorePlan } from '../../../workflows/contract/backup/plans.ts';
 import { plural } from '../../../workflows/contract/quantities.ts';
 import type { Operations, BackupOperation } from '../../backup/backup-client.ts';
 import { announceOmissions } from '../../render/omissions.ts';
-import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
 import { adviseOnMonths } from '../../terminal/advise-on-months.ts';
 import type { AppContext } from '../../terminal/context.ts';
@@ -194,9 +193,4 @@ export const backupDrillCommand = defineCommand<OperationFlags & { backup?: stri
     backup: text('Backup ID (default: the backup that was not tested for the longest time)', 'backup-id'),
   },
   run: (call) => start('testRestore', call, { backup: call.flags.backup }),
-});
-
-export const backupFollowCommand = defineFollow('backup follow', {
-  brief: 'Follow a backup, restore, drill, expiry, export or import to its end',
-  example: 'backup-3f2a9c01',
 });

@@ -2,7 +2,6 @@ import type { FlagParametersForType } from '@stricli/core';
 import type { SnapshotRestorePlan } from '../../../workflows/contract/local-snapshots/plans.ts';
 import { plural } from '../../../workflows/contract/quantities.ts';
 import { announceOmissions } from '../../render/omissions.ts';
-import { defineFollow } from '../../runs/follow-command.ts';
 import { isStartAgreed, START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
 import { adviseOnMonths } from '../../terminal/advise-on-months.ts';
 import type { AppContext } from '../../terminal/context.ts';
@@ -110,8 +109,3 @@ function isReplacingAgreed(call: CommandCall<RestoreFlags>, request: object): Pr
     return `Replace ${plural(replaced.length, 'table by its snapshot', 'tables by their snapshots')}?`;
   });
 }
-
-export const snapshotFollowCommand = defineFollow('snapshot follow', {
-  brief: 'Follow a run that takes or restores snapshots to its end',
-  example: 'snapshot-3f2a9c01',
-});

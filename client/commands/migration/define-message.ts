@@ -7,7 +7,7 @@ import { defineCommand, type CommandCall, type CommandDefinition } from '../../t
 import type { MigrationClient } from '../../migration/migration-client.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
 import { toCommands } from '../../render/migration/to-commands.ts';
-import { requireShownBy, STEERED } from '../../runs/shown-by.ts';
+import { requireFamily, STEERED } from '../../runs/run-family.ts';
 import { text } from '../../terminal/flags.ts';
 
 interface MessageFlags {
@@ -53,7 +53,7 @@ export function defineMessage<Flags extends object>({
     async run({ flags, arguments: [workflowId = '', ...rest], context, output }) {
       await using connected = await context.connect(flags);
       if (isForEveryRun !== true)
-        await requireShownBy(isForOperations ? STEERED : 'status', connected.client, workflowId);
+        await requireFamily(isForOperations ? STEERED : ['migration'], connected.client, workflowId);
       const client = await openMigrations(connected, output);
       const answer = await send(client, {
         workflowId,

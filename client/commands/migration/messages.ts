@@ -1,7 +1,7 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm, isAsked } from '../../terminal/confirm.ts';
 import type { MigrationClient } from '../../migration/migration-client.ts';
-import { findShowCommand, toFollowCommand } from '../../runs/shown-by.ts';
+import { findFamily, toFollowCommand } from '../../runs/run-family.ts';
 import { flag, neededText, text, splitList } from '../../terminal/flags.ts';
 import { defineMessage, NOT_CANCELLED, type Sending } from './define-message.ts';
 
@@ -95,8 +95,8 @@ export const cancelCommand = defineMessage<CancelFlags>({
   async send(client, sending) {
     const { workflowId, by, flags, call } = sending;
     if (flags.dryRun === true) return listUndo(client, workflowId);
-    const { shownBy = 'status' } = await findShowCommand(call.connected.client, workflowId);
-    if (shownBy !== 'status') {
+    const { family = 'migration' } = await findFamily(call.connected.client, workflowId);
+    if (family !== 'migration') {
       if (flags.dropTargetTables === true || flags.giveUp === true)
         throw new Failure('request.invalid', '--drop-target-tables and --give-up are only for migrations');
       await call.connected.client.workflow.getHandle(workflowId).cancel();

@@ -2,7 +2,7 @@ import { defineCommand } from '../../terminal/define-command.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { WORKFLOW_TYPES } from '../../../workflows/contract/workflow-types.ts';
 import { DIFFERENT } from '../../render/compare.ts';
-import { findShowCommand } from '../../runs/shown-by.ts';
+import { findFamily } from '../../runs/run-family.ts';
 import { flag } from '../../terminal/flags.ts';
 
 export const statusCommand = defineCommand<{ watch?: boolean }>({
@@ -26,15 +26,14 @@ export const statusCommand = defineCommand<{ watch?: boolean }>({
   },
   async run({ flags, arguments: [workflowId = ''], context, output }) {
     await using connected = await context.connect(flags);
-    const { type, shownBy } = await findShowCommand(connected.client, workflowId);
-    if (shownBy === undefined && Object.hasOwn(WORKFLOW_TYPES, type)) {
+    const { type, family } = await findFamily(connected.client, workflowId);
+    if (family === undefined && Object.hasOwn(WORKFLOW_TYPES, type)) {
       const { showPlainRun } = await import('../../runs/show-run.ts');
       return await showPlainRun({ connected, workflowId, context, output }, { type, isWatched: flags.watch === true });
     }
-    const command = shownBy ?? 'status';
-    if (command !== 'status') {
+    if (family !== undefined && family !== 'migration') {
       const { showRun } = await import('../../runs/show-run.ts');
-      return await showRun({ connected, workflowId, context, output }, { command, isWatched: flags.watch === true });
+      return await showRun({ connected, workflowId, context, output }, { family, isWatched: flags.watch === true });
     }
     const { formatView, isAttended, readAnyView, toDocument, watchMigration } =
       await import('../../migration/watch-migration.ts');

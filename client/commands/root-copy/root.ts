@@ -1,6 +1,5 @@
 import { buildRouteMap } from '@stricli/core';
 import { formatRootReport } from '../../render/root-copy.ts';
-import { defineFollow } from '../../runs/follow-command.ts';
 import { START_FLAGS, type StartFlags, startOperation } from '../../runs/start-operation.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
@@ -74,15 +73,7 @@ const openCommand = defineCommand<RootFlags>({
 });
 
 export const rootRoutes = buildRouteMap<string, AppContext>({
-  routes: {
-    copy: copyCommand,
-    open: openCommand,
-    follow: defineFollow('root follow', {
-      brief: 'Follow `root copy` or `root open` to its end',
-      example: 'root-copy-3f2a9c01',
-      format: formatRootReport,
-    }),
-  },
+  routes: { copy: copyCommand, open: openCommand },
   docs: { brief: 'Move or copy a whole cluster by its root directory, with downtime' },
 });
 

@@ -1,7 +1,6 @@
 import type { TableCopyReport } from '../../../workflows/contract/table-copy/copy-tables.ts';
 import type { CopyTablesInput } from '../../../workflows/contract/table-copy/requests/copy-tables.ts';
 import { formatCopyReport } from '../../render/table-copy.ts';
-import { requireShownBy } from '../../runs/shown-by.ts';
 import { startOperation } from '../../runs/start-operation.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
 import { count, flag, splitList, text, WAIT } from '../../terminal/flags.ts';
@@ -37,7 +36,6 @@ export const copyCommand = defineCommand<CopyFlags>({
     "temporal-hbase copy --source old --target new --tables 'shop:*' --wait",
     'temporal-hbase copy --source old --target old --tables orders --target-table orders_test --plan',
     'temporal-hbase copy --source old --target new --tables orders --families d,old:new --from 2026-11-21T00:00:00Z',
-    'temporal-hbase copy copy-3f2a9c01',
   ],
   flags: {
     input: text('JSON file with the request, - for standard input; flags win (default: flags only)', 'file'),
@@ -67,31 +65,12 @@ export const copyCommand = defineCommand<CopyFlags>({
     wait: WAIT,
     plan: flag('Only show the ordered steps with their remote commands; writes nothing'),
   },
-  arguments: [{ placeholder: 'workflow-id', brief: 'Come back to this copy instead of starting one', optional: true }],
   run: copy,
 });
 
 async function copy(call: CommandCall<CopyFlags>): Promise<void> {
-  const [known] = call.arguments;
-  const report = known === undefined ? await start(call) : await follow(call, known);
-  if (report !== undefined) for (const line of formatCopyReport(report)) call.output.line(line);
-}
-
-async function start(call: CommandCall<CopyFlags>): Promise<TableCopyReport | undefined> {
-  const request = await toRequest(call.flags);
-  return (await startOperation('copyTables', call, request)) as TableCopyReport | undefined;
-}
-
-async function follow(
-  { flags, context, output }: CommandCall<CopyFlags>,
-  workflowId: string,
-): Promise<TableCopyReport> {
-  await using connected = await context.connect(flags);
-  await requireShownBy('copy', connected.client, workflowId);
-  const { watchOperation } = await import('../../runs/watch-operation.ts');
-  const report = await watchOperation({ connected, workflowId, context, output });
-  output.document(report);
-  return report as TableCopyReport;
+  const report = await startOperation('copyTables', call, await toRequest(call.flags));
+  if (report !== undefined) for (const line of formatCopyReport(report as TableCopyReport)) call.output.line(line);
 }
 
 async function toRequest(flags: CopyFlags): Promise<CopyTablesInput> {

@@ -36,7 +36,10 @@ test('a row key that compare prints can be passed to restore, even if it looks l
   };
   const status = { phase: 'done', since: AT, tables: [], unread: [], blockers: [], notices: [] };
   const results = { w: { result: 'different', tables: [table], unread: [] } };
-  const { stdout } = await runCli(['compare', 'w'], connectFake({ answers: { status }, results }));
+  const { stdout } = await runCli(
+    ['status', 'w', '--watch'],
+    connectFake({ answers: { status }, results, types: { w: 'compareTables' } }),
+  );
   const [, key = ''] = /row '(.+)' of t/.exec(stdout) ?? [];
   const { connected, sent } = connectFake();
   const place = ['--cluster', 'old', '--root', 'r', '--set', 's', '--tables', 't'];

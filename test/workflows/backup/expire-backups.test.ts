@@ -65,7 +65,7 @@ test('following an expiry shows what is in the trash, and when the grace period 
     await waitUntil('it waits', async () => (await readBlockers()).length > 0);
     const { since } = (await readBlockers())[0]!;
     const onWrite = (text: string) => void (text.includes('trash holds') && handle.cancel());
-    const { stdout } = await cliOn(env, site.taskQueue)(['backup', 'follow', handle.workflowId], { onWrite });
+    const { stdout } = await cliOn(env, site.taskQueue)(['status', handle.workflowId, '--watch'], { onWrite });
     const end = new Date(Date.parse(since) + 3_600_000).toISOString();
     expect(stdout).toMatch(new RegExp(`the trash holds 2 snapshot manifests and .*;\\s+at ${end} it is checked again`));
     expect(stdout).not.toContain('copied');

@@ -149,7 +149,9 @@ describe.concurrent('copyTables', () => {
       const copied = await cli(args);
       expect(copied).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('equal') as string });
       const [, workflowId = ''] = /started (\S+)/.exec(copied.stderr) ?? [];
-      expect((await cli(['copy', workflowId, '--json'])).document()).toMatchObject({ tables: [{ compared: 'equal' }] });
+      expect((await cli(['status', workflowId, '--watch', '--json'])).document()).toMatchObject({
+        tables: [{ compared: 'equal' }],
+      });
       expect((await cli(args)).exitCode).toBe(5);
     });
   });

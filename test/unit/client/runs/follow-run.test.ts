@@ -11,15 +11,17 @@ const REQUEST = ['--source', 'old', '--target', 'new', '--tables', 'orders'];
 const failure = { code: 'verify.mismatch', message: 'rows differ' } as const;
 const migration = { answers: { status: { ...status({ phase: 'failed' }), failure } } };
 const operation = { operation: 'backup', phase: 'failed', cluster: 'old', root: 'r', durationsMs: {} };
+const types = { backup: 'backUpTables', restore: 'restoreTables', compare: 'compareTables' };
 const backup = {
+  types,
   answers: { status: { ...operation, tables: [], notices: [], residues: [], failure } },
-  results: { w: new Failure(failure.code, failure.message) },
+  results: { backup: new Failure(failure.code, failure.message) },
 };
 
 test.each([
   [['migrate', ...REQUEST, '--wait'], migration],
   [['status', 'w', '--watch'], migration],
-  [['backup', 'follow', 'w'], backup],
+  [['status', 'backup', '--watch'], backup],
 ])('%j at a terminal prints a failure only once', async (args, fake) => {
   const { connected } = connectFake(fake);
   const { stdout, stderr, exitCode } = await runCli(args, { connected, answer: 'y' });
@@ -33,13 +35,13 @@ test.each([
 ] as const)("%s while watching leaves the run running, and exits with the signal's code", async (signal, expected) => {
   const interrupted = AbortSignal.abort(new Interruption(signal));
   for (const args of [
-    ['compare', 'w'],
+    ['status', 'compare', '--watch'],
     ['migrate', ...REQUEST, '--wait'],
     ['status', 'w', '--watch'],
-    ['backup', 'follow', 'w'],
+    ['status', 'backup', '--watch'],
   ]) {
     const { exitCode, stderr, document } = await runCli([...args, '--json'], {
-      connected: connectFake().connected,
+      connected: connectFake({ types }).connected,
       interrupted,
     });
     expect(exitCode).toBe(expected);
@@ -56,7 +58,7 @@ const notes = ['one', 'two', 'three', 'four', 'five'].map((word) => ({
 const restore = { ...operation, operation: 'restore', workflowId: 'w', since: notes[0]!.at, tables: [], residues: [] };
 
 test.concurrent.each([
-  [['backup', 'follow', 'w'], restore, '  restore of old, root r'],
+  [['status', 'restore', '--watch'], restore, '  restore of old, root r'],
   [['status', 'w', '--watch'], status(), '  old → new'],
   [['status', 'w', '--watch', '--json'], status(), '  old → new'],
 ])('%j into a pipe prints each notice once, and the final status in full', async (args, first, secondLine) => {
@@ -64,7 +66,7 @@ test.concurrent.each([
     { ...first, phase: 'planning', notices: notes.slice(0, 1) },
     { ...first, phase: 'done', notices: notes },
   );
-  const { stdout, stderr } = await runWith(args, { answers: { status: looks } });
+  const { stdout, stderr } = await runWith(args, { types, answers: { status: looks } });
   const log = args.includes('--json') ? stderr : stdout;
   expect(log.match(/remark \w+/g)).toEqual(notes.map(({ message }) => message));
   expect(log.split('\n').slice(-3)).toEqual([expect.stringMatching(/^w: done .* ago$/), secondLine, '']);
@@ -75,15 +77,19 @@ test('the result is requested again if the run has ended while its worker is bus
   const answers = {
     status: inTurn<unknown>(NO_ANSWER, NO_ANSWER, { ...restore, phase: 'done', notices: [], residues }),
   };
-  const { stdout, exitCode } = await runWith(['backup', 'follow', 'w'], { answers, getState: () => 'COMPLETED' });
+  const { stdout, exitCode } = await runWith(['status', 'restore', '--watch'], {
+    types,
+    answers,
+    getState: () => 'COMPLETED',
+  });
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining('kept on old: a snapshot')]);
   expect(stdout).not.toContain('Temporal shows it as');
 });
 
 test('if a run has ended and there is no worker, the command says how to get the result later', async () => {
-  const fake = { answers: { status: NO_ANSWER }, getState: () => 'COMPLETED', hasWorker: false };
-  const { stdout, sent } = await runWith(['backup', 'follow', 'w'], fake);
-  expect(stdout).toMatch(/No worker answers with its result.*: temporal-hbase status w --watch\n/);
+  const fake = { types, answers: { status: NO_ANSWER }, getState: () => 'COMPLETED', hasWorker: false };
+  const { stdout, sent } = await runWith(['status', 'backup', '--watch'], fake);
+  expect(stdout).toMatch(/No worker answers with its result.*: temporal-hbase status backup --watch\n/);
   expect(sent).toHaveLength(1);
 });
 
@@ -113,18 +119,15 @@ test('cutover: does not mistake an old refusal for the answer if its first poll 
   expect((await runWith(['cutover', 'w'], { answers })).exitCode).toBe(0);
 });
 
-test.each(['compare w', 'status w --watch'])(
-  '%s: keeps its connection open while it follows a compare',
-  async (command) => {
-    const wasClosed: boolean[] = [];
-    const ask = () => {
-      wasClosed.push(fake.isClosed());
-      const phase = wasClosed.length === 1 ? 'comparing' : 'done';
-      return { phase, since: restore.since, tables: [], unread: [], blockers: [] };
-    };
-    const results = { w: { result: 'equal', tables: [], unread: [] } };
-    const fake = connectFake({ answers: { status: ask }, results, types: { w: 'compareTables' } });
-    const { exitCode } = await runCli(command.split(' '), fake);
-    expect([exitCode, [...wasClosed, fake.isClosed()]]).toEqual([0, [false, false, true]]);
-  },
-);
+test('status --watch keeps its connection open while it follows a compare', async () => {
+  const wasClosed: boolean[] = [];
+  const ask = () => {
+    wasClosed.push(fake.isClosed());
+    const phase = wasClosed.length === 1 ? 'comparing' : 'done';
+    return { phase, since: restore.since, tables: [], unread: [], blockers: [] };
+  };
+  const results = { w: { result: 'equal', tables: [], unread: [] } };
+  const fake = connectFake({ answers: { status: ask }, results, types: { w: 'compareTables' } });
+  const { exitCode } = await runCli(['status', 'w', '--watch'], fake);
+  expect([exitCode, [...wasClosed, fake.isClosed()]]).toEqual([0, [false, false, true]]);
+});

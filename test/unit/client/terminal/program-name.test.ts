@@ -83,7 +83,7 @@ test('a command that was given connection options repeats them in the next comma
 });
 
 test.each([
-  ['temporal-hbase backup follow b', 'temporal-hbase backup follow --address h:1 --task-queue q b'],
+  ['temporal-hbase backup show b', 'temporal-hbase backup show --address h:1 --task-queue q b'],
   ['temporal-hbase backup schedule list', 'temporal-hbase backup schedule list --address h:1 --task-queue q'],
   ['`temporal-hbase worker --task-queue own`', '`temporal-hbase worker --address h:1 --task-queue own`'],
   ['temporal-hbase sandbox up', 'temporal-hbase sandbox up'],

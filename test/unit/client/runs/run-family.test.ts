@@ -2,14 +2,11 @@ import { expect, test } from 'vitest';
 import { connectFake } from '../fake-temporal.ts';
 import { runCli } from '../run-cli.ts';
 
-const types = { 'backup-1': 'backUpTables', 'migrate-1': 'migrateTables', 'compare-1': 'compareTables' };
+const types = { 'backup-1': 'backUpTables', 'compare-1': 'compareTables' };
 
 test.each([
   ['approve backup-1', 'status backup-1'],
   ['pause compare-1', 'status compare-1'],
-  ['compare migrate-1', 'status migrate-1'],
-  ['backup follow migrate-1', 'status migrate-1'],
-  ['backup follow compare-1', 'status compare-1'],
 ])('%s: names the command that shows this kind of run, and sends nothing', async (line, shownBy) => {
   const { connected, sent } = connectFake({ types });
   const { exitCode, stderr, document } = await runCli([...line.split(' '), '--json'], { connected });
@@ -46,6 +43,26 @@ test('status --watch of a copy: ends with the report that `copy --wait` prints',
   const fake = connectFake({ types: { 'copy-1': 'copyTables' }, results, answers: { status } });
   const { exitCode, stdout } = await runCli(['status', 'copy-1', '--watch'], fake);
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`--from ${AT} --into-existing`)]);
+});
+
+test.each([
+  ['copyRoot', { copy: 'far/1', uri: 'hdfs://far/1', files: 2, sizeBytes: 10, downtimeMs: 1 }, 'far/1 is complete'],
+  ['openRootCopy', { cluster: 'new', tables: [], findings: [] }, 'new was compared, and takes writes'],
+])('status --watch of %s: ends with its report', async (type, result, line) => {
+  const status = { ...RUNNING, phase: 'done', operation: 'root-copy', cluster: 'old' };
+  const fake = connectFake({ types: { w: type }, results: { w: result }, answers: { status } });
+  const { exitCode, stdout } = await runCli(['status', 'w', '--watch'], fake);
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining(line)]);
+});
+
+test.each([
+  ['backUpTables', { backupId: 'b1' }],
+  ['restoreSnapshot', { cluster: 'old', tables: [] }],
+])('status --watch --json of %s: prints its result', async (type, result) => {
+  const status = { ...RUNNING, phase: 'done', operation: 'backup', cluster: 'old' };
+  const fake = connectFake({ types: { w: type }, results: { w: result }, answers: { status } });
+  const { exitCode, document } = await runCli(['status', 'w', '--watch', '--json'], fake);
+  expect([exitCode, document()]).toEqual([0, result]);
 });
 
 test('status of a run that answers no query: shows what Temporal knows, and --watch ends with its result', async () => {
