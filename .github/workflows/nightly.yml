@@ -15,11 +15,11 @@ jobs:
     outputs:
       shards: ${{ steps.list.outputs.shards }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version-file: .node-version
       - id: list
@@ -30,6 +30,7 @@ jobs:
 
   shard:
     needs: plan
+    # `thirty-servers` needs 15 GB of memory. This runner has 16 GB only in a public repository.
     runs-on: ubuntu-latest
     # The tests install Debian's packages and create network namespaces, so they run as root in a container.
     container:
@@ -42,22 +43,24 @@ jobs:
       matrix:
         shard: ${{ fromJSON(needs.plan.outputs.shards) }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The tests unpack the code of each release.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
+        with:
+          shard: ${{ matrix.shard }}
       - run: npm run verify -- --shard "$SHARD"
         env:
           SHARD: ${{ matrix.shard }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: results-${{ matrix.shard }}
           path: report/results.jsonl
           if-no-files-found: ignore
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ failure() }}
         with:
           name: logs-${{ matrix.shard }}

@@ -18,12 +18,14 @@ jobs:
       options: --init --privileged
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The tests unpack the code of each release.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
+        with:
+          shard: pull-request
       - run: .ci/run
         env:
           CI_BASE: ${{ github.event.pull_request.base.sha }}
