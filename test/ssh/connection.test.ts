@@ -131,6 +131,12 @@ test.each(['HostKeyAlgorithms ssh-rsa', 'KexAlgorithms diffie-hellman-group14-sh
   },
 );
 
+// This is the best key exchange of the sshd of CentOS 6, and the only one if that is hardened.
+test("a host that only has the group exchange is reached, with OpenSSH's own groups", async () => {
+  const sshd = await startSshd({ config: ['KexAlgorithms diffie-hellman-group-exchange-sha256'] });
+  expect(await echo(openPool(), sshd.target())).toBe('hello');
+});
+
 test('key file: is refused if other users can read it', async () => {
   const sshd = await startSshd();
   const keyFile = join(sshd.folder, 'open-key');
