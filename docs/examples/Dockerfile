@@ -4,11 +4,12 @@ FROM node:26-bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*
 COPY temporal-hbase-*.tgz /tmp/temporal-hbase.tgz
 # An older SDK cannot continue a run that a newer one has worked on, so every build must get the same one.
-ARG SDK=1.28.0
-# This package only reads temporal.toml, so it may be older than the others.
+ARG SDK=1.29.0
+# These two have no release of that version. They work with a newer SDK.
+ARG PLUGIN=1.28.0
 ARG ENVCONFIG=1.24.0
 WORKDIR /opt/temporal-hbase
-RUN npm install --save-exact /tmp/temporal-hbase.tgz @temporalio/envconfig@$ENVCONFIG $(printf "@temporalio/%s@$SDK " activity client common plugin worker workflow) && npm cache clean --force
+RUN npm install --save-exact /tmp/temporal-hbase.tgz @temporalio/plugin@$PLUGIN @temporalio/envconfig@$ENVCONFIG $(printf "@temporalio/%s@$SDK " activity client common worker workflow) && npm cache clean --force
 ENV PATH=/opt/temporal-hbase/node_modules/.bin:$PATH
 USER node
 EXPOSE 9464

@@ -51,7 +51,8 @@ test('the image pins each package of the SDK to the version that is tested', () 
   const { peerDependencies, devDependencies } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
   const [, version, names] = /ARG SDK=(\S+).*@\$SDK " ([a-z ]+)\)/s.exec(DOCKERFILE);
   const [, ofEnvconfig] = /ARG ENVCONFIG=(\S+).*envconfig@\$ENVCONFIG /s.exec(DOCKERFILE);
-  const pinned = [...names.split(' ').map((name) => [name, version]), ['envconfig', ofEnvconfig]];
+  const [, ofPlugin] = /ARG PLUGIN=(\S+).*plugin@\$PLUGIN /s.exec(DOCKERFILE);
+  const pinned = [...names.split(' ').map((name) => [name, version]), ['plugin', ofPlugin], ['envconfig', ofEnvconfig]];
   expect(Object.fromEntries(pinned.map(([name, one]) => [`@temporalio/${name}`, one]))).toEqual(
     Object.fromEntries(Object.keys(peerDependencies).map((name) => [name, devDependencies[name]])),
   );
