@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { Type } from 'typescript/sync';
 import { findProperty, listNodes, selectCallsOf } from './nodes.ts';
 import type { Sources } from './sources.ts';
@@ -21,7 +22,8 @@ export function listBlockerCodes(sources: Sources): string[] {
   const { checker, program } = sources.project;
   const passed = program
     .getSourceFileNames()
-    .filter((file) => sources.isIn('workflows', file))
+    // Fetching a syntax tree from the compiler takes much longer than reading the file.
+    .filter((file) => sources.isIn('workflows', file) && readFileSync(file, 'utf8').includes('.block('))
     .flatMap((file) => selectCallsOf('block', listNodes(program.getSourceFile(file))))
     .flatMap((call) => findProperty(call.arguments[0], 'code') ?? [])
     .map((code) => checker.getTypeAtLocation(code));
