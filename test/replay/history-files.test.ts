@@ -20,7 +20,7 @@ describe('checksums', () => {
   });
 
   test('a missing, a changed and an unlisted file are each reported', () => {
-    const folder = createFolder('0.2.0');
+    const folder = createFolder('0.6.0');
     rmSync(join(folder, 'cleanRun-failed.json'));
     writeFileSync(join(folder, 'liftFence-failed.json'), '\n', { flag: 'a' });
     writeFileSync(join(folder, 'liftFence-terminated.json'), '{}');
@@ -38,14 +38,14 @@ describe('checksums', () => {
 
 describe('addHistory', () => {
   test('adds the checksum in the folder of a release', () => {
-    const folder = createFolder('0.2.0');
+    const folder = createFolder('0.6.0');
     addHistory(folder, 'liftFence-terminated', HISTORY);
     expect(JSON.parse(readFileSync(join(folder, 'liftFence-terminated.json'), 'utf8'))).toEqual(HISTORY);
     expect(findChanges(folder)).toEqual([]);
   });
 
   test('refuses to replace a plain history, a packed one, or a released one that was deleted', () => {
-    const folder = createFolder('0.2.0');
+    const folder = createFolder('0.6.0');
     rmSync(join(folder, 'cleanRun-failed.json'));
     for (const name of ['liftFence-failed', 'migrateTables-completed', 'cleanRun-failed'])
       expect(() => addHistory(folder, name, HISTORY)).toThrow('is recorded already');

@@ -24,7 +24,7 @@ export interface HistoryJson {
   events: HistoryEvent[];
 }
 
-/** The histories of all versions, e.g. `0.2.0/migrateTables-completed.json.gz`. */
+/** The histories of all versions, e.g. `0.6.0/migrateTables-completed.json.gz`. */
 export function listHistories(): string[] {
   return readdirSync(HISTORIES)
     .flatMap((version) => listFolder(join(HISTORIES, version)).map((file) => `${version}/${file}`))

@@ -24,9 +24,7 @@ const recorded = new Set(listFolder(folder).map(toStoryName));
 const chosen = STORIES.filter(({ name }) => !recorded.has(name) && prefixes.some((prefix) => name.startsWith(prefix)));
 if (chosen.length === 0) throw new Error(`${folder} has these histories already, and none is ever replaced.`);
 
-/** The environment of 0.2.0 always has short histories and can be started only once. Its migrations never continue as new. */
-const needsShortHistories = (name: string): boolean =>
-  folder.endsWith('0.2.0') || (/^replicateTables|-continued/.test(name) && !name.includes('-moved-'));
+const needsShortHistories = (name: string): boolean => /^replicateTables|-continued/.test(name) && !name.includes('-moved-');
 
 const environments = new Map<boolean, ModelEnvironment>();
 beforeAll(async () => {

@@ -28,15 +28,15 @@ const DAMAGES = {
 };
 
 function toDamaged(damage) {
-  const history = readHistory('0.2.0/migrateTables-completed.json.gz');
+  const history = readHistory('0.6.0/migrateTables-completed.json.gz');
   damage(history.events.flatMap((event) => event.activityTaskScheduledEventAttributes ?? []));
   return history;
 }
 
-/** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands, except in the flow of 0.2.0. */
+/** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands. */
 const INTERCEPTOR = fileURLToPath(new URL('waiting-interceptor.ts', import.meta.url));
 const MIGRATIONS = [...histories.keys()].filter((file) =>
-  /^(?!0\.2\.0|.*-to-the-new-flow).*\/(migrate|replicate|bootstrap)Table/.test(file),
+  /\/(migrate|replicate|bootstrap)Table/.test(file),
 );
 
 const results = new Map<string, string>();
@@ -121,16 +121,25 @@ describe('the recorded histories', () => {
 
   test('cover both sides of every patch', () => {
     const calls = listPatchCalls();
-    expect(calls).toContain("'expiry-frees-root'");
+    expect(calls).toContain("'watches-redirect'");
     const computed = calls.filter((id) => !/^'[^']+'$/.test(id));
     expect(computed, 'Write the ID of a patch as a literal, so that this test finds it').toEqual([]);
     const sides = calls.flatMap((id) => [true, false].map((isPatched) => `${id.slice(1, -1)}: ${isPatched}`));
     const missing = sides.filter((side) => !patchSides.has(side));
     expect(missing, `${RECORD_IT}. The side "false" needs a released version`).toEqual([]);
   });
+
+  test('have the marker of every retired patch', () => {
+    const source = readFileSync(join(WORKFLOWS, 'flow/retired-patches.ts'), 'utf8');
+    const retired = [...source.matchAll(/^ {2}'([\w-]+)': /gm)].map(([, id]) => id);
+    expect(retired).toContain('migration-2');
+    const markers = events.flatMap((event) => event.markerRecordedEventAttributes?.details['patch-data'].payloads ?? []);
+    const recorded = new Set(markers.map(({ data }) => JSON.parse(atob(data)).id));
+    expect(retired.filter((id) => !recorded.has(id)), RECORD_IT).toEqual([]);
+  });
 });
 
-test('the table of patches in docs/internals/changing.md has every patch, and no other', () => {
+test('the table of patches in docs/internals/changing.md has every patch with an old side, and no other', () => {
   const page = readFileSync(new URL('../../docs/internals/changing.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| `([\w-]+)` \| \d+\.\d+\.\d+ \|/gm)].map(([, id]) => `'${id}'`);
   expect(new Set(rows)).toEqual(new Set(listPatchCalls()));

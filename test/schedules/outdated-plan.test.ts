@@ -83,7 +83,7 @@ describe('grants and quotas that the run carries', () => {
     await expectCarried(run);
   });
 
-  test.each(CONTINUED_RELEASES.filter((release) => release !== '0.2.0'))(
+  test.each(CONTINUED_RELEASES)(
     'arrive in a run that %s began',
     async (release) => {
       const { from, to } = await getBuilds(release);

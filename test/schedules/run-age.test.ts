@@ -4,7 +4,7 @@ import { SWITCH_COMMAND } from '../model/model-deps.ts';
 import { createRandom } from '../model/random.ts';
 import { suggestAfter } from '../model/temporal/limits.ts';
 import { createStubSteps } from '../workflows/stub-steps.ts';
-import { type Build, getReleasedBuild } from './harness/builds.ts';
+import type { Build } from './harness/builds.ts';
 import { FAILOVERS } from './harness/failover-journey.ts';
 import { runJourney } from './harness/journey.ts';
 import { ROLLBACKS } from './harness/rollback-journey.ts';
@@ -59,13 +59,10 @@ describe('with a maximum run age of two minutes', () => {
     expect([run.countSteps('restoreTable'), run.marks.flatMap(({ broken }) => broken)]).toEqual([2, []]);
   });
 
-  test('a replication of 0.3.0 continues as new, including in both waits after a failover', async () => {
-    const run = await startSteeredRun({ build: await getReleasedBuild('0.3.0'), isStanding: true });
+  test('a replication continues as new, including in both waits after a failover', async () => {
+    const run = await startSteeredRun({ build, isStanding: true });
     await run.until(({ phase }) => phase === 'replicating');
-    await run.clock.runFor(AGE_MS);
-    run.workers.upgrade(build, 1_000);
-    // It has no timer for its age, and notices it at its next round.
-    await expectContinued(run, 600_000);
+    await expectContinued(run);
     // A repair cannot make up for every delete of this writer, and the failback would then need a copy.
     run.clients.stop();
     await run.clock.runFor(10_000);

@@ -75,11 +75,8 @@ test.each(CONTINUED_RELEASES)('an upgrade from %s during a replay never runs two
       : clock.after(2, upgradeInReplay);
   upgradeInReplay();
   await restored;
-  // Later releases start the same job as today's code, which attaches to it.
-  const before = ['0.2.0', '0.3.0'].includes(release)
-    ? ['jobs.ensure all/1', 'jobs.stop all/1']
-    : ['jobs.ensure parts/1'];
-  expect(calls.slice(0, 3)).toEqual([...before, 'jobs.ensure parts/1']);
+  // Today's code attaches to the job that the release has started.
+  expect(calls).toEqual(['jobs.ensure parts/1', 'jobs.ensure parts/1']);
   expect(describeRows(old, TABLES, '_then')).toBe(describeRows(old, TABLES));
   clock.stop();
 });

@@ -94,13 +94,3 @@ describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
     expect(run.old.state.peers.size).toBe(0);
   });
 });
-
-test('a migration of 0.2.0 says that it takes a change only at its gate', async () => {
-  const { run, upgrade } = await startOn('0.2.0');
-  await run.until(({ phase }) => phase === 'copying');
-  await run.send('pause');
-  await upgrade();
-  const tooEarly = 'too early: it began on release 0.2.0';
-  await expect(run.send('changeCutover', { maxWritePause: '5m' })).rejects.toThrow(tooEarly);
-  await expect(run.send('cutOverWithout', { tables: ['shop:items'] })).rejects.toThrow('is being copied');
-});

@@ -1,6 +1,5 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { describe, expect, test } from 'vitest';
-import type { Release } from '../support/releases.ts';
 import type { Build } from './harness/builds.ts';
 import { TODAYS_STEPS } from './harness/step-code.ts';
 import { EXPIRIES } from './harness/upgrade/backup-stories.ts';
@@ -12,28 +11,24 @@ import { getBuilds, type UpgradeStories } from './harness/upgrade/upgrade.ts';
 
 /** Places in long waits, each with the stories that pass it. */
 const PLANTS = [
-  { place: 'the periodic compare', after: /async function compareAgain\(.*\{$/, stories: REPLICATIONS },
-  { place: 'an alert', after: /async #tell\(.*\{$/, stories: WAITING_MIGRATIONS },
-  { place: 'quiet hours', after: /async function keepQuietHours\(.*\{$/, stories: WAITING_MIGRATIONS },
-  { place: 'the wait for a failed watch', after: /async #untilSeeing\(.*\{$/, stories: WAITING_MIGRATIONS },
-  // Every migration enters `waitShut`. Only one whose gate stays shut comes this far.
+  { place: 'the periodic compare', after: /async function compareAndMeasureLag\(.*\{$/, stories: REPLICATIONS },
+  { place: 'an alert', after: /async #send\(.*\{$/, stories: WAITING_MIGRATIONS },
+  { place: 'quiet hours', after: /async function readQuietHours\(.*\{$/, stories: WAITING_MIGRATIONS },
   {
-    place: 'the wait at a closed gate',
-    after: /async function waitShut\(.*\{\n\s*while \(.*\{$/,
+    place: 'the wait for a failed watch',
+    after: /async function waitUntilCheckSucceeds\(.*\{$/,
     stories: WAITING_MIGRATIONS,
   },
-  {
-    place: 'an expiry that frees the root',
-    after: /patched\('expiry-frees-root'\);\n\s*if \(.*\{$/,
-    stories: EXPIRIES,
-  },
-  { place: 'a rollback', after: /async function rollBack\(.*\{$/, stories: WAYS_BACK, release: '0.3.0' },
-  { place: 'a failover', after: /async function secureOldSource\(.*\{$/, stories: FAILOVERS, release: '0.3.0' },
+  // Only a migration whose gate stays shut comes this far.
+  { place: 'the wait at a closed gate', after: /await run\.background\.stop\('warm-guard'\);(?=\n\s*await waitAndRenew)/, stories: WAITING_MIGRATIONS },
+  { place: 'an expiry that frees the root', after: /markPatch\('expiry-frees-root'\);$/, stories: EXPIRIES },
+  { place: 'a rollback', after: /async function rollBack\(.*\{$/, stories: WAYS_BACK },
+  { place: 'a failover', after: /async function secureOldSource\(.*\{$/, stories: FAILOVERS },
 ];
 
 /** What the first seed breaks that breaks anything, of those that the upgrade test runs. */
-async function findFirstBroken(stories: UpgradeStories, to: Build, release: Release = '0.2.0'): Promise<string> {
-  const builds = await getBuilds(release);
+async function findFirstBroken(stories: UpgradeStories, to: Build): Promise<string> {
+  const builds = await getBuilds('0.6.0');
   for (const seed of listSeeds(stories.seeds)) {
     const { broken } = await stories.tell(seed, { ...builds, to });
     if (broken.length > 0) return broken.join('\n');
@@ -42,8 +37,8 @@ async function findFirstBroken(stories: UpgradeStories, to: Build, release: Rele
 }
 
 describe('the upgrade test', () => {
-  test.each(PLANTS)('catches one more timer in $place', async ({ after, stories, release }) => {
-    const broken = await findFirstBroken(stories, await plantTimer(after), release);
+  test.each(PLANTS)('catches one more timer in $place', async ({ after, stories }) => {
+    const broken = await findFirstBroken(stories, await plantTimer(after));
     expect(broken).toMatch(/is not deterministic[^]*in the replay[^]*startTimer/);
   });
 
@@ -55,7 +50,7 @@ describe('the upgrade test', () => {
     ['cannot read its input', { closeRun: () => Promise.reject(createBug()) }, 'U: after the upgrade, no such field'],
     ['is gone', { closeRun: undefined }, 'U: after the upgrade, no activity hbase.closeRun'],
   ])('catches a step that %s', async (_, changed, wanted) => {
-    const { to } = await getBuilds('0.2.0');
+    const { to } = await getBuilds('0.6.0');
     const createActivities: typeof TODAYS_STEPS.createActivities = (deps, host) => {
       const steps = Object.entries({ ...TODAYS_STEPS.createActivities(deps, host), ...changed });
       return Object.fromEntries(steps.filter(([, run]) => run !== undefined)) as never;

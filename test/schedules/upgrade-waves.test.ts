@@ -10,19 +10,11 @@ type Wave = [tables: number, regions: number];
 
 /** Waves at or near the limit of each release's forecast for the default bound. They must cut over within that bound. */
 const WIDEST: Partial<Record<Release, Wave[]>> = {
-  '0.2.0': [
-    [128, 1],
-    [14, 10],
-  ],
-  '0.3.0': [
-    [43, 1],
-    [11, 10],
-  ],
-  '0.4.0': [
-    [128, 1],
-    [14, 10],
-  ],
   '0.5.0': [
+    [128, 1],
+    [14, 10],
+  ],
+  '0.6.0': [
     [128, 1],
     [14, 10],
   ],
@@ -50,9 +42,9 @@ async function upgradeAtGate(release: Release, wave: Wave) {
   return run;
 }
 
-async function attemptCutover(run: SteeredRun, attempt = 1) {
+async function attemptCutover(run: SteeredRun) {
   await run.approve();
-  const { cutovers } = await run.until((status) => status.cutovers[attempt - 1]?.outcome);
+  const { cutovers } = await run.until((status) => status.cutovers[0]?.outcome);
   return cutovers;
 }
 
@@ -70,18 +62,4 @@ describe.each(CONTINUED_RELEASES)('a wave that waits at the gate of %s', (releas
     expect(await attemptCutover(run)).toMatchObject([{ outcome: 'cut-over' }]);
     expect(await listViolationsAtEnd(run)).toEqual([]);
   });
-});
-
-// The forecast of 0.2.0 let this wave pass. On real clusters, the fence of 100 tables and its undo already fill the default bound.
-test('143 tables at the gate of 0.2.0 are refused before the fence, keep their copy, and cut over with the advised bound', async () => {
-  const run = await upgradeAtGate('0.2.0', [143, 1]);
-  const snapshots = run.countSteps('takeSnapshot');
-  expect(snapshots).toBe(143);
-  const failure = { code: 'cutover.too-slow', message: expect.stringContaining('but 40s would') };
-  expect(await attemptCutover(run)).toMatchObject([{ steps: [{ name: 'predict' }], failure }]);
-  await run.until(({ canCutOver }) => canCutOver);
-  await run.send('changeCutover', { maxWritePause: '40s' });
-  expect((await attemptCutover(run, 2))[1]).toMatchObject({ outcome: 'cut-over' });
-  expect(await listViolationsAtEnd(run)).toEqual([]);
-  expect(run.countSteps('takeSnapshot')).toBe(snapshots);
 });

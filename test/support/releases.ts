@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isBefore } from '../../activities/hbase/versions.ts';
 
 /** The commit of each released version. `npm run release` adds one. The first two both say 0.1.0 in their package.json. */
 export const RELEASES = {
@@ -15,8 +16,8 @@ export const RELEASES = {
 
 export type Release = keyof typeof RELEASES;
 
-/** The releases whose running workflows continue on today's workers. Those of 0.1.0 cannot. */
-export const CONTINUED_RELEASES = (Object.keys(RELEASES) as Release[]).filter((version) => version !== '0.1.0');
+/** The releases whose running workflows continue on today's workers. */
+export const CONTINUED_RELEASES = (Object.keys(RELEASES) as Release[]).filter((version) => !isBefore(version, '0.5.0'));
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 

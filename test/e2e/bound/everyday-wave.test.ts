@@ -48,8 +48,7 @@ async function cutOver(bench: Bench, workflowId: string) {
 
 test.each([
   { run: 'a new run', namespace: 'today', release: undefined },
-  { run: 'a run that 0.2.0 has taken to the gate', namespace: 'of_0_2', release: '0.2.0' },
-  { run: 'a run that 0.3.0 has taken to the gate', namespace: 'of_0_3', release: '0.3.0' },
+  { run: 'a run that 0.5.0 has taken to the gate', namespace: 'of_0_5', release: '0.5.0' },
 ] as const)(
   '12 tables of 11 regions cut over under a writer, and pause it within the default bound: $run',
   async ({ namespace, release }) => {

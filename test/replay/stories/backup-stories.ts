@@ -157,8 +157,6 @@ export const BACKUP_STORIES: Stories = {
   },
   expireBackups: {
     completed: launched('expireBackups', EXPIRY, twiceBackedUp),
-    // The same story. The history of `completed` in 0.2.0 is older than the patch `expiry-frees-root`, and this one has it.
-    'completed-with-root-freed': launched('expireBackups', EXPIRY, twiceBackedUp),
     'completed-dry-run': launched('expireBackups', { ...EXPIRY, dryRun: true }, twiceBackedUp),
     failed: launched('expireBackups', { ...EXPIRY, keep: {} }),
     ...cut({

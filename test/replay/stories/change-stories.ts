@@ -27,7 +27,6 @@ const changed: Story = async (stage) => {
   return ended(handle);
 };
 
-/** Releases up to 0.3.0 ignore the first signal and refuse the second, and a replay of their runs must do the same. */
 const signalled: Story = async (stage) => {
   const handle = await atGate(stage);
   await handle.signal('changeCutover', { by: 'ann', maxWritePause: '2m' });
@@ -67,30 +66,11 @@ const outdatedPlan: Story = async (stage) => {
   return ended(handle);
 };
 
-/** The history is that of the run which began on 0.2.0. */
-const handedOver: Story = async ({ env }) => {
-  // Release 0.2.0 has no such file, and its other stories must still load.
-  const { TABLES: tables, withSite } = await import('../../workflows/upgrade/upgrade-site.ts');
-  let firstRun: Handle | undefined;
-  await withSite(env.plain, '0.2.0', async (site) => {
-    const released = await site.startWorker('released');
-    const handle = await site.start('migrateTables', requestFor(tables));
-    firstRun = site.getRun(handle.workflowId, (await handle.describe()).runId);
-    await site.until(handle, ({ canCutOver }) => canCutOver);
-    await site.upgrade(released, handle);
-    await handle.signal('changeCutover', { by: 'ann', maxWritePause: '2m' });
-    await site.until(handle, ({ changedCutover }) => changedCutover !== undefined);
-    await handle.terminate('by a story');
-  });
-  return firstRun!;
-};
-
 export const CHANGE_STORIES: Stories = {
   migrateTables: {
     'completed-changed': changed,
     'failed-changed-by-signals': signalled,
     'completed-late-window': lateWindow,
     'completed-outdated-plan': outdatedPlan,
-    'continued-moved-to-the-new-flow': handedOver,
   },
 };

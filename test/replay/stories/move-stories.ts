@@ -78,28 +78,6 @@ const failedBack =
     return firstRunOf(stage, handle);
   };
 
-/** The history is that of the run which began on 0.2.0. That release ignores the first signal. */
-const handedOverEarly: Story = async ({ env }) => {
-  // Release 0.2.0 has no such file, and its other stories must still load.
-  const { TABLES, withSite } = await import('../../workflows/upgrade/upgrade-site.ts');
-  let firstRun: Handle | undefined;
-  await withSite(env.plain, '0.2.0', async (site) => {
-    const released = await site.startWorker('released');
-    const request = { source: 'old', target: 'new', tables: TABLES, acceptWarnings: ACCEPTED };
-    const handle = await site.start('replicateTables', request);
-    firstRun = site.getRun(handle.workflowId, (await handle.describe()).runId);
-    await site.until(handle, ({ phase }) => phase === 'replicating');
-    await bySignal(handle, 'failOver');
-    await byUpdate(handle, 'changeCopyLimits', { mappers: 2 });
-    site.loseSource();
-    await site.upgrade(released, handle);
-    await byUpdate(handle, 'failOver');
-    await site.until(handle, ({ failover }) => failover !== undefined);
-    await handle.terminate('by a story');
-  });
-  return firstRun!;
-};
-
 export const MOVE_STORIES: Stories = {
   migrateTables: {
     'continued-moved-with-a-window': async (stage) => {
@@ -113,7 +91,6 @@ export const MOVE_STORIES: Stories = {
   replicateTables: {
     'completed-moved-as-planned': cutOverAsPlanned,
     'completed-moved-by-a-failover': async (stage) => complete(await failedOver(stage, bySignal), bySignal),
-    'continued-moved-to-the-new-flow': handedOverEarly,
     'continued-moved-and-failed-back': failedBack(byUpdate),
     'continued-moved-and-failed-back-by-signals': failedBack(bySignal),
   },

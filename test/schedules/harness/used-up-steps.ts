@@ -71,7 +71,7 @@ export function createUsedUpSteps(nowMs: () => number): UsedUpSteps {
 function isShown({ blockers, tables }: MigrationStatus, { step, table }: UsedUp): boolean {
   // A run that was reset to before its plan does not know yet what its forgotten copies do.
   if (table !== undefined && !tables.some((row) => row.table === table)) return true;
-  if (step === 'watchClusters' || step === 'watchRun') return blockers.some(({ code }) => code === 'watch');
+  if (step === 'watchClusters') return blockers.some(({ code }) => code === 'watch');
   return blockers.some((blocker) => blocker.code === 'held' && blocker.table === table);
 }
 

@@ -4,9 +4,8 @@ import { judgeLedger } from '../../schedules/harness/properties.ts';
 import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { ACCEPTED, isWritable, requestFor } from '../model-environment.ts';
-import { approve, type Handle, readStatus, until } from '../workflow-environment.ts';
+import { approve, type Handle, readStatus } from '../workflow-environment.ts';
 import {
-  isInCopy,
   startUpgradeEnvironment,
   TABLES,
   type UpgradeEnvironment,
@@ -70,33 +69,7 @@ describe.each(CONTINUED_RELEASES)('right after the upgrade, a replication of %s'
     }));
 });
 
-describe('a run on the flow of 0.2.0', () => {
-  test('refuses a failover before its tables are compared, and every move if it is a migration', () =>
-    env.withSite('0.2.0', async (site) => {
-      const released = await site.startWorker('released');
-      const cutOff = released.cutOffAt(isInCopy(released));
-      const replication = await site.start('replicateTables', REPLICATION);
-      await cutOff;
-      site.loseSource();
-      const migration = await site.start('migrateTables', requestFor(['shop:c']));
-      await until(migration, ({ phase }) => phase === 'planning');
-      const expectRefused = async (command: string, { workflowId }: Handle, why: string) =>
-        expect(await site.cli([command, workflowId])).toMatchObject({
-          exitCode: 11,
-          stderr: expect.stringContaining(why),
-        });
-      await expectRefused('failover', replication, 'Upgrade all workers');
-      await site.upgrade(released, replication);
-      await expectRefused('failover', replication, 'must be copied and compared first');
-      await expectRefused('failback', replication, 'there was no failover');
-      await expectRefused('failover', migration, 'only a standing replication');
-      await expectRefused('cutover', migration, 'asks for its approval by itself');
-      await expectRefused('rollback', migration, 'no way back');
-      await expectRefused('complete', migration, 'no way back');
-    }));
-});
-
-describe.each(CONTINUED_RELEASES.filter((release) => release !== '0.2.0'))('a run upgraded from %s', (release) => {
+describe.each(CONTINUED_RELEASES)('a run upgraded from %s', (release) => {
   test('rolls back by the way back that the release has opened', () =>
     env.withSite(release, async (site) => {
       const released = await site.startWorker('released');

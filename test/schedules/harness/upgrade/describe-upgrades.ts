@@ -14,7 +14,7 @@ export function listSeeds(count: number): number[] {
  * releases instead, the newest first, so that a new release adds no story to `npm test`.
  */
 export function describeUpgrades(stories: UpgradeStories, { firstSeeds }: { firstSeeds?: number } = {}): void {
-  const releases = CONTINUED_RELEASES.filter((release) => !stories.isUnknownTo?.includes(release)).toReversed();
+  const releases = CONTINUED_RELEASES.toReversed();
   const chooseSeeds = (release: Release): number[] => {
     if (ONLY !== undefined) return [Number(ONLY)];
     if (firstSeeds === undefined) return listSeeds(stories.seeds);

@@ -1,6 +1,5 @@
 import { createRandom, type Random } from '../../../model/random.ts';
 import { suggestAfter } from '../../../model/temporal/limits.ts';
-import type { Release } from '../../../support/releases.ts';
 import { compareVisible } from '../properties.ts';
 import { runSchedule, type Schedule, type ScheduleOptions, type ScheduleResult } from '../run-schedule.ts';
 import type { Scenario } from '../scenario.ts';
@@ -12,9 +11,6 @@ const MINUTE_MS = 60_000;
 
 /** The source is away from minute 4.5 to 12.5. The watch has used up its attempts by minute 10.5. */
 const LATE_OUTAGE = { cluster: 'old', afterMs: 4.5 * MINUTE_MS, lastsMs: 8 * MINUTE_MS };
-
-/** Release 0.2.0 shows an outage as the blocker `watch-blind`, and later ones as `link`. */
-const IN_OUTAGE = 'upgrade in an outage that the status shows';
 
 /** It holds the copies or the first compares. */
 function createEarlyOutage(random: Random): Scenario['outage'] {
@@ -108,7 +104,7 @@ export const REPLICATIONS: UpgradeStories = {
   mustHappen: [
     'upgrade during a copy',
     'upgrade at replicating',
-    IN_OUTAGE,
+    'upgrade at blocker link',
     'upgrade in a run that was continued',
     'continued after the upgrade',
   ],
@@ -117,10 +113,7 @@ export const REPLICATIONS: UpgradeStories = {
     const lastsMs = 45 * MINUTE_MS;
     const { moment, outage } = pickBySeed(seed, [
       { moment: { step: 'exportSnapshot', mostTasks: 3 }, outage: LATE_OUTAGE },
-      {
-        moment: { step: builds.release === '0.2.0' ? 'compareTouchedRows' : 'renewProofs', mostTasks: 8 },
-        outage: undefined,
-      },
+      { moment: { step: 'renewProofs', mostTasks: 8 }, outage: undefined },
       { moment: inMinutes(random, 10.5, 12), outage: LATE_OUTAGE },
       { moment: inMinutes(random, 15, 40), outage: LATE_OUTAGE },
       { moment: inMinutes(random, 0, 40), outage: createEarlyOutage(random) },
@@ -150,7 +143,6 @@ async function tell(
     const firstRun = simulator.handle('migrate');
     const onUpgrade = (): void => {
       for (const tag of listMet(schedule)) told.add(tag);
-      if (told.has('upgrade at blocker watch-blind') || told.has('upgrade at blocker link')) told.add(IN_OUTAGE);
       if (firstRun.outcome()?.kind === 'continued') told.add('upgrade in a run that was continued');
       const upgradedRun = simulator.handle('migrate');
       schedule.onEnd.push(() => {
@@ -162,15 +154,7 @@ async function tell(
       arrangeUpgrade({ ...schedule, random, to: builds.to, moment: choose(schedule.scenario), onUpgrade }),
     );
   };
-  const adjust = (drawn: Scenario): Scenario => toReleased(options.adjust?.(drawn) ?? drawn, builds.release);
-  return runSchedule({ ...options, build: builds.from, arrange, adjust });
-}
-
-/** A release refuses a field of the request that it does not know. */
-export function toReleased(scenario: Scenario, release: Release): Scenario {
-  if (release !== '0.2.0') return scenario;
-  const { readOnlyAfterMark: _unreleased, ...cutover } = scenario.input.cutover ?? {};
-  return { ...scenario, input: { ...scenario.input, cutover } };
+  return runSchedule({ ...options, build: builds.from, arrange });
 }
 
 /** What the upgrade meets: by the model, and by the status that the person saw last. */

@@ -2,13 +2,12 @@ import { createRandom } from '../../../model/random.ts';
 import { FAILOVERS as FAILOVER_JOURNEY } from '../failover-journey.ts';
 import { type JourneyKind, runJourney } from '../journey.ts';
 import { ROLLBACKS } from '../rollback-journey.ts';
-import { pickBySeed, toReleased } from './migration-stories.ts';
+import { pickBySeed } from './migration-stories.ts';
 import { arrangeUpgrade, type Builds, type Moment, type UpgradeStories } from './upgrade.ts';
 
 /** The release cuts over with a window. Today's code takes over while the way back is prepared, open or in use. */
 export const WAYS_BACK: UpgradeStories = {
   name: 'ways back',
-  isUnknownTo: ['0.2.0'],
   seeds: 30,
   mustHappen: ['upgrade at way-back', 'upgrade at cutting-over', 'rolled back', 'cut over again'],
   tell: (seed, builds) => {
@@ -26,7 +25,6 @@ export const WAYS_BACK: UpgradeStories = {
 /** The release begins a failover, and today's code ends it and fails back. */
 export const FAILOVERS: UpgradeStories = {
   name: 'failovers',
-  isUnknownTo: ['0.2.0'],
   seeds: 25,
   mustHappen: ['upgrade at replicating', 'upgrade at failed-over', 'rows exported', 'failing back'],
   tell: (seed, builds) => {
@@ -35,7 +33,7 @@ export const FAILOVERS: UpgradeStories = {
   },
 };
 
-/** The source is lost about the time of the upgrade. The operator asks until the run answers, so 0.2.0 gets signals that it ignores. */
+/** The source is lost about the time of the upgrade. */
 export const FAILOVERS_AFTER_UPGRADE: UpgradeStories = {
   name: 'replications that fail over',
   seeds: 20,
@@ -48,7 +46,7 @@ export const FAILOVERS_AFTER_UPGRADE: UpgradeStories = {
 
 function tell(kind: JourneyKind, { seed, builds, moment }: { seed: number; builds: Builds; moment: Moment }) {
   const upgraded: JourneyKind = {
-    adjust: (scenario, random) => toReleased(kind.adjust(scenario, random), builds.release),
+    adjust: kind.adjust,
     begin: (schedule) => {
       const onUpgrade = (): void => void schedule.told.add(`upgrade at ${schedule.lastStatus.value?.phase}`);
       arrangeUpgrade({ ...schedule, random: createRandom(seed).fork('upgrade'), to: builds.to, moment, onUpgrade });

@@ -6,7 +6,7 @@ import { TODAYS_STEPS } from '../step-code.ts';
 
 /**
  * Today's code with one more timer after each match of `after`: a change that stops every run which has passed that place.
- * All of `workflows/` is searched, so a plant survives a move of its function, and goes into a frozen copy of it too.
+ * All of `workflows/` is searched, so a plant survives a move of its function.
  *
  * @throws when nothing matches.
  */

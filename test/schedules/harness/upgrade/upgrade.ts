@@ -8,13 +8,12 @@ import type { Workers } from '../workers.ts';
 
 /** A story begins on one build and goes on with the other. */
 export interface Builds {
-  release: Release;
   from: Build;
   to: Build;
 }
 
 export async function getBuilds(release: Release): Promise<Builds> {
-  return { release, from: await getReleasedBuild(release), to: await getTodaysBuild() };
+  return { from: await getReleasedBuild(release), to: await getTodaysBuild() };
 }
 
 /** How one story with an upgrade went. */
@@ -29,8 +28,6 @@ export interface UpgradeResult {
 export interface UpgradeStories {
   name: string;
   tell(seed: number, builds: Builds): Promise<UpgradeResult>;
-  /** The releases that could not begin such a story. */
-  isUnknownTo?: Release[];
   /** How many seeds the full test runs. */
   seeds: number;
   /** What those seeds must bring about, or they prove nothing. */
