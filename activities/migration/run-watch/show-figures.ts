@@ -64,7 +64,7 @@ function recordForRun({ input: { run }, world }: RunWatch, { heldWals, backlog, 
   metrics?.record(METRICS.diskFullAt, toSeconds(heldWals?.diskFullAt), labels);
 }
 
-/** Records the series without a run label, as earlier releases did. All runs between two clusters share them. */
+/** Records the series without a run label. All runs between two clusters share them. */
 export function recordForPair(
   { run: { source, target }, world }: Pick<RunWatch, 'run' | 'world'>,
   { bytes, oldestMs, probeLagMs }: Pick<NonNullable<Figures['backlog']>, 'bytes' | 'oldestMs' | 'probeLagMs'>,

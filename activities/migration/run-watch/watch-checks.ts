@@ -77,7 +77,7 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
  * of failing the activity.
  */
 export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
-  const { run, tables, seen, standing } = input;
+  const { run, tables, seen, newTables } = input;
   const listSeen = (toKey: (table: string) => string): Set<string> =>
     new Set(tables.map(({ table }) => table).filter((table) => seen.includes(toKey(table))));
   return {
@@ -91,8 +91,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
       ...(input.restored ?? []),
     ]),
     scoped: new Set([...listSeen((table) => `schema-changed:${run.source}:${table}:scope`), ...(input.scoped ?? [])]),
-    standing,
-    newTables: input.newTables,
+    newTables,
     readSide: (side) => world.deps.cluster(run[side]),
     described: {},
     plain: new Set(),

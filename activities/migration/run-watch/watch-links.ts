@@ -23,7 +23,7 @@ export interface ServersWatch extends Pick<LinksWatch, 'input' | 'world'> {
 
 /** Reports which network link is broken. A step that depends on the link sees only timeouts. */
 export async function watchLinks(watch: LinksWatch): Promise<WatchEvent[]> {
-  const { links = [], seen } = watch.input;
+  const { links, seen } = watch.input;
   const found = (await Promise.all(links.map((link) => checkLink(link, watch.world)))).flat();
   const broken = [...new Map(found.map((event) => [event.key, event])).values()];
   const lasting = broken.filter(({ key }) => watch.brokenLinks.has(key) || seen.includes(key));
@@ -40,7 +40,7 @@ export function watchServers(
   const [key, nowMs] = [`no-servers:${side}`, world.ctx.nowMs()];
   const sinceMs = since.get(side) ?? nowMs;
   since.delete(side);
-  if (input.links === undefined || liveServers > 0) return [];
+  if (liveServers > 0) return [];
   since.set(side, sinceMs);
   const isLasting = nowMs - sinceMs >= LINKS_EVERY_MS || input.seen.includes(key);
   return isLasting ? [{ key, kind: 'link', message: `No region server of ${cluster} is running.` }] : [];

@@ -1,4 +1,4 @@
-import type { StandingWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { NewTablesWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import type { ClusterName, TableName } from '../../../workflows/contract/names.ts';
 import { withoutStatistics } from '../../facts/phoenix.ts';
 import { resolveTables } from '../../facts/resolve-tables.ts';
@@ -13,22 +13,14 @@ const MAX_EVENTS = 50;
  * Reports new tables that match the request but are not replicated, so that no one first learns of them in an
  * emergency. A table counts as replicated if any peer ships it to the target, whoever has added that peer.
  */
-export async function watchNewTables(
-  source: HBaseCluster,
-  { standing, newTables }: { standing?: StandingWatch | undefined; newTables?: StandingWatch | undefined },
-): Promise<WatchEvent[]> {
-  const wanted = newTables ?? standing;
-  const tables = wanted ? await listUnshipped(source, wanted) : [];
-  if (newTables) return tables.slice(0, MAX_EVENTS).map((table) => toEvent(source.name, table));
-  if (tables.length === 0) return [];
-  const names = `${tables.slice(0, 5).join(', ')}${tables.length > 5 ? ` and ${tables.length - 5} more` : ''}`;
-  const message = `New tables of ${source.name} match this replication and are not replicated: ${names}.`;
-  return [{ key: `not-replicated:${names}`, kind: 'not-replicated', message }];
+export async function watchNewTables(source: HBaseCluster, wanted: NewTablesWatch): Promise<WatchEvent[]> {
+  const tables = await listUnshipped(source, wanted);
+  return tables.slice(0, MAX_EVENTS).map((table) => toEvent(source.name, table));
 }
 
 async function listUnshipped(
   source: HBaseCluster,
-  { patterns, known, clusterKey }: StandingWatch,
+  { patterns, known, clusterKey }: NewTablesWatch,
 ): Promise<TableName[]> {
   const existing = await source.listTables();
   const { tables } = resolveTables(withoutStatistics(patterns), { existing, cluster: source.name });

@@ -33,7 +33,6 @@ interface WatchedProof {
  */
 export async function watchReplaced(watch: ProvenWatch, side: Side): Promise<WatchEvent[]> {
   const { input, world } = watch;
-  if (input.newTables === undefined && input.isWayBack !== true) return [];
   const opened = await openSide(input.run, world, side);
   const { cluster } = opened;
   const rootDir = (watch.rootDirs[side] ??= (await cluster.readFacts()).rootDir);
@@ -73,7 +72,7 @@ async function readWatched(
 }
 
 async function judge(
-  { input: { run, arrival, newTables }, world }: ProvenWatch,
+  { input: { run, arrival }, world }: ProvenWatch,
   { side, proof, was, now }: { side: Side; proof: string; was: TableLineage; now: TableLineage },
 ): Promise<WatchEvent[]> {
   const { table } = now;
@@ -84,7 +83,7 @@ async function judge(
   }
   // Look for a restore only in a standing replication, whose failover relies on this check. In other runs the compare
   // detects a restore, and a rewritten descriptor may just be the run's own fence.
-  if (arrival === undefined || newTables === undefined) return [];
+  if (arrival === undefined) return [];
   const why = (await findReplaced({ run, tables: [{ table, proof }], sides: [side] }, world)).get(table);
   const key = `table-rewritten:${cluster}:${table}:${digestOf(proof).slice(0, 8)}`;
   return why === undefined ? [] : [{ key, kind: 'table-rewritten', table, message: `${why}.` }];

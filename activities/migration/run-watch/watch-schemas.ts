@@ -2,7 +2,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { ClusterName, FamilyName, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import type { PlannedTable } from '../../../workflows/contract/migration/plan.ts';
-import type { StandingWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { NewTablesWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { getSchemaDigest, GROUP_ATTRIBUTE, withoutFamilies } from '../../hbase/schema-digest.ts';
 import { withSettings } from '../../hbase/table-settings.ts';
@@ -24,8 +24,7 @@ export interface SchemaWatch {
    * since the watch starts before the run sets the scope.
    */
   scoped: Set<TableName>;
-  standing?: StandingWatch | undefined;
-  newTables?: StandingWatch | undefined;
+  newTables: NewTablesWatch;
   readSide?(side: Side): Promise<HBaseCluster>;
   /** The schemas that the last check of each side found. */
   described: Partial<Record<Side, Descriptions>>;
@@ -38,7 +37,7 @@ export async function watchSourceSchemas(watch: SchemaWatch, source: HBaseCluste
   const found = await describeAll(watch, 'source', source);
   await describeOtherIfNeeded(watch, 'source');
   const events = watch.tables.flatMap((table) => watchSource(watch, table, found.get(table.table)));
-  return [...events, ...(await watchNewTables(source, watch))];
+  return [...events, ...(await watchNewTables(source, watch.newTables))];
 }
 
 /** Reports dropped tables and changed descriptors on the target, where a missing family blocks replication. */
@@ -107,10 +106,8 @@ function toPlannedDigest({ schemaDigest, targetSchemaDigest = schemaDigest }: Pl
 
 /**
  * Whether a table whose schema has changed since the plan was altered in the same way on both clusters. Both sides must
- * have the same schema, apart from the planned tuning, and exactly the families that the peer ships.
- *
- * If so, `findDrift` does not report the change, provided that the watch has `standing` or `newTables`. A watch with
- * neither reports every schema change.
+ * have the same schema, apart from the planned tuning, and exactly the families that the peer ships. If so,
+ * `findDrift` does not report the change.
  *
  * @returns undefined if the answer depends on a side that has not been read yet.
  */
@@ -138,10 +135,9 @@ function findDrift(
   if (now.schemaDigest === toPlannedDigest(planned, side)) return [];
   const cluster = watch.run[side];
   const changed = toChanged(cluster, planned, now);
-  const followed = (watch.standing ?? watch.newTables) ? isFollowed(watch, planned) : false;
-  if (followed ?? !watch.seen.includes(changed.key)) return [];
+  if (isFollowed(watch, planned) ?? !watch.seen.includes(changed.key)) return [];
   const lacking = listRemoved(planned, now);
-  if (side === 'source' || lacking.length === 0 || !watch.newTables) return [changed];
+  if (side === 'source' || lacking.length === 0) return [changed];
   const message = `No write to ${lacking.join(', ')} can be shipped to it.`;
   return [changed, { ...changed, key: `${changed.key}:lacks`, message }];
 }

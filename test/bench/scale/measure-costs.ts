@@ -132,8 +132,7 @@ async function openPeer(steps: Steps, { run, plan }: { run: RunRef; plan: Migrat
 
 /** At everything: disks, peers, schemas and what was written past the peer. */
 async function look(steps: Steps, { run, plan }: { run: RunRef; plan: MigrationPlan }): Promise<void> {
-  const { peerId, tables } = plan;
-  const about = { run, peerIds: [peerId], tables, sinceMs: Date.now(), seen: [], accepted: [...ACCEPTED] };
-  const seen = await steps.watchRun({ ...about, once: true });
+  const lists = { seen: [], links: [], leftOut: [], leftBehind: [], notBegun: [], notRestored: [] };
+  const seen = await steps.watchClusters({ run, peerIds: [plan.peerId], ...lists, once: true });
   if (seen.kind !== 'looked') throw new Error(`the watch was stopped: ${seen.message}`);
 }

@@ -42,15 +42,7 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
    * process on a gateway that enforces the limit) that still has another limit.
    */
   tunedDiskLimitPercent?: number | undefined;
-  /**
-   * Only set by a standing replication of release 0.3.0 or earlier, which expects a single event for all new tables.
-   */
-  standing?: StandingWatch;
-  /**
-   * What the watch needs to detect new tables. Absent if the caller is workflow code of release 0.3.0 or earlier, which
-   * cannot handle all events about tables. The watch then leaves those events out.
-   */
-  newTables?: StandingWatch;
+  newTables: NewTablesWatch;
   /** Check everything once and return all new events, instead of watching continuously. */
   once?: boolean;
   /**
@@ -60,17 +52,13 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
    * @default the count before the run
    */
   unloggedFrom?: Record<string, number>;
-  /** The network paths to check. Workflow code of release 0.2.0 passes none, because it cannot handle their events. */
-  links?: WatchedLink[];
+  /** The network paths to check. */
+  links: WatchedLink[];
   /**
    * The peers that the run has enabled. The list lets the watch notice a peer that someone disabled before the watch
    * began.
    */
   shippingIds?: PeerId[];
-  /**
-   * True if the run keeps a rollback possible. The watch then reports truncated tables even if `newTables` is absent.
-   */
-  isWayBack?: boolean;
   /**
    * If set, the watch keeps recording the time up to which all writes have arrived. It stores that time on the target,
    * where a failover can read it without the source.
@@ -131,8 +119,8 @@ export interface WatchClustersInput extends Pick<
   notBegun: TableName[];
   /** Tables whose copy is not on the target. */
   notRestored: TableName[];
-  /** New tables that stay on the source. Absent if the caller is workflow code of release 0.3.0 or earlier. */
-  leftBehind?: TableName[];
+  /** New tables that stay on the source. */
+  leftBehind: TableName[];
   /**
    * True if a cutover or a rollback was requested. The watch then writes no test rows into the marker table, because
    * the cutover uses that table itself.
@@ -140,14 +128,14 @@ export interface WatchClustersInput extends Pick<
   isMoving?: true;
   /**
    * Set shortly before and during the wait for approval. `acceptWarnings` may have more codes than the stored plan,
-   * because `startCutover` can accept more. `rechecksPlan` makes the watch repeat the preflight checks. Workflow code
-   * of release 0.5.0 and earlier never sets it, because that code cannot handle the resulting events.
+   * because `startCutover` can accept more. `rechecksPlan` makes the watch repeat the preflight checks. A step
+   * that release 0.5.0 has scheduled lacks it.
    */
   gate?: { acceptWarnings: string[]; rechecksPlan?: true | undefined };
 }
 
 /** What the watch needs to detect new tables: a table is new if it matches `patterns`, and is not in `known`. */
-export interface StandingWatch {
+export interface NewTablesWatch {
   patterns: string[];
   known: TableName[];
   /** The target's cluster key, `quorum:port:znode`. */

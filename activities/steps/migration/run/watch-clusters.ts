@@ -38,7 +38,7 @@ function withPlan(
   const names = tables.map(({ table }) => table);
   const allBut = (others: readonly TableName[]): TableName[] => names.filter((table) => !others.includes(table));
   const { patterns, others } = getNewTablesWatch(plan);
-  const wanted = { patterns, known: [...names, ...others, ...(leftBehind ?? [])], clusterKey: target.clusterKey };
+  const newTables = { patterns, known: [...names, ...others, ...leftBehind], clusterKey: target.clusterKey };
   const wave = tables.filter(({ table }) => !leftOut.includes(table));
   return {
     ...input,
@@ -54,8 +54,7 @@ function withPlan(
     ...(gate?.rechecksPlan && {
       recheck: { ...plan, tables: wave, request: { ...request, acceptWarnings: gate.acceptWarnings } },
     }),
-    ...(plan.wayBack && { isWayBack: true }),
     diskLimitPercent: input.tunedDiskLimitPercent ?? request.diskLimitPercent,
-    ...(leftBehind ? { newTables: wanted } : request.standing && { standing: wanted }),
+    newTables,
   };
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { prepareRound } from '../../../../activities/migration/proof/compare-fenced-rows.ts';
 import { listMissingSentinels, putSentinels } from '../../../../activities/migration/draining/sentinels.ts';
 import { readArrivals } from '../../../../activities/migration/failover/arrivals.ts';
-import { watchRun } from '../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../steps/watch-run.ts';
 import { tableSpec } from '../../../model/model-fixture.ts';
 import { createStepsFixture, MARKER, PEER_ID, replaceVerbs } from '../steps/steps-fixture.ts';
 import { beginWritePause } from '../../../../activities/migration/fencing/write-pauses.ts';
@@ -14,12 +14,7 @@ async function startCounting() {
   const fixture = await createStepsFixture({ traits: { servers: 30 }, decide });
   await fixture.replicate();
   calls.length = 0;
-  const { run, table, clock, stepWorld } = fixture;
-  const watch = () =>
-    watchRun.run(
-      { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] },
-      stepWorld,
-    );
+  const watch = () => watchRun(fixture);
   return { fixture, calls, watch, count: (verb: string) => calls.filter((one) => one === verb).length };
 }
 
@@ -68,7 +63,7 @@ test('per 30 s, an idle watch of 80 tables fetches fewer regions than exist, and
   const calls: { verb: string; args: unknown[] }[] = [];
   const fixture = await createStepsFixture({ traits: { servers: 30 }, isStanding: true });
   await fixture.replicate();
-  const { run, clock, old, stepWorld } = fixture;
+  const { clock, old } = fixture;
   const splitKeys = Array.from({ length: 29 }, (_, at) => (at + 16).toString(16));
   const names = Array.from({ length: 80 }, (_, at) => `t${at}`);
   for (const { cluster } of [old, fixture.new]) {
@@ -91,8 +86,7 @@ test('per 30 s, an idle watch of 80 tables fetches fewer regions than exist, and
   replaceVerbs(fixture, Object.fromEntries(verbs.map((verb) => [verb, record(verb)])));
   const tables = names.map((table) => ({ ...fixture.table, table }));
   const newTables = { patterns: ['t*'], known: names, clusterKey: fixture.plan.target.clusterKey };
-  const input = { run, peerIds: [PEER_ID], tables, sinceMs: clock.nowMs(), accepted: [], seen: [], newTables };
-  void watchRun.run({ ...input, arrival: { markerTable: MARKER } }, stepWorld);
+  void watchRun(fixture, { tables, newTables, arrival: { markerTable: MARKER } });
   await clock.runFor(20_000);
   calls.length = 0;
   const periods = 40;

@@ -14,7 +14,7 @@ test.each<[string, Partial<PendingStep>, boolean]>([
   ['waits for another run', { state: 'scheduled', attempt: 57, lastFailure: BUSY }, false],
   ['is paused in Temporal', { attempt: 1, state: 'paused' }, true],
 ])('isTryingAgain judges a step that %s', (_what, change, expected) => {
-  const step: PendingStep = { step: 'watchRun', workflowId: 'migrate', attempt: 2, state: 'started', ...change };
+  const step: PendingStep = { step: 'watchClusters', workflowId: 'migrate', attempt: 2, state: 'started', ...change };
   expect(isTryingAgain(step)).toBe(expected);
 });
 

@@ -46,8 +46,8 @@ export function listNewTables({ blockers }: MigrationStatus): string[] {
 }
 
 /**
- * Whether the blocker is about a table that was created after the plan. In release 0.3.0 and earlier, `not-replicated`
- * names no table, and such a blocker does not prevent a cutover.
+ * Whether the blocker is about a table that was created after the plan. A run that began on 0.3.0 or earlier
+ * may carry a `not-replicated` that names no table. That one does not prevent a cutover.
  */
 function isNewTable({ code, table }: Blocker): boolean {
   return code === 'not-replicated' && table !== undefined;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { closeProofWindow } from '../../../../../activities/steps/migration/compare/close-proof-window.ts';
 import { compareTable } from '../../../../../activities/steps/migration/compare/compare-table.ts';
-import { compareTouchedRows } from '../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
+import { compareWindow } from '../../../../../activities/migration/proof/compare-window.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { listAfterWindow } from '../../../../../activities/migration/proof/outside-wals/changed-files.ts';
 import { openWindowSide } from '../../../../../activities/migration/proof/wals/retaining-peers.ts';
@@ -27,8 +27,8 @@ async function proveTable() {
     const window = { held, next, ...(await fixture.call(openProofWindow, { run, window: { held, next } })) };
     afterClosing();
     const input = { run, window, tables: [{ table, sinceMs, peerId: PEER_ID }], ...HOW };
-    for (let lost = 1; lost < attempts; lost += 1) await fixture.call(compareTouchedRows, input);
-    const answer = await fixture.call(compareTouchedRows, input);
+    for (let lost = 1; lost < attempts; lost += 1) await fixture.settle(compareWindow(input, fixture.stepWorld));
+    const answer = await fixture.settle(compareWindow(input, fixture.stepWorld));
     sinceMs = answer.verdicts[0]?.provenUntilMs ?? sinceMs;
     held = next;
     await fixture.call(closeProofWindow, { run, keep: next });

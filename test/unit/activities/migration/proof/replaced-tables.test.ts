@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { compareInsideFence } from '../../../../../activities/steps/migration/compare/compare-inside-fence.ts';
 import { compareTable } from '../../../../../activities/steps/migration/compare/compare-table.ts';
-import { compareTouchedRows } from '../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
+import { compareWindow } from '../../../../../activities/migration/proof/compare-window.ts';
 import { openProofWindow } from '../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { fenceTables } from '../../../../../activities/steps/migration/cutover/fence-tables.ts';
 import { stopFenceGuard } from '../../../../../activities/steps/migration/cutover/stop-fence-guard.ts';
@@ -27,7 +27,9 @@ async function proveAgain(fixture: StepsFixture, change: (fixture: StepsFixture)
   const { heldFromMs } = await fixture.call(openProofWindow, { run, window: { held: 1, next: 2 } });
   const window = { held: 1, next: 2, heldFromMs };
   const tables = [{ ...proven, peerId: PEER_ID }];
-  const { failures, verdicts } = await fixture.call(compareTouchedRows, { run, window, tables, ...RULES });
+  const { failures, verdicts } = await fixture.settle(
+    compareWindow({ run, window, tables, ...RULES }, fixture.stepWorld),
+  );
   const fenced = {
     run,
     epoch: 2,

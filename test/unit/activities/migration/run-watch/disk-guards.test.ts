@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { startFenceGuard } from '../../../../../activities/steps/migration/cutover/start-fence-guard.ts';
-import { watchRun } from '../../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../../steps/watch-run.ts';
 import type { Jobs } from '../../../../../activities/jobs/jobs.ts';
 import { Failure } from '../../../../../workflows/contract/failure.ts';
 import type { WatchEvent } from '../../../../../workflows/contract/migration/run-watch.ts';
@@ -20,9 +20,7 @@ async function watched(): Promise<StepsFixture> {
 }
 
 async function look(fixture: StepsFixture, seen: string[] = []): Promise<WatchEvent[]> {
-  const { run, table, clock, stepWorld, settle } = fixture;
-  const input = { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen };
-  return (await settle(watchRun.run({ ...input, diskLimitPercent: 80, once: true }, stepWorld))).events ?? [];
+  return (await fixture.settle(watchRun(fixture, { seen, diskLimitPercent: 80, once: true }))).events ?? [];
 }
 
 /** What the watch asks of the jobs on the source's gateways, with answers of a test. */

@@ -1,8 +1,8 @@
 /** H93: a server that is down hides no write, and must not cost a compare of all tables. */
 import { expect, test } from 'vitest';
-import { watchRun } from '../../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../../steps/watch-run.ts';
 import { killServer } from '../../../../model/servers.ts';
-import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps/steps-fixture.ts';
+import { createStepsFixture, replaceVerbs } from '../../steps/steps-fixture.ts';
 
 const MINUTE_MS = 60_000;
 /** How long a master keeps a dead server by default. */
@@ -11,11 +11,10 @@ const SESSION_MS = 90_000;
 async function prepare() {
   const fixture = await createStepsFixture({ traits: { servers: 30 } });
   await fixture.replicate();
-  const { run, table, clock, stepWorld, old } = fixture;
+  const { clock, old } = fixture;
   const events: string[] = [];
   const watch = async () => {
-    const input = { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] };
-    void watchRun.run(input, stepWorld).then(({ kind }) => events.push(kind));
+    void watchRun(fixture).then(({ kind }) => events.push(kind));
     await clock.runFor(10_000);
   };
   const silence = (at: number) => Object.assign(old.state.servers[at]!, { silentSinceMs: clock.nowMs() });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { watchUntilChange } from '../../../../../activities/migration/run-watch/watch-loop.ts';
 import { putSentinels } from '../../../../../activities/migration/draining/sentinels.ts';
 import { METRICS } from '../../../../../workflows/contract/metrics.ts';
 import { createStepsFixture, MARKER, PEER_ID, TABLE } from '../../steps/steps-fixture.ts';
+import { watchRun } from '../../steps/watch-run.ts';
 
 async function prepare({ isStanding = false } = {}) {
   const calls: string[] = [];
@@ -16,8 +16,7 @@ async function prepare({ isStanding = false } = {}) {
   const world = { ...fixture.stepWorld, deps: { ...fixture.deps, metrics: { record } } };
   const watch = (seen: string[] = []) => {
     const arrival = isStanding ? { arrival: { markerTable: MARKER } } : {};
-    const input = { run: fixture.run, peerIds: [PEER_ID], tables: [fixture.table], accepted: [], seen, ...arrival };
-    return watchUntilChange({ ...input, sinceMs: fixture.clock.nowMs() }, world);
+    return watchRun(fixture, { seen, ...arrival }, world);
   };
   const read = ({ name }, side = '') => gauges.get(name + side);
   return { ...fixture, calls, refused, watch, read, getLast: () => fixture.progress.at(-1) };

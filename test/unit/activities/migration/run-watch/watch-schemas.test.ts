@@ -3,13 +3,14 @@ import { getSchemaDigest } from '../../../../../activities/hbase/schema-digest.t
 import { watchSourceSchemas, watchTargetSchemas } from '../../../../../activities/migration/run-watch/watch-schemas.ts';
 import { addFamily } from '../../../../model/tables.ts';
 import { createStepsFixture, PEER, PEER_ID, TABLE, type StepsFixture } from '../../steps/steps-fixture.ts';
+import { toWatchInput } from '../../steps/watch-run.ts';
 
 /** Keys of what a standing replication of `patterns` is told. */
 async function look(fixture: StepsFixture, patterns = [TABLE]): Promise<string[]> {
   const { old, target, table } = { ...fixture, target: fixture.new };
-  const standing = { patterns, known: [TABLE], clusterKey: PEER.clusterKey };
+  const newTables = { patterns, known: [TABLE], clusterKey: PEER.clusterKey };
   const seen = { settledOnTarget: new Set([TABLE]), scoped: new Set<string>(), seen: [], described: {} };
-  const watch = { run: fixture.run, tables: [table], standing, ...seen };
+  const watch = { run: fixture.run, tables: [table], newTables, ...seen };
   await fixture.settle(watchSourceSchemas(watch, old.cluster));
   const there = await fixture.settle(watchTargetSchemas(watch, target.cluster));
   const here = await fixture.settle(watchSourceSchemas(watch, old.cluster));
@@ -35,7 +36,7 @@ test('a new table that matches a standing replication is reported until a peer s
   // Phoenix makes it on each cluster.
   await fixture.settle(cluster.createTable({ table: 'SYSTEM.STATS', families: [{ name: '0' }], splitKeys: [] }));
   expect(await look(fixture)).toEqual([]);
-  expect(await look(fixture, ['*', TABLE])).toEqual(['not-replicated:later']);
+  expect(await look(fixture, ['*', TABLE])).toEqual(['not-replicated:old:later']);
   const peer = { ...PEER, id: `${PEER_ID}_2`, tables: [{ table: 'later', families: ['f'] }] };
   await fixture.settle(cluster.addPeer(peer));
   expect(await look(fixture, ['*', TABLE])).toEqual([]);
@@ -46,7 +47,8 @@ test("a region server group that only the target's descriptor names is not a sch
   await fixture.replicate();
   const schemaDigest = getSchemaDigest((await fixture.settle(fixture.old.cluster.readTable(TABLE)))!);
   const seen = { settledOnTarget: new Set([TABLE]), scoped: new Set<string>(), seen: [], described: {} };
-  const watch = { run: fixture.run, tables: [{ ...fixture.table, schemaDigest }], ...seen };
+  const watch = { ...toWatchInput(fixture), tables: [{ ...fixture.table, schemaDigest }], ...seen };
+  await fixture.settle(watchSourceSchemas(watch, fixture.old.cluster));
   const lookAfter = async (attributes: Record<string, string>) => {
     await fixture.settle(fixture.new.cluster.alterTable(TABLE, { attributes }));
     return fixture.settle(watchTargetSchemas(watch, fixture.new.cluster));
@@ -59,7 +61,7 @@ test('a family that is added to the source is reported as a schema change, not a
   const fixture = await createStepsFixture();
   await fixture.replicate();
   const seen = { settledOnTarget: new Set([TABLE]), scoped: new Set([TABLE]), seen: [], described: {} };
-  const watch = { run: fixture.run, tables: [fixture.table], ...seen };
+  const watch = { ...toWatchInput(fixture), ...seen };
   await fixture.settle(addFamily(fixture.old.state, TABLE, 'later'));
   const events = await fixture.settle(watchSourceSchemas(watch, fixture.old.cluster));
   expect(events.map(({ key }) => key)).toEqual([`schema-changed:old:${TABLE}`]);

@@ -3,7 +3,7 @@ import { closeProofWindow } from '../../../../../../activities/steps/migration/c
 import { compareTable } from '../../../../../../activities/steps/migration/compare/compare-table.ts';
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { mintRetryNames } from '../../../../../../activities/names/mint-names.ts';
-import { compareTouchedRows } from '../../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
+import { compareWindow } from '../../../../../../activities/migration/proof/compare-window.ts';
 import { restoreTable } from '../../../../../../activities/steps/migration/copy/restore-table.ts';
 import { truncateRegion } from '../../../../../model/writes.ts';
 import { createStepsFixture, PEER_ID, TABLE } from '../../steps-fixture.ts';
@@ -56,13 +56,18 @@ test.each(['old', 'new'] as const)(
     const { heldFromMs } = await fixture.call(openProofWindow, { run, window: { held: 1, next: 2 } });
     const window = { held: 1, next: 2, heldFromMs };
     const tables = [{ table, sinceMs, peerId: PEER_ID }];
-    const { verdicts } = await fixture.call(compareTouchedRows, {
-      run,
-      window,
-      tables,
-      level: 'cells',
-      showKeys: false,
-    });
+    const { verdicts } = await fixture.settle(
+      compareWindow(
+        {
+          run,
+          window,
+          tables,
+          level: 'cells',
+          showKeys: false,
+        },
+        fixture.stepWorld,
+      ),
+    );
     expect(verdicts).toMatchObject([{ result: 'different' }]);
   },
 );

@@ -5,7 +5,7 @@ import { settleNotes } from '../../../../../../activities/steps/run/settle-notes
 import { HELD_UP_MS } from '../../../../../../activities/facts/read-clocks.ts';
 import { closeProofWindow } from '../../../../../../activities/steps/migration/compare/close-proof-window.ts';
 import { compareInsideFence } from '../../../../../../activities/steps/migration/compare/compare-inside-fence.ts';
-import { compareTouchedRows } from '../../../../../../activities/steps/migration/compare/compare-touched-rows.ts';
+import { compareWindow } from '../../../../../../activities/migration/proof/compare-window.ts';
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { toRates, toReadMs } from '../../../../../../activities/migration/proof/predict-window.ts';
 import type { VerificationVerdict } from '../../../../../../workflows/contract/migration/status.ts';
@@ -43,7 +43,7 @@ async function renew(fixture: StepsFixture, window = { held: 1, next: 2 }, restM
   await fixture.clock.runFor(restMs);
   const tables = [{ table, sinceMs, peerId: PEER_ID }];
   const input = { run, window: { ...window, heldFromMs }, tables, level: 'cells' as const, showKeys: true };
-  return fixture.call(compareTouchedRows, input);
+  return fixture.settle(compareWindow(input, fixture.stepWorld));
 }
 
 function compareFenced(fixture: StepsFixture): Promise<VerificationVerdict[]> {
@@ -149,10 +149,7 @@ describe('the window of a proof', () => {
         readWalRows: () => Promise.reject(new Failure('hbase.failed', 'IOException: no codec')),
       }),
     };
-    const broken: StepsFixture = {
-      ...fixture,
-      call: (activity, input) => fixture.settle(activity.run(input, { ...fixture.stepWorld, deps })),
-    };
+    const broken: StepsFixture = { ...fixture, stepWorld: { ...fixture.stepWorld, deps } };
     const failure = {
       code: 'verify.unreadable',
       message: expect.stringMatching(/^\w+: the WAL \S+ of \S+ cannot be read.*no codec/),

@@ -12,7 +12,7 @@ async function fenceApplication() {
   const { run } = fixture;
   await fixture.call(openProofWindow, { run, window: { next: 1 } });
   const tables = [{ table: TABLE, readOnlyBefore: false }];
-  const input = { run, epoch: 1, fence: 'command', command: FENCE_COMMAND, tables, provesQuietLater: true } as const;
+  const input = { run, epoch: 1, fence: 'command', command: FENCE_COMMAND, tables } as const;
   const { quietSinceMs } = await fixture.call(fenceTables, input);
   return { ...fixture, question: { run, tables: [TABLE], sinceMs: quietSinceMs! } };
 }

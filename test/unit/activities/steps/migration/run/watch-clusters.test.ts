@@ -3,6 +3,8 @@ import { watchClusters } from '../../../../../../activities/steps/migration/run/
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, TABLE } from '../../steps-fixture.ts';
 
+const WATCHED = { peerIds: [PEER_ID], seen: [], leftOut: [], leftBehind: [], notBegun: [], notRestored: [], links: [] };
+
 test.each([
   ['whose copy has begun', {}, [`schema-changed:old:${TABLE}:scope`]],
   ['whose copy has not begun', { notBegun: [TABLE] }, []],
@@ -11,12 +13,10 @@ test.each([
   const fixture = await createStepsFixture();
   await fixture.replicate();
   await fixture.settle(fixture.old.cluster.alterTable(TABLE, { scopes: { d: 0 } }));
-  const input = { run: fixture.run, peerIds: [PEER_ID], seen: [], leftOut: [], notBegun: [], notRestored: [] };
-  const { events } = await fixture.call(watchClusters, { ...input, ...lists, once: true });
+  const { events } = await fixture.call(watchClusters, { ...WATCHED, run: fixture.run, ...lists, once: true });
   expect(events.map(({ key }) => key)).toEqual(keys);
 });
 
-const WATCHED = { peerIds: [PEER_ID], seen: [], leftOut: [], notBegun: [], notRestored: [] };
 const toLinks = (quorum: string) => [{ from: 'old', to: 'old', clusterKey: `${quorum}:2181:/hbase` }];
 const refuse = () => Promise.reject(new Failure('hbase.failed', 'Connection refused'));
 

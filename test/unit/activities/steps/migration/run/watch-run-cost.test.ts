@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
-import { createStepsFixture, PEER, PEER_ID } from '../../steps-fixture.ts';
+import { watchRun } from '../../watch-run.ts';
+import { createStepsFixture, PEER } from '../../steps-fixture.ts';
 
 /** The verbs that make the master send the load of every region. `readLocality` does too, and has a test of its own rate. */
 const DEAR = ['readFacts', 'readPeerLags', 'readClocks'];
@@ -8,13 +8,13 @@ const DEAR = ['readFacts', 'readPeerLags', 'readClocks'];
 test('a watch requests region loads only while another peer ships, and then twice a minute', async () => {
   const fixture = await createStepsFixture();
   await fixture.replicate();
-  const { clock, run, table, link, old } = fixture;
+  const { clock, link, old } = fixture;
   const asked: string[] = [];
   link.onCall = ({ verb }) => void (DEAR.includes(verb) && asked.push(verb));
-  const input = { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] };
-  void watchRun.run(input, fixture.stepWorld);
+  void watchRun(fixture);
   await clock.runFor(120_000);
-  expect(asked).toEqual([]);
+  // Once for the root directory of each cluster.
+  expect(asked.splice(0)).toEqual(['readFacts', 'readFacts']);
 
   await fixture.settle(old.cluster.addPeer({ ...PEER, id: 'reports', tables: [{ table: 'x', families: [] }] }));
   await fixture.settle(old.cluster.enablePeer('reports'));
@@ -25,14 +25,13 @@ test('a watch requests region loads only while another peer ships, and then twic
 test('changes of many tables are returned together, since each start of the watch adds to the history', async () => {
   const fixture = await createStepsFixture();
   await fixture.replicate();
-  const { clock, run, table, old, settle } = fixture;
+  const { table, old, settle } = fixture;
   const tables = ['shop:a', 'shop:b', 'shop:c'].map((name) => ({ ...table, table: name }));
   for (const { table: name } of tables)
     await settle(
       old.cluster.createTable({ table: name, families: [{ name: 'd', scope: 1, ttlSeconds: 60 }], splitKeys: [] }),
     );
-  const input = { run, peerIds: [], tables, sinceMs: clock.nowMs(), accepted: [], seen: [] };
-  const { events = [] } = await fixture.call(watchRun, input);
+  const { events = [] } = await settle(watchRun(fixture, { peerIds: [], tables }));
   expect(new Set(events.map((event) => `${event.kind} ${event.table}`))).toEqual(
     new Set(tables.map(({ table: name }) => `schema-changed ${name}`)),
   );

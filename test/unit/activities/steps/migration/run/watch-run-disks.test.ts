@@ -1,19 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { HBaseCluster } from '../../../../../../activities/hbase/cluster.ts';
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
-import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../../watch-run.ts';
 import type { WatchRunInput } from '../../../../../../workflows/contract/migration/run-watch.ts';
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
-import { createStepsFixture, PEER_ID, replaceVerbs, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
-
-const toInput = ({ run, table, clock }: StepsFixture): WatchRunInput => ({
-  run,
-  peerIds: [PEER_ID],
-  tables: [table],
-  sinceMs: clock.nowMs(),
-  accepted: [],
-  seen: [],
-});
+import { createStepsFixture, PEER_ID, replaceVerbs, TABLE, toRow } from '../../steps-fixture.ts';
 
 describe('the disks of both clusters', () => {
   test('WALs that are held for proof windows are counted on both clusters', async () => {
@@ -22,7 +13,7 @@ describe('the disks of both clusters', () => {
     await fixture.call(openProofWindow, { run: fixture.run, window: { next: 1 } });
     for (let at = 0; at < 50; at += 1) fixture.write(toRow(at), 'cd');
     await fixture.clock.runFor(5_000);
-    void watchRun.run(toInput(fixture), fixture.stepWorld);
+    void watchRun(fixture);
     await fixture.clock.runFor(20_000);
     const { heldWals } = fixture.progress.at(-1) ?? {};
     // The migration's peer has shipped all of it.
@@ -41,8 +32,7 @@ describe('the disks of both clusters', () => {
       return name === 'old' ? { ...real, readSpace } : real;
     };
     const world = { ...fixture.stepWorld, deps: { ...fixture.deps, cluster } };
-    const look = (input: Partial<WatchRunInput>) =>
-      fixture.settle(watchRun.run({ ...toInput(fixture), ...input }, world));
+    const look = (input: Partial<WatchRunInput>) => fixture.settle(watchRun(fixture, input, world));
     expect(await look({ diskLimitPercent: 80 })).toMatchObject({
       kind: 'disk-limit',
       message: expect.stringContaining('The disk of the source old is 80 % full'),
@@ -61,8 +51,8 @@ describe('the disks of both clusters', () => {
         return name === full ? { ...real, readSpace } : real;
       };
       const world = { ...fixture.stepWorld, deps: { ...fixture.deps, cluster } };
-      const input = { ...toInput(fixture), tables: [{ ...fixture.table, sizeBytes: 1e10 }] };
-      expect(await fixture.settle(watchRun.run(input, world))).toMatchObject({
+      const input = { tables: [{ ...fixture.table, sizeBytes: 1e10 }] };
+      expect(await fixture.settle(watchRun(fixture, input, world))).toMatchObject({
         key: full === 'old' ? 'disk-hold:90' : 'disk-hold:90:target',
         kind: 'disk-hold',
         message: expect.stringContaining(`${full} is 90 % full`),
@@ -82,7 +72,7 @@ describe('the disks of both clusters', () => {
     const tables = [{ ...fixture.table, sizeBytes: 1e10 }];
     await fixture.settle(fixture.old.cluster.disableTable(TABLE));
     await fixture.settle(fixture.old.cluster.deleteTable(TABLE));
-    const { events } = await fixture.settle(watchRun.run({ ...toInput(fixture), tables, once: true }, world));
+    const { events } = await fixture.settle(watchRun(fixture, { tables, once: true }, world));
     const keys = events?.map(({ key }) => key);
     expect(keys).toEqual(expect.arrayContaining(['disk-hold:90', `table-dropped:old:${TABLE}`]));
     expect(keys?.filter((key) => key.startsWith('watch-blind'))).toEqual([
@@ -99,7 +89,7 @@ async function startGrowing(cluster, { freeGb, minutes }) {
   const fixture = await createStepsFixture();
   await fixture.replicate();
   await fixture.call(openProofWindow, { run: fixture.run, window: { next: 1 } });
-  const input = toInput(fixture);
+  const input = { sinceMs: fixture.clock.nowMs() };
   const readMinute = () => Math.floor((fixture.clock.nowMs() - input.sinceMs) / MINUTE_MS);
   const readPeerQueues = async (id) => ({
     ...(await fixture[cluster].cluster.readPeerQueues(id)),
@@ -108,7 +98,7 @@ async function startGrowing(cluster, { freeGb, minutes }) {
   const readSpace = async () => ({ freeBytes: freeGb * 1e9, capacityBytes: freeGb * 1.1e9 });
   replaceVerbs(fixture, { readPeerQueues, readSpace }, cluster);
   const watch = async (more = {}) => {
-    const answer = await fixture.settle(watchRun.run({ ...input, ...more }, fixture.stepWorld));
+    const answer = await fixture.settle(watchRun(fixture, { ...input, ...more }));
     input.heldWals = answer.heldWals;
     return answer;
   };

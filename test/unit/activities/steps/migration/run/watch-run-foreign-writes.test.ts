@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest';
-import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
-import { createStepsFixture, PEER_ID, TABLE } from '../../steps-fixture.ts';
+import { watchRun } from '../../watch-run.ts';
+import { createStepsFixture, TABLE } from '../../steps-fixture.ts';
 
 test('writes without WAL are reported only on a server that has a region of the wave', async () => {
   const fixture = await createStepsFixture();
   await fixture.replicate();
-  const { clock, run, table, old } = fixture;
-  const input = { run, peerIds: [PEER_ID], tables: [table], sinceMs: clock.nowMs(), accepted: [], seen: [] };
+  const { old } = fixture;
   const look = async (): Promise<string[]> => {
-    const { events = [] } = await fixture.settle(watchRun.run({ ...input, once: true }, fixture.stepWorld));
+    const { events = [] } = await fixture.settle(watchRun(fixture, { once: true }));
     return events.map(({ key }) => key);
   };
   await look();

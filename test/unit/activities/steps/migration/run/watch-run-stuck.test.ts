@@ -1,18 +1,15 @@
 import { expect, test } from 'vitest';
 import { PART_SIZE_SETTING } from '../../../../../../activities/replication/divided-batches.ts';
-import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../../watch-run.ts';
 import { Failure } from '../../../../../../workflows/contract/failure.ts';
 import { createStepsFixture, PEER_ID, replaceVerbs } from '../../steps-fixture.ts';
 
 test('if the target refuses a cell, the WAL at which replication is stuck is reported until it ships', async () => {
   const fixture = await createStepsFixture({ traits: { largestCellBytes: 1_000 } });
   await fixture.replicate();
-  const { clock, run, table } = fixture;
+  const { clock } = fixture;
   const sinceMs = clock.nowMs();
-  const watching = watchRun.run(
-    { run, peerIds: [PEER_ID], tables: [table], sinceMs, accepted: [], seen: [] },
-    fixture.stepWorld,
-  );
+  const watching = watchRun(fixture);
   await clock.runFor(20_000);
   fixture.write('01', 'ab'.repeat(1_001));
   await fixture.settle(fixture.old.cluster.rollWals());
@@ -24,19 +21,9 @@ test('if the target refuses a cell, the WAL at which replication is stuck is rep
 
   const healsAtMs = clock.nowMs() + 120_000;
   clock.after(120_000, () => void (fixture.new.state.traits.largestCellBytes = Infinity));
-  const next = await fixture.settle(watchRun.run(toWatch(fixture, [event.key]), fixture.stepWorld));
+  const next = await fixture.settle(watchRun(fixture, { seen: [event.key] }));
   expect(next).toMatchObject({ key: event.key, gone: true });
   expect(clock.nowMs()).toBeGreaterThanOrEqual(healsAtMs);
-});
-
-const toWatch = ({ run, table, clock }, seen = []) => ({
-  run,
-  peerIds: [PEER_ID],
-  tables: [table],
-  sinceMs: clock.nowMs(),
-  accepted: [],
-  links: [],
-  seen,
 });
 
 test('batches that the target refuses are reported only while a queue of the run does not advance', async () => {
@@ -46,13 +33,13 @@ test('batches that the target refuses are reported only while a queue of the run
   replaceVerbs(fixture, { countRefusedBatches: async () => clock.nowMs() }, 'new');
   const stopsAtMs = clock.nowMs() + 120_000;
   for (let row = 0; row < 5; row += 1) clock.after(120_000, () => fixture.write(`0${row}`, 'ab'.repeat(1_001)));
-  const { key, message } = await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
+  const { key, message } = await fixture.settle(watchRun(fixture));
   expect(message).toMatch(
     /^new refuses replicated batches.* cannot divide them.* on the servers of old, and restart them/,
   );
   expect(clock.nowMs() - stopsAtMs).toSatisfy((ms) => ms > 0 && ms < 60_000);
   clock.after(120_000, () => void (fixture.new.state.traits.largestCellBytes = Infinity));
-  expect(await fixture.settle(watchRun.run(toWatch(fixture, [key]), fixture.stepWorld))).toMatchObject({
+  expect(await fixture.settle(watchRun(fixture, { seen: [key] }))).toMatchObject({
     key,
     gone: true,
   });
@@ -65,7 +52,7 @@ test('a peer that divides its batches needs no restart, and a refusal says so (H
   fixture.old.state.peers.get(PEER_ID).configKeys = [PART_SIZE_SETTING];
   replaceVerbs(fixture, { countRefusedBatches: async () => fixture.clock.nowMs() }, 'new');
   for (let row = 0; row < 5; row += 1) fixture.write(`0${row}`, 'ab'.repeat(1_001));
-  const { message } = await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
+  const { message } = await fixture.settle(watchRun(fixture));
   expect(message).toMatch(/The run sends them in parts of 512 KiB, and repeats only the refused parts.$/);
 });
 
@@ -73,7 +60,7 @@ test('a target without a server is reported before the first compare too', async
   const fixture = await createStepsFixture();
   await fixture.replicate();
   for (const server of fixture.new.state.servers) server.live = false;
-  expect(await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld))).toMatchObject({
+  expect(await fixture.settle(watchRun(fixture))).toMatchObject({
     key: 'no-servers:target',
   });
 });
@@ -89,7 +76,7 @@ test('a stalled backlog still shows its size if the metrics of the target cannot
   replaceVerbs(fixture, { countRefusedBatches }, 'new');
   for (let row = 0; row < 5; row += 1) fixture.write(`0${row}`, 'ab'.repeat(1_001));
   await fixture.settle(fixture.old.cluster.rollWals());
-  await fixture.settle(watchRun.run(toWatch(fixture), fixture.stepWorld));
+  await fixture.settle(watchRun(fixture));
   expect(refusals).toBeGreaterThan(0);
   const figures = fixture.progress.flatMap(({ backlog }) => (backlog ? [backlog.unshippedBytes] : []));
   expect(figures.slice(figures.findIndex((bytes) => bytes > 0))).not.toContain(undefined);

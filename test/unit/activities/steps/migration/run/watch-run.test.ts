@@ -1,21 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { watchRun } from '../../../../../../activities/steps/migration/run/watch-run.ts';
+import { watchRun } from '../../watch-run.ts';
 import { METRICS, type MetricSpec } from '../../../../../../workflows/contract/metrics.ts';
 import type { WatchEvent, WatchRunInput } from '../../../../../../workflows/contract/migration/run-watch.ts';
 import type { DecideFault } from '../../../../../model/faults.ts';
 import { createStepsFixture, PEER, PEER_ID, type StepsFixture, TABLE } from '../../steps-fixture.ts';
 
-const toInput = (fixture: StepsFixture, seen: string[] = [], sinceMs = fixture.clock.nowMs()): WatchRunInput => ({
-  run: fixture.run,
-  peerIds: [PEER_ID],
-  tables: [fixture.table],
-  sinceMs,
-  accepted: [],
-  seen,
-});
-
-const watch = (fixture: StepsFixture, seen?: string[], sinceMs?: number): Promise<WatchEvent> =>
-  watchRun.run(toInput(fixture, seen, sinceMs), fixture.stepWorld);
+const watch = (fixture: StepsFixture, seen: string[] = [], sinceMs = fixture.clock.nowMs()): Promise<WatchEvent> =>
+  watchRun(fixture, { seen, sinceMs });
 
 /** What a look of each kind asks. */
 const VERBS = { readSpace: 'disk', readPeerLags: 'peers', readSchemas: 'schemas', findBulkLoads: 'writes' };
@@ -49,7 +40,7 @@ async function returnsWithin(fixture: StepsFixture, seen: string[], sinceMs?: nu
   return Promise.race([watching, Promise.resolve(false)]);
 }
 
-describe('watchRun', () => {
+describe('the watch', () => {
   test('sends only heartbeats with the held WALs while nothing happens', async () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
@@ -66,8 +57,8 @@ describe('watchRun', () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
     const look = async () => {
-      const input = { ...toInput(fixture), restored: [TABLE], once: true };
-      const { events = [] } = await fixture.settle(watchRun.run(input, fixture.stepWorld));
+      const input = { restored: [TABLE], once: true };
+      const { events = [] } = await fixture.settle(watchRun(fixture, input));
       return events.map(({ key }) => key);
     };
     expect(await look()).toEqual([]);
@@ -86,7 +77,7 @@ describe('watchRun', () => {
     };
     const { deps } = fixture.stepWorld;
     const world = { ...fixture.stepWorld, deps: { ...deps, metrics: { record } } };
-    void watchRun.run(toInput(fixture), world);
+    void watchRun(fixture, {}, world);
     await fixture.clock.runFor(60_000);
     const [first, ...more] = seen.get(METRICS.lookedAt.name) ?? [];
     expect(more.length).toBeGreaterThan(1);
@@ -145,8 +136,8 @@ describe('watchRun', () => {
     await fixture.replicate();
     const sinceMs = fixture.clock.nowMs();
     const look = async (seen: string[], copiedMs = 0): Promise<WatchEvent[]> => {
-      const input = { ...toInput(fixture, seen, sinceMs), loadedUntilMs: { [TABLE]: copiedMs }, once: true };
-      return (await fixture.settle(watchRun.run(input, fixture.stepWorld))).events ?? [];
+      const input = { seen, sinceMs, loadedUntilMs: { [TABLE]: copiedMs }, once: true };
+      return (await fixture.settle(watchRun(fixture, input))).events ?? [];
     };
     loadInBulk(fixture);
     const [first] = await look([]);
@@ -175,7 +166,7 @@ describe('watchRun', () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
     const look = async (more: Partial<WatchRunInput> = {}): Promise<WatchEvent> =>
-      fixture.settle(watchRun.run({ ...toInput(fixture), once: true, ...more }, fixture.stepWorld));
+      fixture.settle(watchRun(fixture, { once: true, ...more }));
     await look();
     writeUnlogged(fixture);
     const { events, unlogged } = await look();
@@ -292,17 +283,15 @@ describe('watchRun', () => {
     const fixture = await createStepsFixture();
     await fixture.replicate();
     const key = `schema-changed:new:${TABLE}`;
-    fixture.table.schemaDigest = 'planned';
-    expect(await returnsWithin(fixture, [key, `schema-changed:old:${TABLE}`])).toBe(false);
+    await fixture.settle(fixture.new.cluster.alterTable(TABLE, { ttlSeconds: { d: 60 } }));
+    expect(await returnsWithin(fixture, [key])).toBe(false);
   });
 
   test('with once, returns all new events, all cleared events and all failed checks', async () => {
     const fixture = await createStepsFixture({ decide: refusing('findBulkLoads') });
     await fixture.replicate();
     await fixture.settle(fixture.old.cluster.removePeer(PEER_ID));
-    const { events, kind } = await fixture.settle(
-      watchRun.run({ ...toInput(fixture, ['watch-blind:disk']), once: true }, fixture.stepWorld),
-    );
+    const { events, kind } = await fixture.settle(watchRun(fixture, { seen: ['watch-blind:disk'], once: true }));
     expect(kind).toBe('looked');
     expect(events?.map(({ key, gone }) => [key, gone === true])).toEqual([
       ['watch-blind:disk', true],
