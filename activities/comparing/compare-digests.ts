@@ -79,11 +79,8 @@ export async function compareDigests(
     const isEqual = aligned.different.length === 0;
     const sketched = isEqual ? [] : await withSketches(() => findRows(comparison, places, range.name));
     // If the chunks differ but the sketches show no differing row, the sketches are not trusted, and the range becomes
-    // an `UnnamedRange`. The exception is if only one side was read by mappers of 0.4.0. Those compute different
-    // digests for equal chunks, but the same sketches.
-    const isOfTwoReleases =
-      new Set([...onSource, ...onTarget].map(({ digest }) => digest.startsWith('rows:'))).size > 1;
-    const rows = sketched?.length === 0 && !isEqual && !isOfTwoReleases ? undefined : sketched;
+    // an `UnnamedRange`.
+    const rows = sketched?.length === 0 && !isEqual ? undefined : sketched;
     await takeRows(recheckQueue, rows ?? []);
     sketchedRows += rows?.length ?? 0;
     done += 1;
@@ -117,7 +114,7 @@ function toUnnamedRange(
   };
 }
 
-/** @returns undefined if the sketches cannot identify the rows, or are missing: the mappers of 0.3.0 wrote none. */
+/** @returns undefined if the sketches cannot identify the rows, or are missing. */
 async function findRows({ table }: Comparison, places: DigestsPlaces, name: string): Promise<string[] | undefined> {
   // A sketch does not say which side has a row, and the scope `of-source` ignores rows that only the target has.
   if (table.scope?.rows === 'of-source') return undefined;

@@ -61,7 +61,7 @@ async function listFilesForAgent({ input, world, place }: Export): Promise<Snaps
   const hasFileOptions = options.some((option) => !SCHEDULING_OPTION.test(option));
   if (usesBucket || hasFileOptions || input.totalBytes > toMaxBytes(input)) return undefined;
 
-  // An earlier attempt or release may have started a job, which would write the same files.
+  // An earlier attempt may have started a job, which would write the same files.
   const keys = await (await world.deps.jobs(place.cluster)).list(input.run.runId);
   if (keys.some((key) => key.startsWith(`${input.run.runId}/${place.step}/${input.snapshot}/`))) return undefined;
 

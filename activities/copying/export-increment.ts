@@ -51,7 +51,7 @@ export async function exportIncrement(wanted: Export, known: KnownFiles): Promis
 
 /** False if ExportSnapshot is the better tool. */
 async function findIncrement({ input, world, place }: Export, known: KnownFiles): Promise<Increment | false> {
-  // A worker of an earlier release may already have started ExportSnapshot.
+  // An earlier attempt may have started ExportSnapshot, whose files would now make the increment look small.
   const jobs = await world.deps.jobs(place.cluster);
   if ((await jobs.poll(toExportKey(input, place))).phase !== 'absent') return false;
   const cluster = await world.deps.cluster(place.cluster);

@@ -48,8 +48,8 @@ export function isFailsafeOf(name: string, snapshot: string): boolean {
 export const STALE_ATTRIBUTE = 'thb_stale';
 
 /**
- * Table attribute on a table whose clients a run has moved to another cluster; see `formatMove`. It lacks our prefix,
- * since a worker of 0.3.0 fails a run whose table keeps an attribute with that prefix.
+ * Table attribute on a table whose clients a run has moved to another cluster; see `formatMove`.
+ * WARNING: descriptors keep this name for years; never rename it.
  */
 export const MOVED_ATTRIBUTE = 'temporal-hbase.moved';
 

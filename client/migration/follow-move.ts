@@ -34,9 +34,8 @@ export async function followMove(
   output.note(toCommands(await send(before), { workflowId }));
   const until = (status: MigrationStatus): boolean => {
     const refused = status.notices.find((notice) => isNew(notice) && notice.message.startsWith(`${refusal}: `));
-    if (refused === undefined) return isThere(status);
-    // Workers before 0.4.0 provide only the message, without a failure code.
-    const { code, message } = refused.failure ?? { code: 'message.refused', message: refused.message };
+    if (refused?.failure === undefined) return isThere(status);
+    const { code, message } = refused.failure;
     throw new Failure(code, toCommands(message, { workflowId }));
   };
   return (await followMigration(move, { until, isQuiet: !isShown })).status;

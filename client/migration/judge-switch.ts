@@ -58,9 +58,7 @@ function requireApproved(status: MigrationStatus, before: MigrationStatus): void
   const isNew = ({ at }: { at: string }): boolean => at > (before.notices.at(-1)?.at ?? '');
   const lapse = notices.filter(isNew).findLast(({ message }) => /is no longer valid|cancelled the/.test(message));
   const rejected = blockers.find(({ code }) => code === 'rejected');
-  // A missing `approvedBy` means that the approval was dropped. But workers before 0.4.0, and runs of 0.2.0, never
-  // report `approvedBy`. They do not report `switchClients` either, which is how they are recognized.
-  const isDropped = status.switchClients !== undefined && status.approvedBy === undefined;
+  const isDropped = status.approvedBy === undefined;
   if (!isDropped && !status.canCutOver && lapse === undefined && rejected === undefined) return;
   const why = (rejected ?? lapse)?.message ?? 'the approval is no longer valid';
   throw new Failure('cutover.failed', `${stay} Nothing was fenced: ${why}.`);

@@ -8,7 +8,6 @@ import {
   type ChangeCopyLimits,
   type CutOverWithout,
   MESSAGES,
-  REHEARSAL_PREFIX,
   type Rejection,
   type Resume,
 } from '../../workflows/contract/migration/messages.ts';
@@ -116,8 +115,7 @@ export class MigrationClient extends ClusterClient {
    * @throws `message.refused` when it is too early, or when the digest is out of date.
    */
   approveCutover(workflowId: string, approval: Approval): Promise<string> {
-    const digest = approval.rehearse === true ? `${REHEARSAL_PREFIX}${approval.digest}` : approval.digest;
-    return this.#update(workflowId, MESSAGES.approveCutover, { ...approval, digest });
+    return this.#update(workflowId, MESSAGES.approveCutover, approval);
   }
 
   /** Forbids the cutover until `resume` with the code `rejected`. */

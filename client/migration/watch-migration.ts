@@ -1,5 +1,4 @@
 import { Failure } from '../../workflows/contract/failure.ts';
-import { withOutage } from '../../workflows/contract/migration/describe-switch.ts';
 import type { MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { MigrationClient } from './migration-client.ts';
@@ -91,7 +90,7 @@ async function readView({ connected, workflowId, context }: AskedRun): Promise<A
   const children = await readChildStatuses(client, pending);
   const view = { pending, progress: progressOf(pending), nowMs: context.nowMs() };
   const tables = joinTables(status.tables, { ...view, children });
-  return { ...view, workflow, status: { ...joinFigures(withOutage(status), view), tables } };
+  return { ...view, workflow, status: { ...joinFigures(status, view), tables } };
 }
 
 /** What `status` prints. */

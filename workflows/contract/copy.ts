@@ -10,11 +10,6 @@ export interface TakeSnapshotInput {
   run: RunRef;
   table: TableName;
   snapshot: SnapshotName;
-  /**
-   * True if the snapshot will not be exported. Only workers up to release 0.3.0 read this field. Without it, they
-   * refuse a snapshot that has reference files from a region split.
-   */
-  isLocal?: true;
 }
 
 export interface TakenSnapshot extends StepResult {

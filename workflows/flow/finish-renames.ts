@@ -7,8 +7,6 @@ import { step } from './step-proxies.ts';
  * Rewrites the MOB files of renamed tables, and drops the copies with the old names. Call this after the last drain,
  * and before the run's snapshots are deleted. The rewrite may take hours, so the run's peers are removed first.
  * Otherwise they would retain WALs on both clusters for all that time.
- *
- * This needs no `patched()`, since no plan of release 0.2.0 has a renamed table.
  */
 export async function finishRenames(run: RunRef, renamed: RenamedTable[]): Promise<void> {
   if (renamed.length === 0) return;

@@ -4,7 +4,7 @@ import { step } from './step-proxies.ts';
 
 /**
  * Rewrites the table's MOB files, so that the table does not depend on those of its snapshot. Call this after a table
- * was made from a snapshot. It needs no `patched()`, since no plan of release 0.2.0 has `rewritesMob`.
+ * was made from a snapshot.
  */
 export async function rewriteMobFiles(
   run: RunRef,

@@ -38,7 +38,7 @@ export const READY_SCRATCH: TableTask<undefined, ScratchTable, void> = {
   async work({ ref }, { scratch, base, scopes, snapshot }) {
     const ready = { run: ref, scratch, snapshot: base, scopes };
     await step('readyScratch', ready, { summary: `give ${scratch} the settings of its base` });
-    const taken = { run: ref, table: scratch, snapshot, isLocal: true } as const;
+    const taken = { run: ref, table: scratch, snapshot };
     await step('takeSnapshot', taken, { summary: `snapshot ${scratch}` });
   },
 };

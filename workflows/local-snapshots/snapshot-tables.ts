@@ -83,7 +83,7 @@ export const SNAPSHOT_TABLE: TableTask<undefined, PlannedSnapshot, TriedTable<Se
 
 async function takeOne({ ref, live }: TableRun<undefined>, { table, snapshot }: PlannedSnapshot): Promise<SetSnapshot> {
   live.setTable(table, { phase: 'snapshot' });
-  const wanted = { run: ref, table, snapshot, isLocal: true } as const;
+  const wanted = { run: ref, table, snapshot };
   // Limit the retries. The snapshots join the set only when all tables have finished, so one failing table would delay
   // all of them.
   const limits = { kind: 'attempt', withinMs: SNAPSHOT_TIMEOUT_MS } as const;

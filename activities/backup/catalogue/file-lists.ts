@@ -7,8 +7,8 @@ import { digestFileList, sortFiles } from './seal.ts';
 
 /**
  * A long file list is written in parts of this many files, about 1 MB of JSON. Parts are small because a cutover may
- * use the same agent, and its requests may have to wait while a part is transferred. Up to 0.3.0 a part had 25,000
- * files.
+ * use the same agent, and its requests may have to wait while a part is transferred. A stored list may have larger
+ * parts.
  */
 const FILES_PER_PART = 5_000;
 
@@ -22,24 +22,13 @@ export async function writeFiles(store: CatalogueStore, list: BackupFiles): Prom
   const { formatVersion, id, table } = list;
   const files = sortFiles(list.files);
   const filesDigest = digestFileList(list);
-  const perPart =
-    files.length > FILES_PER_PART ? await readPartSize(store, { id, table, filesDigest }) : FILES_PER_PART;
-  const parts = Math.max(1, Math.ceil(files.length / perPart));
+  const parts = Math.max(1, Math.ceil(files.length / FILES_PER_PART));
   for (let part = 0; part < parts; part += 1) {
-    const share = files.slice(part * perPart, (part + 1) * perPart);
+    const share = files.slice(part * FILES_PER_PART, (part + 1) * FILES_PER_PART);
     const content = JSON.stringify({ formatVersion, id, table, parts, files: share });
     await ensureFile(store, { path: store.paths.fileList({ id, table, filesDigest, part }), content });
   }
   return filesDigest;
-}
-
-/**
- * Returns the number of files per part. A worker of an older release may have begun this list with larger parts. If the
- * first part exists, the remaining parts therefore get its size.
- */
-async function readPartSize(store: CatalogueStore, ref: FileListRef): Promise<number> {
-  const first = parseFileList((await store.files.read(store.paths.fileList({ ...ref, part: 0 }))) ?? '');
-  return 'value' in first ? Math.max(FILES_PER_PART, first.value.files.length) : FILES_PER_PART;
 }
 
 /** What the record says about a table's file list. */

@@ -1,7 +1,6 @@
 /**
  * An archive holds the WALs of one cluster. A set's first archive has the set's name. The set's archive for any other
- * cluster is named `<set>@<cluster ID>`. An older release, which does not know this form, takes it for the archive of
- * another set. So its expiry still keeps the backups that this archive needs.
+ * cluster is named `<set>@<cluster ID>`.
  */
 
 import type { FileStore } from '../../hbase/file-store.ts';

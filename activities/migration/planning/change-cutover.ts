@@ -50,7 +50,7 @@ export function withCutoverChange(input: CutoverChangeInput, inventory: Inventor
 
 function findWindowProblems({ request, wayBack, tables }: CutoverChangeInput, inventory: Inventory): Problem[] {
   const field = 'rollbackWindow';
-  const renamed = tables?.filter((table) => request.as?.[table] !== undefined) ?? [];
+  const renamed = tables.filter((table) => request.as?.[table] !== undefined);
   return [
     ...findProtected(request, inventory),
     ...problem(renamed.length > 0, {
@@ -60,10 +60,6 @@ function findWindowProblems({ request, wayBack, tables }: CutoverChangeInput, in
     ...problem(wayBack !== undefined && request.standing === undefined, {
       field,
       message: 'cannot change after the cutover; a rollback opens a window of the same length',
-    }),
-    ...problem(tables === undefined, {
-      field,
-      message: 'has reached a worker of an earlier release; upgrade all workers, and send it again',
     }),
   ];
 }

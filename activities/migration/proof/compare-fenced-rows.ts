@@ -47,7 +47,7 @@ export async function prepareRound(
   world: StepWorld,
   shared?: Clocks,
 ): Promise<Omit<Round, 'purpose'>> {
-  const { run, level, window, peerIds = [], rowsPerSecond } = input;
+  const { run, level, window, peerIds, rowsPerSecond } = input;
   const [plan, tables] = await Promise.all([
     readPlan(run, world.deps),
     startRoundTables(input.tables, { run, world, clocks: shared }, (table, clocks) =>

@@ -1,7 +1,7 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { FAILURES } from '../../../workflows/contract/failures.ts';
 import { describeRehearsal } from '../../../workflows/contract/migration/describe-pause.ts';
-import { describeNotYet, NOT_YET } from '../../../workflows/contract/migration/describe-switch.ts';
+import { NOT_YET } from '../../../workflows/contract/migration/describe-switch.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { judgeSwitch } from '../../migration/judge-switch.ts';
@@ -66,14 +66,10 @@ async function askForDigest(
   return isAgreed ? evidenceDigest : undefined;
 }
 
-/**
- * Splits the run's reply to an approval, so that the advice not to switch the clients yet has its own line. Workers
- * before 0.4.0, and runs of 0.2.0, reply without this advice, so it is added here.
- */
+/** Splits the run's reply to an approval, so that the advice not to switch the clients yet has its own line. */
 function toAnswerLines(answer: string): string[] {
   const at = answer.lastIndexOf(`; ${NOT_YET}`);
-  if (at >= 0) return [answer.slice(0, at), answer.slice(at + 2)];
-  return answer.endsWith(': the cutover begins') ? [answer, describeNotYet({ target: 'the target' })] : [answer];
+  return at < 0 ? [answer] : [answer.slice(0, at), answer.slice(at + 2)];
 }
 
 async function waitForSwitch(call: Call, before: MigrationStatus): Promise<string[]> {

@@ -30,7 +30,7 @@ export function listFacts(status: SetStatus): [name: string, value: string][] {
   if (lastComplete)
     facts.push(['size', `${formatBytes(lastComplete.bytes)}, ${formatBytes(lastComplete.newBytes)} of it new`]);
   facts.push(['backups', String(backups)]);
-  if (copies !== undefined) facts.push(['copies', formatCopies(copies)]);
+  facts.push(['copies', formatCopies(copies)]);
   if (archive !== undefined) facts.push(['archived WALs', formatArchive(archive)]);
   return facts;
 }

@@ -17,7 +17,7 @@ const CHOOSE_WALS = String.raw`/^-/ && $NF !~ /\/\.drafts\// {
 
 /** The part of a runbook that brings the tables of a backup to a point in time, with HBase's WALPlayer. */
 export function formatReplayByHand({ record }: BackupDetails, archive: ArchiveStatus | undefined): string[] {
-  if (archive?.walsUri === undefined) return [];
+  if (archive === undefined) return [];
   const heading = ['', '### Then to a point in time, with HBase alone', ''];
   const earliestMs = record.endMs + record.skewMs;
   const latestMs = Math.min(...record.tables.map(({ table }) => findEndMs(archive, { table, earliestMs })));

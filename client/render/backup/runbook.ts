@@ -68,7 +68,7 @@ function formatCommands({ set, archive }: SetStatus, { cluster, root }: RunbookS
 }
 
 /** A backup root has the layout that HBase's ExportSnapshot writes, so HBase's own tools can restore from it. */
-function formatByHand({ record, rootUri = '' }: BackupDetails): string[] {
+function formatByHand({ record, rootUri }: BackupDetails): string[] {
   const namespaces = new Set(record.tables.map(({ table }) => splitTableName(table).namespace));
   namespaces.delete('default');
   const shell = [

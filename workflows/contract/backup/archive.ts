@@ -89,8 +89,8 @@ export interface ArchiveOverview {
   moved?: (TableMove & { from: ClusterName }) | undefined;
   wals: number;
   bytes: number;
-  /** The folder of the archived WALs. Absent in the result from an older worker. */
-  walsUri?: string;
+  /** The folder of the archived WALs. */
+  walsUri: string;
   /** The peers that currently keep WALs for the archive. */
   holders: PeerId[];
   damaged: { path: string; why: string }[];

@@ -24,11 +24,11 @@ export interface CatalogueSummary {
   /** One finding for each HDFS quota of the root that is nearly used up. */
   nearlyFull?: Finding[];
   /** The other roots into which this root's backups were copied. */
-  copies?: CopySummary[];
+  copies: CopySummary[];
   /** Two entries: the storage that has the cluster's live tables, and the storage that has this root. */
-  places?: StoragePlace[];
-  /** One entry for each set whose tables a migration has affected. Absent in the result from an older worker. */
-  coverage?: SetCoverage[];
+  places: StoragePlace[];
+  /** One entry for each set whose tables a migration has affected. */
+  coverage: SetCoverage[];
 }
 
 /** Whether a set still protects its tables while they move between clusters. */

@@ -6,11 +6,10 @@ import type { CopiesStatus, SetQuestion, Trouble } from './set-status.ts';
  * Counts where a set's data is stored, for the rule "three copies, two storages, one off-site". Reports late copies.
  */
 export function judgeCopies({ set, cluster, catalogue, objective, nowMs }: SetQuestion): {
-  status: CopiesStatus | undefined;
+  status: CopiesStatus;
   troubles: Trouble[];
 } {
-  const { copies = [], places } = catalogue;
-  if (places === undefined) return { status: undefined, troubles: [] };
+  const { copies, places } = catalogue;
   const roots = copies.map(({ root, place, unread, sets }) => {
     const own = sets.find((one) => one.set === set && one.cluster === cluster);
     const newest = own && { ...own.newest, ageMs: nowMs - Date.parse(own.newest.finishedAt) };

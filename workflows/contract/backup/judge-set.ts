@@ -1,6 +1,5 @@
 import { toShellWord } from '../shell-words.ts';
 import { formatDuration, plural } from '../quantities.ts';
-import { describeMove } from '../table-move.ts';
 import type { CatalogueSummary } from './catalogue.ts';
 import { judgeCopies } from './judge-copies.ts';
 import { judgeArchive } from './judge-archive.ts';
@@ -24,14 +23,14 @@ export function judgeSet(question: SetQuestion): SetStatus {
   const proven = findProof(backups, nowMs);
   const drilled = backups.filter(({ lastDrill }) => lastDrill !== undefined).toSorted(byDrill);
   const newestDrill = drilled.at(-1)?.lastDrill;
-  const coverage = catalogue.coverage?.find((one) => one.set === set && one.cluster === cluster);
+  const coverage = catalogue.coverage.find((one) => one.set === set && one.cluster === cluster);
   const archive =
     question.archive && judgeArchive({ ...question, archive: question.archive, unused: coverage?.unused });
   const copies = judgeCopies(question);
   const nextRunAt = schedules.find(({ part }) => part === 'backup')?.nextRunAt;
   const problems = [
     ...judgeComplete({ complete, newest: backups.at(-1), objective, nowMs }),
-    ...(catalogue.coverage ? (coverage?.problems ?? []) : judgeMoved(question, backups.at(-1))),
+    ...(coverage?.problems ?? []),
     ...judgeDuration({ backups, schedules, nowMs }),
     ...judgeProof({ proven, drilled: drilled.at(-1), objective }),
     ...judgeDoubts(backups, drilled.at(-1)),
@@ -116,18 +115,6 @@ function judgeNewest({ id, failed, damaged }: BackupSummary): Trouble[] {
  */
 function isOfMissedBackup({ code, subject }: Trouble): boolean {
   return ['no-backup', 'overdue', 'partial'].includes(code) || (code === 'run-failed' && subject === 'backup');
-}
-
-/**
- * Reports a table whose clients have moved to another cluster. This is needed only if a worker of release 0.4.0 read
- * the catalogue, which then has no `coverage`. Such a worker keeps backing up the old table, which gets no more writes
- * (H69).
- */
-function judgeMoved({ cluster, archive }: SetQuestion, newest: BackupSummary | undefined): Trouble[] {
-  const move = (archive?.moved?.from === cluster ? archive.moved : undefined) ?? newest?.moved;
-  if (move === undefined) return [];
-  const message = `${describeMove(move)}, so this set does not have their writes. Add a set with "cluster: ${move.to}"`;
-  return [toTrouble('table-moved', 'error', message)];
 }
 
 /**

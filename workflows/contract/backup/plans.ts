@@ -76,10 +76,7 @@ export interface RestorePlan extends RootPlan {
   claims: TableName[];
   /** Set for a restore to a point in time. Archived WALs are then replayed onto the backup. */
   instant?: PlannedInstant;
-  /**
-   * Set for a restore of some rows. `tables` is then empty, because a worker of release 0.4.0 ignores this field, and
-   * would replace each table in `tables` as a whole.
-   */
+  /** Set for a restore of some rows. `tables`, which lists the tables that are replaced whole, is then empty. */
   rows?: PlannedRows;
   findings: Finding[];
 }

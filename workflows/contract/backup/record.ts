@@ -89,8 +89,7 @@ export interface BackupSummary {
 
 /** What `backup show` prints: the whole backup, with a count in place of each list of regions. */
 export interface BackupDetails extends Omit<BackupState, 'record'> {
-  /** Absent in the result from an older worker. */
-  rootUri?: string;
+  rootUri: string;
   record: Omit<BackupRecord, 'tables'> & { tables: (Omit<BackedUpTable, 'regions'> & { regions: number })[] };
 }
 

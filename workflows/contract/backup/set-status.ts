@@ -21,8 +21,7 @@ export interface SetStatus extends SetHealth {
   objective: BackupObjective;
   /** State of the archived WALs; absent if the set has none. */
   archive?: ArchiveStatus;
-  /** Absent in the result from an older worker. */
-  copies?: CopiesStatus;
+  copies: CopiesStatus;
 }
 
 /** The rule "3-2-1" asks for three copies on two storages, one of them off-site. */
@@ -52,7 +51,7 @@ export interface ArchiveStatus {
   wals: number;
   bytes: number;
   /** The folder of the archived WALs. */
-  walsUri?: string | undefined;
+  walsUri: string;
   /** The time ranges to which each table can be restored, newest last, by the servers' clocks. */
   tables: { table: string; intervals: { fromMs: number; toMs: number; endsBy: string }[] }[];
 }

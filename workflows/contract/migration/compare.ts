@@ -41,8 +41,8 @@ export interface CompareInsideFenceInput extends CopiedLoads {
   level: 'cells' | 'rows';
   fullInsideFenceCells: number;
   showKeys: boolean;
-  /** The peers that ship these tables. Absent if the caller is a worker of an older release. */
-  peerIds?: PeerId[];
+  /** The peers that ship these tables. */
+  peerIds: PeerId[];
   /**
    * The limit on rows read per second that the command `tune` has set. Reads inside the fence are not throttled. The
    * limit only decides how writes are checked: by reading their rows, or by comparing sums of cell hashes from the

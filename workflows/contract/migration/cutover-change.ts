@@ -27,11 +27,8 @@ export interface CutoverChangeInput {
   settings: Omit<ChangeCutover, 'by'>;
   /** Copied from the plan. Present if the run can move clients back after an earlier cutover or failover. */
   wayBack?: { fenceCommand?: string | undefined } | undefined;
-  /**
-   * The tables of the wave. Absent if the workflow runs on a worker before release 0.5.0, which would ignore a new
-   * rollback window.
-   */
-  tables?: TableName[];
+  /** The tables of the wave. */
+  tables: TableName[];
 }
 
 /** A rollback window that a `changeCutover` has added or changed. */

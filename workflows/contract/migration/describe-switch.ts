@@ -24,9 +24,8 @@ export function describeSwitch(status: MigrationStatus): string | undefined {
   if (cutovers.at(-1)?.steps.some(({ name }) => name === 'switch')) return undefined;
   if (phase === 'cutting-over' && cutovers.at(-1)?.isRehearsal) return `${NOT_YET}: this is a rehearsal`;
   if (approvedBy !== undefined || phase === 'cutting-over') return describeNotYet(status);
-  if (!canCutOver || status.willRedirect) return undefined;
-  const warning = warnOfOutage(status);
-  return status.switchClients === null ? `${warning} → to name a command, ${NAME_A_COMMAND}` : warning;
+  const warning = canCutOver ? warnOfOutage(status) : undefined;
+  return warning && `${warning} → to name a command, ${NAME_A_COMMAND}`;
 }
 
 /**
@@ -35,8 +34,7 @@ export function describeSwitch(status: MigrationStatus): string | undefined {
  */
 export function warnOfOutage({ target, switchClients, willRedirect }: Switch): string | undefined {
   if (typeof switchClients === 'string' || willRedirect) return undefined;
-  const cause = switchClients === null ? 'there is no switch command, so' : 'if the run has no switch command,';
-  return `warning: ${cause} writes will fail until a person has moved the clients to ${target}`;
+  return `warning: there is no switch command, so writes will fail until a person has moved the clients to ${target}`;
 }
 
 export function describeNotYet({ target, switchClients, willRedirect }: Switch): string {
@@ -54,9 +52,19 @@ export function toFailoverSwitch({ target, failover }: MigrationStatus): Switch 
  * Returns the message of the blocker `clients`. It mentions the failing writes first, because the memo and the Web UI
  * truncate long messages.
  */
-export function describeOpenTarget(status: MigrationStatus, { command, isHeldByApplication }: OpenTarget): string {
-  const open = `the target ${status.target} is open; ${command === undefined ? BY_PERSON : `${command} switches the clients`}`;
-  return toOutageMessage(status, { open, isHeldByApplication });
+export function describeOpenTarget(
+  { source, target, cutovers, failover }: MigrationStatus,
+  { command, isHeldByApplication }: OpenTarget,
+): string {
+  const open = `the target ${target} is open; ${command === undefined ? BY_PERSON : `${command} switches the clients`}`;
+  const now = command === undefined ? 'switch now: ' : '';
+  if (failover?.confirmed !== undefined)
+    return `${now}writes to ${source} fail or may be lost since the failover at ${failover.confirmed.at}; ${open}`;
+  // `pausedAt` is missing if the workflow was reset after its cutover, since the reset discards that part of the
+  // status.
+  const since = cutovers.at(-1)?.pausedAt ?? 'the fence';
+  const outage = isHeldByApplication === true ? 'the application holds its writes back' : `${source} refuses writes`;
+  return `${now}${outage} since ${since}; ${open}`;
 }
 
 interface OpenTarget {
@@ -65,34 +73,7 @@ interface OpenTarget {
   isHeldByApplication?: boolean | undefined;
 }
 
-/**
- * Adds to the message of the blocker `clients` that writes are failing, if the message only says that the target is
- * open. Workers before release 0.4.0 write the shorter message, and so do runs that release 0.2.0 has started.
- */
-export function withOutage(status: MigrationStatus): MigrationStatus {
-  const blockers = status.blockers.map((blocker) =>
-    blocker.code === 'clients' && blocker.message.startsWith('the target ')
-      ? { ...blocker, message: toOutageMessage(status, { open: blocker.message }) }
-      : blocker,
-  );
-  return { ...status, blockers };
-}
-
 /** True while the target is open, and no command switches the clients. */
 export function isSwitchedByPerson({ blockers }: MigrationStatus): boolean {
   return blockers.some(({ code, message }) => code === 'clients' && message.endsWith(BY_PERSON));
-}
-
-function toOutageMessage(
-  { source, cutovers, failover }: MigrationStatus,
-  { open, isHeldByApplication }: { open: string } & Pick<OpenTarget, 'isHeldByApplication'>,
-): string {
-  const now = open.endsWith(BY_PERSON) ? 'switch now: ' : '';
-  if (failover?.confirmed !== undefined)
-    return `${now}writes to ${source} fail or may be lost since the failover at ${failover.confirmed.at}; ${open}`;
-  // `pausedAt` is missing if the workflow was reset after its cutover, since the reset discards that part of the
-  // status.
-  const since = cutovers.at(-1)?.pausedAt ?? 'the fence';
-  const outage = isHeldByApplication === true ? 'the application holds its writes back' : `${source} refuses writes`;
-  return `${now}${outage} since ${since}; ${open}`;
 }

@@ -44,7 +44,7 @@ export interface CutoverForecast {
    */
   canRehearse?: true;
   reason: string;
-  /** Absent if replication is too far behind, or if the worker is of release 0.4.0. */
+  /** Absent if replication is too far behind. */
   rehearsed?: Rehearsed;
 }
 
@@ -99,11 +99,6 @@ export interface FenceInput {
 }
 
 export interface FenceTablesInput extends FenceInput {
-  /**
-   * True if the workflow will call `proveQuiet` to check that a fenced application has stopped writing. In runs of
-   * 0.2.0, `fenceTables` checks that itself.
-   */
-  provesQuietLater?: true;
   /** What operators have changed since the plan, to be stored in the run record. Absent if they changed nothing. */
   decisions?: Decisions | undefined;
   /**

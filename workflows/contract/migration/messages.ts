@@ -16,19 +16,12 @@ export interface Approval {
    */
   notAfter?: string;
   /**
-   * Makes a real attempt with a write pause, but lifts the fence instead of committing the cutover. Workers before
-   * 0.5.0 ignore this field.
+   * Makes a real attempt with a write pause, but lifts the fence instead of committing the cutover.
    *
    * @default false
    */
   rehearse?: boolean;
 }
-
-/**
- * The client puts this prefix on an approval's digest to request a rehearsal. An older worker ignores the field
- * `rehearse`, and would cut over for real. The prefix makes that worker refuse the digest as outdated.
- */
-export const REHEARSAL_PREFIX = 'rehearse:';
 
 /** Blocks the cutover until `resume` is sent with the code `rejected`. */
 export interface Rejection {

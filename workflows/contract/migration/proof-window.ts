@@ -58,17 +58,14 @@ export interface TouchedVerdicts {
   behind?: ProofBehind;
 }
 
-/**
- * How fast clients wrote, and how fast their writes were compared, in WAL bytes of both clusters together. A worker of
- * release 0.4.0 reports neither `shippingMs` nor `recheckMs`.
- */
+/** How fast clients wrote, and how fast their writes were compared, in WAL bytes of both clusters together. */
 export interface ProofBehind {
   writtenPerSecond: number;
   provenPerSecond: number;
   /** The time spent waiting until the slowest server had shipped its WALs. */
-  shippingMs?: number;
+  shippingMs: number;
   /** The time spent waiting for rows that were still being replicated when they were read. */
-  recheckMs?: number;
+  recheckMs: number;
 }
 
 /** The input of `renewProofs`, which reads the tables' schemas and the settings from the plan in the run record. */

@@ -198,7 +198,7 @@ export interface MigrationStatus {
   /** The source's name in the clusters file; likewise `target`. On a way back the two are swapped. */
   source: string;
   target: string;
-  /** The HBase version of each cluster when the run was planned, by cluster name. Absent in runs of release 0.2.0. */
+  /** The HBase version of each cluster when the run was planned, by cluster name. Absent if 0.2.0 planned it. */
   hbaseVersions?: Record<string, string>;
   /** True for a standing replication, which cuts over only after `startCutover`. Otherwise absent. */
   standing?: true;
@@ -230,13 +230,12 @@ export interface MigrationStatus {
   /** `cutover.approvers` of the request. Present once the run has first waited for approval. */
   approvers?: string[];
   /**
-   * Who has approved the cutover. Present until the cutover is committed or the approval becomes invalid. Absent in
-   * runs of release 0.2.0.
+   * Who has approved the cutover. Present until the cutover is committed or the approval becomes invalid.
    */
   approvedBy?: string;
   /**
    * The command that will switch the clients, or null if a person must. Present once the run has first waited for
-   * approval. Absent in runs of release 0.2.0.
+   * approval.
    */
   switchClients?: string | null;
   /**

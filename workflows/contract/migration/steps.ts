@@ -35,20 +35,12 @@ import type { CopyResult, CopySnapshotInput } from '../copy.ts';
 import type { RestoreTableInput } from './bootstrap.ts';
 import type { CompareTableInput, CompareInsideFenceInput } from './compare.ts';
 import type { CopiedLoads, DrainProof, ProveDrainedInput } from './draining.ts';
-import type { WatchClustersInput, WatchRunInput, WatchEvent } from './run-watch.ts';
+import type { WatchClustersInput, WatchEvent } from './run-watch.ts';
 import type { VerificationVerdict } from './status.ts';
 import type { ReplicationBacklog } from '../progress.ts';
 import type { ClusterName, FamilyName, PeerId, RunId, SnapshotName, TableName } from '../names.ts';
 import type { FailureCode } from '../failures.ts';
-import type {
-  CompareTouchedInput,
-  FollowWritesInput,
-  ProofWindow,
-  RenewedProofs,
-  RenewProofsInput,
-  TouchedVerdicts,
-  WindowCost,
-} from './proof-window.ts';
+import type { FollowWritesInput, ProofWindow, RenewedProofs, RenewProofsInput, WindowCost } from './proof-window.ts';
 import type { WaitAttributeFact } from '../run-labels.ts';
 import type { TableReopening } from './reopenings.ts';
 
@@ -302,10 +294,9 @@ export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSt
   closeProofWindow(input: { run: RunRef; keep: number; only?: Side }): Promise<StepResult>;
   /**
    * Does part of the work of `compareInsideFence` in advance: it compares the rows that were written so far, and stores
-   * its progress in the run record. It returns an empty object instead of nothing, because a worker of release 0.3.0
-   * reads a field of the result.
+   * its progress in the run record.
    */
-  followWals(input: CompareInsideFenceInput): Promise<Record<string, never>>;
+  followWals(input: CompareInsideFenceInput): Promise<void>;
   /**
    * Keeps comparing newly written rows while the run waits for approval. The step ends when it is cancelled, or when
    * `openProofWindow` starts the next window of WALs.

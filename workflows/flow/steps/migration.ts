@@ -90,7 +90,7 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
     }),
   },
   closeProofWindow: { timeout: 'change', creates: ['wal-holder'], dryRun: changed },
-  followWals: { timeout: 'optional', dryRun: () => ({}) },
+  followWals: { timeout: 'optional', dryRun: () => undefined },
   followWrites: { timeout: 'idleWatch' },
   compareInsideFence: {
     timeout: 'fence',

@@ -45,7 +45,7 @@ async function cloneSource(
   { table, snapshot, clone }: PlannedTableCopy,
 ): Promise<void> {
   live.setTable(table, { phase: 'snapshot' });
-  await step('takeSnapshot', { run: ref, table, snapshot, isLocal: true }, { summary: `snapshot ${table}` });
+  await step('takeSnapshot', { run: ref, table, snapshot }, { summary: `snapshot ${table}` });
   await step(
     'publishScratch',
     { run: ref, namespace: plan.namespace, table: { table: clone, snapshot }, keepTtl: true },

@@ -13,8 +13,8 @@ import { toRecordedSchema } from '../../../backup/compare/recorded-schema.ts';
 import { toSavedSurroundings } from '../../../restoring/omissions/arrival.ts';
 
 /**
- * The margin that is added to a backup's end time if a worker of an older release has read the clocks, and reported no
- * margin. It is twice HBase's default `hbase.regionserver.msginterval`.
+ * The margin that is added to a backup's end time if its history has clocks without a margin, as 0.2.0 stored them. It
+ * is twice HBase's default `hbase.regionserver.msginterval`.
  */
 const REPORT_MS = 6_000;
 

@@ -65,7 +65,6 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
     // reports the expiry instead of a damaged archive.
     await judge();
   }
-  await stopOlderJobs(input, world);
   let [done, entries] = [0, 0];
   for (const [number, part] of parts.entries()) {
     const job = toJob(input, { part, fromMs, number });
@@ -76,16 +75,6 @@ async function replay(input: ReplayInput, world: StepWorld): Promise<ReplayedWal
   }
   const edits = Object.values(editsByTable).reduce((sum, count) => sum + count, 0);
   return { wals: wals.length, bytes: sumBytes(wals), entries, edits, editsByTable };
-}
-
-/**
- * Stops the replay jobs that a worker of 0.3.0 or older has started for this run. Those releases divided the WALs among
- * jobs differently. Their jobs must not write after this replay.
- */
-async function stopOlderJobs({ run }: ReplayInput, { deps }: StepWorld): Promise<void> {
-  const jobs = await deps.jobs(run.source);
-  const older = (await jobs.list(run.runId)).filter((key) => key.startsWith(`${run.runId}/replayWals/all/`));
-  for (const key of older) await jobs.stop(key);
 }
 
 type FoundWal = Omit<ArchivedWal, 'tables'>;

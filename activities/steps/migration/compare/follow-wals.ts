@@ -28,12 +28,9 @@ export const followWals = defineActivity({
   run: async (input, plain) => {
     const world = withBatching(plain);
     const tables = input.tables.filter((fenced) => isComparedByWals(fenced, input.fullInsideFenceCells));
-    // A round needs the IDs of the peers. It compares sums over the WALs of both clusters, so it must first wait until
-    // the peers have shipped those WALs.
-    if (tables.length === 0 || input.peerIds === undefined) return {};
-    if (input.isBesideDrain && !isWorthARound(await readCheckpoint(await openSide(input.run, world)))) return {};
+    if (tables.length === 0) return;
+    if (input.isBesideDrain && !isWorthARound(await readCheckpoint(await openSide(input.run, world)))) return;
     await followOnce(await prepareRound({ ...input, tables }, world), world);
-    return {};
   },
 });
 

@@ -13,7 +13,7 @@ import type { RunRecord } from '../../../run-record/run-record.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { keepDecisions } from '../../../run-record/decisions.ts';
-import { callFenceCommand, readQuietStartMs, waitUntilQuiet } from '../../../migration/fencing/fence-application.ts';
+import { callFenceCommand, readQuietStartMs } from '../../../migration/fencing/fence-application.ts';
 import {
   fenceTable,
   requireFree,
@@ -119,11 +119,8 @@ async function fenceApplication(input: FenceTablesInput, cluster: HBaseCluster, 
     readPlan(input.run, world.deps),
     inParallel({ items: tables, limit: TABLES_AT_ONCE }, (table) => cluster.listRegions(table)),
   ]);
-  const fenced = { changed: true, regions: regions.flat().length };
   await callFenceCommand(input, 'fence', world);
-  if (input.provesQuietLater) return { ...fenced, quietSinceMs: await readQuietStartMs(cluster, markerTable) };
-  await waitUntilQuiet({ run: input.run, tables, markerTable }, world);
-  return fenced;
+  return { changed: true, regions: regions.flat().length, quietSinceMs: await readQuietStartMs(cluster, markerTable) };
 }
 
 function namesOf({ tables }: FenceInput): TableName[] {

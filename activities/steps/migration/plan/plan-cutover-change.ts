@@ -41,7 +41,7 @@ export const planCutoverChange = defineActivity({
  * predicted from the source, as in the first preflight.
  */
 async function judgeWindow(
-  { run, request, settings, tables: wave = [] }: CutoverChangeInput,
+  { run, request, settings, tables: wave }: CutoverChangeInput,
   world: StepWorld,
 ): Promise<Omit<JudgedWindow, 'rollbackWindowMs'>> {
   const [source, target, plan] = await Promise.all([

@@ -34,6 +34,7 @@ export function pageWith(text: string): BackupPage {
     set: text,
     cluster: text,
     level: 'error',
+    copies: { copies: 2, storages: 1, roots: [] },
     problems: [
       { code: 'overdue', level: 'error', message: text },
       { code: 'wal-gap', subject: text, level: 'warn', message: text },

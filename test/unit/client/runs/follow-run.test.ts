@@ -101,16 +101,13 @@ test.concurrent.each([[[]], [['--wait']]])('cutover %j: reports that no worker a
   expect(flags.length === 0 ? stderr : stdout).toContain('no worker answers');
 });
 
-const refusal = (at: string, more: object = {}) => ({ at, message: `${CUTOVER_REFUSED}: in other words`, ...more });
+const refusal = (at: string) => ({ at, message: `${CUTOVER_REFUSED}: in other words`, failure });
 
-test.each([
-  ['a failure attached', { failure }, 'error verify.mismatch: rows differ'],
-  ['no failure attached, as from an older worker,', {}, `error message.refused: ${CUTOVER_REFUSED}: in other words`],
-])('cutover: a refusal with %s ends the command, whatever its words are', async (_, more, expected) => {
+test('cutover: a refusal ends the command with its failure, whatever its words are', async () => {
   const before = status({ phase: 'replicating' });
-  const looks = inTurn(before, { ...before, notices: [refusal('2026-11-20T10:05:01.000Z', more)] });
+  const looks = inTurn(before, { ...before, notices: [refusal('2026-11-20T10:05:01.000Z')] });
   const { stderr } = await runWith(['cutover', 'w'], { answers: { status: looks, startCutover: 'asked' } });
-  expect(stderr).toContain(expected);
+  expect(stderr).toContain('error verify.mismatch: rows differ');
 });
 
 test('cutover: does not mistake an old refusal for the answer if its first poll found no worker', async () => {

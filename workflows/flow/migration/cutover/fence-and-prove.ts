@@ -54,7 +54,7 @@ export async function fenceAndProve(run: Run, pause: Pause): Promise<void> {
  */
 async function fence(run: Run, { attempt, leftMs, maxFenceMs: mostMs }: Pause): Promise<number | undefined> {
   const summary = `fence ${listLive(run).join(', ')}`;
-  const input = { ...attempt.fence, provesQuietLater: true, decisions: findDecisions(run), mostMs } as const;
+  const input = { ...attempt.fence, decisions: findDecisions(run), mostMs };
   const { provenAtMs, quietSinceMs, ...firstFence } = await attempt.time('fence', () =>
     step('fenceTables', input, { summary, withinMs: leftMs() }),
   );

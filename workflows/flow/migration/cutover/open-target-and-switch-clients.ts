@@ -5,7 +5,7 @@ import type { TableName } from '../../../contract/names.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { plural, toIso } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
-import { isDryRun, noteWait } from '../../dry-run.ts';
+import { noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { setUrgentTaskQueue } from '../../urgent-queue.ts';
 import { isCancelled } from '../../workflow-failure.ts';

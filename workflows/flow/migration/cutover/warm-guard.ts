@@ -1,4 +1,4 @@
-import { condition, patched, sleep } from '@temporalio/workflow';
+import { condition, patched } from '@temporalio/workflow';
 import type { FenceInput } from '../../../contract/migration/fencing.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';

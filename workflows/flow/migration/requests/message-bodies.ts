@@ -6,7 +6,6 @@ import {
   type ChangeCopyLimits,
   DISK_LIMIT_RANGE,
   type CutOverWithout,
-  REHEARSAL_PREFIX,
   type Rejection,
   type Remark,
   type Resume,
@@ -37,6 +36,9 @@ const plainApproval = body<Approval>(
     (raw['notAfter'] === undefined || isTime(raw['notAfter'])) &&
     mayHaveFlag(raw, 'rehearse'),
 );
+
+/** Before a digest, this means the same as `rehearse`. WARNING: it is in recorded histories; never change it. */
+const REHEARSAL_PREFIX = 'rehearse:';
 
 function readApproval(raw: unknown): Approval | undefined {
   const approval = plainApproval.read(raw);

@@ -2,12 +2,7 @@ import { describeCutoverChange } from '../../../contract/migration/describe-cuto
 import { describeFailover } from '../../../contract/migration/describe-failover.ts';
 import { describeLocality } from '../../../contract/migration/describe-locality.ts';
 import { describePause } from '../../../contract/migration/describe-pause.ts';
-import {
-  describeSwitch,
-  toFailoverSwitch,
-  warnOfOutage,
-  withOutage,
-} from '../../../contract/migration/describe-switch.ts';
+import { describeSwitch, toFailoverSwitch, warnOfOutage } from '../../../contract/migration/describe-switch.ts';
 import { describeWayBack, describeWayBackAhead } from '../../../contract/migration/describe-way-back.ts';
 import { describeRedirect } from '../../../contract/migration/hold.ts';
 import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
@@ -44,8 +39,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
     residues,
     lastNotice,
   ];
-  const shown = withOutage(status);
-  return toDetails(parts.map((part) => part(shown)));
+  return toDetails(parts.map((part) => part(status)));
 }
 
 function headline({ phase, since, asOf, source, target, runId, paused, tables }: MigrationStatus): string {

@@ -46,7 +46,7 @@ export function showWhetherBehind({ tracker }: Run, { behind, lookMs }: RenewedP
   }
   markPatch('busy-proofs');
   const [written, proven] = [behind.writtenPerSecond, behind.provenPerSecond].map((bytes) => formatBytes(bytes));
-  const { shippingMs = 0, recheckMs = 0 } = behind;
+  const { shippingMs, recheckMs } = behind;
   const waited = `; the last round waited ${formatDuration(shippingMs)} for replication and ${formatDuration(recheckMs)} for rows in flight`;
   const cure =
     shippingMs + recheckMs > lookMs

@@ -116,7 +116,7 @@ describe('the checkpoint', () => {
     write();
     for (const round of [proof.renew, proof.follow, proof.renew, proof.follow]) {
       await proof.clock.runFor(20_000);
-      expect((await round()).different ?? []).toEqual([]);
+      expect((await round())?.different ?? []).toEqual([]);
     }
     isWriting = false;
     expect(await proof.fence()).toMatchObject({ result: 'equal' });

@@ -6,6 +6,7 @@ import type { AuditEntry } from '../../../../../workflows/contract/backup/audit.
 import type { BackupSummary } from '../../../../../workflows/contract/backup/record.ts';
 import { connectFake } from '../../fake-temporal.ts';
 import { runCli } from '../../run-cli.ts';
+import { EMPTY_CATALOGUE } from '../../catalogue-fixture.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -39,7 +40,7 @@ const ENTRY: AuditEntry = {
   detail: '1 tables',
 };
 const answers = {
-  listBackups: { backups: [BACKUP], damaged: [], archives: ['other'] },
+  listBackups: { ...EMPTY_CATALOGUE, backups: [BACKUP], archives: ['other'] },
   auditBackups: { entries: [ENTRY], unread: [] },
 };
 const STATUS = ['backup', 'status', '--cluster', 'old', '--root', 'backups'];

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { describeOpenTarget } from '../../../../../workflows/contract/migration/describe-switch.ts';
 import { status } from '../../../workflows/flow/status-fixture.ts';
 import { inTurn } from '../../fake-temporal.ts';
 import { runWith } from '../../run-with.ts';
@@ -6,27 +7,30 @@ import { runWith } from '../../run-with.ts';
 const PAUSED_AT = '2026-11-20T10:00:00.000Z';
 const APPROVE = ['approve', 'w', '--digest', 'e1', '--by', 'ann'];
 
-/** These are the answers of a run of 0.2.0, which knows none of the advice. */
-const ANSWER = 'approved by ann: the cutover begins';
-const atGate = status({ workflowId: 'w', phase: 'awaiting-approval', canCutOver: true, evidenceDigest: 'e1' });
+const BEGINS = 'approved by ann: the cutover begins';
+const ANSWER = `${BEGINS}; do not switch yet: wait until the status says "switch now"`;
+const atGate = status({
+  workflowId: 'w',
+  phase: 'awaiting-approval',
+  canCutOver: true,
+  evidenceDigest: 'e1',
+  switchClients: null,
+});
 const attempt = { epoch: 1, approvedBy: 'ann', steps: [], pausedAt: PAUSED_AT };
-const fenced = status({ workflowId: 'w', phase: 'cutting-over', cutovers: [attempt] });
+const fenced = status({ workflowId: 'w', phase: 'cutting-over', approvedBy: 'ann', cutovers: [attempt] });
 const open = {
   ...fenced,
   cutovers: [{ ...attempt, outcome: 'cut-over', steps: [{ name: 'switch', startedAt: PAUSED_AT }] }],
-  blockers: [{ code: 'clients', since: PAUSED_AT, message: 'the target new is open; a person switches the clients' }],
+  blockers: [{ code: 'clients', since: PAUSED_AT, message: describeOpenTarget(fenced, { command: undefined }) }],
 };
 
 const approveAndWait = (...statuses) =>
   runWith([...APPROVE, '--wait'], { answers: { approveCutover: ANSWER, status: inTurn(atGate, ...statuses) } });
 
-test.each([ANSWER, `${ANSWER}; do not switch yet: dns moves the clients when new is open`])(
-  'approve: prints the advice to wait once, on a line of its own, if the workflow answers "%s"',
-  async (approveCutover) => {
-    const { stdout } = await runWith(APPROVE, { answers: { approveCutover } });
-    expect(stdout.trimEnd().split('\n')).toEqual([ANSWER, expect.stringMatching(/^do not switch yet: /)]);
-  },
-);
+test('approve: prints the advice to wait on a line of its own', async () => {
+  const { stdout } = await runWith(APPROVE, { answers: { approveCutover: ANSWER } });
+  expect(stdout.trimEnd().split('\n')).toEqual([BEGINS, expect.stringMatching(/^do not switch yet: /)]);
+});
 
 test('approve --wait: ends with "switch now" and the command that follows, and names the outage', async () => {
   const { stdout, exitCode } = await approveAndWait(fenced, open);
@@ -61,7 +65,7 @@ test.each([
   expect(stdout).not.toMatch(/^switch now/m);
 });
 
-test('status at the gate warns of an outage if the run may have no switch command', async () => {
+test('status at the gate warns of an outage if the run has no switch command', async () => {
   const { stdout } = await runWith(['status', 'w'], { answers: { status: atGate } });
-  expect(stdout).toContain('warning: if the run has no switch command, writes will fail until a person');
+  expect(stdout).toContain('warning: there is no switch command, so writes will fail until a person');
 });

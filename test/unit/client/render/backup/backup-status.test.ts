@@ -6,6 +6,7 @@ import type { CatalogueSummary } from '../../../../../workflows/contract/backup/
 import type { ArchiveOverview } from '../../../../../workflows/contract/backup/archive.ts';
 import type { EndedRun, ScheduledPart } from '../../../../../workflows/contract/backup/schedule-parts.ts';
 import type { BackupSummary } from '../../../../../workflows/contract/backup/record.ts';
+import { EMPTY_CATALOGUE } from '../../catalogue-fixture.ts';
 
 const HOUR = 3_600_000;
 const NOW = Date.parse('2026-11-21T12:00:00Z');
@@ -37,7 +38,13 @@ const PROVEN = {
 } satisfies Partial<BackupSummary>;
 
 function judge(backups: BackupSummary[], objective = { rpoMs: 26 * HOUR, provenMs: 14 * 24 * HOUR }) {
-  return judgeSet({ set: 'nightly', cluster: 'old', catalogue: { backups, damaged: [] }, objective, nowMs: NOW });
+  return judgeSet({
+    set: 'nightly',
+    cluster: 'old',
+    catalogue: { ...EMPTY_CATALOGUE, backups },
+    objective,
+    nowMs: NOW,
+  });
 }
 const messagesOf = (status: ReturnType<typeof judge>) =>
   status.problems.map(({ level, message }) => `${level} ${message}`);
@@ -65,7 +72,7 @@ describe('judgeSet', () => {
       judgeSet({
         set: 'nightly',
         cluster: 'old',
-        catalogue: { backups: usual, damaged: [] },
+        catalogue: { ...EMPTY_CATALOGUE, backups: usual },
         objective: {},
         schedules: [{ part: 'backup', paused: false, note: '', runningSince: ago(hours) }],
         nowMs: NOW,
@@ -87,7 +94,7 @@ describe('judgeSet', () => {
       judgeSet({
         set: 'nightly',
         cluster,
-        catalogue: { backups, damaged: [] },
+        catalogue: { ...EMPTY_CATALOGUE, backups },
         objective: { rpoMs: HOUR * 26 },
         nowMs: NOW,
       }),
@@ -127,7 +134,11 @@ describe('judgeSet', () => {
   });
 
   test('a catalogue entry that cannot be read is an error', () => {
-    const catalogue = { backups: [backup(2, PROVEN)], damaged: [{ id: 'x', path: 'p', why: 'no JSON' }] };
+    const catalogue = {
+      ...EMPTY_CATALOGUE,
+      backups: [backup(2, PROVEN)],
+      damaged: [{ id: 'x', path: 'p', why: 'no JSON' }],
+    };
     expect(judgeSet({ set: 'nightly', cluster: 'old', catalogue, objective: {}, nowMs: NOW }).level).toBe('error');
   });
 });
@@ -146,7 +157,7 @@ const ARCHIVE: ArchiveOverview = {
   holders: [],
   damaged: [],
 };
-const FINE: CatalogueSummary = { backups: [backup(2, PROVEN)], damaged: [] };
+const FINE: CatalogueSummary = { ...EMPTY_CATALOGUE, backups: [backup(2, PROVEN)] };
 
 describe('judgeSet with archived WALs', () => {
   const judgeWith = (change: Partial<ArchiveOverview>, objective = {}) =>

@@ -2,12 +2,13 @@ import { expect, test } from 'vitest';
 import { formatRunbook, type RunbookSet } from '../../../../../client/render/backup/runbook.ts';
 import { judgeSet } from '../../../../../workflows/contract/backup/judge-set.ts';
 import { readMarkdown } from '../../../../support/read-markdown.ts';
+import { EMPTY_CATALOGUE } from '../../catalogue-fixture.ts';
 
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const status = judgeSet({
   set: 'nightly',
   cluster: 'old',
-  catalogue: { backups: [], damaged: [] },
+  catalogue: EMPTY_CATALOGUE,
   objective: {},
   nowMs: NOW,
 });
@@ -69,7 +70,13 @@ test('the runbook has commands for a point in time only if the archive continues
       { table: 'users', intervals },
     ];
     const archive = { windowMs: 1, gaps: 0, wals: 1, bytes: 1, walsUri: 'hdfs://nn/w als', tables: reached };
-    const sets = [{ status: { ...status, archive }, place, backup: { record } as unknown as typeof backup }];
+    const sets = [
+      {
+        status: { ...status, archive },
+        place,
+        backup: { record, rootUri: 'hdfs://nn/backups' } as unknown as typeof backup,
+      },
+    ];
     return formatRunbook({ sets, generatedAt: 'now' }).join('\n');
   };
   expect(write(2_100)).toMatch(

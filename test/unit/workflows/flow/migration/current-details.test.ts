@@ -47,7 +47,12 @@ test('current details: show each blocker with its start and its fix', () => {
 
 test('current details: the approval to paste is JSON with the digest', () => {
   const text = toCurrentDetails(
-    status({ canCutOver: true, evidenceDigest: 'e1', approvalExpiresAt: '2026-11-21T10:00:00.000Z' }),
+    status({
+      canCutOver: true,
+      switchClients: 'dns',
+      evidenceDigest: 'e1',
+      approvalExpiresAt: '2026-11-21T10:00:00.000Z',
+    }),
   );
   const json = /`(\{.*\})`/.exec(text)?.[1] ?? '';
   expect(JSON.parse(json)).toEqual({ by: '', digest: 'e1' });

@@ -278,18 +278,6 @@ describe('compareTable, by jobs', () => {
     expect([new Set(read.rows), read.ranges]).toEqual([new Set(deleted), []]);
   });
 
-  test('uses the sketches and rereads no range if mappers of different releases read the two sides', async () => {
-    const fixture = await replicatedFixture(200);
-    mutateTarget(fixture, { row: toRow(3) });
-    await fixture.call(compareTable, byJob(fixture));
-    const { files } = fixture.new.cluster;
-    const readAsReleased = async (path) => (await files.read(path))?.replaceAll(' rows:', ' ');
-    replaceVerbs(fixture, { files: { ...files, read: readAsReleased } }, 'new');
-    const read = watchReads(fixture);
-    expect(await fixture.call(compareTable, byJob(fixture))).toMatchObject({ differentRows: 1, rowsSource: 200 });
-    expect(read.ranges).toEqual([]);
-  });
-
   test('finds all differing rows by their ranges if they are too many for a sketch', async () => {
     const fixture = await replicatedFixture(250);
     for (let at = 0; at < 250; at += 1)

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { disableTables } from '../../../../../../activities/steps/migration/cutover/disable-tables.ts';
 import { openProofWindow } from '../../../../../../activities/steps/migration/compare/open-proof-window.ts';
 import { fenceTables } from '../../../../../../activities/steps/migration/cutover/fence-tables.ts';
+import { proveQuiet } from '../../../../../../activities/steps/migration/cutover/prove-quiet.ts';
 import { setMark } from '../../../../../../activities/steps/migration/cutover/set-mark.ts';
 import { unfenceTables } from '../../../../../../activities/steps/migration/cutover/unfence-tables.ts';
 import { settleNotes } from '../../../../../../activities/steps/run/settle-notes.ts';
@@ -10,7 +11,6 @@ import { holdLock } from '../../../../../model/tables.ts';
 import type { Mutation } from '../../../../../model/writes.ts';
 import type { FenceInput } from '../../../../../../workflows/contract/migration/fencing.ts';
 import { createStepsFixture, type StepsFixture, TABLE } from '../../steps-fixture.ts';
-import { REPORT_INTERVAL_MS } from '../../../../../../activities/facts/read-clocks.ts';
 
 function fenceInput({ run }: StepsFixture, change: Partial<FenceInput> = {}): FenceInput {
   return { run, epoch: 1, fence: 'readonly', tables: [{ table: TABLE, readOnlyBefore: false }], ...change };
@@ -19,6 +19,12 @@ function mutateSource({ old }: StepsFixture, change: Partial<Mutation>): void {
   old.mutate(TABLE, { row: '00', family: 'd', qualifier: '61', type: 'put', value: '61', ...change });
 }
 const readSource = ({ old }: StepsFixture) => old.cluster.readTable(TABLE);
+
+async function fenceAndProveQuiet(fixture: StepsFixture) {
+  const input = fenceInput(fixture, { fence: 'command', command: 'fence-application' });
+  const { quietSinceMs } = await fixture.call(fenceTables, input);
+  return fixture.call(proveQuiet, { run: fixture.run, tables: [TABLE], sinceMs: quietSinceMs! });
+}
 
 describe('fenceTables', () => {
   test('readonly: every region rejects writes when it returns, and the old value is noted', async () => {
@@ -116,7 +122,7 @@ describe('fenceTables', () => {
     ['new cells', (fixture) => fixture.write('00', '61')],
     ['cells with an old timestamp that the client has set', (fixture) => mutateSource(fixture, { timestampMs: 1 })],
     ['cells that skip the WAL', (fixture) => mutateSource(fixture, { skipWal: true })],
-  ])('command: runs the command, and waits until no one writes %s', async (_what, write) => {
+  ])('command: runs the command, and the proof waits until no one writes %s', async (_what, write) => {
     const fixture = await createStepsFixture();
     await fixture.call(openProofWindow, { run: fixture.run, window: { next: 1 } });
     let writes = 0;
@@ -126,11 +132,9 @@ describe('fenceTables', () => {
       if (writes < 5) fixture.clock.after(400, writeOn);
     };
     fixture.clock.after(100, writeOn);
-    const input = fenceInput(fixture, { fence: 'command', command: 'fence-application' });
-    const { provenAtMs } = await fixture.call(fenceTables, input);
+    expect(await fenceAndProveQuiet(fixture)).toEqual({ hasSeenWrites: true });
     expect(writes).toBe(5);
     expect(fixture.commands).toEqual(['fence-application fence']);
-    expect(provenAtMs).toBeGreaterThan(fixture.clock.nowMs() - REPORT_INTERVAL_MS - 100);
   });
 
   test('command: does not take old cells with future timestamps for new writes', async () => {
@@ -139,8 +143,7 @@ describe('fenceTables', () => {
     const aheadMs = fixture.clock.nowMs() + 3_600_000;
     for (const timestampMs of [aheadMs, 9_007_199_254_740_000]) mutateSource(fixture, { timestampMs });
     await fixture.clock.runFor(10_000);
-    const input = fenceInput(fixture, { fence: 'command', command: 'fence-application' });
-    expect(await fixture.call(fenceTables, input)).toMatchObject({ changed: true });
+    expect(await fenceAndProveQuiet(fixture)).toEqual({ hasSeenWrites: false });
   });
 
   test('command: a non-zero exit is a failure', async () => {
