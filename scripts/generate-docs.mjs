@@ -11,6 +11,7 @@ import { formatSvg } from './docs/picture.mjs';
 import {
   formatBackupFindings,
   formatCopyFindings,
+  formatOpenRunFindings,
   formatPreflight,
   formatRootFindings,
   formatSnapshotFindings,
@@ -30,6 +31,7 @@ const blocks = {
   'snapshot findings': formatSnapshotFindings(),
   'copy findings': formatCopyFindings(),
   'root findings': formatRootFindings(),
+  'open run findings': formatOpenRunFindings(),
   'watched events': formatWatchedEvents(),
   metrics: formatMetrics(),
 };

@@ -5,7 +5,7 @@ import type { Logger } from '@temporalio/worker';
 import type { BundlerAnswer, BundlerOrder } from './bundler.ts';
 
 /** A Git clone runs the TypeScript sources, and the published package runs compiled files. */
-const SUFFIX = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+export const SUFFIX = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 export const WORKFLOWS_PATH = fileURLToPath(new URL(`../workflows/index.${SUFFIX}`, import.meta.url));
 

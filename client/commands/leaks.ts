@@ -71,8 +71,9 @@ function formatRun(overview: MarkedRun, nowMs: number): string[] {
 function toAdvice(overview: MarkedRun): string {
   const clean = `temporal-hbase clean ${toShellWord(overview.run.runId)}`;
   if (overview.stuck) {
-    const terminate = `temporal workflow terminate --workflow-id ${toShellWord(overview.run.workflowId)}`;
-    return `no worker can continue it (workflow.stuck): start workers of its version; or ${terminate}, then ${clean}`;
+    const id = toShellWord(overview.run.workflowId);
+    const terminate = `temporal workflow terminate --workflow-id ${id}`;
+    return `no worker can continue it (workflow.stuck): see what it needs with temporal-hbase status ${id}; or ${terminate}, then ${clean}`;
   }
   if (overview.workflow === 'running') return `running: ${commandForLiving(overview)}`;
   if (overview.workflow === 'ended') return `clean it: ${clean} --dry-run`;

@@ -20,7 +20,9 @@ export function formatUnattended(view: UnattendedRun, known: readonly string[] =
     ...known.map((line) => `  ${line}`),
     ...pending.map((step) => `  pending: ${formatTrying(step, nowMs)}`),
     `  ${formatWorker(view)}`,
-    stuck === undefined ? `  start one: ${toWorkerCommand(taskQueue)}` : `  do: ${FAILURES['workflow.stuck'].hint}`,
+    stuck === undefined
+      ? `  start one: ${toWorkerCommand(taskQueue)}`
+      : `  do: ${stuck.fix ?? FAILURES['workflow.stuck'].hint}`,
   ];
 }
 
@@ -45,7 +47,9 @@ export function formatUnattendedLine(view: UnattendedRun, known: readonly string
 }
 
 function formatWhy({ stuck }: UnattendedRun): string {
-  return stuck === undefined ? 'no worker answers' : 'no worker can continue it (workflow.stuck)';
+  if (stuck === undefined) return 'no worker answers';
+  const since = stuck.beganOn === undefined ? '' : `, since it began on release ${stuck.beganOn}`;
+  return `no worker can continue it (workflow.stuck)${since}`;
 }
 
 function formatWorker({ taskQueue, polledAt, seenAt, stuck, nowMs }: UnattendedRun): string {

@@ -1,9 +1,11 @@
 import type { Client } from '@temporalio/client';
-import { Failure } from '../../workflows/contract/failure.ts';
+import type { Failure } from '../../workflows/contract/failure.ts';
 import { readLastPoll } from './read-last-poll.ts';
 import { describeRun, type PendingStep } from './read-pending.ts';
 import { readStuckTask, type StuckTask } from './read-stuck-task.ts';
 import { toReportedFailure } from './reported-failure.ts';
+import { StuckFailure } from './stuck-failure.ts';
+import { readUpgradeStep, type UpgradeStep } from './upgrade-step.ts';
 import { isOpen } from './workflow-states.ts';
 
 /** What Temporal knows about a run for which no worker answers. */
@@ -16,8 +18,8 @@ export interface UnattendedRun {
   polledAt?: string;
   /** ISO time of the last sign of life from a worker in any step of the run. */
   seenAt?: string;
-  /** Why a live worker cannot continue the run. */
-  stuck?: StuckTask;
+  /** Why a live worker cannot continue the run. It has a `fix` if the worker cannot replay the history. */
+  stuck?: StuckTask & Partial<UpgradeStep>;
   pending: PendingStep[];
   nowMs: number;
 }
@@ -44,7 +46,10 @@ export async function readUnattended(
   const { status, taskQueue, memo, raw } = described;
   const polledAt = await readLastPoll(client, taskQueue);
   const ofQuery = code === 'workflow.stuck' ? { message } : undefined;
-  const stuck = isOpen(status.name) ? ((await readStuckTask(client, { workflowId, raw })) ?? ofQuery) : undefined;
+  const task = isOpen(status.name) ? ((await readStuckTask(client, { workflowId, raw })) ?? ofQuery) : undefined;
+  const stuck = task?.message.includes(NONDETERMINISM)
+    ? { ...task, ...(await readUpgradeStep(client, workflowId)) }
+    : task;
   const seenAt = pending
     .flatMap(({ lastSeenAt }) => lastSeenAt ?? [])
     .toSorted()
@@ -64,7 +69,7 @@ export async function readUnattended(
 
 /** Returns the failure `workflow.stuck` if the run is stuck. */
 export function toStuckFailure({ workflowId, stuck }: UnattendedRun): Failure | undefined {
-  return stuck && new Failure('workflow.stuck', `no worker can continue ${workflowId}: ${stuck.message}`);
+  return stuck && new StuckFailure(`no worker can continue ${workflowId}: ${stuck.message}`, stuck.fix);
 }
 
 /**
@@ -73,7 +78,7 @@ export function toStuckFailure({ workflowId, stuck }: UnattendedRun): Failure | 
  */
 export function requireReplayable(view: UnattendedRun): void {
   const failure = toStuckFailure(view);
-  if (failure?.message.includes(NONDETERMINISM) === true) throw failure;
+  if (failure !== undefined && view.stuck?.fix !== undefined) throw failure;
 }
 
 /** The code in the message of Temporal's nondeterminism error. */

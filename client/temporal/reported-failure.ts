@@ -21,6 +21,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { DEADLINE_EXCEEDED, toStatus } from './grpc-status.ts';
 import { NoWorkerFailure } from './no-worker-failure.ts';
 import { isTooLarge } from './request-size.ts';
+import { StuckFailure } from './stuck-failure.ts';
 import {
   FAILURES,
   isFailureCode,
@@ -47,7 +48,8 @@ const SLOW_HINT = 'The worker or Temporal is slow, or the worker has just ended.
 
 /** Unwraps Temporal's errors down to the original failure. */
 export function toReportedFailure(error: unknown): ReportedFailure {
-  if (error instanceof NoWorkerFailure) return { ...toReport(error), hint: error.hint };
+  if (error instanceof NoWorkerFailure || error instanceof StuckFailure)
+    return { ...toReport(error), hint: error.hint };
   if (error instanceof Failure) return toReport(error);
   if (error instanceof WorkflowNotFoundError) {
     const { workflowId, message } = error;

@@ -8,6 +8,7 @@ const STARTERS = new Set([
   'sandbox/reaper.ts',
   'sandbox/host/run-program.ts',
   'worker/bundle-workflows.ts',
+  'worker/start-replayer.ts',
 ]);
 const QUOTING = /replaceAll\("'"/;
 const SHELL = /\bshell: (?!false)|\bexec(?:Sync)?\b[^}]*\} from 'node:child_process'/;

@@ -5,12 +5,15 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { checkOpenRuns } from '../../client/runs/check-open-runs.ts';
+import { listOpenRuns } from '../../client/temporal/list-open-runs.ts';
 import { connectClient, resolveTarget } from '../../client/temporal/connect-client.ts';
 import { toDataConverter } from '../../client/temporal/remote-codec.ts';
 import { toReportedFailure } from '../../client/temporal/reported-failure.ts';
+import { waitUntil } from '../support/wait-until.ts';
 import { IN_PROCESS } from './in-process.ts';
 import { createStubSteps } from './stub-steps.ts';
-import { startWorkflowEnvironment, type WorkflowEnvironment } from './workflow-environment.ts';
+import { startWorkflowEnvironment, until, type WorkflowEnvironment } from './workflow-environment.ts';
 
 interface JsonPayload {
   metadata: Record<string, string>;
@@ -85,4 +88,39 @@ test('the CLI reads encrypted payloads through the codec server, and reports a m
   expect(await codeOf(variables)).toBe('read');
   expect(await codeOf({})).toBe('temporal.codec');
   expect(await codeOf({ ...variables, TEMPORAL_CODEC_AUTH: 'Bearer wrong' })).toBe('temporal.codec');
+});
+
+test('check replays an encrypted history through the codec server, and gives no verdict without it', async () => {
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const taskQueue = randomUUID();
+  const queue = { TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
+  const variables = { ...queue, TEMPORAL_CODEC_ENDPOINT: endpoint, TEMPORAL_CODEC_AUTH: 'Bearer s3cret' };
+  await using connected = await connectClient(targetOf(variables));
+  const worker = await Worker.create({
+    connection: env.temporal.nativeConnection,
+    dataConverter: toDataConverter(connected.target),
+    workflowBundle: { code: env.bundledCode },
+    activities: createStubSteps(['shop:a']).activities,
+    taskQueue,
+    ...IN_PROCESS,
+  });
+  const handle = await connected.client.workflow.start('migrateTables', {
+    taskQueue,
+    workflowId: 'secret',
+    args: [{}],
+  });
+  await worker.runUntil(until(handle, ({ canCutOver }) => canCutOver));
+  const isListed = async () => (await listOpenRuns(connected.client)).length === 1;
+  await waitUntil('only the migration is listed', isListed, 30_000);
+
+  const check = async (given: NodeJS.ProcessEnv) => {
+    await using other = await connectClient(targetOf(given));
+    return await checkOpenRuns(other, { note: () => undefined });
+  };
+  expect(await check(variables)).toMatchObject({ facts: [{ value: '1 of 1 run' }], findings: [] });
+  for (const given of [queue, { ...variables, TEMPORAL_CODEC_AUTH: 'Bearer wrong' }])
+    expect(await check(given)).toMatchObject({
+      facts: [{ value: '0 of 1 run' }],
+      findings: [{ code: 'run.not-replayed', subject: 'secret', fix: expect.stringContaining('TEMPORAL_CODEC_') }],
+    });
 });

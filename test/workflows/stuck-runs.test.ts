@@ -1,92 +1,21 @@
-import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
-import { bundleWorkflowCode, DefaultLogger, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createActivities } from '../../worker/activities.ts';
-import { ACTIVITY_PREFIX } from '../../workflows/contract/workflow-types.ts';
-import { createRealClock } from '../model/clock.ts';
-import { createModelDeps } from '../model/model-deps.ts';
-import { createRandom } from '../model/random.ts';
-import { createModelWorld } from '../model/world.ts';
-import { checkOutRelease } from '../support/releases.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { PLACE } from './backup/backup-site.ts';
-import { cliOn } from './command-line.ts';
-import { IN_PROCESS } from './in-process.ts';
-import { addTables, isWritable, listOurs, requestFor } from './model-environment.ts';
+import { isWritable, listOurs } from './model-environment.ts';
+import { createReleaseSite, startAtGate, TABLE } from './release-site.ts';
 import { readFailure, startWorkflowEnvironment, until, type WorkflowEnvironment } from './workflow-environment.ts';
 
 /** Runs that the workflows and steps of 0.1.0 have started, and that today's code cannot replay. */
 
-const TABLE = 'shop:a';
-const WAY_OUT = /temporal workflow terminate .*temporal-hbase clean/s;
+const WAY_OUT = /temporal workflow terminate.*temporal-hbase clean/s;
 
 let env: WorkflowEnvironment;
-let versions;
 beforeAll(async () => {
   env = await startWorkflowEnvironment();
-  const release = checkOutRelease('0.1.0');
-  const logger = new DefaultLogger('ERROR');
-  const steps = await import(join(release, 'activities/index.ts'));
-  const model = await import(join(release, 'test/model/model-deps.ts'));
-  versions = {
-    released: {
-      createActivities: steps.createActivities,
-      createModelDeps: (options) => withAgentOfRelease(model.createModelDeps(options)),
-      workflowBundle: await bundleWorkflowCode({ workflowsPath: join(release, 'workflows/index.ts'), logger }),
-    },
-    today: { createActivities, createModelDeps, workflowBundle: { code: env.bundledCode } },
-  };
 });
 afterAll(() => env.stop());
 
-/** Today's model of HBase lacks two fields that the agent of 0.1.0 answered. */
-function withAgentOfRelease(deps) {
-  const cluster = async (name) => {
-    const model = await deps.cluster(name);
-    return {
-      ...model,
-      readFacts: async () => ({ ...(await model.readFacts()), peers: await model.listPeers() }),
-      readTable: (table) => model.readTable(table).then((found) => found && { ...found, sizeBytes: 300 }),
-    };
-  };
-  return { ...deps, cluster };
-}
-
-/** One modelled pair of clusters, which the workers of both versions serve one after the other. */
-async function createSite({ onTestFinished }) {
-  const clock = createRealClock(10);
-  onTestFinished(() => clock.stop());
-  const random = createRandom(1);
-  const traits = { rollDelayMs: 200, servers: 1 };
-  const world = createModelWorld({ clusters: ['old', 'new'], clock, random, traits: { old: traits, new: traits } });
-  await addTables(world.member('old'), [TABLE]);
-  const link = { clock, random, decide: () => ({ kind: 'none' }), isAlive: () => true };
-  const runCommand = async () => ({ exitCode: 0, outputTail: '' });
-  const taskQueue = randomUUID();
-  return {
-    source: world.member('old'),
-    target: world.member('new'),
-    cli: cliOn(env, taskQueue),
-    start: (type, input) => env.start(type, { taskQueue, workflowId: `migrate-${randomUUID()}`, args: [input] }),
-    async withWorker(version, use) {
-      const { workflowBundle, ...code } = versions[version];
-      const steps = code.createActivities(code.createModelDeps({ world, link, random, runCommand }));
-      const activities = Object.fromEntries(Object.entries(steps).map(([name, run]) => [ACTIVITY_PREFIX + name, run]));
-      const connection = env.temporal.nativeConnection;
-      const worker = await Worker.create({ connection, taskQueue, workflowBundle, activities, ...IN_PROCESS });
-      return worker.runUntil(use);
-    },
-  };
-}
-
-function startAtGate(site, version) {
-  return site.withWorker(version, async () => {
-    const handle = await site.start('migrateTables', requestFor([TABLE]));
-    const { runId } = await until(handle, ({ canCutOver }) => canCutOver);
-    return { handle, runId, id: handle.workflowId };
-  });
-}
+const createSite = (context) => createReleaseSite(env, context);
 
 async function expectStuck({ cli }, commands: string[][]) {
   for (const args of commands) {
@@ -101,7 +30,7 @@ describe.concurrent('a run of 0.1.0', () => {
   test('is stuck at its gate; every command says how to end it, and that leaves nothing behind', async (context) => {
     const site = await createSite(context);
     const { cli, source, target } = site;
-    const { handle, runId, id } = await startAtGate(site, 'released');
+    const { handle, runId, id } = await startAtGate(site, '0.1.0');
     expect(source.state.peers.size).toBeGreaterThan(0);
     await site.withWorker('today', async () => {
       const commands = [
@@ -120,7 +49,7 @@ describe.concurrent('a run of 0.1.0', () => {
       await expectStuck(site, commands);
       expect((await cli(['status', id, '--json'])).document()).toMatchObject({
         workflow: 'RUNNING',
-        stuck: { message: expect.stringContaining('Nondeterminism') },
+        stuck: { message: expect.stringContaining('Nondeterminism'), fix: expect.stringContaining('workers of 0.1.0') },
         error: { code: 'workflow.stuck' },
       });
       const leaks = await cli(['leaks']);
@@ -145,9 +74,9 @@ describe.concurrent('a run of 0.1.0', () => {
 
   test('continues at its gate with a 0.1.0 worker, and its end is shown from its history', async (context) => {
     const site = await createSite(context);
-    const { handle, id } = await startAtGate(site, 'released');
+    const { handle, id } = await startAtGate(site, '0.1.0');
     await site.withWorker('today', () => expectStuck(site, [['status', id]]));
-    await site.withWorker('released', async () => {
+    await site.withWorker('0.1.0', async () => {
       await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
       await readFailure(handle);
     });
@@ -161,7 +90,7 @@ describe.concurrent('a run of 0.1.0', () => {
   test('a backup that has ended is shown from its history, and one that has not is stuck', async (context) => {
     const site = await createSite(context);
     const request = { ...PLACE, tables: [TABLE], set: 'shop' };
-    const { finished, backupId, open } = await site.withWorker('released', async () => {
+    const { finished, backupId, open } = await site.withWorker('0.1.0', async () => {
       const first = await site.start('backUpTables', request);
       const report = await first.result();
       site.source.state.traits.yarnIsFull = true;

@@ -276,9 +276,10 @@ export const FAILURES = {
   ),
   'workflow.stuck': row(
     [false, 'operator', 17],
-    'Start workers of the version that the run began with, whose bundle exports `temporal-hbase/workflows`: the run then ' +
-      'continues by itself. Or end it with `temporal workflow terminate --workflow-id <workflow-id>`, and then remove what it ' +
-      'made with `temporal-hbase clean <run-id>`. `temporal-hbase leaks` shows both IDs.',
+    'Start the workers that the run had before, whose bundle exports `temporal-hbase/workflows`: it then continues by itself. ' +
+      'After an upgrade, `temporal-hbase status <workflow-id>` names the step that it needs. Or end it with `temporal workflow ' +
+      'terminate --workflow-id <workflow-id>`, and then remove what it made with `temporal-hbase clean <run-id>`. ' +
+      '`temporal-hbase leaks` shows both IDs.',
   ),
   'workflow.not-found': row([false, 'user', 13], 'List the runs with `temporal-hbase list`.'),
   'schedule.unknown': row([false, 'user', 13], 'List the schedules with `temporal-hbase backup schedule list`.'),

@@ -75,6 +75,7 @@ export function connectFake({
     connection: {
       workflowService: {
         describeNamespace: async () => ({ config: { workflowExecutionRetentionTtl: msToTs('90 days') } }),
+        listWorkflowExecutions: async () => ({ executions: [], nextPageToken: new Uint8Array() }),
         describeTaskQueue: async ({ taskQueue }: { taskQueue: { name: string } }) => {
           const at = polledAt[taskQueue.name];
           const lastAccessTime = msToTs(at === undefined ? Date.now() : Date.parse(at));

@@ -5,13 +5,14 @@ import { FAILURES } from '../../../workflows/contract/failures.ts';
 import type { FindingRow } from '../../../workflows/contract/finding-codes.ts';
 import { OWN_SNAPSHOT_CODES } from '../../../workflows/contract/local-snapshots/finding-codes.ts';
 import { PREFLIGHT_CODES } from '../../../workflows/contract/migration/preflight-codes.ts';
+import { OPEN_RUN_CODES } from '../../../workflows/contract/open-run-codes.ts';
 import { ROOT_COPY_CODES } from '../../../workflows/contract/root-copy/finding-codes.ts';
 import { TABLE_COPY_CODES } from '../../../workflows/contract/table-copy/finding-codes.ts';
 import { TRIED_ALIKE, TRIED_CODES, TRIED_ELSEWHERE } from '../../e2e/advice/tried-fixes.ts';
 
 const ADVICE = [
   ...Object.entries(FAILURES).map(([code, { hint }]) => ({ code, text: hint })),
-  ...[PREFLIGHT_CODES, BACKUP_CODES, OWN_SNAPSHOT_CODES, TABLE_COPY_CODES, ROOT_COPY_CODES]
+  ...[PREFLIGHT_CODES, BACKUP_CODES, OWN_SNAPSHOT_CODES, TABLE_COPY_CODES, ROOT_COPY_CODES, OPEN_RUN_CODES]
     .flatMap(Object.entries<FindingRow>)
     .map(([code, { fix }]) => ({ code, text: fix })),
 ];
@@ -59,7 +60,7 @@ rootdir.in-transition rootdir.incomplete rootdir.long-compare rootdir.no-record 
 rootdir.too-old rootdir.wals rootdir.wals-apart
 rows.changed-meanwhile rows.changes rows.clients rows.expired rows.new-timestamps rows.newer-writes rows.no-table
 rows.not-in-backup rows.not-in-use rows.reading
-run.active run.claimed run.ended run.leaks run.unknown sandbox.failed
+run.active run.claimed run.ended run.leaks run.not-replayed run.unknown run.will-not-continue sandbox.failed
 sandbox.missing-tool schedule.foreign schedule.unknown security.kerberos security.no-renewer security.realms serve.failed
 snapshot.damaged snapshot.expired snapshot.expires snapshot.failed snapshot.partial ssh.auth ssh.failed ssh.host-key
 ssh.no-common-algorithm ssh.unreachable step.not-converged switch.failed table.async-wal table.disabled table.file-tracker table.mob
