@@ -46,7 +46,7 @@ export function decideRetention(states: readonly BackupOutline[], options: Reten
   for (const set of sets.values()) {
     const newestFirst = set.toSorted((a, b) => compareAge(b, a)).filter(isCandidate);
     for (const { rule, kept } of findKept(newestFirst, { ...options, periodsOf })) {
-      for (const { record } of kept) keptBy.set(record.id, [...(keptBy.get(record.id) ?? []), rule]);
+      for (const { record } of kept) keptBy.getOrInsert(record.id, []).push(rule);
     }
   }
   return states.map((state) => decide(state, { rules: keptBy.get(state.record.id) ?? [], options }));

@@ -1,3 +1,4 @@
+import { createOffsetReader } from '../../../workflows/contract/requests/local-time.ts';
 import type { QuietHours, QuietState } from '../../../workflows/contract/requests/quiet-hours.ts';
 
 const MINUTE_MS = 60_000;
@@ -8,16 +9,18 @@ const DAY_MS = 86_400_000;
  * 23 or 25 hours.
  */
 export function findQuiet({ timezone, windows }: Omit<QuietHours, 'stop'>, atMs: number): QuietState {
-  const format = createFormat(timezone);
-  const wallDayMs = Math.floor(toWallMs(format, atMs) / DAY_MS) * DAY_MS;
+  const offsetAt = createOffsetReader(timezone);
+  // The offset is applied twice, in case the time zone changes it on that day.
+  const fromWallMs = (wallMs: number): number => wallMs - offsetAt(wallMs - offsetAt(wallMs));
+  const wallDayMs = Math.floor((atMs + offsetAt(atMs)) / DAY_MS) * DAY_MS;
   // Start with yesterday, whose last window may still be open, and cover every day of the week.
   const days = Array.from({ length: 10 }, (_, index) => wallDayMs + (index - 1) * DAY_MS);
   const spans = days.flatMap((dayMs) =>
     windows
       .filter((window) => window.days.includes((new Date(dayMs).getUTCDay() + 6) % 7))
       .map(({ fromMinute, toMinute }): Span => ({
-        fromMs: fromWallMs(format, dayMs + fromMinute * MINUTE_MS),
-        toMs: fromWallMs(format, dayMs + toMinute * MINUTE_MS),
+        fromMs: fromWallMs(dayMs + fromMinute * MINUTE_MS),
+        toMs: fromWallMs(dayMs + toMinute * MINUTE_MS),
       })),
   );
   const next = join(spans).find(({ toMs }) => toMs > atMs);
@@ -39,29 +42,4 @@ function join(spans: readonly Span[]): Span[] {
     else joined.push({ ...span });
   }
   return joined;
-}
-
-function createFormat(timeZone: string): Intl.DateTimeFormat {
-  const numeric = { year: 'numeric', month: 'numeric', day: 'numeric', hour: 'numeric', minute: 'numeric' } as const;
-  return new Intl.DateTimeFormat('en', {
-    timeZone,
-    calendar: 'gregory',
-    numberingSystem: 'latn',
-    hourCycle: 'h23',
-    second: 'numeric',
-    ...numeric,
-  });
-}
-
-/** Returns the local wall-clock time, expressed as if it were UTC. */
-function toWallMs(format: Intl.DateTimeFormat, ms: number): number {
-  const parts = new Map(format.formatToParts(ms).map(({ type, value }) => [type, Number(value)]));
-  const part = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
-  return Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'), part('second'));
-}
-
-/** Applies the offset twice, in case the time zone changes its offset on that day. */
-function fromWallMs(format: Intl.DateTimeFormat, wallMs: number): number {
-  const offsetMs = (ms: number): number => toWallMs(format, ms) - ms;
-  return wallMs - offsetMs(wallMs - offsetMs(wallMs));
 }

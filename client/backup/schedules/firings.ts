@@ -1,3 +1,4 @@
+import { createOffsetReader } from '../../../workflows/contract/requests/local-time.ts';
 import type { Calendar } from './calendar.ts';
 import type { Timing } from './timing.ts';
 
@@ -95,23 +96,4 @@ function formatWallClock(wallMs: number): string {
 function isOnClock(wallMs: number, offsetAt: (utcMs: number) => number): boolean {
   const offsets = [offsetAt(wallMs - DAY_MS), offsetAt(wallMs + DAY_MS)];
   return offsets.some((offset) => offsetAt(wallMs - offset) === offset);
-}
-
-/** Returns a function that gives the zone's offset from UTC at an instant, in milliseconds. */
-function createOffsetReader(timezone: string): (utcMs: number) => number {
-  const format = new Intl.DateTimeFormat('en', {
-    timeZone: timezone,
-    hourCycle: 'h23',
-    year: 'numeric',
-    month: 'numeric',
-    day: 'numeric',
-    hour: 'numeric',
-    minute: 'numeric',
-    second: 'numeric',
-  });
-  return (utcMs) => {
-    const parts = Object.fromEntries(format.formatToParts(utcMs).map(({ type, value }) => [type, Number(value)]));
-    const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts;
-    return Date.UTC(year, month - 1, day, hour, minute, second) - Math.floor(utcMs / 1_000) * 1_000;
-  };
 }

@@ -241,6 +241,10 @@ describe('createCalendar', () => {
     expect(createCalendar('UTC')(Date.parse(day))).toMatchObject({ day, week });
   });
 
+  test("Java's short name of a zone, which a request may have, counts as that zone", () => {
+    expect(createCalendar('PST')(Date.parse('2027-01-01T07:59:59Z'))).toMatchObject({ day: '2026-12-31' });
+  });
+
   test('no hour falls on 2011-12-30 in Pacific/Apia, which skipped that day', () => {
     const calendar = createCalendar('Pacific/Apia');
     const hours = Array.from({ length: 72 }, (_, hour) => Date.parse('2011-12-29T00:00:00Z') + hour * 3_600_000);
