@@ -13,8 +13,7 @@ export function createRuntimeMetrics(getMeter: () => MetricMeter = () => Runtime
   const made = new Map<string, Write>();
   return {
     record(metric, value, labels) {
-      const write = made.get(metric.name) ?? create(getMeter(), metric);
-      made.set(metric.name, write);
+      const write = made.getOrInsertComputed(metric.name, () => create(getMeter(), metric));
       write(value, labels);
     },
   };

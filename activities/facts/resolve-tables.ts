@@ -92,7 +92,7 @@ function findTwice(patterns: string[], matches: TableName[][]): Problem[] {
   return patterns.flatMap((pattern, index) => {
     const tables = matches[index] ?? [];
     const twice = tables.find((table) => firstPatterns.has(table));
-    for (const table of tables) firstPatterns.set(table, firstPatterns.get(table) ?? pattern);
+    for (const table of tables) firstPatterns.getOrInsert(table, pattern);
     if (twice === undefined) return [];
     return [{ field: `tables.${index}`, message: `"${pattern}" and "${firstPatterns.get(twice)}" both name ${twice}` }];
   });

@@ -34,8 +34,10 @@ export class OtherGateways {
   }
 
   async #read(host: string, page: WalRowsPage): Promise<WalRows> {
-    const agent = this.#agents.get(host) ?? new AgentClient(this.#gateway, { ...this.#options, host });
-    this.#agents.set(host, agent);
+    const agent = this.#agents.getOrInsertComputed(
+      host,
+      () => new AgentClient(this.#gateway, { ...this.#options, host }),
+    );
     try {
       return await createCall(agent)('readWalRows', page);
     } catch (error) {

@@ -86,9 +86,6 @@ function matchesList(list: string, name: string): boolean {
 
 /** Supports the wildcards `*` and `?`. */
 export function matchesPattern(pattern: string, name: string): boolean {
-  const source = pattern
-    .replace(/[.+^${}()|[\]\\]/g, String.raw`\$&`)
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.');
+  const source = RegExp.escape(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.');
   return new RegExp(`^${source}$`).test(name);
 }

@@ -117,8 +117,10 @@ interface Found {
 function createFinder(document: Document.Parsed | undefined): (path: Path) => Found {
   const indexes = new Map<YAMLMap, Map<string, Pair>>();
   const findPair = (map: YAMLMap, key: PropertyKey): Pair | undefined => {
-    const index = indexes.get(map) ?? new Map(listPairs(map).map((pair) => [toKeyText(pair), pair]));
-    indexes.set(map, index);
+    const index = indexes.getOrInsertComputed(
+      map,
+      () => new Map(listPairs(map).map((pair) => [toKeyText(pair), pair])),
+    );
     return index.get(String(key));
   };
   return (path) => {

@@ -86,8 +86,7 @@ async function advance(
 ): Promise<boolean> {
   const store = { table, region: region.encodedName, family };
   const key = `${store.region}/${family}`;
-  const progress = stores.get(key) ?? { nextRow: region.startKey, compactions: 0, fruitless: 0 };
-  stores.set(key, progress);
+  const progress = stores.getOrInsert(key, { nextRow: region.startKey, compactions: 0, fruitless: 0 });
   while (progress.nextRow !== undefined) {
     if (!region.online) return false;
     const page = await cluster.findBorrowedMobCell({ ...store, startRow: progress.nextRow, stopRow: region.endKey });

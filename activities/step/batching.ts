@@ -27,11 +27,8 @@ export function getCallsAtOnce(cluster: HBaseCluster, usual: number): number {
  */
 export function withBatching({ ctx, deps }: StepWorld): StepWorld {
   const clusters = new Map<string, Promise<HBaseCluster>>();
-  const cluster = (name: string): Promise<HBaseCluster> => {
-    const found = clusters.get(name) ?? deps.cluster(name).then((plain) => toBatching(plain, ctx));
-    clusters.set(name, found);
-    return found;
-  };
+  const cluster = (name: string): Promise<HBaseCluster> =>
+    clusters.getOrInsertComputed(name, () => deps.cluster(name).then((plain) => toBatching(plain, ctx)));
   const runs: StepWorld['deps']['runs'] = async (name) => {
     const [records, { files }] = await Promise.all([deps.runs(name), cluster(name)]);
     return records.through(files);

@@ -14,8 +14,7 @@ const queues = new WeakMap<HBaseCluster, LimitFunction>();
  * itself read the table state that it depends on.
  */
 export function inSnapshotTurn<T>(cluster: HBaseCluster, ctx: StepContext, take: () => Promise<T>): Promise<T> {
-  const queue = queues.get(cluster) ?? pLimit(1);
-  queues.set(cluster, queue);
+  const queue = queues.getOrInsertComputed(cluster, () => pLimit(1));
   if (queue.activeCount > 0) ctx.progress({ phase: `waiting for another snapshot on ${cluster.name}` });
   const { signal } = ctx;
   // A cancellation ends only the wait in the queue. Once `take` has begun, its outcome is awaited.

@@ -41,10 +41,7 @@ const memories = new WeakMap<FileStore, Map<string, RememberedBackups>>();
 
 /** This worker's cache for one root, as seen through one gateway. */
 export function getRemembered(files: FileStore, rootUri: string): RememberedBackups {
-  const roots = memories.get(files) ?? new Map<string, RememberedBackups>();
-  const remembered: RememberedBackups = roots.get(rootUri) ?? new Map();
-  memories.set(files, roots.set(rootUri, remembered));
-  return remembered;
+  return memories.getOrInsert(files, new Map()).getOrInsert(rootUri, new Map());
 }
 
 /** Oldest first. */

@@ -245,7 +245,7 @@ export function groupHolderNotes(
   for (const file of files) {
     const [, digits, stage] = /^(\d+)~(noted|held|released)\.json$/.exec(file.name) ?? [];
     if (digits === undefined) continue;
-    byNumber.set(Number(digits), (byNumber.get(Number(digits)) ?? new Map()).set(stage, file));
+    byNumber.getOrInsert(Number(digits), new Map()).set(stage as HolderStage, file);
   }
   return [...byNumber].map(([number, notes]) => ({ number, notes })).toSorted((a, b) => a.number - b.number);
 }

@@ -136,10 +136,7 @@ export function findReaches(facts: ChainFacts, table: TableName): BaseReach[] {
  * own end.
  */
 function listReaches(facts: ChainFacts, table: TableName): BaseReach[] {
-  const { reaches } = derive(facts);
-  const found = reaches.get(table) ?? measureReaches(facts, table);
-  reaches.set(table, found);
-  return found;
+  return derive(facts).reaches.getOrInsertComputed(table, () => measureReaches(facts, table));
 }
 
 function measureReaches(facts: ChainFacts, table: TableName): BaseReach[] {
