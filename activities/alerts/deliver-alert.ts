@@ -2,6 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import type { AlertTarget, AlertWebhook } from '../inventory/inventory.ts';
+import { describeFileError } from '../inventory/file-error.ts';
 import { isOpenToOthers } from '../inventory/private-file.ts';
 import { decodeText } from '../inventory/text-file.ts';
 import { type AlertDelivery, toUndelivered } from './alert-delivery.ts';
@@ -60,7 +61,9 @@ async function readUrlFile(file: string, target: AlertTarget): Promise<string> {
       throw toUndelivered(target, `${file} can be read by others: run \`chmod 600 ${toShellWord(file)}\``);
     return decodeText(await readFile(file)).trim();
   } catch (error) {
-    throw error instanceof Failure ? error : toUndelivered(target, `${file} cannot be read: ${toCause(error)}`);
+    throw error instanceof Failure
+      ? error
+      : toUndelivered(target, `${file} cannot be read: ${describeFileError(error)}`);
   }
 }
 

@@ -1,13 +1,11 @@
 import { INPUT_LIMITS, LIMIT_RULES } from '../../workflows/contract/requests/limits.ts';
-import { findUndecoded, MARKDOWN_FENCE, NOT_UTF8, type TextError, withPlainSpaces } from './text-file.ts';
+import { MARKDOWN_FENCE, type TextError, withPlainSpaces } from './text-file.ts';
 
 /**
  * Parses hand-written JSON. Unlike `JSON.parse`, it reports the position of any error, and refuses a field with two
  * values.
  */
 export function parseJson(written: string): { value: unknown } | { error: TextError } {
-  const undecoded = findUndecoded(written);
-  if (undecoded >= 0) return { error: { offset: undecoded, message: NOT_UTF8 } };
   const asWritten = tryParse(written);
   const text = 'value' in asWritten ? written : withPlainSpaces(written);
   const parsed = text === written ? asWritten : tryParse(text);

@@ -1,7 +1,7 @@
 import { Composer, CST, type Document, isMap, isNode, isScalar, isSeq, Lexer, type Pair, Parser } from 'yaml';
 import type { YAMLError, YAMLMap } from 'yaml';
 import { INPUT_LIMITS, LIMIT_RULES } from '../../workflows/contract/requests/limits.ts';
-import { createLocator, findUndecoded, MARKDOWN_FENCE, NOT_UTF8, type TextError } from './text-file.ts';
+import { createLocator, MARKDOWN_FENCE, type TextError } from './text-file.ts';
 import { expandAliases, isMerge, QUOTE_PATTERNS } from './yaml-aliases.ts';
 
 type Path = readonly PropertyKey[];
@@ -64,15 +64,10 @@ function readTokens(text: string): CST.Token[] | TextError {
   for (const lexeme of new Lexer().lex(text)) {
     if (lexemes.push(lexeme) > INPUT_LIMITS.yamlTokens) return { offset: 0, message: LIMIT_RULES.yamlTokens };
   }
-  const hasUndecoded = findUndecoded(text) >= 0;
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   let errors = 0;
   for (const lexeme of lexemes) {
-    const { offset, stack } = parser;
-    const isComment = lexeme.startsWith('#') && stack.at(-1)?.type !== 'block-scalar';
-    const undecoded = hasUndecoded && !isComment ? findUndecoded(lexeme) : -1;
-    if (undecoded >= 0) return { offset: offset + undecoded, message: NOT_UTF8 };
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
       if (token.type === 'error' && ++errors > INPUT_LIMITS.problems) return tokens;

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { INPUT_LIMITS } from '../../workflows/contract/requests/limits.ts';
 
@@ -9,22 +8,19 @@ export interface TextError {
   message: string;
 }
 
-/** The message for a text in which `findUndecoded` finds something. */
-export const NOT_UTF8 =
-  'has a character that is not valid UTF-8; the file is probably in Windows-1252 or another legacy encoding. Save it as UTF-8';
-
 /** The message for a text that was copied from a Markdown page together with its code fence. */
 export const MARKDOWN_FENCE = 'begins with the ``` of Markdown; remove that line and the last one';
 
-/** Stands for bytes that could not be decoded. It is half of a surrogate pair, which no valid file can hold. */
-const UNDECODED = '\udcff';
+const NOT_UTF8 =
+  'it is not in UTF-8. It may be in Windows-1252, or in UTF-16 without a byte order mark. Save it as UTF-8';
+const ENCODINGS_BY_MARK: Record<string, string> = { fffe: 'utf-16le', feff: 'utf-16be' };
 const STANDARD_INPUT = 0;
 const CHUNK_BYTES = 65_536;
 
 /**
  * Reads a file that a person wrote; `-` is standard input. It stops at the limit, so a device or an endless pipe is refused too.
  *
- * @throws Error of the file system, or one that says that the file is too large.
+ * @throws Error of the file system, or one that says that the file is too large, or not in UTF-8.
  */
 export function readTextFile(path: string): string {
   if (path === '-') return decodeText(readUpToLimit(STANDARD_INPUT));
@@ -61,29 +57,21 @@ function readWhenReady(descriptor: number, buffer: Buffer): number {
 }
 
 /**
- * Decodes UTF-8 or UTF-16, with or without a byte order mark, and normalises line ends to `\n`. Bytes of another
- * encoding are harmless in a comment, so they are only marked: see `findUndecoded`.
+ * Decodes UTF-8, or UTF-16 with a byte order mark, and normalises line ends to `\n`.
+ *
+ * @throws Error that says how to save a file of any other encoding.
  */
 export function decodeText(bytes: Buffer): string {
-  return decode(bytes)
-    .replace(/^\uFEFF/, '')
-    .replace(/\r\n?/g, '\n');
-}
-
-function decode(bytes: Buffer): string {
-  // Without a byte order mark, UTF-16 is recognised by the zero byte in its first character, which is always ASCII
-  // here.
-  const [first, second] = bytes;
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  if (isLittleEndian) return bytes.toString('utf16le');
-  if (isBigEndian && bytes.length % 2 === 0) return Buffer.from(bytes).swap16().toString('utf16le');
-  return isUtf8(bytes) ? bytes.toString() : bytes.toString().replaceAll('\uFFFD', UNDECODED);
-}
-
-/** The index of the first character that `decodeText` could not decode, or -1. Zero bytes come from UTF-32 and binary files. */
-export function findUndecoded(text: string): number {
-  return text.search(/[\0\p{Surrogate}]/u);
+  const decoder = new TextDecoder(ENCODINGS_BY_MARK[bytes.toString('hex', 0, 2)] ?? 'utf-8', { fatal: true });
+  let text: string;
+  try {
+    text = decoder.decode(bytes);
+  } catch (cause) {
+    throw new Error(NOT_UTF8, { cause });
+  }
+  // UTF-32, and UTF-16 without a mark, may decode without an error, but they leave NUL characters.
+  if (text.includes('\0')) throw new Error(NOT_UTF8);
+  return text.replace(/\r\n?/g, '\n');
 }
 
 /** Returns a function that converts an index into the text to `line:column`. */

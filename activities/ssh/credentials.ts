@@ -58,11 +58,15 @@ export async function readCredentials(target: SshTarget, environment: NodeJS.Pro
 async function readKey(
   target: SshTarget,
   environment: NodeJS.ProcessEnv,
-): Promise<{ config: { privateKey: Buffer; passphrase?: string }; parsed: ParsedKey }> {
+): Promise<{ config: { privateKey: string; passphrase?: string }; parsed: ParsedKey }> {
   const file = target.keyFile ?? '';
   const passphrase =
     target.passphraseEnv === undefined ? undefined : requireVariable(target.passphraseEnv, { target, environment });
-  const privateKey = await readPrivateFile(file, target);
+  const privateKey = await readPrivateFile(file, target).catch((error: unknown) => {
+    throw error instanceof Failure
+      ? error
+      : refuse(target, `The key file ${file} cannot be read: ${describeFileError(error)}.`);
+  });
   const parsed = ssh2.utils.parseKey(privateKey, passphrase);
   if (parsed instanceof Error) throw refuse(target, `The key file ${file} cannot be used: ${parsed.message}.`);
   return { config: { privateKey, passphrase }, parsed };
@@ -78,10 +82,12 @@ async function readCertificate(
   key: ParsedKey,
 ): Promise<{ certified?: CertifiedKey; words?: string }> {
   const file = target.certificateFile ?? `${target.keyFile ?? ''}-cert.pub`;
-  const text = await readFile(file).then(decodeText, (error: NodeJS.ErrnoException) => error);
+  const text = await readFile(file)
+    .then(decodeText)
+    .catch((error: NodeJS.ErrnoException) => error);
   if (typeof text !== 'string') {
     const isUnwanted = text.code === 'ENOENT' && target.certificateFile === undefined;
-    return isUnwanted ? {} : { words: `not ${file}, which cannot be read (${text.code})` };
+    return isUnwanted ? {} : { words: `not ${file}, which cannot be read (${describeFileError(text)})` };
   }
   const certificate = parseCertificateFile(text);
   const signer = createSigner(key);
@@ -103,16 +109,16 @@ async function readCertificate(
 export async function findCertificate(keyFile: string, files: readonly string[]): Promise<string | undefined> {
   const key = ssh2.utils.parseKey(await readOrRefuse(keyFile));
   if (key instanceof Error) return undefined;
-  const certificates = (await Promise.all(files.map(readOrRefuse))).map((bytes) =>
-    parseCertificateFile(decodeText(bytes)),
-  );
+  const certificates = (await Promise.all(files.map(readOrRefuse))).map(parseCertificateFile);
   return files.find((_, index) => certificates[index]?.key.base64 === key.getPublicSSH().toString('base64'));
 }
 
-function readOrRefuse(file: string): Promise<Buffer> {
-  return readFile(file).catch((cause: unknown) => {
-    throw new Failure('ssh.auth', `${file} cannot be read: ${describeFileError(cause)}`, {}, { cause });
-  });
+function readOrRefuse(file: string): Promise<string> {
+  return readFile(file)
+    .then(decodeText)
+    .catch((cause: unknown) => {
+      throw new Failure('ssh.auth', `${file} cannot be read: ${describeFileError(cause)}`, {}, { cause });
+    });
 }
 
 function parseCertificateFile(text: string): Certificate | undefined {
@@ -120,21 +126,11 @@ function parseCertificateFile(text: string): Certificate | undefined {
 }
 
 /** Uses one descriptor for the check and the read, so that the file cannot be swapped in between. */
-async function readPrivateFile(file: string, target: SshTarget): Promise<Buffer> {
-  let handle;
-  try {
-    handle = await open(file, 'r');
-  } catch (error) {
-    throw refuse(target, `The key file ${file} cannot be read: ${String(error)}.`);
-  }
-  try {
-    const stat = await handle.stat();
-    if (isOpenToOthers(stat))
-      throw refuse(target, `The key file ${file} can be read by others: run \`chmod 600 ${toShellWord(file)}\`.`);
-    return await handle.readFile();
-  } finally {
-    await handle.close();
-  }
+async function readPrivateFile(file: string, target: SshTarget): Promise<string> {
+  await using handle = await open(file, 'r');
+  if (isOpenToOthers(await handle.stat()))
+    throw refuse(target, `The key file ${file} can be read by others: run \`chmod 600 ${toShellWord(file)}\`.`);
+  return decodeText(await handle.readFile());
 }
 
 function requireVariable(

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { Failure } from '../../workflows/contract/failure.ts';
+import { describeFileError } from '../inventory/file-error.ts';
 import type { SshTarget } from '../inventory/inventory.ts';
 import {
   findKnownHosts,
@@ -62,7 +63,7 @@ async function readKnownHosts(file: string, target: SshTarget): Promise<string> 
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     throw new Failure(
       'ssh.host-key',
-      `Cannot read the known_hosts file ${file}: ${String(error)}`,
+      `Cannot read the known_hosts file ${file}: ${describeFileError(error)}.`,
       { host: target.host },
       { cause: error },
     );

@@ -14,6 +14,7 @@ import { exec, openChannel } from '../../activities/ssh/exec.ts';
 import { findFreePort, makeKey, startTestSshd, type TestSshd, type TestSshdOptions } from '../support/sshd.ts';
 import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { NOT_UTF8 } from '../support/written-input.ts';
 
 async function startSshd(options?: TestSshdOptions): Promise<TestSshd> {
   const sshd = await startTestSshd(options);
@@ -146,6 +147,23 @@ test('key file: is refused if other users can read it', async () => {
     code: 'ssh.auth',
     message: expect.stringContaining('chmod 600') as string,
   });
+});
+
+test('a key file and a known_hosts file in UTF-16 are read only with a byte order mark', async () => {
+  const sshd = await startSshd();
+  const save = (name: string, text: string) => {
+    writeFileSync(join(sshd.folder, name), text, { encoding: 'utf16le', mode: 0o600 });
+    return join(sshd.folder, name);
+  };
+  const [key, known] = [readFileSync(sshd.keyFile, 'utf8'), `[127.0.0.1]:${sshd.port} ${sshd.hostKey}\n`];
+  const marked = { hostKeys: [], keyFile: save('k1', `\uFEFF${key}`), knownHostsFile: save('h1', `\uFEFF${known}`) };
+  const reach = (files = {}) => echo(openPool(), sshd.target({ ...marked, ...files }));
+  const message = expect.stringMatching(NOT_UTF8);
+  expect(await reach()).toBe('hello');
+  await expect(reach({ keyFile: save('k2', key) })).rejects.toMatchObject({ code: 'ssh.auth', message });
+  await expect(reach({ knownHostsFile: save('h2', known) })).rejects.toMatchObject({ code: 'ssh.host-key', message });
+  // An unreadable certificate leaves the plain key to be tried.
+  expect(await reach({ certificateFile: save('c', 'certificate') })).toBe('hello');
 });
 
 test('key file: the passphrase is read from a variable, which the error names if it is not set', async () => {

@@ -5,13 +5,21 @@ export const SAVINGS: [name: string, save: (text: string) => Buffer][] = [
   ['UTF-8', (text) => Buffer.from(text)],
   ['UTF-8 with a byte order mark', (text) => Buffer.from(`\uFEFF${text}`)],
   ['UTF-16 as PowerShell writes it', (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
-  ['UTF-16 without a mark', (text) => Buffer.from(text, 'utf16le')],
   ['UTF-16, big-endian', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
   ['lines that end in CR LF', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
   ['lines that end in CR', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
   ['no-break spaces behind colons', (text) => Buffer.from(text.replaceAll(': ', ':\u00a0'))],
   ['no-break spaces that indent', (text) => Buffer.from(text.replace(/^ +/gm, (all) => '\u00a0'.repeat(all.length)))],
 ];
+
+/** Encodings that are refused. UTF-16 of plain ASCII is also valid UTF-8. */
+export const REFUSED_SAVINGS: typeof SAVINGS = [
+  ['Windows-1252', (text) => Buffer.from(`# Jörg\n${text}`, 'latin1')],
+  ['UTF-16 without a mark', (text) => Buffer.from(text, 'utf16le')],
+  ['UTF-16 without a mark, big-endian', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-32', (text) => Buffer.from(Uint32Array.from(`\uFEFF${text}`, (one) => one.codePointAt(0)).buffer)],
+];
+export const NOT_UTF8 = /it is not in UTF-8\. .*Windows-1252.*UTF-16 without a byte order mark\. Save it as UTF-8/;
 
 /** A backups file with every field. */
 export const BACKUPS = {

@@ -68,6 +68,8 @@ test('webhook: the URL can come from a variable, or from a file that no other us
   writeFileSync(file, `${hook.url}?from=file\n`, { mode: 0o600 });
   await deliver(toWebhook({ urlEnv: 'HOOK' }), { HOOK: `${hook.url}?from=variable` });
   await deliver(toWebhook({ urlFile: file }));
+  writeFileSync(file, hook.url, 'utf16le');
+  expect((await failureOf(deliver(toWebhook({ urlFile: file })))).message).toContain('Save it as UTF-8');
   expect(hook.received.map(({ path }) => path)).toEqual(['/hook?from=variable', '/hook?from=file']);
   chmodSync(file, 0o644);
   expect((await failureOf(deliver(toWebhook({ urlFile: file })))).message).toContain('can be read by others');

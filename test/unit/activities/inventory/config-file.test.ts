@@ -7,7 +7,15 @@ import { stringify } from 'yaml';
 import { loadInventory, parseInventory } from '../../../../activities/inventory/load-inventory.ts';
 import { loadBackupsFile, parseBackupsFile } from '../../../../client/backup/schedules/backups-file.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { BACKUPS, changed, CLUSTERS, mistyped, SAVINGS } from '../../../support/written-input.ts';
+import {
+  BACKUPS,
+  changed,
+  CLUSTERS,
+  mistyped,
+  NOT_UTF8,
+  REFUSED_SAVINGS,
+  SAVINGS,
+} from '../../../support/written-input.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'thb-config-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -46,10 +54,9 @@ describe('a file that is saved with other encodings or stray characters', () => 
     expect(loadInventory(save(toBytes(stringify(CLUSTERS))))).toEqual(loadInventory(save(stringify(CLUSTERS))));
   });
 
-  test('a Windows-1252 character is refused with its line, unless it is in a comment', () => {
-    const inValue = Buffer.from(`# Jörg\n${SMALL}    owner: Jörg\n`, 'latin1');
-    expect(problemsOf(() => load(inValue))).toEqual([expect.stringMatching(/^f.yaml:8:13 .*UTF-8.*Windows-1252/)]);
-    expect(load(Buffer.from(`# Jörg\n${SMALL}`, 'latin1'))).toEqual(load(SMALL));
+  test.each(REFUSED_SAVINGS)('%s: is refused, with the way to save it', (_, toBytes) => {
+    expect(() => load(toBytes(SMALL))).toThrow(NOT_UTF8);
+    expect(() => loadInventory(save(toBytes(stringify(CLUSTERS))))).toThrow(NOT_UTF8);
   });
 
   test('a Markdown code fence is refused with a single problem', () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { readRequest } from '../../../../client/terminal/read-request.ts';
-import { mistyped, SAVINGS } from '../../../support/written-input.ts';
+import { mistyped, NOT_UTF8, REFUSED_SAVINGS, SAVINGS } from '../../../support/written-input.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'thb-request-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,6 +20,13 @@ function read(content: string | Buffer) {
 
 test.each(SAVINGS)('a request saved as %s is read like the plain one', async (_, toBytes) => {
   expect(await read(toBytes(TEXT))).toEqual(REQUEST);
+});
+
+test.each(REFUSED_SAVINGS)('a request saved as %s is refused, with the way to save it', async (_, toBytes) => {
+  await expect(read(toBytes(TEXT))).rejects.toMatchObject({
+    code: 'request.invalid',
+    message: expect.stringMatching(NOT_UTF8),
+  });
 });
 
 test('standard input is decoded like a file', () => {
@@ -39,7 +46,6 @@ test('a field that is given twice with the same value is accepted', async () => 
 });
 
 test.each([
-  [Buffer.from(TEXT, 'latin1'), /r.json:5:11 .*Windows-1252/],
   [TEXT.replace('"by"', '"set"'), /r.json:5:3 has "set" twice/],
   [TEXT.replace('"shop:*"', '"shop:*",'), /r.json:8:3 is not JSON: remove the comma before "]"/],
   [TEXT.replace('"old"', '“old”'), /r.json:2:14 is not JSON: text needs straight double quotes/],
