@@ -68,7 +68,8 @@ const OWN_SANDBOX: Record<string, string[]> = {
   'bulk-load': e2e('migrate/replicated-bulk-load'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),
-  installs: e2e('package/{demo,first-ten-minutes,pages,tutorial}'),
+  installs: e2e('package/{demo,first-ten-minutes,installed-migration,pages,tutorial}'),
+  upgrade: e2e('upgrade/*'),
   service: e2e('service/*'),
   sandbox: e2e(
     'sandbox/{hbase-cluster,install-temporal,only-replica,sandbox,temporal}',
