@@ -13,7 +13,7 @@ import { formatFailures, formatRound, formatStory, formatSummary, type Played } 
 import type { Stage } from './round.ts';
 import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
 
-const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.2.0] [--sums] [--files] [--no-shrink]`;
+const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.6.0] [--sums] [--files] [--no-shrink]`;
 
 const count = z.coerce.number().int().min(1);
 const optionsSchema = z.object({
