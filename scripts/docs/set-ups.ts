@@ -164,6 +164,17 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: 'Staging on S3 (MinIO)', files: shared('migrate/by-bucket') },
     { title: 'Staging on Azure (Azurite), on 2.6.1', files: azure('migrate/by-bucket') },
   ],
+  'Installs and upgrades': [
+    {
+      title: 'An install from Git, and one from a packed file, each migrate under a writer',
+      files: own('package/installed-migration'),
+    },
+    {
+      title:
+        'A migration, a replication, a redirect and an archive of 0.6.0 continue; `check` names a run that would not',
+      files: own('upgrade/open-runs'),
+    },
+  ],
   Faults: [
     { title: 'The worker is killed', files: shared('faults/killed-worker', 'faults/killed-backup') },
     {
