@@ -62,7 +62,8 @@ describe('with a maximum run age of two minutes', () => {
   test('a replication continues as new, including in both waits after a failover', async () => {
     const run = await startSteeredRun({ build, isStanding: true });
     await run.until(({ phase }) => phase === 'replicating');
-    await expectContinued(run);
+    // Without a blocker, it notices its age at its next round.
+    await expectContinued(run, AGE_MS + 600_000);
     // A repair cannot make up for every delete of this writer, and the failback would then need a copy.
     run.clients.stop();
     await run.clock.runFor(10_000);
