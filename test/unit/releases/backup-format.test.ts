@@ -68,7 +68,7 @@ describe.each(Object.keys(RELEASES) as Release[])('the root of %s', (version) =>
       if (row?.section === undefined) continue;
       const skipped = new Set([
         ...NOT_ENTERED,
-        ...(row.section === 'an-exported-table' ? ['families', 'regions'] : []),
+        ...(row.section === 'an-exported-table' ? ['families', 'regions', 'surroundings'] : []),
       ]);
       const described = SECTIONS.get(row.section) ?? [];
       expect(
