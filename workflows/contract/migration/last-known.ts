@@ -8,8 +8,6 @@ export const LAST_KNOWN = 'lastKnown';
 
 export interface LastKnown {
   formatVersion: 1;
-  /** The version of the workflow code. Absent in a run that still executes the code of release 0.2.0. */
-  flow?: 2;
   phase: MigrationPhase;
   since: string;
   asOf: string;

@@ -18,7 +18,6 @@ export function toLastKnown(status: MigrationStatus): LastKnown {
   const attempt = cutovers.at(-1);
   return {
     formatVersion: 1,
-    flow: 2,
     phase,
     since,
     asOf,
