@@ -1,4 +1,4 @@
-import type { NewTablesWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { KnownTables, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import type { ClusterName, TableName } from '../../../workflows/contract/names.ts';
 import { withoutStatistics } from '../../facts/phoenix.ts';
 import { resolveTables } from '../../facts/resolve-tables.ts';
@@ -13,15 +13,12 @@ const MAX_EVENTS = 50;
  * Reports new tables that match the request but are not replicated, so that no one first learns of them in an
  * emergency. A table counts as replicated if any peer ships it to the target, whoever has added that peer.
  */
-export async function watchNewTables(source: HBaseCluster, wanted: NewTablesWatch): Promise<WatchEvent[]> {
+export async function watchNewTables(source: HBaseCluster, wanted: KnownTables): Promise<WatchEvent[]> {
   const tables = await listUnshipped(source, wanted);
   return tables.slice(0, MAX_EVENTS).map((table) => toEvent(source.name, table));
 }
 
-async function listUnshipped(
-  source: HBaseCluster,
-  { patterns, known, clusterKey }: NewTablesWatch,
-): Promise<TableName[]> {
+async function listUnshipped(source: HBaseCluster, { patterns, known, clusterKey }: KnownTables): Promise<TableName[]> {
   const existing = await source.listTables();
   const { tables } = resolveTables(withoutStatistics(patterns), { existing, cluster: source.name });
   const later = tables.filter((table) => !known.includes(table));

@@ -2,7 +2,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { ClusterName, FamilyName, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import type { PlannedTable } from '../../../workflows/contract/migration/plan.ts';
-import type { NewTablesWatch, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import type { KnownTables, WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { getSchemaDigest, GROUP_ATTRIBUTE, withoutFamilies } from '../../hbase/schema-digest.ts';
 import { withSettings } from '../../hbase/table-settings.ts';
@@ -24,7 +24,7 @@ export interface SchemaWatch {
    * since the watch starts before the run sets the scope.
    */
   scoped: Set<TableName>;
-  newTables: NewTablesWatch;
+  newTables: KnownTables;
   readSide?(side: Side): Promise<HBaseCluster>;
   /** The schemas that the last check of each side found. */
   described: Partial<Record<Side, Descriptions>>;

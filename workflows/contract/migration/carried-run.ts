@@ -3,12 +3,12 @@ import type { PeerId, TableName } from '../names.ts';
 import type { CancelMigration, ChangeCopyLimits } from './messages.ts';
 import type { PendingMoves } from './moves.ts';
 import type { MigrationPlan } from './plan.ts';
-import type { SeenEvent } from './run-watch.ts';
+import type { PeerState, WatchMemory } from './run-state.ts';
 import type { MigrationStatus } from './status.ts';
 
 /**
- * What a migration or replication of release 0.2.0 passes to its next run at continue-as-new. Later releases pass a
- * `ContinuedRun` instead, but can still read this type.
+ * The stored input of a run that has left the flow of release 0.2.0. The run keeps this input until it next continues as
+ * new, with a `ContinuedRun`.
  */
 export interface CarriedRun {
   formatVersion: 1;
@@ -37,21 +37,4 @@ export interface CarriedRun {
   asked?: { moves: PendingMoves; requested: MigrationStatus['requested'] } | undefined;
   /** The alarms that each alert target has received. */
   told: [target: string, alarms: Alarm[]][];
-}
-
-/**
- * The state of a replication peer. `held`: not enabled yet. `halted`: disabled while the run changes the peer. A halted
- * peer must be enabled again before the cutover.
- */
-export type PeerState = 'held' | 'shipping' | 'halted';
-
-/** The unresolved events that the watch has reported, and the counters of writes without WAL. */
-export interface WatchMemory {
-  seen: SeenEvent[];
-  /** Each server's counter of writes without WAL, at the last complete check. */
-  unlogged?: Record<string, number>;
-  /**
-   * The counters as they were when all tables were last compared whole. If one has grown since, a new compare is due.
-   */
-  unloggedFrom?: Record<string, number>;
 }

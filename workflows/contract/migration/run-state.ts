@@ -2,7 +2,6 @@ import type { Alarm } from '../alerts.ts';
 import type { Columns } from '../columns.ts';
 import type { Blocker } from '../findings.ts';
 import type { PeerId, TableName } from '../names.ts';
-import type { PeerState, WatchMemory } from './carried-run.ts';
 import type { RehearsedPause } from './fencing.ts';
 import type { Approval, CancelMigration, ChangeCopyLimits } from './messages.ts';
 import type { PendingMoves } from './moves.ts';
@@ -136,3 +135,20 @@ export interface PendingRequests {
 
 /** For each alert target, the alarms that it has received, and that were not yet reported as resolved. */
 export type AlertedAlarms = [target: string, alarms: Alarm[]][];
+
+/**
+ * The state of a replication peer. `held`: not enabled yet. `halted`: disabled while the run changes the peer. A halted
+ * peer must be enabled again before the cutover.
+ */
+export type PeerState = 'held' | 'shipping' | 'halted';
+
+/** The unresolved events that the watch has reported, and the counters of writes without WAL. */
+export interface WatchMemory {
+  seen: SeenEvent[];
+  /** Each server's counter of writes without WAL, at the last complete check. */
+  unlogged?: Record<string, number>;
+  /**
+   * The counters as they were when all tables were last compared whole. If one has grown since, a new compare is due.
+   */
+  unloggedFrom?: Record<string, number>;
+}

@@ -42,7 +42,7 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
    * process on a gateway that enforces the limit) that still has another limit.
    */
   tunedDiskLimitPercent?: number | undefined;
-  newTables: NewTablesWatch;
+  newTables: KnownTables;
   /** Check everything once and return all new events, instead of watching continuously. */
   once?: boolean;
   /**
@@ -135,7 +135,7 @@ export interface WatchClustersInput extends Pick<
 }
 
 /** What the watch needs to detect new tables: a table is new if it matches `patterns`, and is not in `known`. */
-export interface NewTablesWatch {
+export interface KnownTables {
   patterns: string[];
   known: TableName[];
   /** The target's cluster key, `quorum:port:znode`. */
