@@ -10,6 +10,7 @@ import {
   TABLE_PATTERN,
   toCanonicalName,
 } from '../names.ts';
+import { createLocalTime } from './local-time.ts';
 
 /**
  * Schemas of the fields that several requests share. Each error message completes a sentence that begins with the
@@ -101,7 +102,7 @@ export function isTimezone(name: string): boolean {
   // Reject plain offsets: `Intl` accepts them, but they do not follow daylight saving time.
   if (!/^[A-Za-z]/.test(name)) return false;
   try {
-    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone !== '';
+    return createLocalTime(name)(0).timeZoneId !== '';
   } catch {
     return false;
   }
