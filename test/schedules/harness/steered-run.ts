@@ -10,7 +10,7 @@ export const TABLES = ['shop:orders', 'shop:items'];
 
 interface Steering extends Pick<
   ScheduleOptions,
-  'sabotage' | 'build' | 'adjust' | 'otherClusters' | 'prepare' | 'listScheduledSets'
+  'sabotage' | 'build' | 'adjust' | 'otherClusters' | 'prepare' | 'listScheduledSets' | 'limits'
 > {
   input?: Partial<MigrateTablesInput>;
   isStanding?: boolean;
@@ -52,7 +52,7 @@ export async function prepareSteeredRun({ input, isStanding, traits, sabotage, .
     },
   });
   const adjust = (drawn: Scenario) => more.adjust?.(steer(drawn)) ?? steer(drawn);
-  const schedule = await setUp({ ...more, seed: 1, adjust, sabotage, verbose: true, limits: suggestAfter(4_000) });
+  const schedule = await setUp({ limits: suggestAfter(4_000), ...more, seed: 1, adjust, sabotage, verbose: true });
   const { clock, simulator, world, workers, log } = schedule;
   onTestFinished(() => clock.stop());
   const handle = () => simulator.handle('migrate');
