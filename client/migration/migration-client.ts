@@ -100,10 +100,10 @@ export class MigrationClient extends ClusterClient {
    * Rejects if the migration fails or is cancelled.
    */
   waitForMigration(workflowId: string): Promise<MigrationReport> {
-    return this.handle(workflowId).result() as Promise<MigrationReport>;
+    return this.readResult(this.handle(workflowId));
   }
 
-  /** Returns the current status, even if the migration has ended. Needs a worker. */
+  /** Returns the current status. It needs a worker only while the migration is open. */
   readStatus(workflowId: string): Promise<MigrationStatus> {
     return this.queryStatus(workflowId);
   }

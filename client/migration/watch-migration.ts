@@ -1,7 +1,6 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
-import { MigrationClient } from './migration-client.ts';
 import { progressOf } from '../temporal/read-pending.ts';
 import { readStatus } from '../temporal/read-status.ts';
 import { drawStatus, formatStatus } from '../render/migration/migration-status.ts';
@@ -79,14 +78,15 @@ export async function readAnyView(watch: AskedRun): Promise<MigrationView> {
     return await readView(watch);
   } catch (error) {
     // If the query failed because Temporal itself is unreachable, this call fails too, and reports that.
-    return readUnattendedMigration(connected.client, { workflowId, nowMs: context.nowMs(), error });
+    const view = await readUnattendedMigration(connected.client, { workflowId, nowMs: context.nowMs(), error });
+    // A run that has ended meanwhile needs no worker any more.
+    return isOpen(view.workflow) ? view : readView(watch);
   }
 }
 
 async function readView({ connected, workflowId, context }: AskedRun): Promise<AttendedMigration> {
   const { client } = connected;
-  const ask = () => new MigrationClient({ client }).readStatus(workflowId);
-  const { status, pending, workflow } = await readStatus(client, { workflowId, ask });
+  const { status, pending, workflow } = await readStatus<MigrationStatus>(client, workflowId);
   const children = await readChildStatuses(client, pending);
   const view = { pending, progress: progressOf(pending), nowMs: context.nowMs() };
   const tables = joinTables(status.tables, { ...view, children });
@@ -99,7 +99,8 @@ export function formatView(view: MigrationView): string[] {
   if (!isCutOff(view.workflow)) return formatStatus(view);
   // The workflow was terminated or timed out, so omit its blockers and their commands, which no longer apply.
   const { workflowId, phase, source, target, runId } = view.status;
-  const last = `its last phase was ${phase}: ${source} → ${target}${runId === undefined ? '' : `, run ${runId}`}`;
+  const move = `${source} → ${target}${runId === undefined ? '' : `, run ${runId}`}`;
+  const last = phase === 'failed' ? move : `its last phase was ${phase}: ${move}`;
   return formatEnd({ workflowId, workflow: view.workflow }, [last]);
 }
 

@@ -1,12 +1,10 @@
 import type { OperationStatus } from '../../workflows/contract/operation-status.ts';
 import { formatSome } from '../../workflows/contract/quantities.ts';
-import { STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
 import { isAttended, readAnyView } from '../migration/watch-migration.ts';
 import type { ListedRun } from '../runs/list-runs.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { readStatus } from '../temporal/read-status.ts';
 import { toStuckFailure } from '../temporal/read-unattended.ts';
-import { queryWorkflow } from '../temporal/read-workflow.ts';
 import { isMove, type RunAnswer } from './overview.ts';
 
 const MAX_TABLES = 3;
@@ -19,14 +17,8 @@ export async function askRun(connected: ConnectedClient, run: ListedRun): Promis
     if (isAttended(view)) return { of: 'migration', view };
     return { of: 'no-one', why: toStuckFailure(view)?.message ?? 'no worker answers' };
   }
-  const { client } = connected;
-  const ask = () =>
-    queryWorkflow<{ phase: string } & Partial<Pick<OperationStatus, 'blockers' | 'cluster' | 'tables'>>>(
-      client,
-      workflowId,
-      STATUS_QUERY,
-    );
-  const { status, pending } = await readStatus(client, { workflowId, ask });
+  type Status = { phase: string } & Partial<Pick<OperationStatus, 'blockers' | 'cluster' | 'tables'>>;
+  const { status, pending } = await readStatus<Status>(connected.client, workflowId);
   const tables = formatSome(
     (status.tables ?? []).map(({ table }) => table),
     MAX_TABLES,

@@ -3,7 +3,6 @@ import { formatSince } from '../../workflows/contract/quantities.ts';
 import type { UnattendedRun } from '../temporal/read-unattended.ts';
 import { formatLastFailure, formatTrying } from './pending.ts';
 import { toWorkerCommand } from '../temporal/silence.ts';
-import { isOpen } from '../temporal/workflow-states.ts';
 
 /** An idle worker polls at least once a minute. If the last poll is older than this, no worker is polling. */
 const POLL_LASTS_MS = 70_000;
@@ -14,7 +13,6 @@ const POLL_LASTS_MS = 70_000;
  */
 export function formatUnattended(view: UnattendedRun, known: readonly string[] = []): string[] {
   const { workflowId, workflow, taskQueue, pending, stuck, nowMs } = view;
-  if (!isOpen(workflow)) return formatEnd(view, known);
   return [
     `${workflowId}: ${formatWhy(view)}; Temporal shows it as ${workflow}`,
     ...known.map((line) => `  ${line}`),

@@ -50,6 +50,9 @@ async function replayAll(client: Client, workflowIds: readonly string[], output:
   using replayer = startReplayer();
   const replayed: (Replayed | undefined)[] = [];
   for (const workflowId of workflowIds) replayed.push(await replayRun(client, replayer, workflowId));
+  // All replays together can take minutes, so a run that has failed may have ended or continued as new since.
+  for (const [index, run] of replayed.entries())
+    if (run?.verdict === 'fails') replayed[index] = await replayRun(client, replayer, run.workflowId);
   return replayed.filter((run) => run !== undefined);
 }
 

@@ -1,7 +1,7 @@
 import type { Client, WorkflowHandle } from '@temporalio/client';
 import type { CompareReport, CompareStatus } from '../../workflows/contract/comparing/compare-tables.ts';
 import type { CompareTablesInput } from '../../workflows/contract/requests/compare-tables.ts';
-import { DEFAULT_TASK_QUEUE, STATUS_QUERY } from '../../workflows/contract/workflow-types.ts';
+import { DEFAULT_TASK_QUEUE } from '../../workflows/contract/workflow-types.ts';
 import type { CleanReport } from '../../workflows/contract/notes.ts';
 import type { CleanRunInput } from '../../workflows/contract/requests/short-requests.ts';
 import type { ClusterReport } from '../../workflows/contract/findings.ts';
@@ -9,7 +9,6 @@ import type { RunOverview } from '../../workflows/contract/both/run-overview.ts'
 import type { StartedType } from '../../workflows/contract/run-labels.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { newId } from '../temporal/new-id.ts';
-import { queryWorkflow } from '../temporal/read-workflow.ts';
 import { startRun } from '../temporal/start-run.ts';
 import type { Output } from '../terminal/output.ts';
 
@@ -91,10 +90,10 @@ export class ClusterClient {
 
   /** Resolves with the report, which lists the tables that differ. Rejects only if nothing could be compared. */
   waitForCompare(workflowId: string): Promise<CompareReport> {
-    return this.handle(workflowId).result() as Promise<CompareReport>;
+    return this.readResult(this.handle(workflowId));
   }
 
-  /** Returns the progress of a compare. Needs a worker. */
+  /** Returns the progress of a compare. Needs a worker while the compare runs. */
   readCompare(workflowId: string): Promise<CompareStatus> {
     return this.queryStatus(workflowId);
   }
@@ -103,15 +102,22 @@ export class ClusterClient {
     return this.client.workflow.getHandle(workflowId);
   }
 
-  protected queryStatus<Status>(workflowId: string): Promise<Status> {
-    return queryWorkflow(this.client, workflowId, STATUS_QUERY);
+  // These two import on demand, since `--help` loads this file and must not load the SDK.
+  protected async queryStatus<Status>(workflowId: string): Promise<Status> {
+    const { readStatusAlone } = await import('../temporal/read-status.ts');
+    return readStatusAlone(this.client, workflowId);
+  }
+
+  protected async readResult<Result>(handle: Pick<WorkflowHandle, 'result'>): Promise<Result> {
+    const { readResult } = await import('../temporal/read-result.ts');
+    return readResult(handle);
   }
 
   /** Runs a short workflow, and resolves with its result. */
   protected async execute<Result>(type: StartedType, prefix: string, input: unknown): Promise<Result> {
     const workflowId = `${prefix}-${newId()}`;
     const handle = await startRun(this.client, type, { taskQueue: this.taskQueue, workflowId, input });
-    const result = handle.result() as Promise<Result>;
+    const result = this.readResult<Result>(handle);
     // Wait for both before throwing, since the caller closes the connection after an error.
     const [answer, beside] = await Promise.allSettled([result, this.#beside?.({ workflowId, result })]);
     if (answer.status === 'rejected') throw answer.reason;

@@ -4,15 +4,13 @@ import type { Picture } from '../render/picture.ts';
 import type { ConnectedClient } from '../temporal/connect.ts';
 import { requireReplayable, type UnattendedRun } from '../temporal/read-unattended.ts';
 import { toReportedFailure } from '../temporal/reported-failure.ts';
-import { isCutOff, isOpen } from '../temporal/workflow-states.ts';
+import { isOpen } from '../temporal/workflow-states.ts';
 import type { AppContext } from '../terminal/context.ts';
 import type { Output } from '../terminal/output.ts';
 import { ENDED } from '../../workflows/contract/run.ts';
 
 const POLL_MS = 1_000;
 const MAX_MISSES = 12;
-/** The maximum number of queries for an ended run's result. Each waits ten seconds for a busy worker. */
-const MAX_RESULT_QUERIES = 6;
 
 export interface WatchedRun {
   connected: ConnectedClient;
@@ -83,7 +81,7 @@ async function paintUntilEnd<Attended extends AttendedRun, Unattended extends Un
       // Derive a new abort signal for each poll. The SDK's client never removes its listeners, so they would pile up on
       // `interrupted`.
       const signal = AbortSignal.any([interrupted]);
-      const read = () => readLastStatus(watch, () => readWithRetries(watch, () => following.read()));
+      const read = () => readWithRetries(watch, () => following.read());
       const view = await watch.connected.client.withAbortSignal(signal, read);
       if (!isAttended(view)) requireReplayable(view);
       const isThere = (await following.until?.(view)) === true;
@@ -95,25 +93,6 @@ async function paintUntilEnd<Attended extends AttendedRun, Unattended extends Un
     }
   }
   return undefined;
-}
-
-/**
- * Reads the final status of a run that has ended. Only a worker can report how the run ended and what it kept. So the
- * query is retried while a worker polls the task queue, but is too busy to answer.
- */
-async function readLastStatus<View extends AttendedRun | UnattendedRun>(
-  { workflowId, output }: WatchedRun,
-  read: () => Promise<View>,
-): Promise<View> {
-  for (let queries = 1; ; queries += 1) {
-    const view = await read();
-    if (!lacksResult(view) || view.polledAt === undefined || queries === MAX_RESULT_QUERIES) return view;
-    if (queries === 1) output.note(`${workflowId} has ended; waiting for a worker to answer with its result`);
-  }
-}
-
-function lacksResult(view: AttendedRun | UnattendedRun): view is UnattendedRun {
-  return !isAttended(view) && !isOpen(view.workflow) && !isCutOff(view.workflow);
 }
 
 /** Retries a poll that a busy server does not answer. Only repeated failures stop the command. */
@@ -147,11 +126,7 @@ function createDrawing<Attended extends AttendedRun, Unattended extends Unattend
       // The workflow has ended, but no status with a final phase is available. Omit the last status that was seen,
       // since its running steps and its advice no longer apply.
       const line = `${workflowId}: has ended; Temporal shows it as ${view.workflow}`;
-      const again = following.comeBack === undefined ? '' : ` See it when a worker runs: ${following.comeBack}`;
-      const missing = lacksResult(view)
-        ? [`  No worker answers with its result, which names what it has kept.${again}`]
-        : [];
-      return { full: [line, ...missing], line, state: line, notes: last.notes };
+      return { full: [line], line, state: line, notes: last.notes };
     }
     if (picture !== undefined) return picture;
     const { full, line } = following.drawUnattended(view as Unattended);

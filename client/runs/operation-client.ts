@@ -112,10 +112,10 @@ export class OperationClient<
   waitForOperation(workflowId: string): Promise<unknown>;
   waitForOperation(operation: StartedOperation | string): Promise<unknown> {
     const workflowId = typeof operation === 'string' ? operation : operation.workflowId;
-    return this.handle(workflowId).result();
+    return this.readResult(this.handle(workflowId));
   }
 
-  /** Returns the current status, even if the operation has ended. Needs a worker. */
+  /** Returns the current status. It needs a worker only while the operation is open. */
   readOperation(workflowId: string): Promise<OperationStatus> {
     return this.queryStatus(workflowId);
   }

@@ -4,6 +4,7 @@ import { formatColumns } from '../render/columns.ts';
 import { renderHtmlReport } from '../render/html-report.ts';
 import type { Figure } from '../render/html.ts';
 import { describeRun, listMoves, type RunStatus, toSections } from '../render/report/run-sections.ts';
+import type { Rebuilt } from '../temporal/rebuild-status.ts';
 import { isCutOff } from '../temporal/workflow-states.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { readReport } from './read-report.ts';
@@ -27,14 +28,14 @@ export async function showReport(call: CommandCall<{ html?: string }>): Promise<
   return 0;
 }
 
-function toFigures(run: RunStatus & { workflow: string }): Figure[] {
+function toFigures(run: RunStatus & Rebuilt & { workflow: string }): Figure[] {
   const { workflow, phase, tables } = run;
   const state = isCutOff(workflow) ? workflow : phase;
   const pausesMs = listMoves(run).flatMap(({ cutovers }) => cutovers.flatMap(({ writePauseMs }) => writePauseMs ?? []));
   const leaks = 'leaks' in run ? run.leaks : undefined;
   return [
     { label: 'state', value: state, good: !isCutOff(workflow) && run.failure === undefined },
-    { label: 'tables', value: String(tables.length), good: true },
+    ...(run.isRebuilt && tables.length === 0 ? [] : [{ label: 'tables', value: String(tables.length), good: true }]),
     ...(pausesMs.length === 0
       ? []
       : [{ label: 'longest write pause', value: formatDuration(Math.max(...pausesMs)), good: true }]),
@@ -44,7 +45,9 @@ function toFigures(run: RunStatus & { workflow: string }): Figure[] {
 
 function formatReport(run: RunStatus, figures: Figure[]): string[] {
   const phases = Object.entries(run.durationsMs).map(([phase, durationMs]) => [phase, formatDuration(durationMs)]);
-  const sections = [{ title: 'Phases', head: [], rows: phases }, ...toSections(run)];
+  const sections = [{ title: 'Phases', head: [], rows: phases }, ...toSections(run)].filter(
+    ({ rows }) => rows.length > 0,
+  );
   return [
     `${run.workflowId}: ${describeRun(run)}`,
     ...formatIndented(figures.map(({ label, value }) => [label, value])),

@@ -6,7 +6,10 @@ import type { Picture } from '../render/picture.ts';
 import { formatRootReport } from '../render/root-copy.ts';
 import { formatCopyReport } from '../render/table-copy.ts';
 import { formatUnattended } from '../render/unattended.ts';
-import { isCutOff } from '../temporal/workflow-states.ts';
+import { describeRun } from '../temporal/read-pending.ts';
+import { readResult } from '../temporal/read-result.ts';
+import type { StatusReading } from '../temporal/read-status.ts';
+import { isCutOff, toPlainPhase } from '../temporal/workflow-states.ts';
 import { toClientOptions } from './cluster-client.ts';
 import { isAttended, type WatchedRun } from './follow-run.ts';
 import { followStatus, readRunView, type RunView } from './follow-status.ts';
@@ -14,25 +17,14 @@ import { OperationClient } from './operation-client.ts';
 import { type RunFamily, toFollowCommand } from './run-family.ts';
 import { watchOperation } from './watch-operation.ts';
 
-/** Maps Temporal's execution status to a phase. */
-const PLAIN_PHASES: Partial<Record<string, string>> = {
-  COMPLETED: 'done',
-  CANCELLED: 'cancelled',
-  FAILED: 'failed',
-  TERMINATED: 'failed',
-  TIMED_OUT: 'failed',
-};
-
 /** Implements `status` for a compare or an operation, and returns the exit code. */
 export async function showRun(
   watch: WatchedRun,
   { family, isWatched }: { family: RunFamily; isWatched: boolean },
 ): Promise<number> {
-  const { connected, workflowId, output } = watch;
-  const client = new OperationClient(toClientOptions(connected, output));
-  if (family === 'compare')
-    return isWatched ? watchCompare(watch) : showOnce(watch, () => client.readCompare(workflowId), drawCompare);
-  if (!isWatched) return showOnce(watch, () => client.readOperation(workflowId), drawOperation);
+  const { output } = watch;
+  if (family === 'compare') return isWatched ? watchCompare(watch) : showOnce(watch, drawCompare);
+  if (!isWatched) return showOnce(watch, drawOperation);
   const report = await watchOperation(watch);
   output.document(report);
   if (family === 'copy') for (const line of formatCopyReport(report as TableCopyReport)) output.line(line);
@@ -45,7 +37,6 @@ export async function watchCompare(watch: WatchedRun): Promise<number> {
   const { connected, workflowId, output } = watch;
   const client = new OperationClient(toClientOptions(connected, output));
   await followStatus(watch, {
-    ask: () => client.readCompare(workflowId),
     draw: drawCompare,
     comeBack: toFollowCommand(workflowId),
   });
@@ -61,28 +52,28 @@ export async function showPlainRun(
   { type, isWatched }: { type: string; isWatched: boolean },
 ): Promise<number> {
   const { connected, workflowId, output } = watch;
-  const handle = connected.client.workflow.getHandle(workflowId);
-  const ask = async (): Promise<{ workflowId: string; phase: string }> => {
-    const { name } = (await handle.describe()).status;
-    return { workflowId, phase: PLAIN_PHASES[name] ?? 'working' };
+  const read = async (): Promise<StatusReading<{ workflowId: string; phase: string }>> => {
+    const { described, pending } = await describeRun(connected.client, workflowId);
+    const workflow = described.status.name;
+    return { status: { workflowId, phase: toPlainPhase(workflow) }, pending, workflow };
   };
   const draw = ({ status, now }: RunView<{ phase: string }>): Picture => {
     const line = `${workflowId} (${type}): ${status.phase}`;
     return { full: [line, ...now.map((work) => `  ${work}`)], line, state: line, notes: [] };
   };
-  if (!isWatched) return showOnce(watch, ask, draw);
-  await followStatus(watch, { ask, draw, comeBack: toFollowCommand(workflowId) });
-  output.document(await handle.result());
+  if (!isWatched) return showOnce(watch, draw, read);
+  await followStatus(watch, { read, draw, comeBack: toFollowCommand(workflowId) });
+  output.document(await readResult(connected.client.workflow.getHandle(workflowId)));
   return 0;
 }
 
 async function showOnce<Status extends { phase: string }>(
   watch: WatchedRun,
-  ask: () => Promise<Status>,
   draw: (view: RunView<Status>) => Picture,
+  read?: () => Promise<StatusReading<Status>>,
 ): Promise<number> {
   const { output } = watch;
-  const view = await readRunView(watch, ask);
+  const view = await readRunView(watch, read);
   if (!isAttended(view)) {
     output.document(view);
     for (const line of formatUnattended(view)) output.line(line);

@@ -9,7 +9,6 @@ export async function watchOperation(watch: WatchedRun): Promise<unknown> {
   const { connected, workflowId } = watch;
   const client = new OperationClient({ client: connected.client });
   await followStatus(watch, {
-    ask: () => client.readOperation(workflowId),
     draw: drawOperation,
     comeBack: toFollowCommand(workflowId),
   });

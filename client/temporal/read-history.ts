@@ -13,11 +13,11 @@ export async function readEvents(client: Client, workflowId: string, runId?: str
   return (await retryRead({ what: `the history of ${workflowId}` }, fetch)).events ?? [];
 }
 
-/** Returns the result of the last completed step whose name matches. */
+/** Returns the result of a completed step whose name matches: the first (`at` 0) or the last (-1). */
 export async function readStepResult<Result>(
   client: Client,
   events: readonly HistoryEvent[],
-  name: RegExp,
+  { name, at }: { name: RegExp; at: 0 | -1 },
 ): Promise<Result | undefined> {
   const scheduledIds = new Set(
     events.flatMap(({ eventId, activityTaskScheduledEventAttributes: step }) =>
@@ -26,7 +26,8 @@ export async function readStepResult<Result>(
   );
   const completed = events
     .map((event) => event.activityTaskCompletedEventAttributes)
-    .findLast((step) => scheduledIds.has(String(step?.scheduledEventId)));
+    .filter((step) => scheduledIds.has(String(step?.scheduledEventId)))
+    .at(at);
   return readFirst<Result>(client.options.loadedDataConverter, completed?.result ?? {});
 }
 

@@ -1,6 +1,7 @@
-import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import type { Payload } from '@temporalio/common';
 import type { Replayer } from '../../worker/start-replayer.ts';
+import { toStatus } from './grpc-status.ts';
 import { type HistoryEvent, readEvents } from './read-history.ts';
 import { toReportedFailure } from './reported-failure.ts';
 
@@ -13,6 +14,9 @@ export interface Replayed {
   /** What to do about an unknown verdict, if the cause has a known fix. */
   hint?: string | undefined;
 }
+
+/** The gRPC status for a workflow that Temporal has deleted. */
+const NOT_FOUND = 5;
 
 /** A codec server gets this many payloads in one request. The SDK's replay would send one request for each. */
 const DECODED_AT_ONCE = 100;
@@ -32,7 +36,7 @@ export async function replayRun(client: Client, replayer: Replayer, workflowId: 
     const { failure } = await replayer.replay({ workflowId, history: { events } });
     return { workflowId, parentId, verdict: failure === undefined ? 'continues' : 'fails', cause: toCause(failure) };
   } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return undefined;
+    if (toStatus(error).code === NOT_FOUND) return undefined;
     const { code, message, hint } = toReportedFailure(error);
     const why = code === 'internal' ? { cause: String(error) } : { cause: message, hint };
     return { workflowId, parentId, verdict: 'unknown', ...why };

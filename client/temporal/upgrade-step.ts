@@ -43,7 +43,7 @@ export async function readUpgradeStep(client: Client, workflowId: string): Promi
   if (isReplication)
     return step(`${ON_LAST_RELEASE}. Once its tables are compared, it continues as new within ten minutes.`);
   // Any change of the cutover makes it continue as new, also one to the value that it already has.
-  const plan = await readStepResult<MigrationPlan>(client, events, /^planMigration$/);
+  const plan = await readStepResult<MigrationPlan>(client, events, { name: /^planMigration$/, at: 0 });
   const pause = plan === undefined ? '<its limit>' : `${plan.request.cutover.maxWritePauseMs / 1_000}s`;
   const tune = `\`temporal-hbase tune ${id} --max-write-pause ${pause}\``;
   return step(`${ON_LAST_RELEASE}. Once its tables are compared, run ${tune}. It keeps its copy and its settings.`);

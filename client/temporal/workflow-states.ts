@@ -10,3 +10,10 @@ export function isOpen(workflow: string): boolean {
 export function isCutOff(workflow: string): boolean {
   return workflow === 'TERMINATED' || workflow === 'TIMED_OUT';
 }
+
+/** Returns the phase of a run of which only Temporal's execution status is known. */
+export function toPlainPhase(workflow: string): 'working' | 'done' | 'cancelled' | 'failed' {
+  if (isOpen(workflow)) return 'working';
+  if (workflow === 'COMPLETED') return 'done';
+  return workflow === 'CANCELLED' ? 'cancelled' : 'failed';
+}

@@ -2,11 +2,19 @@ import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeRun } from '../../client/temporal/read-pending.ts';
+import { replayRun } from '../../client/temporal/replay-run.ts';
+import { startReplayer } from '../../worker/start-replayer.ts';
 import { formatShortTime } from '../../workflows/contract/quantities.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { ACCEPTED, requestFor } from './model-environment.ts';
 import { createReleaseSite, startAtGate, TABLE } from './release-site.ts';
-import { approve, startWorkflowEnvironment, until, type WorkflowEnvironment } from './workflow-environment.ts';
+import {
+  approve,
+  readFailure,
+  startWorkflowEnvironment,
+  until,
+  type WorkflowEnvironment,
+} from './workflow-environment.ts';
 
 /** What today's `check` says about runs that the workers of the releases have left open. */
 
@@ -154,3 +162,19 @@ test('without a worker the verdict is shown, and the exit code says whether ever
   });
   await old.untilListed(1);
 }, 300_000);
+
+test('an undo of 0.3.0 that is held gets no date, and passes once it has ended on 0.6.0', async (context) => {
+  const site = await createReleaseSite(env, context);
+  const { handle, id } = await startAtGate(site, '0.3.0');
+  const whileHeld = async () => {
+    await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
+    await until(handle, ({ phase }) => phase === 'undoing');
+    await site.untilListed(1);
+    expect(await check(site)).toMatchObject(toNamed(id, '0.3.0', '(commit 2535565a) until it has ended.'));
+  };
+  await site.withWorker('0.3.0', whileHeld, { lacks: 'settleNotes' });
+  expect((await site.withWorker('0.6.0', () => readFailure(handle))).type).toBe('cancelled');
+  // Temporal's list may still have a run that has ended, or that it has deleted.
+  using replayer = startReplayer();
+  for (const gone of [id, 'deleted']) expect(await replayRun(env.temporal.client, replayer, gone)).toBeUndefined();
+});

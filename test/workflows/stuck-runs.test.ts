@@ -102,7 +102,7 @@ describe.concurrent('a run of 0.1.0', () => {
     });
     await site.withWorker('today', async () => {
       const shown = await site.cli(['status', finished, '--watch']);
-      expect(shown).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('COMPLETED') });
+      expect(shown).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(`${finished}: done`) });
       expect((await site.cli(['status', finished, '--watch', '--json'])).document()).toMatchObject({ backupId });
       await expectStuck(site, [['status', open.workflowId, '--watch']]);
       await open.terminate();

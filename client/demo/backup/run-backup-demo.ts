@@ -169,7 +169,7 @@ async function undo(
   const { workflowId } = started;
   output.note(toUiLink(connected.target, workflowId));
   const watch = { connected, workflowId, context, output };
-  await followStatus(watch, { ask: () => story.backups.readOperation(workflowId), draw: drawOperation, isQuiet: true });
+  await followStatus(watch, { draw: drawOperation, isQuiet: true });
   const restored = await story.backups.waitForOperation(started);
   const [table] = restored.tables;
   const { wals = 0, edits = 0 } = restored.replayed ?? {};

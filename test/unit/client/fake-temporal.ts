@@ -65,7 +65,13 @@ export function connectFake({
     describe: async () => {
       const name = getState(workflowId);
       if (name instanceof Error) throw name;
-      return { type: types[workflowId], taskQueue: 'hbase', status: { name }, raw: described[workflowId] ?? {} };
+      return {
+        workflowId,
+        type: types[workflowId],
+        taskQueue: 'hbase',
+        status: { name },
+        raw: described[workflowId] ?? {},
+      };
     },
   });
   const client = {

@@ -72,27 +72,6 @@ test.concurrent.each([
   expect(log.split('\n').slice(-3)).toEqual([expect.stringMatching(/^w: done .* ago$/), secondLine, '']);
 });
 
-test('the result is requested again if the run has ended while its worker is busy', async () => {
-  const residues = [{ cluster: 'old', what: 'a snapshot', command: 'temporal-hbase clean r1' }];
-  const answers = {
-    status: inTurn<unknown>(NO_ANSWER, NO_ANSWER, { ...restore, phase: 'done', notices: [], residues }),
-  };
-  const { stdout, exitCode } = await runWith(['status', 'restore', '--watch'], {
-    types,
-    answers,
-    getState: () => 'COMPLETED',
-  });
-  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('kept on old: a snapshot')]);
-  expect(stdout).not.toContain('Temporal shows it as');
-});
-
-test('if a run has ended and there is no worker, the command says how to get the result later', async () => {
-  const fake = { types, answers: { status: NO_ANSWER }, getState: () => 'COMPLETED', hasWorker: false };
-  const { stdout, sent } = await runWith(['status', 'backup', '--watch'], fake);
-  expect(stdout).toMatch(/No worker answers with its result.*: temporal-hbase status backup --watch\n/);
-  expect(sent).toHaveLength(1);
-});
-
 test.concurrent.each([[[]], [['--wait']]])('cutover %j: reports that no worker answers', async (flags) => {
   const looks = inTurn<unknown>(status({ phase: 'replicating' }), NO_ANSWER, status({ phase: 'awaiting-approval' }));
   const answers = { status: looks, startCutover: 'asked' };
