@@ -24,7 +24,8 @@ const recorded = new Set(listFolder(folder).map(toStoryName));
 const chosen = STORIES.filter(({ name }) => !recorded.has(name) && prefixes.some((prefix) => name.startsWith(prefix)));
 if (chosen.length === 0) throw new Error(`${folder} has these histories already, and none is ever replaced.`);
 
-const needsShortHistories = (name: string): boolean => /^replicateTables|-continued/.test(name) && !name.includes('-moved-');
+const needsShortHistories = (name: string): boolean =>
+  /^replicateTables|-continued/.test(name) && !name.includes('-moved-');
 
 const environments = new Map<boolean, ModelEnvironment>();
 beforeAll(async () => {

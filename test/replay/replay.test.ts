@@ -35,9 +35,7 @@ function toDamaged(damage) {
 
 /** A user may add an interceptor while runs are open. Its `await` must not change the order of their commands. */
 const INTERCEPTOR = fileURLToPath(new URL('waiting-interceptor.ts', import.meta.url));
-const MIGRATIONS = [...histories.keys()].filter((file) =>
-  /\/(migrate|replicate|bootstrap)Table/.test(file),
-);
+const MIGRATIONS = [...histories.keys()].filter((file) => /\/(migrate|replicate|bootstrap)Table/.test(file));
 
 const results = new Map<string, string>();
 const patchSides = new Set<string>();
@@ -133,9 +131,14 @@ describe('the recorded histories', () => {
     const source = readFileSync(join(WORKFLOWS, 'flow/retired-patches.ts'), 'utf8');
     const retired = [...source.matchAll(/^ {2}'([\w-]+)': /gm)].map(([, id]) => id);
     expect(retired).toContain('migration-2');
-    const markers = events.flatMap((event) => event.markerRecordedEventAttributes?.details['patch-data'].payloads ?? []);
+    const markers = events.flatMap(
+      (event) => event.markerRecordedEventAttributes?.details['patch-data'].payloads ?? [],
+    );
     const recorded = new Set(markers.map(({ data }) => JSON.parse(atob(data)).id));
-    expect(retired.filter((id) => !recorded.has(id)), RECORD_IT).toEqual([]);
+    expect(
+      retired.filter((id) => !recorded.has(id)),
+      RECORD_IT,
+    ).toEqual([]);
   });
 });
 

@@ -83,18 +83,15 @@ describe('grants and quotas that the run carries', () => {
     await expectCarried(run);
   });
 
-  test.each(CONTINUED_RELEASES)(
-    'arrive in a run that %s began',
-    async (release) => {
-      const { from, to } = await getBuilds(release);
-      const run = await atGate({ build: from });
-      changeSource(run);
-      run.workers.upgrade(to, 100);
-      await run.clock.runFor(5_000);
-      await run.approve();
-      await expectCarried(run);
-    },
-  );
+  test.each(CONTINUED_RELEASES)('arrive in a run that %s began', async (release) => {
+    const { from, to } = await getBuilds(release);
+    const run = await atGate({ build: from });
+    changeSource(run);
+    run.workers.upgrade(to, 100);
+    await run.clock.runFor(5_000);
+    await run.approve();
+    await expectCarried(run);
+  });
 
   test('arrive although an attempt dies between a revocation and a grant', async () => {
     const run = await atGate();

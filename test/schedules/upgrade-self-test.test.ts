@@ -20,7 +20,11 @@ const PLANTS = [
     stories: WAITING_MIGRATIONS,
   },
   // Only a migration whose gate stays shut comes this far.
-  { place: 'the wait at a closed gate', after: /await run\.background\.stop\('warm-guard'\);(?=\n\s*await waitAndRenew)/, stories: WAITING_MIGRATIONS },
+  {
+    place: 'the wait at a closed gate',
+    after: /await run\.background\.stop\('warm-guard'\);(?=\n\s*await waitAndRenew)/,
+    stories: WAITING_MIGRATIONS,
+  },
   { place: 'an expiry that frees the root', after: /markPatch\('expiry-frees-root'\);$/, stories: EXPIRIES },
   { place: 'a rollback', after: /async function rollBack\(.*\{$/, stories: WAYS_BACK },
   { place: 'a failover', after: /async function secureOldSource\(.*\{$/, stories: FAILOVERS },

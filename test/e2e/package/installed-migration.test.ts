@@ -1,11 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  loadTables,
-  startSandbox,
-  type StartedSandbox,
-  startWriter,
-  WRITER_FAMILIES,
-} from '../../../sandbox/index.ts';
+import { loadTables, startSandbox, type StartedSandbox, startWriter, WRITER_FAMILIES } from '../../../sandbox/index.ts';
 import { COMMAND } from '../../package/expect-usable.ts';
 import { createForeignProject } from '../../package/foreign-project.ts';
 import { ACCEPTED } from '../support.ts';

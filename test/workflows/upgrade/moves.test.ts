@@ -5,12 +5,7 @@ import { CONTINUED_RELEASES } from '../../support/releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { ACCEPTED, isWritable, requestFor } from '../model-environment.ts';
 import { approve, type Handle, readStatus } from '../workflow-environment.ts';
-import {
-  startUpgradeEnvironment,
-  TABLES,
-  type UpgradeEnvironment,
-  type UpgradeSite,
-} from './upgrade-site.ts';
+import { startUpgradeEnvironment, TABLES, type UpgradeEnvironment, type UpgradeSite } from './upgrade-site.ts';
 
 let env: UpgradeEnvironment;
 beforeAll(async () => {
