@@ -137,7 +137,7 @@ export const FAILURES = {
   'run.unknown': row([false, 'user', 8], 'List the runs with `temporal-hbase leaks`.'),
   'run.ended': row(
     [false, 'user', 8],
-    'Nothing was changed. The earlier runs of this workflow in Temporal show how it ended. To migrate the tables again, start a new migration.',
+    'Nothing was changed. The earlier runs of this workflow in Temporal show how it ended. If it had a rollback window, that way back may still keep WALs: `temporal-hbase leaks` shows it, and `temporal-hbase clean` removes it. To migrate the tables again, start a new migration.',
   ),
   'run.active': row(
     [false, 'user', 8],
