@@ -26,7 +26,7 @@ export async function judgeEnd(schedule: Schedule, handle: SimHandle): Promise<E
   await clock.runFor(QUIET_MS);
   const outcome = handle.outcome();
   // Whoever reads `run.leaks` is told to clean.
-  const needsClean = outcome?.kind === 'terminated' || isLeaks(outcome);
+  const needsClean = outcome?.kind === 'terminated' || hasFailedAs(outcome, 'run.leaks');
   const cleaned = needsClean ? await clean(schedule) : { broken: [], residues: [] };
   broken.push(...cleaned.broken);
   const status = await handle.query<MigrationStatus>('status');
@@ -71,8 +71,8 @@ export function isToldLoad(line: string, { clients, told }: { clients: Clients; 
   );
 }
 
-export function isLeaks(outcome: Outcome | undefined): boolean {
-  return outcome?.kind === 'failed' && outcome.failure.applicationFailureInfo?.type === 'run.leaks';
+export function hasFailedAs(outcome: Outcome | undefined, code: string): boolean {
+  return outcome?.kind === 'failed' && outcome.failure.applicationFailureInfo?.type === code;
 }
 
 interface Cleaned {

@@ -1,7 +1,7 @@
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import type { Random } from '../../model/random.ts';
 import { arrangeAccidents } from './accidents.ts';
-import { clean, isLeaks, isToldLoad } from './ending.ts';
+import { clean, hasFailedAs, isToldLoad } from './ending.ts';
 import { isNamedSnapshot, takeInventory } from './leftovers.ts';
 import { startPerson } from './people.ts';
 import { judgeLastingFences, judgeJobs, judgeLedger, type MarkSeen } from './properties.ts';
@@ -118,7 +118,9 @@ export function disturb(schedule: Schedule, { mayCancel = true } = {}): void {
 async function judgeEnd(schedule: Schedule, journey: Journey): Promise<string[]> {
   const { clock, clients, world, marks, residues, scenario, simulator } = schedule;
   const outcome = simulator.handle('migrate').outcome();
-  const needsClean = outcome?.kind === 'terminated' || isLeaks(outcome);
+  // The hint of `run.ended` says to clean the way back, which the reset has terminated.
+  const needsClean =
+    outcome?.kind === 'terminated' || ['run.leaks', 'run.ended'].some((code) => hasFailedAs(outcome, code));
   const cleaned = needsClean ? await clean(schedule) : { broken: [], residues: [] };
   for (const table of scenario.tables) clients.switchOver([table], journey.homeOf(table));
   await clock.runFor(5_000);
