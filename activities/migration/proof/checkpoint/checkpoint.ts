@@ -191,9 +191,9 @@ export function keepProofStart(source: RunSide, { table, proof, sinceMs }: Proof
  * Opens the checkpoint from which a round continues. A table that has had a whole compare since the last checkpoint
  * starts from the state that this compare has stored.
  *
- * A missing checkpoint, as in the record of a run that began before 0.4.0, is safe. All
- * rows that were touched since the table's last proof are then read. They include the unequal rows that the checkpoint
- * would have listed, since the source has changed each of those after the last proof.
+ * A missing checkpoint, as in the record of a run that began before 0.4.0, is safe. All rows that were touched since
+ * the table's last proof are then read. They include the unequal rows that the checkpoint would have listed, since the
+ * source has changed each of those after the last proof.
  */
 export async function openCheckpoint(
   source: RunSide,
