@@ -29,6 +29,7 @@ import { keepFenceTime } from '../../../migration/forecast/reopen-times.ts';
 import { noteFirstFence, wasFenced } from '../../../migration/fencing/first-fence.ts';
 import { beginWritePause } from '../../../migration/fencing/write-pauses.ts';
 import { getCallsAtOnce, withBatching } from '../../../step/batching.ts';
+import { Failure } from '../../../../workflows/contract/failure.ts';
 
 /**
  * Fences the source's tables. Writes may be refused from this step's first call until the target opens or the fence is
@@ -114,6 +115,10 @@ async function fenceInHBase({ input, cluster, record, world }: HBaseFence) {
 }
 
 async function fenceApplication(input: FenceTablesInput, cluster: HBaseCluster, world: StepWorld) {
+  // A worker of 0.6.0 may still run the flow of 0.2.0 on this task queue. Only that flow sets no time limit, and it never
+  // calls `proveQuiet`, so it would cut over while the application still writes.
+  if (input.mostMs === undefined)
+    throw new Failure('cutover.failed', 'This run began on release 0.2.0, and only workers of 0.6.0 can fence it.');
   const tables = namesOf(input);
   const [{ markerTable }, regions] = await Promise.all([
     readPlan(input.run, world.deps),

@@ -12,10 +12,17 @@ async function fenceApplication() {
   const { run } = fixture;
   await fixture.call(openProofWindow, { run, window: { next: 1 } });
   const tables = [{ table: TABLE, readOnlyBefore: false }];
-  const input = { run, epoch: 1, fence: 'command', command: FENCE_COMMAND, tables } as const;
+  const input = { run, epoch: 1, fence: 'command', command: FENCE_COMMAND, tables, mostMs: 10_000 } as const;
   const { quietSinceMs } = await fixture.call(fenceTables, input);
   return { ...fixture, question: { run, tables: [TABLE], sinceMs: quietSinceMs! } };
 }
+
+test('the fence is refused to a caller that would not prove it, and the command does not run', async () => {
+  const { call, run, commands } = await createStepsFixture();
+  const input = { run, epoch: 1, fence: 'command', command: FENCE_COMMAND, tables: [] } as const;
+  await expect(call(fenceTables, input)).rejects.toThrow('began on release 0.2.0');
+  expect(commands).toEqual([]);
+});
 
 test('proveQuiet reports no writes if none came after the fence', async () => {
   const { call, question } = await fenceApplication();

@@ -21,7 +21,7 @@ function mutateSource({ old }: StepsFixture, change: Partial<Mutation>): void {
 const readSource = ({ old }: StepsFixture) => old.cluster.readTable(TABLE);
 
 async function fenceAndProveQuiet(fixture: StepsFixture) {
-  const input = fenceInput(fixture, { fence: 'command', command: 'fence-application' });
+  const input = fenceInput(fixture, { fence: 'command', command: 'fence-application', mostMs: 10_000 });
   const { quietSinceMs } = await fixture.call(fenceTables, input);
   return fixture.call(proveQuiet, { run: fixture.run, tables: [TABLE], sinceMs: quietSinceMs! });
 }
@@ -148,7 +148,7 @@ describe('fenceTables', () => {
 
   test('command: a non-zero exit is a failure', async () => {
     const fixture = await createStepsFixture({ runCommand: async () => ({ exitCode: 3, outputTail: 'no' }) });
-    const input = fenceInput(fixture, { fence: 'command', command: 'fence-application' });
+    const input = fenceInput(fixture, { fence: 'command', command: 'fence-application', mostMs: 10_000 });
     await expect(fixture.call(fenceTables, input)).rejects.toMatchObject({ code: 'cutover.failed' });
   });
 });
