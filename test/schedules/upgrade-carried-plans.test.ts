@@ -1,26 +1,11 @@
 /** A run keeps its first plan through every continue-as-new, so today's code meets the plans of all releases. */
 import { expect, test } from 'vitest';
-import { SWITCH_COMMAND } from '../model/model-deps.ts';
 import { suggestAfter } from '../model/temporal/limits.ts';
 import { getReleasedBuild } from './harness/builds.ts';
 import { judgeMoves } from './harness/journey.ts';
-import { isOfferedFrom, rollBack } from './harness/moves.ts';
-import { startSteeredRun, type SteeredRun } from './harness/steered-run.ts';
+import { CUTOVER, cutOverAndRollBack } from './harness/moves.ts';
+import { startSteeredRun } from './harness/steered-run.ts';
 import { getBuilds } from './harness/upgrade/upgrade.ts';
-
-const CUTOVER = { switchClients: SWITCH_COMMAND, maxWritePause: '2m', rollbackWindow: '1h' };
-
-async function cutOverAndRollBack(run: SteeredRun): Promise<void> {
-  await run.approve();
-  await run.until(isOfferedFrom('new'));
-  await run.clock.runFor(30_000);
-  await rollBack(run);
-  run.clients.stop();
-  await run.clock.runFor(10_000);
-  const ofMarks = run.marks.flatMap(({ broken }) => broken);
-  expect([...run.broken, ...run.workers.broken, ...ofMarks, ...judgeMoves(run)]).toEqual([]);
-  expect([run.clients.homeOf('shop:orders'), run.countSteps('takeSnapshot')]).toEqual(['old', 2]);
-}
 
 test.each(['0.2.0', '0.3.0', '0.4.0'] as const)(
   'a replication that %s planned, and that has continued as new on 0.6.0, cuts over and rolls back',
@@ -41,7 +26,10 @@ test.each(['0.2.0', '0.3.0', '0.4.0'] as const)(
 
     run.workers.upgrade(to, 100);
     await run.until(({ phase }) => phase === 'replicating');
-    await run.send('startCutover', { cutover: CUTOVER });
+    await run.send('startCutover', { cutover: { ...CUTOVER, rollbackWindow: '1h' } });
     await cutOverAndRollBack(run);
+    const ofMarks = run.marks.flatMap(({ broken }) => broken);
+    expect([...run.broken, ...run.workers.broken, ...ofMarks, ...judgeMoves(run)]).toEqual([]);
+    expect([run.clients.homeOf('shop:orders'), run.countSteps('takeSnapshot')]).toEqual(['old', 2]);
   },
 );

@@ -3,7 +3,7 @@ import type { MigrationStatus } from '../../workflows/contract/migration/status.
 import { FENCE_COMMAND } from '../model/model-deps.ts';
 import { CONTINUED_RELEASES, type Release } from '../support/releases.ts';
 import { judgeMoves } from './harness/journey.ts';
-import { isOfferedFrom, rollBack } from './harness/moves.ts';
+import { cutOverAndRollBack } from './harness/moves.ts';
 import { isBlockedBy, startSteeredRun, type SteeredRun } from './harness/steered-run.ts';
 import { getBuilds } from './harness/upgrade/upgrade.ts';
 
@@ -61,12 +61,7 @@ describe.each(CONTINUED_RELEASES)('a migration that %s began', (release) => {
     await upgrade();
     await run.send('changeCutover', { rollbackWindow: '1h' });
     await run.until((status) => status.changedCutover && isOpen(status));
-    await run.approve();
-    await run.until(isOfferedFrom('new'));
-    await run.clock.runFor(30_000);
-    await rollBack(run);
-    run.clients.stop();
-    await run.clock.runFor(10_000);
+    await cutOverAndRollBack(run);
     expect([...run.broken, ...run.workers.broken, ...judgeMoves(run)]).toEqual([]);
     expect(run.clients.homeOf('shop:orders')).toBe('old');
   });

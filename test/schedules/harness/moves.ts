@@ -100,3 +100,13 @@ export function startAgain(run: SteeredRun, { acceptWarnings = [] as string[], .
   const accepted = [...input.acceptWarnings, ...acceptWarnings];
   run.simulator.start(type, { workflowId: 'migrate', input: { ...input, acceptWarnings: accepted, ...more } });
 }
+
+/** Approves a cutover with a rollback window, lets the clients write to the target, moves them back, and stops them. */
+export async function cutOverAndRollBack(run: SteeredRun) {
+  await run.approve();
+  await run.until(isOfferedFrom('new'));
+  await run.clock.runFor(30_000);
+  await rollBack(run);
+  run.clients.stop();
+  await run.clock.runFor(10_000);
+}
