@@ -1,4 +1,5 @@
 import { Failure } from '../../workflows/contract/failure.ts';
+import { toLateWritesMessage } from '../../workflows/contract/migration/late-writes.ts';
 import type { MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { progressOf } from '../temporal/read-pending.ts';
@@ -35,9 +36,18 @@ interface FollowOptions extends Pick<MigrationFollowing, 'isQuiet' | 'comeBack'>
   until?: ((status: MigrationStatus, view: AttendedMigration) => boolean | Promise<boolean>) | undefined;
 }
 
-/** Follows a run like `followMigration`, and prints its last status as the JSON output. */
+/**
+ * Follows a run like `followMigration`, and prints its last status as the JSON output.
+ *
+ * @throws Failure `cutover.late-writes` too, although the run itself has succeeded.
+ */
 export async function watchMigration(watch: WatchedRun & Pick<FollowOptions, 'until'>): Promise<void> {
-  watch.output.document(toDocument(await followMigration(watch, { until: watch.until })));
+  const view = await followMigration(watch, { until: watch.until });
+  const { lateWrites, phase, source, target } = view.status;
+  // In a rollback window the roles are exchanged, so the clients use the source.
+  if (lateWrites !== undefined)
+    throw new Failure('cutover.late-writes', toLateWritesMessage(lateWrites, phase === 'way-back' ? source : target));
+  watch.output.document(toDocument(view));
 }
 
 /**

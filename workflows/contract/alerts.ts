@@ -4,7 +4,15 @@ import { toChatText } from './plain-text.ts';
 
 /** What a migration sends alerts about. WARNING: programs read these codes in alerts; never rename one. */
 export type AlarmCode =
-  'approval' | 'blocked' | 'held' | 'watch-blind' | 'disk' | 'disk-forecast' | 'attempt-failed' | 'ended';
+  | 'approval'
+  | 'blocked'
+  | 'held'
+  | 'watch-blind'
+  | 'disk'
+  | 'disk-forecast'
+  | 'attempt-failed'
+  | 'late-writes'
+  | 'ended';
 
 /** A problem of a migration about which a person is alerted. */
 export interface Alarm {

@@ -253,6 +253,10 @@ export const FAILURES = {
     [false, 'user', 12],
     'The mark is set, so the migration cannot be undone any more. It will complete. If it keeps a way back, `rollback` is accepted after that.',
   ),
+  'cutover.late-writes': row(
+    [false, 'operator', 18],
+    'The cutover is complete, so do not move the clients back. Stop the job that still writes to the old cluster. Then bring its writes over, as `status` shows for each table.',
+  ),
   'switch.failed': row([true, 'operator', 12], 'Run the client switch by hand or fix the command; the target is open.'),
   'temporal.unreachable': row(
     [false, 'operator', 13],

@@ -4,6 +4,7 @@ import { openMigrations } from '../../migration/open-migrations.ts';
 import { requireWorker } from '../../temporal/require-worker.ts';
 import { REQUEST_FLAGS, readMigration, type RequestFlags } from './request-flags.ts';
 import { WAIT } from '../../terminal/flags.ts';
+import { FAILURES } from '../../../workflows/contract/failures.ts';
 
 interface MigrateFlags extends RequestFlags {
   wait?: boolean;
@@ -16,6 +17,10 @@ export const migrateCommand = defineCommand<MigrateFlags>({
     'temporal-hbase migrate --source old --target new --tables orders --total-bandwidth-mb 200 --disk-limit-percent 85',
     'temporal-hbase migrate --input wave-1.json --alert-to on-call --alert-after 30m --wait',
   ],
+  exits: {
+    [FAILURES['cutover.late-writes'].exit]:
+      'with --wait: the clients stay on the target, but late writes stayed behind',
+  },
   flags: {
     ...REQUEST_FLAGS,
     wait: WAIT,

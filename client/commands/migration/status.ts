@@ -22,6 +22,8 @@ export const statusCommand = defineCommand<{ watch?: boolean }>({
   arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start' }],
   exits: {
     [DIFFERENT]: 'with --watch: a compare has found a table that differs, or could not compare one',
+    [FAILURES['cutover.late-writes'].exit]:
+      'with --watch: the clients have moved and stay, but late writes stayed behind',
     [FAILURES['temporal.no-worker'].exit]: 'no worker carries it on; what Temporal itself knows is shown',
   },
   async run({ flags, arguments: [workflowId = ''], context, output }) {

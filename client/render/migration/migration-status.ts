@@ -26,6 +26,7 @@ import type { Blocker } from '../../../workflows/contract/findings.ts';
 import { formatBytes, formatDuration, formatSince, plural } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { describePhase, describeWait, describeWork, warnOfSilentServers } from '../progress.ts';
+import { formatLateWrites } from '../../../workflows/contract/migration/late-writes.ts';
 
 export interface StatusView {
   status: MigrationStatus;
@@ -68,6 +69,7 @@ export function formatStatus(
     ...(status.canCutOver ? formatWayBackAhead(status) : []).map((line) => `  ${line}`),
     ...formatApproval(status),
     ...formatResidues(status, () => 'left on purpose').map((line) => `  ${line}`),
+    ...(status.lateWrites ?? []).map((late) => `  LATE WRITES: ${formatLateWrites(late)}`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
     ...formatNotes(status).slice(-3),
     ...formatFailed(status.failure),

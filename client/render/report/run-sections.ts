@@ -13,6 +13,7 @@ import { listFinalOmissions } from '../../../workflows/contract/omissions.ts';
 import type { OperationStatus } from '../../../workflows/contract/operation-status.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import { describeWayBack } from '../../../workflows/contract/migration/describe-way-back.ts';
+import { formatLateWrites } from '../../../workflows/contract/migration/late-writes.ts';
 
 /** A titled table of a report, for a page and for a terminal. */
 export interface ReportSection {
@@ -46,8 +47,10 @@ export function toSections(status: RunStatus): ReportSection[] {
   const { failure, blockers = [], notices } = status;
   const residues = 'residues' in status ? status.residues : [];
   const leaks = 'leaks' in status ? (status.leaks ?? []) : [];
+  const lateWrites = 'lateWrites' in status ? (status.lateWrites ?? []) : [];
   const sections: ReportSection[] = [
     { title: 'Failure', head: [], rows: failure ? [[failure.code, failure.message]] : [] },
+    { title: 'Late writes', head: [], rows: lateWrites.map((late) => [late.foundAt, formatLateWrites(late)]) },
     { title: 'Waits for', head: [], rows: blockers.map(({ since, message, fix = '' }) => [since, message, fix]) },
     { title: 'Left behind', head: [], rows: leaks.map((leak) => [leak]) },
     toVersionsSection(status),

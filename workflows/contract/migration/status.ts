@@ -6,6 +6,7 @@ import type { ReplicationBacklog, HeldWals, Locality } from '../progress.ts';
 import type { ChangedCutover } from './cutover-change.ts';
 import type { FailoverStatus } from './failover.ts';
 import type { RedirectStatus } from './hold.ts';
+import type { FoundLateWrites } from './late-writes.ts';
 import type { PauseForecast } from './pause-forecast.ts';
 import type { Reopenings } from './reopenings.ts';
 
@@ -287,6 +288,8 @@ export interface MigrationStatus {
   requested?: { move: MoveKind; by: string; at: string; predictedPauseMs?: number };
   /** Refused signals, and other events that an operator may need to see later. Newest last, at most 20. */
   notices: Notice[];
+  /** Writes that stayed on a cluster which the clients have left. Absent if there are none. */
+  lateWrites?: FoundLateWrites[];
   /** What the run has left behind on purpose, each with the command that removes it. */
   residues: { cluster: string; what: string; command: string }[];
   /** What the run created and could not remove. `clean` removes it. Absent until the run has checked for leaks. */

@@ -29,6 +29,22 @@ test.each([
   expect(`${stdout}${stderr}`.match(/rows differ/g)).toHaveLength(1);
 });
 
+const late = { kind: 'bulk-load', cluster: 'old', table: 'orders', what: '1 file came', command: 'load it' } as const;
+const lateWrites = [{ ...late, runOn: 'new', foundAt: '2026-11-20T10:01:00.000Z' }];
+
+test.each([
+  [['status', 'w', '--watch'], status({ phase: 'done', lateWrites })],
+  [['migrate', ...REQUEST, '--wait'], status({ phase: 'done', lateWrites })],
+  [['migrate', ...REQUEST, '--wait'], status({ phase: 'way-back', source: 'new', target: 'old', lateWrites })],
+])('%j exits with 18 after late writes, and says where the clients stay', async (args, answer) => {
+  const { stderr, exitCode } = await runCli(args, {
+    connected: connectFake({ answers: { status: answer } }).connected,
+  });
+  expect(exitCode).toBe(18);
+  expect(stderr).toContain('The clients stay on new');
+  expect(stderr).toContain('orders on old: 1 file came → on a gateway of new: load it');
+});
+
 test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],

@@ -1,6 +1,7 @@
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
 import { type Blocker, type Health, needsPerson } from '../../../contract/findings.ts';
 import type { Alarm, AlarmCode } from '../../../contract/alerts.ts';
+import { formatLateWrites, type FoundLateWrites } from '../../../contract/migration/late-writes.ts';
 import { plural } from '../../../contract/quantities.ts';
 import { toShownStatus } from '../status/shown-status.ts';
 
@@ -37,6 +38,7 @@ export function listAlarms(status: MigrationStatus, timing: AlarmTiming): Alarm[
     ...status.cutovers.flatMap(({ epoch, outcome, failure }) =>
       outcome === 'unfenced' && failure !== undefined ? [toFailedAttempt(status, { epoch, ...failure })] : [],
     ),
+    ...(status.lateWrites ?? []).map(toLateWritesAlarm),
   ];
 }
 
@@ -49,14 +51,16 @@ export function getNextDueMs(status: MigrationStatus, timing: AlarmTiming): numb
 
 const LEVEL_OF_END: Partial<Record<MigrationStatus['phase'], Health>> = { done: 'ok', cancelled: 'warn' };
 
-export function toEndAlarm({ phase, failure, tables, wayBack, failover }: MigrationStatus, since: string): Alarm {
+export function toEndAlarm(status: MigrationStatus, since: string): Alarm {
+  const { phase, failure, tables, wayBack, failover, lateWrites } = status;
   const over = tables.filter((table) => table.phase === 'cut-over').length;
   const why = failure === undefined ? '' : `: ${failure.code}: ${failure.message}`;
   const how = failover?.confirmed ? 'failed over' : wayBack?.isRolledBack === true ? 'rolled back' : 'cut over';
   const moved = `${plural(over, 'table was', 'tables were')} ${how}`;
   const closed = wayBack?.ended === undefined ? '' : `; there is no way back any more. ${wayBack.ended.message}`;
-  const message = phase === 'done' ? `done: ${moved}${closed}` : `ended as ${phase}${why}`;
-  const level = wayBack?.ended?.by === 'disk-limit' ? 'error' : (LEVEL_OF_END[phase] ?? 'error');
+  const late = lateWrites === undefined ? '' : ', but late writes stayed behind';
+  const message = phase === 'done' ? `done: ${moved}${late}${closed}` : `ended as ${phase}${why}`;
+  const level = wayBack?.ended?.by === 'disk-limit' || lateWrites ? 'error' : (LEVEL_OF_END[phase] ?? 'error');
   return { key: 'ended', code: 'ended', level, since, message };
 }
 
@@ -86,6 +90,12 @@ function listForecast({ heldWals }: MigrationStatus, { nowMs }: AlarmTiming): Al
     const key = side === 'source' ? 'disk-forecast' : 'disk-forecast target';
     return [{ key, code: 'disk-forecast', level: 'warn', since: asOf, message }];
   });
+}
+
+function toLateWritesAlarm(late: FoundLateWrites, at: number): Alarm {
+  const { kind, table, foundAt: since } = late;
+  const message = `the clients stay where they are, but late writes stayed behind: ${formatLateWrites(late)}`;
+  return { key: `late-writes ${at}`, code: 'late-writes', subject: `${kind} ${table}`, level: 'error', since, message };
 }
 
 function toFailedAttempt(

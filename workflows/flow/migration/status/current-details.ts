@@ -12,6 +12,7 @@ import { formatBytes, formatShortTime, plural } from '../../../contract/quantiti
 import { NO_TWIN, PLAN_OUTDATED } from '../../../contract/migration/run-watch.ts';
 import { parseShellCommands } from '../../../contract/shell-advice.ts';
 import { toMarkdownCode, toMarkdownText } from '../../../contract/markdown.ts';
+import { describeLateWrites } from '../../../contract/migration/late-writes.ts';
 
 const MAX_TABLES = 12;
 const MAX_BLOCKERS = 6;
@@ -23,6 +24,7 @@ export function toCurrentDetails(status: MigrationStatus): string {
     headline,
     failure,
     clients,
+    lateWrites,
     wayBack,
     redirect,
     failover,
@@ -210,6 +212,14 @@ function urgency({ phase, leftOutBy }: TableStatus): number {
   if (leftOutBy !== undefined) return 0;
   if (phase === 'quarantined' || phase === 'mismatch') return 2;
   return phase === 'waiting' || phase === 'verified' || phase === 'cut-over' ? 0 : 1;
+}
+
+function lateWrites({ lateWrites: all }: MigrationStatus): string {
+  if (all === undefined) return '';
+  const lines = all.slice(0, 3).map((late) => `- ${toMarkdownText(describeLateWrites(late))}`);
+  return ['**Late writes stayed behind.** `status` has the commands.', '', ...lines, ...andMore(all.length - 3)].join(
+    '\n',
+  );
 }
 
 /** A command is never truncated, because the user will paste it. */

@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { MigrationStatus } from '../../../../../workflows/contract/migration/status.ts';
 import { listAlarms, getNextDueMs, toEndAlarm } from '../../../../../workflows/flow/migration/monitor/alarms.ts';
 import type { Blocker } from '../../../../../workflows/contract/findings.ts';
+import { reportLateWrites } from '../../../../../workflows/flow/migration/cutover/report-late-writes.ts';
+import { MigrationStatusTracker } from '../../../../../workflows/flow/migration/status/status-tracker.ts';
 
 const AT_MS = Date.UTC(2026, 0, 1);
 const at = (ms: number): string => new Date(AT_MS + ms).toISOString();
@@ -26,6 +28,21 @@ describe('alarms', () => {
     const cutovers = [{ epoch: 1, approvedBy: 'ann', steps: [], outcome: 'unfenced' as const, failure }];
     expect(kindsAfter(0, status({ heldWals, cutovers }))).toEqual(['disk-forecast', 'attempt-failed']);
     expect(kindsAfter(0, status({ heldWals: { ...heldWals, diskFullAt: at(90_000_000) } }))).toEqual([]);
+  });
+
+  test('late writes raise one error at once, however often they are reported, and make the end an error too', () => {
+    const first = { workflowId: 'w', source: 'old', target: 'new', phase: 'done' } as const;
+    const tracker = new MigrationStatusTracker(first, { publish: () => undefined });
+    const late = { kind: 'bulk-load', cluster: 'old', table: 'a', what: '1 file came', command: 'load it' } as const;
+    reportLateWrites({ tracker }, []);
+    expect(tracker.status.lateWrites).toBeUndefined();
+    reportLateWrites({ tracker }, [late]);
+    reportLateWrites({ tracker }, [late, { ...late, table: 'b' }]);
+    expect(listAlarms(tracker.status, { blockerAfterMs: 60_000, nowMs: 0 })).toMatchObject([
+      { code: 'late-writes', level: 'error', subject: 'bulk-load a', message: expect.stringMatching(/→ load it$/) },
+      { code: 'late-writes', level: 'error', subject: 'bulk-load b' },
+    ]);
+    expect(toEndAlarm(tracker.status, at(5)).level).toBe('error');
   });
 
   test('the final alarm has the last phase and the reason', () => {
