@@ -113,6 +113,18 @@ const CAUSES: readonly Cause[] = [
     advice: AGAIN,
   },
   { name: 'a dropped table', says: /^table-dropped/, isTrue: (subject) => subject.hasHad('replaces-files') },
+  {
+    name: 'writes on the target',
+    says: /^target-writes/,
+    isTrue: (subject) => subject.hasHad('writes-on-target'),
+    advice: AGAIN,
+  },
+  {
+    name: 'rows that replication has not carried',
+    says: /^verification/,
+    isTrue: (subject) => subject.hasHad('skips-wal', 'writes-on-target'),
+    advice: AGAIN,
+  },
   { name: 'rows that differ', says: /^verification/, isTrue: wasUpset, advice: AGAIN },
   // The table was altered, disabled or dropped just when a step needed it.
   {

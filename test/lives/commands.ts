@@ -2,6 +2,7 @@ import { playCareer } from './careers/career.ts';
 import type { Round } from './round.ts';
 import { drill, expire, restoreElsewhere, restoreInPlace, restoreInstant, restoreSnapshot } from './rounds/backups.ts';
 import { compare, copy, exportAndImport } from './rounds/copies.ts';
+import { cutOver } from './rounds/cutover.ts';
 import { migrate, replicate } from './rounds/migrations.ts';
 import { failOver, rollBack } from './rounds/way-back.ts';
 
@@ -21,9 +22,15 @@ export const COMMANDS = {
   rollback: rollBack,
   failover: failOver,
   career: playCareer,
+  cutover: cutOver,
 } as const satisfies Record<string, (round: Round) => Promise<void>>;
 
 export type CommandName = keyof typeof COMMANDS;
 
-/** A career takes as long as several other rounds, so it has to be asked for. */
-export const COMMAND_NAMES = (Object.keys(COMMANDS) as CommandName[]).filter((name) => name !== 'career');
+/**
+ * These have to be asked for. A career takes as long as several other rounds. A cutover needs the clusters to itself, since it
+ * writes without WAL, and kills servers.
+ */
+export const ON_REQUEST: readonly CommandName[] = ['career', 'cutover'];
+
+export const COMMAND_NAMES = (Object.keys(COMMANDS) as CommandName[]).filter((name) => !ON_REQUEST.includes(name));

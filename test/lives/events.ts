@@ -1,8 +1,9 @@
 /** What happens to the table of a life. The commands are those of HBase's shell and of lives.rb, and `$T` is the table. */
 import { SETTINGS } from './schemas.ts';
 
-/** What an event does that no WAL entry of a cell shows. A refusal is true if it names one of them that has happened. */
-export type Effect = 'alters' | 'disables' | 'changes-families' | 'replaces-files' | 'loads-files';
+/** What an event does that no entry of a cell in the source's WALs shows. A refusal is true if it names one of them that has happened. */
+export type Effect =
+  'alters' | 'disables' | 'changes-families' | 'replaces-files' | 'loads-files' | 'skips-wal' | 'writes-on-target';
 
 export interface EventKind {
   name: string;
@@ -48,7 +49,7 @@ const WRITES: EventKind[] = [
   event('delete family version', 6, (n) => `delete_new_version $T, ${n}, :family`),
 ];
 
-const UPKEEP: EventKind[] = [
+export const UPKEEP: EventKind[] = [
   event('flush', 12, () => 'flush $T'),
   event('compact', 4, () => 'flush_regions $T; compact $T; wait_for_compactions $T'),
   event('major_compact', 12, () => 'compact_whole $T'),
@@ -100,7 +101,7 @@ export const RESTS = {
     end: "alter $T, READONLY => 'false'",
     effect: 'alters',
   },
-  // One write without WAL breaks the archive of every table on its server, so no event writes in this state.
+  // One write without WAL breaks the archive of every table on its server, so only the clients of a cutover write in this state.
   skipWal: {
     name: 'SKIP_WAL',
     begin: "alter $T, DURABILITY => 'SKIP_WAL'",

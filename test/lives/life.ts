@@ -1,5 +1,6 @@
 /** The story of one table as plain data: how it is drawn, how it becomes smaller, and how it reads in HBase's shell. */
 import * as fc from 'fast-check';
+import { type Act, describeAct, drawActs } from './clients/acts.ts';
 import { DAMAGES, type EventKind, EVENTS, type Rest, RESTS } from './events.ts';
 import { APPLICATIONS, type ApplicationSchema, type Setting, SETTINGS } from './schemas.ts';
 
@@ -25,6 +26,10 @@ export interface Life extends Record<Phase, DrawnEvent[]> {
   splits: string[];
   rest: Rest | undefined;
   damage: { how: (typeof DAMAGES)[number]; index: number } | undefined;
+  /** What its clients do. Only a round of `cutover` has them. */
+  acts: Act[];
+  /** A copy of the table was tried out on the target, and dropped. */
+  hasTrial?: true | undefined;
 }
 
 export type Line = '2.4' | '2.6';
@@ -37,7 +42,7 @@ const weighted = <T extends { weight?: number }>(choices: readonly T[]): fc.Arbi
 const oneIn = <T>(count: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.oneof({ weight: count - 1, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary });
 
-function anyLife(line: Line): fc.Arbitrary<Life> {
+function anyLife(line: Line): fc.Arbitrary<Omit<Life, 'acts'>> {
   const event = fc.record({ kind: weighted(EVENTS.filter(({ needs = line }) => needs === line)), n: NUMBER });
   return fc.record({
     application: oneIn(5, fc.constantFrom(...APPLICATIONS)),
@@ -58,8 +63,41 @@ function anyLife(line: Line): fc.Arbitrary<Life> {
   });
 }
 
-export function drawLives({ seed, count, line }: { seed: number; count: number; line: Line }): Promise<Life[]> {
-  return fc.sample(anyLife(line), { seed, numRuns: count, plugins: [fc.unbiased()] });
+interface Wanted {
+  seed: number;
+  count: number;
+  line: Line;
+}
+
+export async function drawLives({ seed, count, line }: Wanted): Promise<Life[]> {
+  const lives = await fc.sample(anyLife(line), { seed, numRuns: count, plugins: [fc.unbiased()] });
+  return lives.map((life) => ({ ...life, acts: [] }));
+}
+
+const TRIAL_ONE_IN = 5;
+
+/**
+ * A ledger knows only what clients write, so these tables have events only before the plan. One with a trial is plain and has
+ * none, since it must keep the regions that were tried.
+ */
+export async function drawLivesWithClients(wanted: Wanted): Promise<Life[]> {
+  const acts = await drawActs(wanted);
+  return (await drawLives(wanted)).map((life, index) => ({
+    ...life,
+    before: life.before.slice(0, 3),
+    rest: life.rest === RESTS.skipWal ? life.rest : undefined,
+    during: [],
+    after: [],
+    damage: undefined,
+    acts: acts[index] ?? [],
+    ...((wanted.seed + index) % TRIAL_ONE_IN === 0 && {
+      hasTrial: true,
+      application: undefined,
+      settings: [],
+      before: [],
+      rest: undefined,
+    }),
+  }));
 }
 
 const PLAIN_FAMILIES = { a: '', b: '' };
@@ -79,18 +117,18 @@ export function toCreation({ application, settings, splits }: Life): string[] {
   return [`create ${['$T', ...families, ...ofTable, ...regions].join(', ')}`, "put_rows $T, 1..90, 'v'"];
 }
 
-/** Whether a line that creates the table, or one of its events, has this text. */
+/** Whether a line that creates the table, or one of its events or acts, has this text. */
 export function mentions(life: Life, text: string): boolean {
   const ofEvents = PHASES.flatMap((phase) => life[phase].flatMap(({ kind, n }) => kind.toLines(n)));
-  return [...toCreation(life), ...ofEvents].some((line) => line.includes(text));
+  return [...toCreation(life), ...ofEvents, ...life.acts.map(describeAct)].some((line) => line.includes(text));
 }
 
 /** The parts that a life can do without, each as a function that takes it out. */
 export function listRemovals(life: Life): ((from: Life) => Life)[] {
-  const ofLists = (['settings', ...PHASES] as const).flatMap((key) =>
+  const ofLists = (['settings', ...PHASES, 'acts'] as const).flatMap((key) =>
     life[key].map((part) => (from: Life) => ({ ...from, [key]: from[key].filter((other) => other !== part) })),
   );
-  const ofOptions = (['application', 'rest', 'damage'] as const)
+  const ofOptions = (['application', 'rest', 'damage', 'hasTrial'] as const)
     .filter((key) => life[key] !== undefined)
     .map((key) => (from: Life) => ({ ...from, [key]: undefined }));
   return [...ofLists, ...ofOptions];

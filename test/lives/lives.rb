@@ -116,15 +116,18 @@ def delete_new_version(name, number, part)
 end
 
 def bulk_load(name, number)
-  conf = plain_connection.getConfiguration
+  load_cell name, [row_key(number, '-loaded'), family_at(name, number).getName, 'q'.to_java_bytes, now_ms - HOUR_MS, row_key(number)]
+end
+
+# The cell is its row, family, qualifier, timestamp and value.
+def load_cell(name, cell, conf = plain_connection.getConfiguration)
   hfile = org.apache.hadoop.hbase.io.hfile
-  family = family_at(name, number)
   folder = org.apache.hadoop.fs.Path.new("/loads/#{java.util.UUID.randomUUID}")
   files = folder.getFileSystem(conf)
   writer = hfile.HFile.getWriterFactory(conf, hfile.CacheConfig.new(conf))
-                .withPath(files, org.apache.hadoop.fs.Path.new("#{folder}/#{family.getNameAsString}/cells"))
+                .withPath(files, org.apache.hadoop.fs.Path.new("#{folder}/#{printable(cell[1])}/cells"))
                 .withFileContext(hfile.HFileContextBuilder.new.build).create
-  writer.append(org.apache.hadoop.hbase.KeyValue.new(row_key(number, '-loaded'), family.getName, 'q'.to_java_bytes, now_ms - HOUR_MS, row_key(number)))
+  writer.append(org.apache.hadoop.hbase.KeyValue.new(*cell))
   writer.close
   org.apache.hadoop.hbase.tool.BulkLoadHFiles.create(conf).bulkLoad(table_name(name), folder)
   files.delete(folder, true)
@@ -153,7 +156,7 @@ def merge_at(name, index)
   plain_admin.mergeRegionsAsync(*pairs[index % pairs.size].map(&:getEncodedNameAsBytes), false).get
 end
 
-# With one region server, a move closes the region and opens it there again.
+# The master chooses the server. If it has only one, the region closes and opens there again.
 def move_at(name, index)
   plain_admin.move(region_at(name, index).getEncodedNameAsBytes)
 end

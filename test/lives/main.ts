@@ -6,12 +6,12 @@ import { z } from 'zod';
 import * as today from '../../sandbox/index.ts';
 import { durationSchema } from '../../workflows/contract/requests/duration.ts';
 import { checkOutRelease, type Release, RELEASES } from '../support/releases.ts';
-import { COMMAND_NAMES } from './commands.ts';
+import { COMMAND_NAMES, ON_REQUEST } from './commands.ts';
 import { mentions } from './life.ts';
 import { drawRound, hasFailed, playRound, shrink } from './play.ts';
 import { formatFailures, formatRound, formatStory, formatSummary, type Played } from './report.ts';
 import type { Stage } from './round.ts';
-import { openStage, SANDBOX_OF_LIVES } from './stage.ts';
+import { crash, openStage, SANDBOX_OF_LIVES } from './stage.ts';
 
 const USAGE = `npm run lives -- [--seed N] [--for 15m | --rounds N] [--lives N] [--parallel N] [--command NAME]… [--without TEXT]… [--release 0.6.0] [--sums] [--files] [--no-shrink]`;
 
@@ -26,7 +26,7 @@ const optionsSchema = z.object({
   rounds: count.optional(),
   lives: count.max(100).default(16),
   parallel: count.default(2),
-  command: z.array(z.enum([...COMMAND_NAMES, 'career'])).default(COMMAND_NAMES),
+  command: z.array(z.enum([...COMMAND_NAMES, ...ON_REQUEST])).default(COMMAND_NAMES),
   without: z.array(z.string().min(1)).default([]),
   release: z.enum(Object.keys(RELEASES) as Release[]).optional(),
   sums: z.boolean().default(false),
@@ -80,29 +80,33 @@ async function playRounds(stage: Stage, options: Options): Promise<Played[]> {
         console.log(`Shrunk, ${formatStory(await shrink(stage, draw, failed[0]))}`);
     }
   }
-  await Promise.all(Array.from({ length: options.parallel }, playOn));
+  await Promise.all(Array.from({ length: options.command.includes('cutover') ? 1 : options.parallel }, playOn));
   return played;
 }
 
-async function openSandbox(stack: AsyncDisposableStack): Promise<today.SandboxDescription> {
+async function openSandbox(
+  stack: AsyncDisposableStack,
+): Promise<{ sandbox: today.SandboxDescription } & Pick<Stage, 'crash'>> {
   const stateDir = process.env['SANDBOX_STATE_DIR'];
-  if (stateDir === undefined) return stack.use(await today.startSandbox(SANDBOX_OF_LIVES)).description;
+  if (stateDir === undefined) {
+    const { description, clusters } = stack.use(await today.startSandbox(SANDBOX_OF_LIVES));
+    return { sandbox: description, crash: (name) => crash(clusters[name]) };
+  }
   const { state, description } = await today.readSandboxStatus({ stateDir });
   if (state !== 'running' || description === undefined) throw new Error(`The sandbox in ${stateDir} is ${state}.`);
-  return description;
+  return { sandbox: description };
 }
 
 async function main(options: Options): Promise<number> {
   await using stack = new AsyncDisposableStack();
-  const sandbox = await openSandbox(stack);
-  const product = options.release
-    ? ((await import(path.join(checkOutRelease(options.release), 'sandbox/index.ts'))) as typeof today)
-    : today;
+  const { sandbox, ...powers } = await openSandbox(stack);
+  const released = options.release && checkOutRelease(options.release);
+  const product = released ? ((await import(path.join(released, 'sandbox/index.ts'))) as typeof today) : today;
   const taskQueue = `lives-${options.seed}`;
   const environment = { ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue };
   stack.use(await product.startWorkerProcess({ stateDir: sandbox.stateDir, environment, name: taskQueue }));
-  const stage = stack.use(await openStage(sandbox, taskQueue));
-  const played = await playRounds({ ...stage, isSummed: options.sums, isByFiles: options.files }, options);
+  const stage = stack.use(await openStage(sandbox, taskQueue, released && path.join(released, 'client/main.ts')));
+  const played = await playRounds({ ...stage, ...powers, isSummed: options.sums, isByFiles: options.files }, options);
   console.log(formatSummary(played, options.command));
   return played.some(({ subjects }) => subjects.some(hasFailed)) ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 /** Which rounds a seed stands for, how one is played, and how a life that has failed becomes smaller. */
 import { randomUUID } from 'node:crypto';
 import { type CommandName, COMMANDS } from './commands.ts';
-import { drawLives, type Life, listRemovals } from './life.ts';
+import { drawLives, drawLivesWithClients, type Life, listRemovals } from './life.ts';
 import { Hang } from './operator.ts';
 import { Round, type RoundPlan, type Stage } from './round.ts';
 import { isFailure, type Subject } from './subject.ts';
@@ -23,7 +23,8 @@ export async function drawRound(
   const [turn, index] = [Math.floor(seed / commands.length), seed % commands.length];
   const home = (turn + index) % 2 === 0 ? 'old' : 'new';
   const command = commands[index] as CommandName;
-  return { seed, command, home, isVariant: turn % 4 >= 2, lives: await drawLives({ seed, count, line: LINES[home] }) };
+  const lives = await (command === 'cutover' ? drawLivesWithClients : drawLives)({ seed, count, line: LINES[home] });
+  return { seed, command, home, isVariant: turn % 4 >= 2, lives };
 }
 
 /** Every life has an outcome afterwards. The tables of a round with a failure stay, for a person to look at. */

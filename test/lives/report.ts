@@ -1,7 +1,9 @@
 /** What a person reads of rounds: a line for each, the story of each failure, and what was never drawn. */
+import { ACT_KINDS, DURABILITIES, MOMENTS } from './clients/acts.ts';
 import type { CommandName } from './commands.ts';
 import { DAMAGES, EVENTS, RESTS } from './events.ts';
 import { type Draw, LINES } from './play.ts';
+import { toFence } from './rounds/cutover.ts';
 import { APPLICATIONS, SETTINGS } from './schemas.ts';
 import type { Subject } from './subject.ts';
 
@@ -11,6 +13,15 @@ export interface Played {
 }
 
 const TRAITS = [...SETTINGS, ...APPLICATIONS, ...EVENTS, ...Object.values(RESTS)].map(({ name }) => name);
+
+const SIDES_AT_MOMENTS = MOMENTS.flatMap((moment) => [
+  `source at ${moment}`,
+  ...(moment === 'plan' ? [] : [`target at ${moment}`]),
+]);
+const TRAITS_OF: Partial<Record<CommandName, string[]>> = {
+  compare: [...TRAITS, ...DAMAGES],
+  cutover: [...Object.keys(ACT_KINDS), ...DURABILITIES, ...SIDES_AT_MOMENTS, 'trial'],
+};
 
 function formatCounts(words: string[]): string {
   const counts = [...Map.groupBy(words, (word) => word)].map(([word, { length }]) => ({ word, length }));
@@ -26,7 +37,8 @@ const formatVerdicts = (subjects: Subject[]): string =>
   formatCounts(subjects.map(({ outcome }) => outcome?.verdict ?? 'open'));
 
 export function formatRound({ draw: { seed, command, home, isVariant }, subjects }: Played): string {
-  return `seed ${seed}, ${command}${isVariant ? ' (variant)' : ''} on ${LINES[home]}: ${formatVerdicts(subjects)}`;
+  const fence = command === 'cutover' ? ` by ${toFence(seed)}` : '';
+  return `seed ${seed}, ${command}${fence}${isVariant ? ' (variant)' : ''} on ${LINES[home]}: ${formatVerdicts(subjects)}`;
 }
 
 export function formatStory({ outcome, story }: Subject): string {
@@ -63,6 +75,5 @@ function listUndrawn(played: Played[], command: CommandName): string {
   const drawn = new Set(
     tried.filter(({ outcome }) => outcome?.verdict !== 'untried').flatMap(({ traits }) => [...traits]),
   );
-  const traits = command === 'compare' ? [...TRAITS, ...DAMAGES] : TRAITS;
-  return traits.filter((trait) => !drawn.has(trait)).join(', ') || 'nothing';
+  return (TRAITS_OF[command] ?? TRAITS).filter((trait) => !drawn.has(trait)).join(', ') || 'nothing';
 }

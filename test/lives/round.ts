@@ -15,6 +15,10 @@ export interface Stage {
   shells: Record<ClusterName, PlainClient>;
   /** Types `temporal-hbase` with these arguments. */
   runCommand(args: string[]): Promise<{ exitCode: number; stdout: string; stderr: string }>;
+  /** Pastes a command into a shell on the cluster's gateway. It throws unless the command succeeds. */
+  runOnGateway(cluster: ClusterName, command: string): Promise<unknown>;
+  /** Kills the region servers of a cluster, and starts them again. Only a stage with a sandbox of its own can. */
+  crash?(cluster: ClusterName): Promise<void>;
   /** Migrations and replications prove their writes by sums, which lives are too quiet to need. */
   isSummed?: boolean;
   /** They compare whole tables by their files, which lives are too small to need. */

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { Client, Connection } from '@temporalio/client';
-import type { SandboxDescription, SandboxOptions } from '../../sandbox/index.ts';
+import { runProgramOrFail } from '../../sandbox/host/run-program.ts';
+import type { SandboxDescription, SandboxOptions, StartedHBaseCluster } from '../../sandbox/index.ts';
 import { runCli } from '../e2e/cli/run-cli.ts';
 import { openPlainClient } from '../e2e/plain-client.ts';
 import type { Stage } from './round.ts';
@@ -30,23 +31,48 @@ const CALM_PEERS = { 'replication.source.sleepforretries': 500, 'replication.sou
 
 const SITE = { ...EAGER_CLEANERS, ...LONG_SESSIONS, ...NO_TABLE_METRICS, ...CALM_PEERS };
 
+const COMMAND_LIMIT_MS = 5 * 60_000;
+
 export const SANDBOX_OF_LIVES: SandboxOptions = {
   pinnedTemporal: true,
   isLarge: true,
+  regionServers: 2,
   hbaseSite: { old: SITE, new: SITE },
 };
 
-/** A shell on each cluster, and the way to a worker that polls `taskQueue`. */
-export async function openStage(sandbox: SandboxDescription, taskQueue: string): Promise<Stage & AsyncDisposable> {
+/** A server that starts again on its port ends the session of the dead one at once. */
+export async function crash(cluster: StartedHBaseCluster): Promise<void> {
+  const numbers = Array.from({ length: cluster.regionServers }, (_, index) => index + 1);
+  await Promise.all(numbers.map((number) => cluster.killRegionServer(number)));
+  await Promise.all(numbers.map((number) => cluster.startRegionServer(number)));
+}
+
+/**
+ * A shell on each cluster, and the way to a worker that polls `taskQueue`.
+ *
+ * @param program the command line of a release, in place of today's.
+ */
+export async function openStage(
+  sandbox: SandboxDescription,
+  taskQueue: string,
+  program?: string,
+): Promise<Stage & AsyncDisposable> {
   const shells = { old: openPlainClient(sandbox.clusters.old), new: openPlainClient(sandbox.clusters.new) };
   const connection = await Connection.connect({ address: sandbox.environment['TEMPORAL_ADDRESS'] ?? '' });
-  const script = JSON.stringify(path.join(import.meta.dirname, 'lives.rb'));
-  await Promise.all(Object.values(shells).map((shell) => shell.run(`instance_eval(File.read(${script}), ${script})`)));
+  const scripts = ['lives.rb', 'clients/clients.rb'].map((file) =>
+    JSON.stringify(path.join(import.meta.dirname, file)),
+  );
+  const loads = scripts.map((script) => `instance_eval(File.read(${script}), ${script})`);
+  await Promise.all(Object.values(shells).map((shell) => shell.run(...loads)));
   return {
     temporal: new Client({ connection }),
     taskQueue,
     shells,
-    runCommand: (args) => runCli({ sandbox, taskQueue }, args),
+    runCommand: (args) => runCli({ sandbox, taskQueue, program }, args),
+    runOnGateway: (cluster, command) => {
+      const env = { ...process.env, PATH: `${sandbox.clusters[cluster].binDir}:${process.env['PATH']}` };
+      return runProgramOrFail(['bash', '-c', command], { env, timeoutMs: COMMAND_LIMIT_MS });
+    },
     async [Symbol.asyncDispose]() {
       await Promise.all([connection.close(), ...Object.values(shells).map((shell) => shell[Symbol.asyncDispose]())]);
     },

@@ -5,15 +5,18 @@ import type { Effect } from './events.ts';
 import { judgeCells, type TableState } from './judge.ts';
 import { type DrawnEvent, type Life, type Phase, toCreation } from './life.ts';
 
-/** Only `right` and `refused` are allowed. `untried`: HBase has not created the table, or the round has ended early. */
-export type Verdict = 'right' | 'refused' | 'untried' | 'wrong' | 'hang' | 'harmed';
+/**
+ * Only `right` and `refused` are allowed. `untried`: HBase has not created the table, or the round has ended early. `lost`: the
+ * table in use lacks an acknowledged write. `stale`: a read has returned old data.
+ */
+export type Verdict = 'right' | 'refused' | 'untried' | 'wrong' | 'hang' | 'harmed' | 'lost' | 'stale';
 
 export interface Outcome {
   verdict: Verdict;
   why?: string;
 }
 
-export const isFailure = ({ verdict }: Outcome): boolean => ['wrong', 'hang', 'harmed'].includes(verdict);
+export const isFailure = ({ verdict }: Outcome): boolean => !['right', 'refused', 'untried'].includes(verdict);
 
 /** Events of the phase `during` are spread over the first seconds of a command, in which it takes its snapshots. */
 const PAUSE_MS_PER_NUMBER = 40;
@@ -56,6 +59,17 @@ export class Subject {
   end(verdict: Verdict, why?: string): void {
     const outcome = { verdict, ...(why !== undefined && { why }) };
     if (this.outcome === undefined || (isFailure(outcome) && !isFailure(this.outcome))) this.outcome = outcome;
+  }
+
+  /** As `end`, but an earlier failure does not hide this one. */
+  addFailure(verdict: Verdict, why: string): void {
+    if (this.outcome !== undefined && isFailure(this.outcome)) this.outcome.why += `; also ${verdict}: ${why}`;
+    else this.end(verdict, why);
+  }
+
+  /** Notes what a client is about to do. */
+  suffer(effect: Effect): void {
+    this.#effects.push({ effect, phase: 'after' });
   }
 
   /** Whether an event with one of these effects was begun since the first command. */

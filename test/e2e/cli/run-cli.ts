@@ -13,13 +13,13 @@ export interface CliResult {
 
 /** The command line as a process of its own, against the bench's server and task queue. */
 export function runCli(
-  { sandbox, taskQueue }: Pick<Bench, 'sandbox' | 'taskQueue'>,
+  { sandbox, taskQueue, program = PROGRAM }: Pick<Bench, 'sandbox' | 'taskQueue'> & { program?: string | undefined },
   args: string[],
   onStderr: (text: string) => void = () => {},
 ): Promise<CliResult> {
   const env = { ...process.env, ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue, CI: 'true' };
   const ended = new Promise<CliResult>((resolve) => {
-    const child = execFile(process.execPath, [PROGRAM, ...args], { env, timeout: 120_000 }, (error, stdout, stderr) => {
+    const child = execFile(process.execPath, [program, ...args], { env, timeout: 120_000 }, (error, stdout, stderr) => {
       const exitCode = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
       resolve({ exitCode, stdout, stderr });
     });

@@ -12,7 +12,8 @@ import type { PrintedCommands } from './printed-commands.ts';
 type Blocker = MigrationStatus['blockers'][number];
 
 const POLL_MS = 2_000;
-const COMMAND = /(?<=temporal-hbase )(?:retry \S+ [\w:]+(?: --repair)?|without \S+ --tables [\w:]+|resume [\w-]+)/g;
+const COMMAND =
+  /(?<=temporal-hbase )(?:retry \S+ [\w:]+(?: --repair)?|without \S+ --tables [\w:]+|resume [\w-]+(?: --what [\w-]+)?)/g;
 /** A command of HBase's shell that has to come before the retry. */
 const ALTER = /Run `(alter [^`]+)` on both clusters/;
 /** In these phases a run waits for a person, so it has to accept what it advises. */

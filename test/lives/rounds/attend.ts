@@ -26,7 +26,12 @@ export async function start(
 ): Promise<WorkflowHandle | undefined> {
   const { isSummed, isByFiles } = round.stage;
   const byWals = types.run === 'migrateTables' && { fullInsideFenceCells: 0 };
-  const verify = { ...(isSummed && { writes: 'sums' }), ...(isByFiles && { by: 'files' }), ...byWals };
+  const verify = {
+    ...(fields['verify'] as object),
+    ...(isSummed && { writes: 'sums' }),
+    ...(isByFiles && { by: 'files' }),
+    ...byWals,
+  };
   const toRequest = (tables: string[]) => ({
     source: round.home,
     target: round.away,
