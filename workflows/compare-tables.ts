@@ -109,7 +109,7 @@ async function compareAll({ plan, run, live }: Compare): Promise<CompareReport> 
 
 function judgeResult(tables: readonly TableComparison[], unread: readonly UnreadTable[]): CompareReport['result'] {
   if (tables.some(({ result }) => result === 'different')) return 'different';
-  return unread.length === 0 ? 'equal' : 'incomplete';
+  return unread.length === 0 && tables.every(({ result }) => result === 'equal') ? 'equal' : 'incomplete';
 }
 
 /** If the table cannot be compared, it is listed as unread, and the other tables continue. */
@@ -122,6 +122,8 @@ async function compareOne({ plan, run, live }: Compare, table: PlannedPair): Pro
     const found = await step('comparePair', { run, table, level, mappers, showKeys, repair }, { summary });
     const { result, differentRows } = found;
     live.setTable(table.table, { phase: result, differentRows });
+    // The metrics would say that the table was found equal just now.
+    if (result === 'incomplete') return found;
     const labels = { ...plan.compare, table: table.table };
     // If one side lacks a column family, the table can differ while `differentRows` is 0. Report at least 1, so that an
     // alert on this metric still fires.

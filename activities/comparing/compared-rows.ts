@@ -11,7 +11,7 @@ export interface JudgedRows {
 }
 
 export function toComparedRows({ comparison, tally, recheck }: JudgedRows): ComparedRows {
-  const { different, healed, repairedRows, whyNotRepaired, failsafe } = recheck;
+  const { different, healed, unjudged = 0, repairedRows, whyNotRepaired, failsafe } = recheck;
   const differentRows = different.length + tally.moreSuspects;
   return {
     result: differentRows === 0 ? 'equal' : 'different',
@@ -22,6 +22,7 @@ export function toComparedRows({ comparison, tally, recheck }: JudgedRows): Comp
     cells: tally.cells,
     recomparedRows: healed,
     differentRows,
+    ...(unjudged > 0 && { changingRows: unjudged }),
     ...(repairedRows === undefined ? {} : { repairedRows }),
     ...(whyNotRepaired === undefined ? {} : { whyNotRepaired }),
     ...(failsafe && { failsafe }),

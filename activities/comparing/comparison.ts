@@ -2,7 +2,7 @@ import type { ComparedTable } from '../../workflows/contract/comparing/compare-t
 import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../workflows/contract/run.ts';
 import type { StepWorld } from '../step/define-step.ts';
-import type { CellBounds, HBaseCluster, RowDigest, TableDescription } from '../hbase/cluster.ts';
+import type { CellBounds, FamilyDescription, HBaseCluster, RowDigest, TableDescription } from '../hbase/cluster.ts';
 import { WHOLE_FAMILY } from '../hbase/row-verbs.ts';
 import type { StepContext } from '../step/context.ts';
 import { clipRanges, type KeyRange, toKeyRanges } from './key-ranges.ts';
@@ -89,9 +89,9 @@ export async function startComparison(
 ): Promise<Comparison> {
   const { ctx, deps } = world;
   const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
-  const [{ oldestMs, newestMs, readAtMs }, minVersions] = await Promise.all([
+  const [{ oldestMs, newestMs, readAtMs }, retention] = await Promise.all([
     clocks ?? readBothClocks(run, world),
-    readMinVersions({ source, target, table, targetTable: targetTable ?? table.table }),
+    readRetention({ source, target, table, targetTable: targetTable ?? table.table }),
   ]);
   return {
     ctx,
@@ -102,33 +102,38 @@ export async function startComparison(
     level,
     startedMs: ctx.nowMs(),
     provenUntilMs: oldestMs,
-    bounds: () => toBounds(table, newestMs + ctx.nowMs() - readAtMs, minVersions),
+    bounds: () => toBounds({ ...table, families: retention }, newestMs + ctx.nowMs() - readAtMs),
   };
 }
 
+/** A family, by its name on the source, with the settings that say for how long a reader sees its cells. */
+type RetainedFamily = ComparedTable['families'][number] & { minVersions?: number };
+
 /**
- * Returns MIN_VERSIONS of each family, by the family's name on the source. If the two tables differ, the larger value
- * is used, since a scan of that table returns that many versions in spite of the TTL.
+ * If both tables have got a longer TTL than the planned one, that is used: older cells would pass for expired. If they
+ * differ in MIN_VERSIONS, the larger value is used, since a scan of that table returns that many versions at any age.
  */
-async function readMinVersions({
+async function readRetention({
   source,
   target,
   table,
   targetTable,
-}: Pick<Comparison, 'source' | 'target' | 'table' | 'targetTable'>): Promise<Record<FamilyName, number>> {
-  if (!table.families.some(hasTtl)) return {};
+}: Pick<Comparison, 'source' | 'target' | 'table' | 'targetTable'>): Promise<readonly RetainedFamily[]> {
+  if (!table.families.some(hasTtl)) return table.families;
   const [here, there] = await Promise.all([source.readTable(table.table), target.readTable(targetTable)]);
   const names = table.scope?.target?.names ?? {};
-  return Object.fromEntries(
-    table.families.map(({ name }) => [
+  return table.families.map(({ name, ttlSeconds }) => {
+    const both = [findFamily(here, name), findFamily(there, names[name] ?? name)];
+    return {
       name,
-      Math.max(getMinVersions(here, name), getMinVersions(there, names[name] ?? name)),
-    ]),
-  );
+      ttlSeconds: Math.max(ttlSeconds, Math.min(...both.map((family) => family?.ttlSeconds ?? 0))),
+      minVersions: Math.max(...both.map((family) => family?.minVersions ?? 0)),
+    };
+  });
 }
 
-const getMinVersions = (found: TableDescription | undefined, family: FamilyName): number =>
-  found?.families.find(({ name }) => name === family)?.minVersions ?? 0;
+const findFamily = (found: TableDescription | undefined, family: FamilyName): FamilyDescription | undefined =>
+  found?.families.find(({ name }) => name === family);
 
 const hasTtl = ({ ttlSeconds }: ComparedTable['families'][number]): boolean =>
   ttlSeconds > 0 && ttlSeconds < FOREVER_SECONDS;
@@ -184,25 +189,22 @@ export function isSameRow(
  * Returns the limits on timestamps, versions and families that select the compared cells on each side.
  *
  * @param newestClockMs the current time on the fastest clock of both clusters.
- * @param minVersions by family. This many versions of a column never expire, and are compared at any age.
  */
 export function toBounds(
-  table: ComparedTable,
+  table: Omit<ComparedTable, 'families'> & { families: readonly RetainedFamily[] },
   newestClockMs: number,
-  minVersions: Record<FamilyName, number> = {},
 ): Record<Side, CellBounds> {
   const { families, leftOut, scope = {} } = table;
   const { fromMs, toMs, versions, target } = scope;
-  const lasts = ({ name }: { name: FamilyName }): boolean => (minVersions[name] ?? 0) > 0;
-  const expired = toIgnoreBefore({ families: families.filter((family) => !lasts(family)) }, newestClockMs);
-  const lasting = Object.entries(toIgnoreBefore({ families: families.filter(lasts) }, newestClockMs) ?? {});
-  const begins = fromMs === undefined ? expired : raiseBounds(families, { bounds: expired, fromMs });
+  const expiresBefore = toIgnoreBefore(table, newestClockMs) ?? {};
   const onSide = (others: ComparedTable['leftOut'], names: Record<FamilyName, FamilyName> = {}): CellBounds => {
-    const own = Object.entries(begins ?? {}).map(([name, ms]): [FamilyName, number] => [names[name] ?? name, ms]);
-    const ignored = [...own, ...ignoreWhole(others)];
-    const expiring = lasting.map(
-      ([name, beforeMs]) => [names[name] ?? name, { beforeMs, minVersions: minVersions[name] ?? 0 }] as const,
-    );
+    const begins = fromMs === undefined ? [] : families.map(({ name }) => [names[name] ?? name, fromMs] as const);
+    const ignored = [...begins, ...ignoreWhole(others)];
+    const expiring = families
+      .filter(hasTtl)
+      .map(
+        ({ name, minVersions = 0 }) => [names[name] ?? name, { beforeMs: expiresBefore[name]!, minVersions }] as const,
+      );
     return {
       ...(ignored.length > 0 && { ignoreBeforeMs: Object.fromEntries(ignored) }),
       ...(expiring.length > 0 && { expiring: Object.fromEntries(expiring) }),
@@ -210,7 +212,21 @@ export function toBounds(
       ...(versions !== undefined && { versions }),
     };
   };
-  return { source: onSide(leftOut), target: target ? onSide(target.leftOut, target.names) : onSide(leftOut) };
+  if (target === undefined) return { source: onSide(leftOut), target: onSide(leftOut) };
+  const isRenamed = Object.entries(target.names).some(([name, as]) => name !== as);
+  return {
+    source: { ...onSide(leftOut), ...(isRenamed && { familyNames: target.names }) },
+    target: { ...onSide(target.leftOut, target.names), ...(isRenamed && { familyNames: {} }) },
+  };
+}
+
+/** Makes a comparison include the ACL, the label and the TTL of each cell. */
+export function withTags(comparison: Comparison): Comparison {
+  const bounds: Comparison['bounds'] = () => {
+    const { source, target } = comparison.bounds();
+    return { source: { ...source, withTags: true }, target: { ...target, withTags: true } };
+  };
+  return { ...comparison, bounds };
 }
 
 /** Returns a lower bound of at least `fromMs` for every family. */
@@ -221,12 +237,13 @@ export function raiseBounds(
   return { ...bounds, ...Object.fromEntries(families.map(({ name }) => [name, Math.max(fromMs, bounds[name] ?? 0)])) };
 }
 
-const MARGIN_MS = 120_000;
+/** A reading of the clocks may be 6 s old, and the rest is for the two reads. */
+const MARGIN_MS = 10_000;
 
 /**
  * Returns, for each family with a TTL, the timestamp before which cells are not compared. That excludes cells that are
  * about to expire: their TTL can end between the two scans (HB62), and ends earlier on a server with a fast clock
- * (H18). The margin is two minutes, or half of the TTL if that is less.
+ * (H18). The margin is ten seconds, or half of the TTL if that is less.
  *
  * @param newestClockMs the current time on the fastest clock of both clusters, by which cells expire first.
  */

@@ -48,7 +48,8 @@ export function keepDigestPlan(comparison: Comparison, place: PassPlace): Promis
     const { provenUntilMs } = comparison;
     const ranges = place.only ?? (await listRanges(comparison));
     // The compare may have begun hours ago with the files. The agents must not be left with all writes since then.
-    const untilMs = (await canReadUntil(comparison)) ? toPresentMs(comparison) : undefined;
+    const canBound = (await canReadUntil(comparison)) && !(await mayHaveMaxTimestamp(comparison));
+    const untilMs = canBound ? toPresentMs(comparison) : undefined;
     const pass = toPass(comparison, place, { ranges, untilMs });
     return { ...pass, provenUntilMs, newer: await compareNewerCells(comparison, pass.untilMs) };
   });
@@ -69,6 +70,12 @@ export function keepLaterPass(
   return place.record.keepFirst(place.name, async () => toPass(comparison, place, { ranges, untilMs }));
 }
 
+/** Neither the jobs' time range nor that of the agents would include such a cell (HB300). */
+async function mayHaveMaxTimestamp({ source, target, table, targetTable }: Comparison): Promise<boolean> {
+  const found = await Promise.all([source.mayHaveMaxTimestamp(table.table), target.mayHaveMaxTimestamp(targetTable)]);
+  return found.includes(true);
+}
+
 /** The present time on the slowest clock of both clusters. */
 function toPresentMs({ ctx, provenUntilMs, startedMs }: Comparison): number {
   return Math.round(provenUntilMs + ctx.nowMs() - startedMs);
@@ -79,8 +86,7 @@ function toPass(
   place: PassPlace,
   wanted: { ranges: KeyRange[]; untilMs: number | undefined },
 ): DigestPass {
-  // The source's bounds serve both sides: a table whose families are renamed is compared by rows only, and never by
-  // jobs.
+  // The source's bounds serve both sides: a table whose families are renamed is never compared by jobs.
   const { beforeMs = Infinity, ...bounds } = comparison.bounds().source;
   const ranges = wanted.ranges.map((range, at) => ({ name: `range-${at}`, ...range }));
   const untilMs = Math.min(beforeMs, wanted.untilMs ?? Infinity);

@@ -3,69 +3,27 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { formatDuration, plural } from '../../workflows/contract/quantities.ts';
 import type { RowDigest } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
+import { judgeBusyRows } from './busy-rows.ts';
 import { type Comparison, emptyTally, isSameRow, MAX_SUSPECTS, type Tally } from './comparison.ts';
+import { type JudgeOptions, toPauseMs } from './recheck-rules.ts';
 
 export interface Recheck {
   /** Rows that stay different. */
   different: DifferentRow[];
-  /** How many rows became equal, or were changed on the source meanwhile. */
+  /** How many rows became equal, at once or column by column. */
   healed: number;
   /**
-   * The rows that kept changing on the source, and were never seen equal. A proof checks them again in its next round
-   * (H67).
+   * The rows that kept changing on the source, and were neither found different nor seen equal as a whole. A proof
+   * checks them again in its next round (H67).
    */
   moving: string[];
+  /** How many of the moving rows have a column without a verdict. @default 0 */
+  unjudged?: number;
 }
 
-export interface RecheckRules {
-  /**
-   * A difference is real after this many consecutive checks in which neither side changed and replication was caught
-   * up.
-   */
-  checks: number;
-  firstPauseMs: number;
-  maxPauseMs: number;
-  timeLimitMs: number;
-  /** Stops checking a row once the source has changed it. */
-  leavesMovingRows?: true;
-  /**
-   * The number of initial checks that do not wait for replication, made only if few rows differ. Most rows arrive or
-   * change during these checks.
-   */
-  quickChecks?: number;
-  /**
-   * If set, a row counts as different once it has stayed the same on either side for `checks` checks, even if it keeps
-   * changing on the other side. The writes to the changing side evidently do not reach the unchanged side.
-   */
-  needsOneStillSide?: true;
-  /** After this many checks in which replication was caught up, a row without a verdict is reported in `moving`. */
-  maxCaughtUpChecks?: number;
-}
-
-/** While clients write, a row that differs is usually still being replicated (HB67). */
-export const LIVE_RULES: RecheckRules = {
-  checks: 4,
-  firstPauseMs: 100,
-  maxPauseMs: 5_000,
-  timeLimitMs: 600_000,
-  leavesMovingRows: true,
-  quickChecks: 5,
-};
-/**
- * The rules for a compare after the drain. No row is in flight then, but the target may acknowledge replicated edits
- * just before it has written them (HB20).
- */
-export const EXACT_RULES: RecheckRules = { checks: 2, firstPauseMs: 50, maxPauseMs: 200, timeLimitMs: 10_000 };
-
-interface RecheckOptions {
-  comparison: Comparison;
+interface RecheckOptions extends JudgeOptions {
   rows: readonly string[];
-  rules: RecheckRules;
-  /** Whether replication has shipped everything that was written before this call. */
-  isCaughtUp(): Promise<boolean>;
 }
-
-export type JudgeOptions = Omit<RecheckOptions, 'rows'>;
 
 /**
  * Rechecks every row that differed.
@@ -90,13 +48,9 @@ interface Suspect {
   still: number;
   /** Like `still`, for the source alone. If only the target keeps changing, someone else writes there. */
   settled: number;
-  /** Like `still`, for the target alone. */
-  stillOnTarget: number;
-  caughtUpChecks: number;
-  moved: boolean;
 }
 
-const UNSEEN: Suspect = { still: 0, settled: 0, stillOnTarget: 0, caughtUpChecks: 0, moved: false };
+const UNSEEN: Suspect = { still: 0, settled: 0 };
 const ROWS_AT_ONCE = 500;
 const QUICK_PAUSE_MS = 250;
 
@@ -111,13 +65,10 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
   for (let slowChecks = -quickChecks; suspects.size > 0; slowChecks += 1) {
     if (comparison.ctx.nowMs() > deadlineMs) {
       different.push(...judgeAtDeadline(options, suspects));
-      for (const [row, { moved }] of suspects) if (moved) moving.push(row);
       break;
     }
     const isQuick = slowChecks < 0;
-    await comparison.ctx.sleep(
-      isQuick ? QUICK_PAUSE_MS : Math.min(rules.firstPauseMs * 2 ** slowChecks, rules.maxPauseMs),
-    );
+    await comparison.ctx.sleep(isQuick ? QUICK_PAUSE_MS : toPauseMs(rules, slowChecks));
     const caughtUp = !isQuick && (await options.isCaughtUp());
     const checks = await readRows(comparison, [...suspects.keys()]);
     for (const check of checks) {
@@ -130,7 +81,14 @@ async function recheckRows(options: RecheckOptions): Promise<Recheck> {
     // Report no progress while replication is behind. It would overwrite the status in which `isCaughtUp` says why.
     if (isQuick || caughtUp) reportJudged(options, options.rows.length - suspects.size);
   }
-  return { different, healed: options.rows.length - different.length, moving };
+  const { different: busy, unjudged } = await judgeBusyRows(moving, options);
+  const differing = new Set(busy.map(({ row }) => row));
+  return {
+    different: [...different, ...busy],
+    healed: options.rows.length - different.length - busy.length - unjudged,
+    moving: moving.filter((row) => !differing.has(row)),
+    unjudged,
+  };
 }
 
 interface RowCheck {
@@ -146,26 +104,17 @@ function judgeCheck(
   if (!suspect || isSameRow(check, level)) return 'equal';
   const now = { onSource: check.onSource?.digest ?? '', onTarget: check.onTarget?.digest ?? '' };
   const before = suspect.seen;
-  const sourceMoved = before !== undefined && before.onSource !== now.onSource;
-  if (sourceMoved && rules.leavesMovingRows) return 'moving';
-  const targetMoved = before !== undefined && before.onTarget !== now.onTarget;
+  if (before !== undefined && before.onSource !== now.onSource) return 'moving';
   suspect.seen = now;
-  suspect.moved ||= sourceMoved;
-  suspect.settled = caughtUp && before !== undefined && !sourceMoved ? suspect.settled + 1 : 0;
-  suspect.still = suspect.settled > 0 && !targetMoved ? suspect.still + 1 : 0;
-  suspect.stillOnTarget = caughtUp && before !== undefined && !targetMoved ? suspect.stillOnTarget + 1 : 0;
-  if (caughtUp) suspect.caughtUpChecks += 1;
-  const stillChecks = rules.needsOneStillSide ? Math.max(suspect.settled, suspect.stillOnTarget) : suspect.still;
-  if (stillChecks >= rules.checks) return 'different';
-  return suspect.caughtUpChecks >= (rules.maxCaughtUpChecks ?? Infinity) ? 'moving' : 'open';
+  suspect.settled = caughtUp && before !== undefined ? suspect.settled + 1 : 0;
+  suspect.still = suspect.settled > 0 && before?.onTarget === now.onTarget ? suspect.still + 1 : 0;
+  return (rules.needsOneStillSide ? suspect.settled : suspect.still) >= rules.checks ? 'different' : 'open';
 }
 
-/** A row that the source keeps changing cannot be judged, so it is not reported as different. */
+/** A row that only the target keeps changing is different. */
 function judgeAtDeadline({ comparison, rules }: RecheckOptions, suspects: Map<string, Suspect>): DifferentRow[] {
-  const standing = [...suspects].filter(([, { moved }]) => !moved);
-  const stuck = standing.filter(([, { settled }]) => settled < rules.checks).length;
-  const toRow = ([row, { seen }]: [string, Suspect]) => ({ row, kind: toKind(seen) });
-  if (stuck === 0) return standing.map(toRow);
+  const stuck = [...suspects.values()].filter(({ settled }) => settled < rules.checks).length;
+  if (stuck === 0) return [...suspects].map(([row, { seen }]) => ({ row, kind: toKind(seen) }));
   const { table } = comparison.table;
   throw new Failure(
     'step.not-converged',

@@ -5,9 +5,9 @@ import type { StoredCell } from '../hbase/cluster.ts';
 import type { DeleteMarker } from '../hbase/row-verbs.ts';
 import { withoutFamilies } from '../hbase/schema-digest.ts';
 import { inParallel } from '../in-parallel.ts';
-import { waitUntil } from '../step/wait-until.ts';
 import { type Comparison, emptyTally, type Tally } from './comparison.ts';
-import { judgeSuspects, type JudgeOptions, type Recheck } from './recheck-rows.ts';
+import { judgeSuspects, type Recheck } from './recheck-rows.ts';
+import type { JudgeOptions } from './recheck-rules.ts';
 
 /** If more rows differ, the cause is not a small replication error, and the table should be copied again. */
 const MAX_ROWS = 1_000;
@@ -22,8 +22,6 @@ const MAX_ROUNDS = 3;
  * until a compaction, each store file has its own versions of a column.
  */
 const MAX_UNCOVERING_ROUNDS = 1_000;
-const CATCH_UP_POLL_MS = 1_000;
-const CATCH_UP_LIMIT_MS = 60_000;
 
 export interface RepairOptions extends JudgeOptions {
   /** @default 1,000 */
@@ -58,7 +56,7 @@ interface RowChange {
  * Judges the suspects, makes the target match the source in the rows that stay different, and judges those rows again.
  */
 export async function judgeAndRepair(tally: Tally, options: RepairOptions): Promise<RepairedRows> {
-  const found = await addHotRows(await judgeSuspects(tally, options), options);
+  const found = await judgeSuspects(tally, options);
   const { different } = found;
   if (different.length === 0) return { ...found, repairedRows: 0 };
   const whyNotRepaired = (await whyNotWrite(options)) ?? (await whyNotDelete(options, { tally, different }));
@@ -76,14 +74,13 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
   // The repair wrote single cells, so it is checked by cells, whatever the level of the first compare was.
   const comparison: Comparison = { ...options.comparison, level: 'cells' };
   const suspects = different.map(({ row }) => row);
-  const ofCells = { ...options, comparison };
-  const left = await addHotRows(await judgeSuspects({ ...emptyTally(), suspects }, ofCells), ofCells);
-  const repairedRows = different.length - left.different.length;
+  const left = await judgeSuspects({ ...emptyTally(), suspects }, { ...options, comparison });
   return {
     different: left.different,
     healed: found.healed,
     moving: [...found.moving, ...left.moving],
-    repairedRows,
+    unjudged: (found.unjudged ?? 0) + (left.unjudged ?? 0),
+    repairedRows: left.healed,
     failsafe,
     ...(left.different.length > 0 && { whyNotRepaired: describeHiddenRepair(comparison) }),
   };
@@ -91,51 +88,6 @@ export async function judgeAndRepair(tally: Tally, options: RepairOptions): Prom
 
 function describeHiddenRepair({ target }: Comparison): string {
   return `they differ after their repair too: a delete on ${target.name} hides what it writes, or someone writes there. Copy the table again`;
-}
-
-/**
- * Judges the rows that clients keep writing, which a recheck never sees equal or unchanged. Such a row counts as
- * different if the same cell is wrong both before and after replication has caught up.
- */
-async function addHotRows(recheck: Recheck, options: RepairOptions): Promise<Recheck> {
-  const { comparison, rules } = options;
-  if (recheck.moving.length === 0 || !rules.leavesMovingRows || comparison.level !== 'cells') return recheck;
-  const readChanges = (rows: string[]): Promise<RowChange[]> =>
-    inParallel({ items: rows, limit: ROWS_AT_ONCE }, (row) => readChange(comparison, row));
-  const earlier = (await readChanges(recheck.moving)).filter((change) => listWrongCells(change).length > 0);
-  if (earlier.length === 0 || !(await waitForCatchUp(options))) return recheck;
-  // Pause, since the target may acknowledge replicated edits just before it has written them (HB20).
-  await comparison.ctx.sleep(rules.maxPauseMs);
-  const later = await readChanges(earlier.map(({ row }) => row));
-  const wrongBefore = new Set(earlier.flatMap(listWrongCells));
-  const hot = new Set(
-    later.flatMap((change) => (listWrongCells(change).some((cell) => wrongBefore.has(cell)) ? change.row : [])),
-  );
-  return {
-    different: [...recheck.different, ...[...hot].map((row): DifferentRow => ({ row, kind: 'otherCells' }))],
-    healed: recheck.healed - hot.size,
-    moving: recheck.moving.filter((row) => !hot.has(row)),
-  };
-}
-
-/**
- * Waits for replication, so that one slow batch does not leave frequently written rows unrepaired. After the time
- * limit, those rows are left to a later round of the proof.
- */
-function waitForCatchUp(options: RepairOptions): Promise<boolean> {
-  const waiting = { ctx: options.comparison.ctx, everyMs: CATCH_UP_POLL_MS, limitMs: CATCH_UP_LIMIT_MS };
-  return waitUntil<boolean>({ ...waiting, late: () => false }, async () =>
-    (await options.isCaughtUp())
-      ? { found: true }
-      : { missing: 'waiting for replication, to judge the rows that keep changing' },
-  );
-}
-
-function listWrongCells({ row, puts, deletes }: RowChange): string[] {
-  return [
-    ...puts.map((cell) => `put ${row} ${toPlace(cell)}`),
-    ...deletes.map((cell) => `delete ${row} ${toPlace(cell)}`),
-  ];
 }
 
 async function whyNotDelete(

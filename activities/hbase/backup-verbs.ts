@@ -50,7 +50,7 @@ export interface BackupVerbs {
    * @throws Failure `backup.damaged` if a file is missing or does not match its checksums.
    */
   digestSnapshot(
-    page: Omit<DigestRange, 'table' | Exclude<keyof CellBounds, 'ignoreBeforeMs' | 'withTags'>> & {
+    page: Omit<DigestRange, 'table' | Exclude<keyof CellBounds, 'ignoreBeforeMs' | 'expiring' | 'withTags'>> & {
       scratchUri: string;
     },
   ): Promise<RangeDigest>;

@@ -12,7 +12,7 @@ import type { ClusterFacts, FileStore, HBaseCluster, ServerClock, TableDescripti
 import type { clock, FactVerbs } from './fact-verbs.ts';
 import { type FenceVerbs, redirectProbe } from './fence-verbs.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
-import { parseRowDigests, type RowVerbs } from './row-verbs.ts';
+import { parseColumnDigests, parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
 import { OtherGateways } from './other-gateways.ts';
 import { listRoot, listSnapshotFiles, listSnapshotStores, readSnapshotFiles } from './paged-listings.ts';
@@ -235,6 +235,8 @@ function createRowVerbs(call: Call): RowVerbs {
     putSentinels: (table, value, name) => call('putSentinels', { table, value, name }),
     digestRange: (range) => call('digestRange', range),
     // The agent parses one long text much faster than a list.
+    digestColumns: async (request) => (await call('digestColumns', request)).map(parseColumnDigests),
+    mayHaveMaxTimestamp: (table) => call('mayHaveMaxTimestamp', { table }),
     digestRows: async (request) =>
       parseRowDigests(await call('digestRows', { ...request, rows: request.rows?.join(',') })),
     listTouchedRows: (request) => call('listTouchedRows', request),
@@ -245,6 +247,7 @@ export function createSurroundingVerbs(call: Call): SurroundingVerbs {
   return {
     readUnloggedMutations: () => call('readUnloggedMutations'),
     readSurroundings: (tables) => call('readSurroundings', { tables }),
+    findHiddenCells: (tables) => call('findHiddenCells', { tables }),
     readLimits: (tables) => call('readLimits', { tables }),
     findMissingCodecs: (names) => call('findMissingCodecs', { names }),
     findMissingClasses: (names) => call('findMissingClasses', { names }),

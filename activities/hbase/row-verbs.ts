@@ -36,6 +36,10 @@ export interface RowVerbs {
   digestRange(range: DigestRange): Promise<RangeDigest>;
   /** Per-row digests of a small range, for finding which rows differ. A row that is absent has no entry. */
   digestRows(request: RowsDigestRequest): Promise<RowDigest[]>;
+  /** Digests each of some rows by its columns. There is one answer for each row, in their order. */
+  digestColumns(request: ColumnsDigestRequest): Promise<ColumnDigests[]>;
+  /** False only if no reader sees a cell with the timestamp `Long.MAX_VALUE`. It reads no store file without one. */
+  mayHaveMaxTimestamp(table: TableName): Promise<boolean>;
   /** Rows with any cell or delete marker in [fromMs, toMs): a raw scan, at most `limit` rows a page. */
   listTouchedRows(request: TouchedRowsRequest): Promise<TouchedRows>;
 }
@@ -86,13 +90,13 @@ export const WHOLE_FAMILY = Number.MAX_SAFE_INTEGER;
 /** Which cells are read. Without any bound: every visible version of every cell. */
 export interface CellBounds {
   /**
-   * For each family, a time before which cells are ignored, since a TTL can expire between two scans (H18). The value
-   * `WHOLE_FAMILY` ignores all cells of the family.
+   * For each family, a time before which cells are ignored. So are those with the timestamp `Long.MAX_VALUE` (HB300).
+   * The value `WHOLE_FAMILY` ignores all cells of the family.
    */
   ignoreBeforeMs?: Record<FamilyName, number>;
   /**
-   * For families with TTL and MIN_VERSIONS: of the cells before `beforeMs`, only the newest `minVersions` of a column
-   * count.
+   * For families with a TTL, which can end between two scans (H18): of the cells before `beforeMs`, only the newest
+   * `minVersions` of a column count.
    */
   expiring?: Record<FamilyName, { beforeMs: number; minVersions: number }>;
   /** Reads only cells with an older timestamp. */
@@ -104,6 +108,11 @@ export interface CellBounds {
    * without these tags.
    */
   withTags?: true;
+  /**
+   * Set on both sides if a family has another name on the target. The cells of a family that is named here are digested
+   * with its name there. Only the agents apply this.
+   */
+  familyNames?: Record<FamilyName, FamilyName>;
 }
 
 export interface DigestRange extends CellBounds {
@@ -153,6 +162,27 @@ export function parseRowDigests(words: string): RowDigest[] {
     cells: Number(list[3 * at + 1]),
     digest: list[3 * at + 2] ?? '',
   }));
+}
+
+export interface ColumnsDigestRequest extends CellBounds {
+  table: TableName;
+  /** `beforeTime` takes the place of `beforeMs` for that row. It is decimal text, since it may be in nanoseconds. */
+  rows: { row: string; beforeTime?: string }[];
+}
+
+/**
+ * A row's columns are hashed into 1,024 groups, so most groups have one column. This has the groups with a cell, by
+ * their number.
+ */
+export type ColumnDigests = Map<string, { newestTime: bigint; digest: string }>;
+
+export function parseColumnDigests(words: string): ColumnDigests {
+  return new Map(
+    [...words.matchAll(/(\d+) (\d+) (\S+)/g)].map(([, group = '', time = '', digest = '']) => [
+      group,
+      { newestTime: BigInt(time), digest },
+    ]),
+  );
 }
 
 export interface TouchedRowsRequest {

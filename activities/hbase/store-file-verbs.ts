@@ -48,6 +48,8 @@ export const storeFileFacts = z.object({
   cells: count,
   maxSequenceId: count.optional(),
   maxCellSequenceId: count.optional(),
+  /** The number of delete markers of a whole family. Absent if the file's writer has not counted them. */
+  familyMarkers: count.optional(),
   bulkLoadMs: count.optional(),
   /** The file's cells keep their own sequence IDs although it was bulk-loaded. */
   keepsSequenceIds: z.boolean(),

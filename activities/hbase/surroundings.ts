@@ -1,10 +1,9 @@
 import * as z from 'zod';
-import type { TableName } from '../../workflows/contract/names.ts';
+import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
 import { count, fields, text, texts } from './reply.ts';
 
 /**
- * The verbs for what surrounds the tables, such as quotas and permissions. Preflight and health checks rely on them,
- * but a proof that two tables are equal never does.
+ * The verbs for what surrounds the tables, such as quotas and permissions.
  */
 export interface SurroundingVerbs {
   /**
@@ -15,6 +14,8 @@ export interface SurroundingVerbs {
   readUnloggedMutations(): Promise<UnloggedCount[]>;
   /** Reads the settings that neither a snapshot nor replication carries over (HB21). */
   readSurroundings(tables: TableName[]): Promise<Surroundings>;
+  /** What a scan of the gateway's user may leave out of these families, without any error. */
+  findHiddenCells(tables: { table: TableName; families: FamilyName[] }[]): Promise<HiddenCells>;
   /** Reads only quotas, groups and permissions. It fails if any of them cannot be read. */
   readLimits(tables: TableName[]): Promise<Pick<Surroundings, 'quotas' | 'groups' | 'grants'>>;
   /** Those of these Java classes that are not on the class path of HBase on the gateway. */
@@ -125,6 +126,8 @@ export const surroundings = z.object({
   hasLabels: z.boolean(),
   /** The ordinal of each visibility label. Absent if the table of labels does not exist or cannot be read. */
   labels: z.record(text, count).optional(),
+  /** A scan of the gateway's user leaves out cells that have a visibility label. */
+  hidesLabeledCells: z.boolean().optional(),
   /** The table of region server groups exists. */
   hasGroups: z.boolean(),
   /**
@@ -145,6 +148,15 @@ export const surroundings = z.object({
   unread: z.array(z.object({ what: text, why: text })),
 });
 export type Surroundings = z.output<typeof surroundings>;
+
+export const hiddenCells = z.object({
+  /** Cells that have a visibility label. */
+  labeled: z.boolean(),
+  /** The families that the user may not read whole, each as `table/family`. Before HBase 2.2 there are none. */
+  families: texts,
+});
+export type HiddenCells = z.output<typeof hiddenCells>;
+
 export const limits = surroundings.pick({ quotas: true, groups: true, grants: true });
 
 /** Used for display and warnings only: before 2.3 an idle peer may report a lag. */

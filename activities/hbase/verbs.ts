@@ -22,6 +22,7 @@ import { cell, deleteMarker, rangeDigest, rowPage, storedCell, touchedRows } fro
 import { snapshot } from './snapshot-verbs.ts';
 import { storeFileFacts, storesPage } from './store-file-verbs.ts';
 import {
+  hiddenCells,
   limits,
   localBytes,
   peerLag,
@@ -74,6 +75,7 @@ export const VERBS = {
   readReportedClocks: read(z.array(clock)),
   readUnloggedMutations: read(z.array(unloggedCount)),
   readSurroundings: read(surroundings),
+  findHiddenCells: read(hiddenCells),
   readLimits: read(limits),
   findMissingClasses: read(texts),
   findMissingCodecs: read(texts),
@@ -184,6 +186,8 @@ export const VERBS = {
   readWrittenClocks: write(z.array(clock)),
   digestRange: bulk(rangeDigest),
   digestRows: bulk(text),
+  digestColumns: bulk(texts),
+  mayHaveMaxTimestamp: bulk(z.boolean()),
   listTouchedRows: bulk(touchedRows),
 
   createFile: write(flag),

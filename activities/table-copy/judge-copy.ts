@@ -22,6 +22,7 @@ import { isYarn } from '../hbase/map-reduce.ts';
 import { listShippedFamilies } from '../hbase/peer-match.ts';
 import type { TableSchema } from '../hbase/surroundings.ts';
 import { isTooOld, describeTooOld } from '../hbase/versions.ts';
+import { describeHiddenLabels } from '../comparing/hidden-cells.ts';
 import { hasForeignDigit, judgeCloneName, describeTooLong } from '../names/clone-limits.ts';
 import { judgePhoenixCells } from '../restoring/judge-phoenix-cells.ts';
 import { judgeNamespaces, judgeProtected } from '../restoring/judge-return.ts';
@@ -67,6 +68,7 @@ export function judgeCopy(known: CopyFacts): (TableCopyFinding | RestoreFinding)
     ...judgeClusters(known),
     ...judgeWay(known),
     ...judgeNewSchemas(listCreated(tables), known.doubts, place),
+    ...judgeHiddenCells(known),
     ...judgeOmissions(known),
     ...tables.flatMap((table) => [
       ...judgeName(table, known),
@@ -75,6 +77,20 @@ export function judgeCopy(known: CopyFacts): (TableCopyFinding | RestoreFinding)
       ...(table.found ? judgeExisting(table, known) : judgeAbsent(table, known)),
     ]),
   ];
+}
+
+/**
+ * Only a superuser may write ACLs and labels, and the numbers of labels differ between clusters (HB154). Most versions
+ * of CopyTable drop the tags of a family that it renames.
+ */
+export function keepsTags({ request, surroundings: { source } }: CopyFacts): boolean {
+  return !source.hasGrants && !source.hasLabels && request.families.every(({ name, as }) => name === as);
+}
+
+function judgeHiddenCells({ request, surroundings }: CopyFacts): TableCopyFinding[] {
+  const sides = request.compare === 'none' ? (['source'] as const) : (['source', 'target'] as const);
+  const hiding = new Set(sides.flatMap((side) => (surroundings[side].hidesLabeledCells ? request[side] : [])));
+  return [...hiding].map((cluster) => copyFinding('cells.hidden', { cluster, message: describeHiddenLabels(cluster) }));
 }
 
 function judgeOmissions(known: CopyFacts): (TableCopyFinding | RestoreFinding)[] {

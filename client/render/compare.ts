@@ -5,6 +5,7 @@ import {
   type CompareReport,
   type CompareStatus,
   type ComparingTable,
+  describeChangingRows,
   describeCompared,
   describeDifferentRows,
   type TableComparison,
@@ -64,9 +65,9 @@ function formatCompareLine({ status: { phase, tables }, now }: CompareView): str
   return [`compare ${phase}`, `${done} of ${tables.length} tables`, ...now.slice(0, 2)].join('; ');
 }
 
-export function formatCompareReport({ source, target, result, tables, unread }: CompareReport): string[] {
+export function formatCompareReport({ source, target, level, result, tables, unread }: CompareReport): string[] {
   return [
-    `${source} and ${target}: ${RESULTS[result]}`,
+    `${source} and ${target}: ${RESULTS[result]}${result === 'equal' ? EXTENTS[level] : ''}`,
     ...formatColumns(tables.map(toResultRow)),
     ...tables.flatMap((table) => formatSkipped(table, { source, target })),
     ...tables.flatMap(({ table, exampleRows = [] }) =>
@@ -100,6 +101,7 @@ function formatSkipped(comparison: TableComparison, clusters: Record<Side, strin
 }
 
 const RESULTS = { equal: 'equal', different: 'DIFFERENT', incomplete: 'not all of it could be compared' } as const;
+const EXTENTS = { cells: '', rows: ' in their row keys', sample: ' in a sample' } as const;
 const KINDS = {
   onlyOnSource: 'only on the source',
   onlyOnTarget: 'only on the target',
@@ -119,7 +121,7 @@ function toResultRow(comparison: TableComparison): string[] {
     [
       ...(repairedRows === 0 ? [] : [`${plural(repairedRows, 'row')} repaired`]),
       ...(differentRows === 0 ? [] : [`${describeDifferentRows(differentRows)}: ${kinds.join(', ')}`]),
-      ...(changingRows === 0 ? [] : [`${plural(changingRows, 'row')} changed too often to be compared`]),
+      ...(changingRows === 0 ? [] : [describeChangingRows(changingRows)]),
       ...(whyNotByFiles === undefined ? [] : [`not by files, since ${whyNotByFiles}`]),
     ].join('; '),
   ];

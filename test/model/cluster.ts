@@ -262,6 +262,7 @@ function createSurroundingVerbs(state: ClusterState) {
   return {
     readUnloggedMutations: async () => readUnloggedMutations(state),
     readLimits: async (names) => readLimits(state, names),
+    findHiddenCells: async () => state.hiddenCells ?? { labeled: false, families: [] },
     readSurroundings: async (names) => ({
       ...readLimits(state, names),
       globalQuotas: [],
@@ -270,6 +271,7 @@ function createSurroundingVerbs(state: ClusterState) {
       hasQuotas: state.hasQuotas === true,
       hasGrants: state.hasGrants === true,
       hasLabels: false,
+      hidesLabeledCells: state.hiddenCells?.labeled === true,
       hasGroups: state.hasGroups === true,
       namespaces: [...state.namespaceProperties].map(([name, properties]) => ({ name, properties })),
       unread: [],

@@ -4,7 +4,7 @@ import type { RowPage, RowRange } from '../../activities/hbase/row-verbs.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { findManifest, type FoundManifest } from './backup-roots.ts';
 import { nodesBelow, requireOutsideRoots } from './files.ts';
-import { digestPage, readRowPage } from './row-verbs.ts';
+import { digestPage, isExpiring, readRowPage } from './row-verbs.ts';
 import { createRowStore, FOREVER_SECONDS } from './rows.ts';
 import type { SnapshotWorld } from './snapshots.ts';
 import { notFound, pause } from './state.ts';
@@ -33,10 +33,16 @@ function requireSnapshot(world: SnapshotWorld, place: { name: string; rootUri: s
   return found;
 }
 
-export function digestSnapshot(world: SnapshotWorld, { scratchUri, ignoreBeforeMs = {}, ...page }: Page): RangeDigest {
+export function digestSnapshot(
+  world: SnapshotWorld,
+  { scratchUri, ignoreBeforeMs = {}, expiring, ...page }: Page,
+): RangeDigest {
   const { rows, readRow } = readFiles(world, scratchUri);
   const read = (row: string) =>
-    readRow(row).filter(({ family, timestampMs }) => timestampMs >= (ignoreBeforeMs[family] ?? -Infinity));
+    readRow(row).filter(
+      ({ family, timestampMs }, at, cells) =>
+        timestampMs >= (ignoreBeforeMs[family] ?? -Infinity) && !isExpiring(cells, at, expiring),
+    );
   return digestPage(rows, { ...page, read });
 }
 

@@ -10,7 +10,14 @@ import type {
   TouchedRows,
   TouchedRowsRequest,
 } from '../../activities/hbase/cluster.ts';
-import { type DeleteMarker, type RowPage, type RowRange, WHOLE_FAMILY } from '../../activities/hbase/row-verbs.ts';
+import {
+  type ColumnDigests,
+  type ColumnsDigestRequest,
+  type DeleteMarker,
+  type RowPage,
+  type RowRange,
+  WHOLE_FAMILY,
+} from '../../activities/hbase/row-verbs.ts';
 import { type CellType, createRowStore, digestOf, type RowStore, type View } from './rows.ts';
 import { hbaseFailed, requireTable, serverNowMs, type ClusterState, type TableState } from './state.ts';
 import { mutate, requireOnline } from './writes.ts';
@@ -30,8 +37,13 @@ type RowVerbs = Pick<
   | 'putSentinels'
   | 'digestRange'
   | 'digestRows'
+  | 'digestColumns'
+  | 'mayHaveMaxTimestamp'
   | 'listTouchedRows'
 >;
+
+/** `Long.MAX_VALUE`, as nearly as a number has it. No time range includes it (HB300). */
+export const MAX_TIMESTAMP = 2 ** 63;
 
 /** All that is asked of `hbase:meta` (HB100). */
 function readTableState({ tables, traits }: ClusterState, name: string): CellData[] | undefined {
@@ -86,6 +98,11 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
     putSentinels: async (table, value, name) => putSentinels(state, table, value, name),
     digestRange: async (range) => digestRange(state, range),
     digestRows: async (request) => digestRows(state, request),
+    digestColumns: async (request) => digestColumns(state, request),
+    mayHaveMaxTimestamp: async (name) => {
+      const { rows } = requireReadable(state, name);
+      return rows.keys().some((row) => rows.cellsOf(row).some(({ timestampMs }) => timestampMs === MAX_TIMESTAMP));
+    },
     listTouchedRows: async (request) => listTouchedRows(state, request),
   };
 }
@@ -101,18 +118,26 @@ export function readCells(
   state: ClusterState,
   table: TableState,
   row: string,
-  { ignoreBeforeMs = {}, expiring = {}, ...bounds }: CellBounds = {},
+  { ignoreBeforeMs = {}, expiring = {}, familyNames, ...bounds }: CellBounds = {},
 ): CellData[] {
   const view = { rules: table.families, nowMs: serverNowMs(state) };
   const isBounded = Object.values(bounds).some((bound) => bound !== undefined);
   const cells = isBounded ? readBounded({ table, row }, bounds, view) : table.rows.read(row, view);
-  return cells.filter(({ family, qualifier, timestampMs }, at) => {
-    const rule = expiring[family];
-    const older = rule && cells[at - rule.minVersions];
-    if (older?.family === family && older.qualifier === qualifier && timestampMs < rule.beforeMs) return false;
-    const fromMs = ignoreBeforeMs[family] ?? -Infinity;
-    return fromMs !== WHOLE_FAMILY && timestampMs >= fromMs;
+  const counted = cells.filter((cell, at) => {
+    const fromMs = ignoreBeforeMs[cell.family];
+    if (isExpiring(cells, at, expiring) || fromMs === WHOLE_FAMILY) return false;
+    return fromMs === undefined || (cell.timestampMs >= fromMs && (fromMs === 0 || cell.timestampMs < MAX_TIMESTAMP));
   });
+  if (familyNames === undefined) return counted;
+  const renamed = counted.map((cell) => ({ ...cell, family: familyNames[cell.family] ?? cell.family }));
+  return renamed.toSorted((a, b) => a.family.localeCompare(b.family));
+}
+
+export function isExpiring(cells: readonly CellData[], at: number, expiring: CellBounds['expiring'] = {}): boolean {
+  const { family, qualifier, timestampMs } = cells[at];
+  const rule = expiring[family];
+  const newer = rule && cells[at - rule.minVersions];
+  return newer?.family === family && newer.qualifier === qualifier && timestampMs < rule.beforeMs;
 }
 
 /** Cells that are too new are left out before versions are counted; newer deletes hide cells all the same (HB89). */
@@ -193,6 +218,21 @@ function digestRows(state: ClusterState, request: RowsDigestRequest): RowDigest[
     return cells.length === 0 ? [] : [{ row, cells: cells.length, digest: digestOf([[row, cells]]) }];
   });
   return rows ? found : found.slice(0, limit);
+}
+
+/** Here each column is a group of its own. */
+function digestColumns(state: ClusterState, { table: name, rows, ...bounds }: ColumnsDigestRequest): ColumnDigests[] {
+  const table = requireReadable(state, name);
+  return rows.map(({ row, beforeTime }) => {
+    const cells = readCells(state, table, row, { ...bounds, ...(beforeTime && { beforeMs: Number(beforeTime) }) });
+    const columns = Map.groupBy(cells, ({ family, qualifier }) => `${family}:${qualifier}`);
+    return new Map(
+      [...columns].map(([column, versions]) => [
+        column,
+        { newestTime: BigInt(versions[0].timestampMs), digest: digestOf([[row, versions]]) },
+      ]),
+    );
+  });
 }
 
 function listTouchedRows(state: ClusterState, request: TouchedRowsRequest): TouchedRows {

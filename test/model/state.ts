@@ -34,6 +34,8 @@ export interface ClusterState {
   readonly grants: Grant[];
   /** HBase asks for permissions. */
   hasGrants?: boolean;
+  /** What the user of the gateway does not see. */
+  hiddenCells?: { labeled: boolean; families: string[] };
   /** The model has no blocks, so a test says how many of them are local. */
   locality?: { bytes: number; localBytes: number };
   /** Tables of each group of region servers. */

@@ -80,6 +80,7 @@ function readFacts(state: ClusterState, path: string, mayBeCommon: boolean): Sto
     isEncrypted: state.fileSystem.isEncrypted === true,
     cells: cells.length,
     maxSequenceId: findLast(cells, 'sequence'),
+    familyMarkers: cells.filter(({ type }) => type === 'delete-family').length,
     keepsSequenceIds: false,
     newestTime: String(findLast(cells, 'timestampMs')),
     replaces: [],

@@ -32,11 +32,17 @@ module TemporalHBase
     end
 
     def self.create(request, is_by_row)
+      rules = rules_of(request)
+      Java::Temporalhbase::RowDigests.new(rules, is_by_row)
+    end
+
+    def self.rules_of(request)
       OwnClasses.load
       expiring = (request['expiring'] || {}).map do |family, rule|
         "#{Hex.encode(Descriptors.bytes(family))} #{rule['beforeMs']} #{rule['minVersions']}"
       end
-      Java::Temporalhbase::RowDigests.new(expiring.to_java(:string), request['withTags'] ? true : false, is_by_row)
+      names = request['familyNames'] && java.util.HashMap.new(request['familyNames'])
+      Java::Temporalhbase::DigestRules.new(expiring.to_java(:string), request['withTags'] ? true : false, names)
     end
 
     def digest_range(request)
@@ -48,6 +54,39 @@ module TemporalHBase
       limit = request['limit'] || MAX_RANGE_ROWS
       digests = request['rows'] ? digest_keys(request) : [digest(request, range_scan(request.fetch('range'), limit), limit, true)]
       Json::Written.new(%("#{digests.map { |each| each.tellRows }.join}"))
+    end
+
+    def digest_columns(request)
+      rules = Digests.rules_of(request)
+      @cluster.key_fan_out.map(request.fetch('rows')) do |asked|
+        request.stop_if_cancelled
+        scan = bounded(RowParts.scan_of_row(asked['row']), request, asked['beforeTime'] && Integer(asked['beforeTime']))
+        RowParts.patiently do |cell_by_cell|
+          @cluster.table(request.table) do |table|
+            scanner = RowParts.open(table, HBClient::Scan.new(scan), cell_by_cell)
+            Java::Temporalhbase::ColumnDigests.read(scanner, rules) { request.stop_if_cancelled }
+          end
+        end
+      end
+    end
+
+    # No time range returns such a cell, but this one opens only the files that may have one (HB300). The scan ends at the first
+    # row of such a file, which the server counts as filtered.
+    def max_timestamp?(request)
+      filters = Java::OrgApacheHadoopHbaseFilter
+      scan = Digests.scan_of('', '')
+      scan.setTimeRange(java.lang.Long::MAX_VALUE - 1, java.lang.Long::MAX_VALUE)
+      scan.setFilter(filters::WhileMatchFilter.new(filters::RandomRowFilter.new(-1.0)))
+      scan.setScanMetricsEnabled(true)
+      @cluster.table(request.table) do |table|
+        scanner = table.getScanner(scan)
+        begin
+          scanner.next
+        ensure
+          scanner.close
+        end
+        (scanner.respond_to?(:getScanMetrics) ? scanner : scan).getScanMetrics.countOfRowsFiltered.get > 0
+      end
     end
 
     # A raw scan, delete markers included, since a scan of visible cells shows nothing for a deleted older cell and
@@ -124,11 +163,12 @@ module TemporalHBase
       scan
     end
 
-    # Cells older than a family's bound are left out by the server: they may expire between the two sides' scans.
-    def bounded(query, request)
+    # The bounds that the server applies. `before` takes the place of the request's end.
+    def bounded(query, request, before = nil)
       limit_versions(query, request['versions'])
-      latest = request['beforeMs'] ? upper_end(request['beforeMs']) : java.lang.Long::MAX_VALUE
-      query.setTimeRange(0, latest) if request['beforeMs']
+      before ||= request['beforeMs'] && upper_end(request['beforeMs'])
+      latest = before || java.lang.Long::MAX_VALUE
+      query.setTimeRange(0, latest) if before
       (request['ignoreBeforeMs'] || {}).each do |family, from_ms|
         query.setColumnFamilyTimeRange(Descriptors.bytes(family), from_ms == WHOLE_FAMILY ? latest : [from_ms, latest].min, latest)
       end

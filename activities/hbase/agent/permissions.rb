@@ -26,6 +26,16 @@ module TemporalHBase
       Java::OrgApacheHadoopHbaseSecurityAccess::AccessControlClient.isAuthorizationEnabled(@cluster.connection)
     end
 
+    # The families that this user may not read whole, each as `table/family`. HBase tells that from 2.2 on. Without its table of
+    # grants, another system such as Ranger decides, of which the master knows nothing.
+    def list_unreadable(tables)
+      return [] unless @cluster.admin { |admin| admin.respond_to?(:hasUserPermissions) } && enabled? && @limits.exists?(TABLE)
+      places = tables.map { |one| one['families'].map { |family| [one['table'], family] } }.flatten(1)
+      wanted = java.util.ArrayList.new(places.map { |table, family| read_permission(table, family) })
+      allowed = @cluster.admin { |admin| admin.hasUserPermissions(wanted) }.to_a
+      places.zip(allowed).reject { |_, is_allowed| is_allowed }.map { |place, _| place.join('/') }
+    end
+
     # What the user may do already stays.
     def grant(request)
       change(:grant, request, request.fetch('actions'))
@@ -37,6 +47,11 @@ module TemporalHBase
     end
 
     private
+
+    def read_permission(table, family)
+      builder = Java::OrgApacheHadoopHbaseSecurityAccess::Permission.newBuilder(HB::TableName.valueOf(table))
+      builder.withFamily(Descriptors.bytes(family)).withActions(action('R')).build
+    end
 
     def change(method, request, letters)
       kind, name = request.fetch('subject').split(' ', 2)

@@ -31,7 +31,7 @@ module TemporalHBase
 
     def digest_snapshot(request)
       limit = request.fetch('limit')
-      digests = Digests.create({ 'withTags' => request['withTags'] }, false)
+      digests = Digests.create(request, false)
       reading(request).each_row(request, limit) { |result| digests.addRow(result) }
       Json::Written.new(digests.tellRange(limit))
     end
@@ -41,6 +41,7 @@ module TemporalHBase
       reading(request).each_row(request, request.fetch('limit')) do |result|
         page.add(result)
         page.end_row(result)
+        true
       end
       page.tell
     end
@@ -126,7 +127,7 @@ module TemporalHBase
       @files = checking(root)
     end
 
-    # Yields at most `limit` rows.
+    # Yields rows until the block has answered true for `limit` of them.
     def each_row(request, limit, &block)
       refused = hfile.getChecksumFailuresCount
       read(request, limit, &block)
@@ -220,14 +221,14 @@ module TemporalHBase
       @thread = Pool.new(1)
     end
 
-    # Yields at most `limit` rows, or until the block throws :full. The last one, if there may be more.
+    # Yields rows until the block has answered true for `limit` of them, or throws :full. The last one, if there may be more.
     def read(request, limit)
       on_thread do
-        seen = 0
+        seen = counted = 0
         last = nil
         catch(:full) do
-          while seen < limit && (last = next_row)
-            yield last
+          while counted < limit && (last = next_row)
+            counted += 1 if yield last
             seen += 1
             request.stop_if_cancelled if seen % LOOK_ROWS == 0
           end

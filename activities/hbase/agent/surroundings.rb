@@ -8,6 +8,7 @@ module TemporalHBase
     # Codecs, keys and classes of the servers, which a gateway need not have.
     OF_SERVERS = ['hbase.master.check.compression', 'hbase.master.check.encryption']
     LABELS = 'hbase:labels'
+    SYSTEM_LABEL = 'system'
     CLASS_ATTRIBUTE = /\Acoprocessor|SPLIT_POLICY/i
 
     def initialize(cluster, limits, permissions)
@@ -28,6 +29,7 @@ module TemporalHBase
         'globalGrants' => look.call('permissions', [], :global_grants), 'hasGrants' => look.call('permissions', false, :authorized?),
         'hasLabels' => look.call('visibility labels', false, :exists?, LABELS),
         'labels' => look.call('visibility labels', nil, :labels),
+        'hidesLabeledCells' => look.call('visibility labels', nil, :hides_labeled_cells?),
         'hasGroups' => look.call('region server groups', false, :exists?, 'hbase:rsgroup'),
         'namespaces' => look.call('namespaces', [], :namespace_properties, tables),
         'encryptionZone' => look.call('the encryption zone of the root', nil, :encryption_zone),
@@ -40,6 +42,11 @@ module TemporalHBase
     def read_limits(request)
       tables = request.fetch('tables').map { |name| HB::TableName.valueOf(name) }
       { 'quotas' => quotas(tables), 'groups' => groups(tables), 'grants' => grants(tables) }
+    end
+
+    # What a scan of this user leaves out without any error (HB302).
+    def find_hidden_cells(request)
+      { 'labeled' => hides_labeled_cells?, 'families' => @permissions.list_unreadable(request.fetch('tables')) }
     end
 
     # A gateway has the jars of the servers' HBase; what a site adds to the servers alone is not seen.
@@ -205,6 +212,21 @@ module TemporalHBase
           scanner.close
         end
       end
+    end
+
+    # Only the label `system` shows every cell, and `hbase:labels` shows the other labels only to a user who has it (HB302).
+    def hides_labeled_cells?
+      client = Java::OrgApacheHadoopHbaseSecurityVisibility::VisibilityClient
+      return false unless client.isCellVisibilityEnabled(@cluster.connection)
+      return false if unless_denied({}) { labels || {} }.keys.any? { |label| label != SYSTEM_LABEL }
+      unless_denied(true) { client.listLabels(@cluster.connection, '.*').getLabelCount > 0 }
+    end
+
+    def unless_denied(answer)
+      yield
+    rescue Java::JavaLang::Exception => e
+      raise unless ([e] + ErrorReport.chain(e)).any? { |cause| "#{ErrorReport.name(cause)} #{cause.message}" =~ /AccessDenied/ }
+      answer
     end
 
     def encryption_zone

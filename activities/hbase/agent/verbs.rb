@@ -11,6 +11,7 @@ module TemporalHBase
     'readReportedClocks' => [:facts, :read_reported_clocks, :read],
     'readUnloggedMutations' => [:facts, :read_unlogged_mutations, :read],
     'readSurroundings' => [:surroundings, :read_surroundings, :read],
+    'findHiddenCells' => [:surroundings, :find_hidden_cells, :read],
     'readLimits' => [:surroundings, :read_limits, :read],
     'findMissingCodecs' => [:surroundings, :find_missing_codecs, :read],
     'findMissingClasses' => [:surroundings, :find_missing_classes, :read],
@@ -120,6 +121,8 @@ module TemporalHBase
     'readWrittenClocks' => [:rows, :read_written_clocks, :change],
     'digestRange' => [:digests, :digest_range, :bulk],
     'digestRows' => [:digests, :digest_rows, :bulk],
+    'digestColumns' => [:digests, :digest_columns, :bulk],
+    'mayHaveMaxTimestamp' => [:digests, :max_timestamp?, :bulk],
     'listTouchedRows' => [:digests, :list_touched_rows, :bulk],
 
     'createFile' => [:files, :create_file, :change],

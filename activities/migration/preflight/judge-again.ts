@@ -46,7 +46,7 @@ const CHECKS: Check[] = [
  */
 const REPEATED = [
   /^(acl|bug|coprocessor)\./,
-  /^cells\.(too-large|labels-differ|visibility-labels|tags-lost)$/,
+  /^cells\.(too-large|hidden|labels-differ|visibility-labels|tags-lost)$/,
   /^family\.(codec|mob|mob-splits|other-key)$/,
   /^phoenix\.(other-line|unready-target)$/,
   /^quota\.(off|on-target|not-carried|global)$/,

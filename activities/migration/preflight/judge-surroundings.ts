@@ -2,6 +2,7 @@ import { type PreflightFinding, preflightFinding } from '../../../workflows/cont
 import { judgeClusterCoprocessors } from './judge-cluster-coprocessors.ts';
 import { judgeGlobalGrants } from './judge-global-grants.ts';
 import { judgeGrants } from './judge-grants.ts';
+import { describeHiddenLabels } from '../../comparing/hidden-cells.ts';
 import { findingIf, type PreflightFacts, type SideFacts } from '../../facts/facts.ts';
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { judgeMetrics } from '../../facts/judge-side.ts';
@@ -28,6 +29,12 @@ export function judgeSurroundings(facts: PreflightFacts): PreflightFinding[] {
 
 function judgeLabels({ source, target, surroundings }: PreflightFacts): PreflightFinding[] {
   const { source: here, target: there } = surroundings;
+  const hiding = [...(here.hidesLabeledCells ? [source.name] : []), ...(there.hidesLabeledCells ? [target.name] : [])];
+  // Such a user does not see the labels either, so their numbers cannot be compared.
+  if (hiding.length > 0)
+    return hiding.map((cluster) =>
+      preflightFinding('cells.hidden', { cluster, message: describeHiddenLabels(cluster) }),
+    );
   if (!here.hasLabels) return [];
   const isUnread = [here, there].some(({ hasLabels, labels }) => hasLabels && labels === undefined);
   const difference = isUnread ? undefined : findLabelDifference(here.labels, there.labels);
@@ -36,7 +43,7 @@ function judgeLabels({ source, target, surroundings }: PreflightFacts): Prefligh
     return [preflightFinding('cells.labels-differ', { cluster: target.name, message })];
   }
   const numbers = isUnread ? 'Their numbers cannot be read, and must be' : 'Their numbers are';
-  const message = `${source.name} has visibility labels. ${numbers} the same on ${target.name}. The compare sees only the cells that the users of the gateways may read.`;
+  const message = `${source.name} has visibility labels. ${numbers} the same on ${target.name}. The labels of users are not copied.`;
   return [preflightFinding('cells.visibility-labels', { cluster: source.name, message })];
 }
 

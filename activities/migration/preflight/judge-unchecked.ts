@@ -17,6 +17,12 @@ const VERSIONED_CHECKS: VersionedCheck[] = [
   { side: 'source', since: '2.3.0', question: 'whether a cluster outside the clusters file replicates into it' },
   { side: 'source', since: '2.0.0', question: 'whether a new peer has met the roll of a WAL' },
   { side: 'target', since: '2.2.1', question: 'whether its master accepts each schema' },
+  ...(['source', 'target'] as const).map((side): VersionedCheck => ({
+    side,
+    since: '2.2.0',
+    question: 'whether the user of its gateway may read every column',
+    matters: ({ surroundings }) => surroundings[side].hasGrants,
+  })),
   {
     side: 'target',
     since: '2.2.0',

@@ -5,6 +5,7 @@ import type { CompareTouchedInput, TouchedVerdicts } from '../../../workflows/co
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import { sumTallies } from '../../comparing/comparison.ts';
+import { requireAllCellsVisible } from '../../comparing/hidden-cells.ts';
 import { withPresentTtl } from '../../comparing/present-ttl.ts';
 import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
@@ -33,6 +34,7 @@ export async function compareWindow(input: CompareTouchedInput, world: StepWorld
     const begun = await startProof({ run, table, level, clocks }, world);
     return { ...begun, provenUntilMs: Math.min(begun.provenUntilMs, window.heldFromMs) };
   });
+  await requireAllCellsVisible([...tables.values()].flatMap((one) => (one.isDisabled ? [] : one.comparison)));
   const purpose = { kind: 'renewal', next: window.next, heldFromMs: window.heldFromMs } as const;
   const peerIds = [...new Set(input.tables.map(({ peerId }) => peerId))];
   const [{ checks, keep, isSummed, walBytes, lookMs, rates, shippingMs }, replaced] = await Promise.all([
@@ -101,7 +103,7 @@ type TableOutcome = JudgedTable | { failure: TouchedVerdicts['failures'][number]
 
 /** Returns a table's failure instead of throwing it, so that the other tables still get their proofs. */
 async function judge(
-  { run, showKeys, tables, markerTable }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
+  { run, showKeys, tables, markerTable, isAwaited }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
   { check, files, world }: { check: CheckedTable; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
   const { comparison, outcome, fileEvents } = check;
@@ -111,7 +113,7 @@ async function judge(
     if ('error' in outcome) throw outcome.error;
     const live = { peerId, markerTable };
     const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
-    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, live }, world.deps);
+    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, live, isAwaited }, world.deps);
   } catch (error) {
     world.ctx.signal.throwIfAborted();
     // Rethrow a failure that is retryable or not specific to this table. Returning it as the table's failure would

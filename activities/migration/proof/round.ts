@@ -2,7 +2,7 @@ import { inParallel } from '../../in-parallel.ts';
 import type { MigrationPlan, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { PeerId, TableName } from '../../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
-import { type Clocks, type Comparison, readBothClocks, startComparison } from '../../comparing/comparison.ts';
+import { type Clocks, type Comparison, readBothClocks, startComparison, withTags } from '../../comparing/comparison.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { WindowSide } from './wals/retaining-peers.ts';
 import { getCallsAtOnce } from '../../step/batching.ts';
@@ -61,12 +61,7 @@ export interface OpenRound extends Round {
  * Starts a comparison that includes cell tags. Snapshots and replication preserve tags, unlike CopyTable and Import.
  */
 export async function startProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {
-  const comparison = await startComparison(...asked);
-  const bounds: Comparison['bounds'] = () => {
-    const { source, target } = comparison.bounds();
-    return { source: { ...source, withTags: true }, target: { ...target, withTags: true } };
-  };
-  return { ...comparison, bounds };
+  return withTags(await startComparison(...asked));
 }
 
 export async function startFencedProof(...asked: Parameters<typeof startComparison>): Promise<Comparison> {

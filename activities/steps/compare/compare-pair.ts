@@ -2,11 +2,13 @@ import type { DifferenceKind, TableComparison } from '../../../workflows/contrac
 import { compareByJobs } from '../../comparing/compare-by-jobs.ts';
 import { compareRanges, compareWhole } from '../../comparing/compare-ranges.ts';
 import { toComparedRows } from '../../comparing/compared-rows.ts';
-import { type Comparison, startComparison, type Tally } from '../../comparing/comparison.ts';
+import { type Comparison, startComparison, type Tally, withTags } from '../../comparing/comparison.ts';
+import { requireAllCellsVisible } from '../../comparing/hidden-cells.ts';
 import { countHiddenRows } from '../../comparing/hidden-rows.ts';
 import { keepExamples } from '../../comparing/keep-examples.ts';
 import { pickSample } from '../../comparing/pick-sample.ts';
-import { judgeSuspects, type RecheckRules } from '../../comparing/recheck-rows.ts';
+import { judgeSuspects } from '../../comparing/recheck-rows.ts';
+import type { RecheckRules } from '../../comparing/recheck-rules.ts';
 import { judgeAndRepair } from '../../comparing/repair-rows.ts';
 import { judgeSkippedFamilies } from '../../comparing/skipped-families.ts';
 import { compareByFiles } from '../../migration/proof/files/compare-by-files.ts';
@@ -18,15 +20,18 @@ import { defineActivity, type StepInput, type StepWorld } from '../../step/defin
 /**
  * A row counts as different only if it differs in all of these repeated checks, which take at least 12 s. The checks
  * are repeated even if replication has caught up: the missing write may still arrive by way of a third cluster, through
- * a peer that neither of the two compared clusters lists.
+ * a peer that neither of the two compared clusters lists. The twelve checks of a busy row take about a minute.
  */
-const RULES: RecheckRules = { checks: 4, firstPauseMs: 500, maxPauseMs: 5_000, timeLimitMs: 600_000 };
+const RULES: RecheckRules = {
+  checks: 4,
+  firstPauseMs: 500,
+  maxPauseMs: 5_000,
+  timeLimitMs: 600_000,
+  busy: { maxChecks: 12, timeLimitMs: 600_000 },
+};
 
-/**
- * The rules for a compare that neither repairs nor checks a table copy. It must finish even while clients keep changing
- * a row, so it limits the checks of each row. Twelve checks take about a minute.
- */
-const PLAIN_RULES: RecheckRules = { ...RULES, needsOneStillSide: true, maxCaughtUpChecks: 12 };
+/** The rules for a compare that neither repairs nor checks a table copy. */
+const PLAIN_RULES: RecheckRules = { ...RULES, needsOneStillSide: true };
 
 type Input = StepInput<'comparePair'>;
 
@@ -53,17 +58,17 @@ export const comparePair = defineActivity({
 async function compare(input: Input, world: StepWorld): Promise<TableComparison> {
   const { run, table, level, showKeys, repair } = input;
   const { targetTable, method } = table;
-  const comparison = await startComparison(
-    { run, table, targetTable, level: level === 'rows' ? 'rows' : 'cells' },
-    world,
-  );
+  const started = await startComparison({ run, table, targetTable, level: level === 'rows' ? 'rows' : 'cells' }, world);
+  const comparison = table.scope && !table.scope.withTags ? started : withTags(started);
+  await requireAllCellsVisible([comparison]);
   const { tally, ...byFiles } = await compareByFilesOrCells(input, comparison, world);
   const rules = repair || table.scope ? RULES : PLAIN_RULES;
   const options = { comparison, rules, isCaughtUp: () => isNothingOnItsWay(comparison) };
   const recheck = repair
     ? await judgeAndRepair(tally, { ...options, takeFailsafe: () => takeRepairFailsafe(run, targetTable, world) })
     : await judgeSuspects(tally, options);
-  const { different, moving } = recheck;
+  const { different } = recheck;
+  const rows = toComparedRows({ comparison, tally, recheck });
   const skippedFamilies = await judgeSkippedFamilies(comparison, table.skippedFamilies ?? []);
   const hiddenRows = table.scope?.target === undefined ? 0 : await countHiddenRows(comparison, different);
   const count = (kind: DifferenceKind): number => different.filter((one) => one.kind === kind).length;
@@ -71,11 +76,11 @@ async function compare(input: Input, world: StepWorld): Promise<TableComparison>
     table: table.table,
     targetTable,
     method: byFiles.files ? 'files' : method,
-    ...toComparedRows({ comparison, tally, recheck }),
+    ...rows,
     ...byFiles,
+    ...(rows.result === 'equal' && rows.changingRows !== undefined && { result: 'incomplete' }),
     ...(skippedFamilies.some(({ hasCells }) => hasCells) && { result: 'different' }),
     ...(skippedFamilies.length > 0 && { skippedFamilies }),
-    ...(moving.length > 0 && { changingRows: moving.length }),
     differences: {
       onlyOnSource: count('onlyOnSource'),
       onlyOnTarget: count('onlyOnTarget'),

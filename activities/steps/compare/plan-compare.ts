@@ -117,13 +117,13 @@ function whyUnread(table: SizedTable | undefined, name: string): string | undefi
 }
 
 /**
- * Returns the families of both tables. If their TTLs differ, the shorter one applies: a cell is compared while both
- * keep it.
+ * Returns the families of both tables. If their TTLs differ, the longer one applies: a cell that only one side
+ * still shows is a difference.
  */
 function joinFamilies(here: SizedTable, there: SizedTable): ComparedTable['families'] {
   const all = [...here.families, ...there.families];
   return [...new Set(all.map(({ name }) => name))].map((name) => {
     const ttls = all.filter((family) => family.name === name).map(({ ttlSeconds }) => ttlSeconds);
-    return { name, ttlSeconds: Math.min(...ttls) };
+    return { name, ttlSeconds: Math.max(...ttls) };
   });
 }

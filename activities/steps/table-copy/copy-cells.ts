@@ -28,6 +28,8 @@ async function copy(input: CopyCellsInput, world: StepWorld): Promise<{ rows: nu
     // The timeout is one hour, since with a time range a mapper may scan a whole region without finding a row, and so
     // without reporting progress.
     'mapreduce.task.timeout': '3600000',
+    // A client reads and writes tags only with this codec (HB153).
+    ...(planned.withTags && { 'hbase.client.rpc.codec': 'org.apache.hadoop.hbase.codec.KeyValueCodecWithTags' }),
   };
   const about = {
     run,

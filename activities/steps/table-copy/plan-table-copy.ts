@@ -22,7 +22,14 @@ import { mintScratchName, mintSnapshotName } from '../../names/mint-names.ts';
 import { scratchNamespace } from '../../names/own-names.ts';
 import { nameRestored } from '../../restoring/name-restored.ts';
 import { defineActivity, type StepWorld } from '../../step/define-step.ts';
-import { type CopyFacts, judgeCopy, listCopied, listCreated, type TableToCopy } from '../../table-copy/judge-copy.ts';
+import {
+  type CopyFacts,
+  judgeCopy,
+  keepsTags,
+  listCopied,
+  listCreated,
+  type TableToCopy,
+} from '../../table-copy/judge-copy.ts';
 import { formatKnownNames } from '../../inventory/known-names.ts';
 
 const READERS = 8;
@@ -47,7 +54,10 @@ async function plan({ request: given, workflowId }: PlanOperationInput, world: S
   });
   const { runId } = place;
   const horizonMs = Math.min(request.toMs ?? Infinity, (await readOldestClockMs(place.cluster)) - HELD_UP_MS);
-  const planned = tables.map((table) => toPlanned(table, { request, runId }));
+  const planned = tables.map((table) => ({
+    ...toPlanned(table, { request, runId }),
+    ...(keepsTags(known) && { withTags: true as const }),
+  }));
   return sealPlan<TableCopyPlan>(
     {
       operation: 'copy',

@@ -223,7 +223,9 @@ function formatVerdict(verdict: VerificationVerdict | undefined): string {
   const healed = verdict.recomparedRows > 0 ? `, ${plural(verdict.recomparedRows, 'row')} compared again` : '';
   const notByFiles = verdict.whyNotByFiles === undefined ? '' : `; not by files, since ${verdict.whyNotByFiles}`;
   const unsummed = verdict.whyNotSummed === undefined ? '' : `; not summed, since ${verdict.whyNotSummed}`;
-  if (verdict.result === 'equal') return `equal: ${describeCompared(verdict)}${healed}${notByFiles}${unsummed}`;
+  const { changingRows = 0 } = verdict;
+  const busy = changingRows === 0 ? '' : ` but for ${plural(changingRows, 'busy row')} to be read again`;
+  if (verdict.result === 'equal') return `equal${busy}: ${describeCompared(verdict)}${healed}${notByFiles}${unsummed}`;
   return `DIFFERENT: ${plural(verdict.differentRows, 'row')}${verdict.examplesFile ? `, examples in ${verdict.examplesFile}` : ''}`;
 }
 

@@ -114,7 +114,8 @@ async function compare({
     table,
     families: ['d', 'e'].map((name) => ({ name, ttlSeconds: (name === 'd' && ttl?.seconds) || FOREVER_SECONDS })),
   };
-  const bounds = () => toBounds(compared, Date.now(), { d: ttl?.minVersions ?? 0 });
+  const families = compared.families.map((family) => ({ ...family, minVersions: ttl?.minVersions ?? 0 }));
+  const bounds = () => toBounds({ table, families }, Date.now());
   const comparison = {
     ctx,
     source,

@@ -114,6 +114,15 @@ describe('a retried compare', () => {
 });
 
 describe('sequence IDs', () => {
+  test('finds an overwritten value in a clone whose links get one sequence ID from the name of the table (HB301)', async () => {
+    table = 'c_SeqId_1_a';
+    await regions.source('create', table, ['d BLOCKSIZE=300'], []);
+    const smaller = [...toPadding().slice(0, 40), cell(ROW, 5, { value: 'old' })];
+    await flush('source', smaller, [...toPadding(), cell(ROW, 5, { value: 'new' })]);
+    await regions.copy();
+    await expectFound({}, { hasCommonFiles: false });
+  });
+
   test('finds a cell in a newer file that loses a tie against a common bulk load on one side only', async () => {
     await create();
     await flush('source', [cell(ROW, 5, { value: 'a' })]);
@@ -220,6 +229,30 @@ describe('markers, tags and times', () => {
     await flush('target', ...files, toPadding(7));
     expect(await regions.both('countCells', ROW)).toEqual([3, 2]);
     expect((await regions.compare(table)).evidence.rowsRead).toBe(1);
+  });
+});
+
+describe('a family marker that a server can skip, beside common files (HB248)', () => {
+  const unnamed = (time) => cell(ROW, time, { qualifier: '' });
+  const marker = cell(ROW, 5, { type: 'DeleteFamily' });
+  const countRowsRead = async () => (await regions.compare(table)).evidence.rowsRead - 3;
+
+  test('a row is read if its marker is decoded, and the common files may have newer puts', async () => {
+    await startCopy([cell(ROW, 3), unnamed(10)]);
+    await Promise.all([flush('source', [marker]), flush('target', [marker])]);
+    expect(await countRowsRead()).toBe(1);
+  });
+
+  test('a row is read if its put without a qualifier is decoded, and the common files have markers', async () => {
+    await startCopy([cell(ROW, 3), marker]);
+    await Promise.all([flush('source', [unnamed(9)], [unnamed(10)]), flush('target', [unnamed(10)])]);
+    expect(await countRowsRead()).toBe(1);
+  });
+
+  test('no row is read for a new delete, or for such a put above files without markers', async () => {
+    await startCopy([cell(ROW, 3)]);
+    await regions.both('write', [unnamed(10), cell('r00008', 5, { type: 'DeleteFamily' })]);
+    expect(await countRowsRead()).toBe(0);
   });
 });
 

@@ -327,6 +327,7 @@ export const STAGES_OF_CLUSTERS = {
 /** The codes of findings and failures whose advice is a part of another test, with its file in test/e2e. */
 export const TRIED_ELSEWHERE: Record<string, string> = {
   'acl.global': 'migrate/what-the-target-lacks',
+  'cells.hidden': 'rights/hidden-cells',
   'cells.labels-differ': 'migrate/everyday-tables',
   'cells.narrower-family': 'rights/what-is-left-out',
   'cluster.dead-servers': 'advice/follow-cluster-fixes',

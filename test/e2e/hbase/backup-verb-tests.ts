@@ -198,6 +198,8 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
       const ofOneFamily = await cluster.digestSnapshot(bounded);
       expect(ofOneFamily.cells).toBeLessThan((await cluster.digestSnapshot(region)).cells);
       expect(await cluster.digestRange({ ...bounded, table: copy })).toEqual(ofOneFamily);
+      const expiring = { a: { beforeMs: 2 ** 50, minVersions: 0 } };
+      expect(await cluster.digestSnapshot({ ...region, expiring })).toEqual(ofOneFamily);
 
       expect(await cluster.closeSnapshotReading(scratchUri)).toBe(true);
       expect(await cluster.closeSnapshotReading(scratchUri)).toBe(false);

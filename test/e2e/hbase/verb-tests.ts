@@ -150,6 +150,19 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       expect(await cluster.digestRows({ table, rows: ['04'], ...bounds })).toMatchObject([{ cells: 1 }]);
       expect(await cluster.digestRows({ table, rows: ['04'], ...bounds, beforeMs: 1_000 })).toEqual([]);
 
+      const expiring = { a: { beforeMs: Date.now() + 3_600_000, minVersions: 0 } };
+      expect(await cluster.digestRange({ table, ...range, limit: 7, expiring })).toMatchObject({ rows: 0, done: true });
+      expect(await cluster.mayHaveMaxTimestamp(table)).toBe(false);
+
+      const [newer] = await cluster.readVersions(table, '04');
+      const asked = [{ row: '04' }, { row: '05' }, { row: '04', beforeTime: newer.time }];
+      const [now, nothing, earlier] = (await cluster.digestColumns({ table, rows: asked })).map((row) => [
+        ...row.values(),
+      ]);
+      expect([now, nothing]).toMatchObject([[{ newestTime: BigInt(newer.time) }], []]);
+      expect(earlier[0].newestTime).toBeLessThan(now[0].newestTime);
+      expect(earlier[0].digest).not.toBe(now[0].digest);
+
       const touched = { table, fromMs, toMs: Date.now() + 60_000 };
       expect(await cluster.listTouchedRows({ ...touched, startRow: '', limit: 50 })).toEqual({
         rows: rows.slice(0, 50),
@@ -361,11 +374,13 @@ export function defineVerbTests(open: () => HBaseCluster): void {
         globalGrants: [],
         hasGrants: false,
         hasLabels: false,
+        hidesLabeledCells: false,
         hasGroups: false,
         namespaces: [],
         unread: [],
       };
       expect(await cluster.readSurroundings([table, 'absent'])).toEqual(nothing);
+      expect(await cluster.findHiddenCells([{ table, families: ['a'] }])).toEqual({ labeled: false, families: [] });
       // It is the coprocessor of hbase:meta.
       expect(await cluster.listServerCoprocessors()).toEqual(['MultiRowMutationEndpoint']);
       expect(await cluster.readLocality([table, 'absent'])).toEqual({ bytes: 0, localBytes: 0 });

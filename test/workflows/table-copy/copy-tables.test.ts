@@ -67,7 +67,7 @@ describe.concurrent('copyTables', () => {
 
       const renamed = { ...part, as: { suffix: '_2' }, families: ['d:new'] };
       const [other] = (await copyOf(site, renamed)).tables;
-      expect(other).toMatchObject({ compared: 'equal', why: expect.stringContaining('only its rows') as string });
+      expect([other?.compared, other?.why]).toEqual(['equal', undefined]);
       expect([...(site.target.state.tables.get('shop:a_2')?.families.keys() ?? [])]).toEqual(['new']);
     });
   });

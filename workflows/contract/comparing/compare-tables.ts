@@ -59,6 +59,8 @@ export interface CompareScope {
   versions?: number;
   /** Compares only rows that the source has, for a target that also gets other writes. @default rows of both sides */
   rows?: 'of-source';
+  /** Compares the ACL, the label and the TTL of each cell too, as a compare without a scope does. */
+  withTags?: true;
 }
 
 /** A table of the source, and the table of the target that it is compared with. */
@@ -169,6 +171,10 @@ export function describeCompared({
   return `${formatBytes(checksummedBytes)} by checksums, ${formatBytes(decodedBytesSource)} decoded, ${plural(rowsRead, 'row')} read`;
 }
 
+export function describeChangingRows(count: number): string {
+  return `${plural(count, 'row')} changed too often to be compared`;
+}
+
 export function describeDifferentRows(count: number): string {
   return count === 1 ? '1 row differs' : `${count} rows differ`;
 }
@@ -202,6 +208,11 @@ export interface ComparedRows {
    * is only a lower bound.
    */
   differentRows: number;
+  /**
+   * Rows with a column that kept changing, and was neither seen equal nor found different. `compareTables` is then
+   * `incomplete`. A migration reads them again in each round, and cuts over only after it has seen them equal.
+   */
+  changingRows?: number;
   /** Rows that a repair has made equal, and that are proven equal now. */
   repairedRows?: number;
   /** Why no row was repaired. */
@@ -213,7 +224,9 @@ export interface ComparedRows {
 }
 
 /** What was found out about one table and its counterpart. */
-export interface TableComparison extends ComparedRows {
+export interface TableComparison extends Omit<ComparedRows, 'result'> {
+  /** `incomplete` means that no row differs, but there are `changingRows`. */
+  result: ComparedRows['result'] | 'incomplete';
   table: TableName;
   targetTable: TableName;
   method: CompareMethod | 'files';
@@ -227,8 +240,6 @@ export interface TableComparison extends ComparedRows {
   /** The first different rows, if they were asked for. */
   exampleRows?: ExampleRow[];
   skippedFamilies?: SkippedFamily[];
-  /** Rows that kept changing on both sides, and were never seen equal. They do not count as different. */
-  changingRows?: number;
 }
 
 export interface CompareReport {
@@ -269,7 +280,7 @@ export interface CompareStatus {
 
 export interface ComparingTable {
   table: TableName;
-  phase: 'waiting' | 'comparing' | 'equal' | 'different' | 'unread';
+  phase: 'waiting' | 'comparing' | 'equal' | 'different' | 'incomplete' | 'unread';
   since: string;
   sizeBytes: number;
   differentRows?: number;

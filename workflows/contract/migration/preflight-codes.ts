@@ -310,8 +310,13 @@ export const PREFLIGHT_CODES = {
   ),
   'cells.visibility-labels': row(
     'warn',
-    'The source has visibility labels. The compare sees only the cells that the users of the gateways may read',
-    'Accept it if both users are superusers of HBase, or have every label',
+    'The source has visibility labels, and the labels of its users are not copied',
+    'Give the users their labels on the target with `set_auths`, and accept it',
+  ),
+  'cells.hidden': row(
+    'error',
+    'The user of a gateway does not see all cells that have a visibility label, so a compare would miss them',
+    'Make that user a superuser of HBase, or give it the label `system` with `set_auths`',
   ),
   'cells.labels-differ': row(
     'error',

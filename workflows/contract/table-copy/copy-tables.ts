@@ -40,6 +40,8 @@ export interface PlannedTableCopy {
   families: { name: FamilyName; ttlSeconds: number }[];
   /** The families on each side that are not part of the copy. */
   leftOut: Record<Side, FamilyName[]>;
+  /** Set if cells keep their own TTL. That is their only tag, since the source has neither permissions nor labels. */
+  withTags?: true;
   /** The size of the source table's store files. */
   sizeBytes: number;
 }

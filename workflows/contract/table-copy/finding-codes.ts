@@ -7,6 +7,11 @@ export const TABLE_COPY_CODES = {
     'A cluster has HBase before 1.2',
     'Upgrade it to the newest 1.x or 2.x release first',
   ),
+  'cells.hidden': row(
+    'error',
+    'The user of a gateway does not see all cells that have a visibility label, so the copy or its compare would miss them',
+    'Make that user a superuser of HBase, or give it the label `system` with `set_auths`',
+  ),
   'copy.no-snapshots': row(
     'error',
     'Snapshots are off on the source (`hbase.snapshot.enabled=false`), and each copy reads one',

@@ -1,6 +1,7 @@
 import {
   chooseCompareMethod,
   type CompareScope,
+  describeChangingRows,
   type TableComparison,
 } from '../../contract/comparing/compare-tables.ts';
 import type { CopiedTable, PlannedTableCopy, TableCopyPlan } from '../../contract/table-copy/copy-tables.ts';
@@ -69,11 +70,11 @@ async function compare(
   planned: PlannedTableCopy,
 ): Promise<CompareOutcome> {
   const { clone, targetTable, families, leftOut, sizeBytes } = planned;
-  const { compare: wanted, allCells, toMs, copy } = request;
-  if (wanted === 'none') return { compared: 'not-compared', why: 'the request says so' };
+  const { compare: level, allCells, toMs, copy } = request;
+  if (level === 'none') return { compared: 'not-compared', why: 'the request says so' };
   if (allCells && toMs !== undefined) return { compared: 'not-compared', why: LATER_DELETES };
   const isRenamed = request.families.some(({ name, as }) => name !== as);
-  const level = isRenamed ? 'rows' : wanted;
+  const method = isRenamed ? 'agents' : chooseCompareMethod({ level, agentCompareCells: AGENT_CELLS }, { sizeBytes });
   const found = await step(
     'comparePair',
     {
@@ -84,7 +85,7 @@ async function compare(
         families,
         leftOut: leftOut.source,
         sizeBytes,
-        method: chooseCompareMethod({ level, agentCompareCells: AGENT_CELLS }, { sizeBytes }),
+        method,
         scope: toScope(request, planned),
       },
       level,
@@ -93,16 +94,15 @@ async function compare(
     },
     { summary: `compare ${level} of ${targetTable} with what was copied` },
   );
-  return {
-    ...judge(found),
-    ...(isRenamed && wanted === 'cells' ? { why: 'only its rows were counted, since families have new names' } : {}),
-  };
+  return judge(found);
 }
 
 const LATER_DELETES = 'a delete after the end of the time range hides cells of the source, but not their copies';
 
-function judge({ cells, differentRows, hiddenRows, examplesFile }: TableComparison): CompareOutcome {
-  if (differentRows === 0) return { compared: 'equal', cells };
+function judge(found: TableComparison): CompareOutcome {
+  const { result, cells, differentRows, changingRows = 0, hiddenRows, examplesFile } = found;
+  if (result === 'equal') return { compared: 'equal', cells };
+  if (result === 'incomplete') return { compared: 'not-compared', why: describeChangingRows(changingRows) };
   return {
     compared: 'different',
     cells,
@@ -112,7 +112,7 @@ function judge({ cells, differentRows, hiddenRows, examplesFile }: TableComparis
   };
 }
 
-function toScope(request: TableCopyPlan['request'], { leftOut, before }: PlannedTableCopy): CompareScope {
+function toScope(request: TableCopyPlan['request'], { leftOut, before, withTags }: PlannedTableCopy): CompareScope {
   const { families, startRow, stopRow, fromMs, toMs, versions, allCells } = request;
   const names = Object.fromEntries(families.map(({ name, as }) => [name, as]));
   return {
@@ -122,6 +122,7 @@ function toScope(request: TableCopyPlan['request'], { leftOut, before }: Planned
     ...(fromMs !== undefined && { fromMs }),
     ...(toMs !== undefined && { toMs }),
     ...(allCells ? {} : { versions }),
+    ...(withTags && { withTags }),
     // If the target table already had rows, compare only the rows that the source has. Rows that exist only on the
     // target say nothing about the copy.
     ...(before === 'rows' && { rows: 'of-source' as const }),

@@ -5,13 +5,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 import org.apache.hadoop.hbase.Cell;
+import org.apache.hadoop.hbase.CellUtil;
 import org.apache.hadoop.hbase.KeyValue;
 
 /**
  * SHA-256 over cells. A cell enters as its KeyValue bytes without the sequence id: lengths, row, family, qualifier, timestamp, type
  * and value. These are the same in every line of HBase, so equal content has equal digests across versions.
  */
-public final class CellDigest {
+public class CellDigest {
   private final MessageDigest sha;
   private final boolean withTags;
 
@@ -35,6 +36,11 @@ public final class CellDigest {
     sha.update(whole.getBuffer(), whole.getOffset(), length);
     if (withTags && whole.getTagsLength() > 0) sha.update(CellTags.of(whole));
     return length;
+  }
+
+  /** The name of the cell's family, as it enters the digest. */
+  byte[] getFamily(Cell cell) {
+    return CellUtil.cloneFamily(cell);
   }
 
   /** The next digest begins empty. */

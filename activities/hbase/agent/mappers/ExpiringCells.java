@@ -1,13 +1,16 @@
 package temporalhbase;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.CellUtil;
+import org.apache.hadoop.hbase.util.Bytes;
 
-/** In a family with TTL and MIN_VERSIONS, the newest versions of a column never expire, and are compared at any age. */
+/**
+ * Leaves out the cells that are about to expire. A time range of the scan would also leave out the largest timestamp (HB300). With
+ * MIN_VERSIONS, the newest versions of a column never expire, and are compared at any age.
+ */
 final class ExpiringCells {
   private final List<Rule> rules = new ArrayList<>();
   private Cell before;
@@ -19,7 +22,7 @@ final class ExpiringCells {
     private int minVersions;
   }
 
-  /** @param told "family beforeMs minVersions" for each such family, whose name is in hex. */
+  /** @param told "family beforeMs minVersions" for each family with a TTL, whose name is in hex. */
   ExpiringCells(String[] told) {
     for (String line : told) {
       String[] words = line.split(" ");
@@ -33,13 +36,18 @@ final class ExpiringCells {
 
   /** It has to be asked about every cell, in the order of the scan. */
   boolean isLeftOut(Cell cell) {
-    if (rules.isEmpty()) return false;
-    boolean isSameColumn = before != null && Arrays.equals(CellUtil.cloneRow(before), CellUtil.cloneRow(cell))
-        && CellUtil.matchingColumn(before, cell);
-    version = isSameColumn ? version + 1 : 1;
-    before = cell;
-    for (Rule rule : rules)
-      if (CellUtil.matchingFamily(cell, rule.family)) return version > rule.minVersions && cell.getTimestamp() < rule.beforeMs;
+    for (Rule rule : rules) {
+      if (!CellUtil.matchingFamily(cell, rule.family)) continue;
+      boolean isKept = rule.minVersions > 0 && countVersion(cell) <= rule.minVersions;
+      return !isKept && cell.getTimestamp() < rule.beforeMs;
+    }
     return false;
+  }
+
+  private int countVersion(Cell cell) {
+    boolean isSameColumn = before != null && CellUtil.matchingColumn(before, cell) && Bytes.equals(before.getRowArray(),
+        before.getRowOffset(), before.getRowLength(), cell.getRowArray(), cell.getRowOffset(), cell.getRowLength());
+    before = cell;
+    return version = isSameColumn ? version + 1 : 1;
   }
 }

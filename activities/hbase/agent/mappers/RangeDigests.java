@@ -50,8 +50,7 @@ public final class RangeDigests extends TaskMapper {
     ExpiringCells expiring = new ExpiringCells(conf.getStrings(PREFIX + "expiring", new String[0]));
     try (ResultScanner parts = table.getScanner(scan)) {
       for (Result part = parts.next(); part != null; part = parts.next()) {
-        chunks.beginPart(part.getRow());
-        for (Cell cell : part.rawCells()) if (!expiring.isLeftOut(cell)) chunks.add(cell);
+        for (Cell cell : part.rawCells()) if (!expiring.isLeftOut(cell)) chunks.add(part.getRow(), cell);
         context.progress();
       }
     }
@@ -67,8 +66,9 @@ public final class RangeDigests extends TaskMapper {
     // A site may have set far fewer rows.
     scan.setCaching(10_000);
     long until = conf.getLong(PREFIX + "until", Long.MAX_VALUE);
-    scan.setTimeRange(0, until);
-    // "family from": what was written before may expire between the reads of the two sides.
+    // On HBase 1, even the widest time range leaves out the largest timestamp (HB300).
+    if (until != Long.MAX_VALUE) scan.setTimeRange(0, until);
+    // "family from": older cells are not compared.
     for (String bound : conf.getStrings(PREFIX + "from", new String[0])) {
       String[] words = bound.split(" ");
       long from = Long.parseLong(words[1]);
@@ -104,8 +104,7 @@ public final class RangeDigests extends TaskMapper {
       this.averageBytes = averageBytes;
     }
 
-    void beginPart(byte[] key) {
-      if (Arrays.equals(key, row)) return;
+    private void beginRow(byte[] key) {
       if (row != null) endRow();
       if (row != null && toFraction(row) < (bytes - bytesBeforeRow) / averageBytes) endChunk();
       row = key;
@@ -113,7 +112,8 @@ public final class RangeDigests extends TaskMapper {
       bytesBeforeRow = bytes;
     }
 
-    void add(Cell cell) {
+    void add(byte[] key, Cell cell) {
+      if (!Arrays.equals(key, row)) beginRow(key);
       bytes += rowDigest.add(cell);
       cells += 1;
     }

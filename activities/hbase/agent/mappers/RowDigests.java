@@ -23,11 +23,11 @@ public final class RowDigests {
   private long rows;
   private long cells;
   private byte[] lastRow;
+  private boolean rowHasCell;
 
-  /** @param expiring as for {@link ExpiringCells}. */
-  public RowDigests(String[] expiring, boolean withTags, boolean isByRow) throws IOException {
-    digest = new CellDigest(withTags);
-    this.expiring = new ExpiringCells(expiring);
+  public RowDigests(DigestRules rules, boolean isByRow) throws IOException {
+    digest = rules.createDigest();
+    expiring = rules.createExpiring();
     eachRow = isByRow ? new StringBuilder() : null;
   }
 
@@ -48,9 +48,10 @@ public final class RowDigests {
     }
   }
 
-  public void addRow(Result whole) {
+  /** @return whether the row counts. */
+  public boolean addRow(Result whole) {
     add(whole);
-    endRow(whole.getRow());
+    return endRow(whole.getRow());
   }
 
   /** The JSON object of all rows. To be asked once. */
@@ -70,15 +71,20 @@ public final class RowDigests {
       if (expiring.isLeftOut(cell)) continue;
       digest.add(cell);
       cells += 1;
+      rowHasCell = true;
     }
   }
 
-  private void endRow(byte[] row) {
+  /** A row does not count if all its cells are left out: the other side may not show it any more. */
+  private boolean endRow(byte[] row) {
+    if (!rowHasCell) return false;
+    rowHasCell = false;
     rows += 1;
     lastRow = row;
-    if (eachRow == null) return;
+    if (eachRow == null) return true;
     eachRow.append(Bytes.toHex(row)).append(' ').append(cells).append(' ');
     eachRow.append(Base64.getEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest.take(), ROW_DIGEST_BYTES))).append(' ');
     cells = 0;
+    return true;
   }
 }

@@ -70,12 +70,12 @@ async function compareUntilLagPasses(comparison: Comparison, untilMs: number): P
 }
 
 function listFamilies({ comparison }: FilesCompare, { description }: TakenSnapshot): ComparedFamily[] {
-  const { ignoreBeforeMs = {} } = comparison.bounds().source;
+  const { expiring = {} } = comparison.bounds().source;
   return description.families
     .filter(({ name }) => comparison.table.leftOut?.includes(name) !== true)
     .map(({ name, maxVersions, minVersions }) => ({
       name,
       maxVersions,
-      fromMs: minVersions > 0 ? 0 : (ignoreBeforeMs[name] ?? 0),
+      fromMs: minVersions > 0 ? 0 : (expiring[name]?.beforeMs ?? 0),
     }));
 }

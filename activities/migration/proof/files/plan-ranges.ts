@@ -27,7 +27,7 @@ export interface PlannedStore extends ComparedFamily {
   /** Oldest first. */
   files: Record<Side, PlannedFile[]>;
   /** The first `count` files of both sides have the same bytes. */
-  common?: { count: number; newestTime: string; maxSequenceId: number };
+  common?: { count: number; newestTime: string; maxSequenceId: number; hasNoFamilyMarker?: true };
 }
 
 export interface PlannedRange extends KeyRange {
@@ -179,7 +179,7 @@ function planStore(
   };
 }
 
-/** Derives the sequence IDs as `HStoreFile.open` does (HB244). */
+/** Derives the sequence IDs as `HStoreFile.open` does (HB244). `findFlaw` rules out the links that it misreads. */
 function toStoreFile(file: ListedFile, known: Map<string, StoreFileFacts>): StoreFile {
   const facts = known.get(file.path)!;
   const loadedAs = /SeqId_(\d+)_/.exec(toOwnName(file))?.[1];
@@ -231,7 +231,12 @@ function describeCommon(files: readonly StoreFile[]): NonNullable<PlannedStore['
   const ids = files.map(
     ({ facts, sequenceId, loadedSequenceId }) => loadedSequenceId ?? Math.max(sequenceId, facts.maxCellSequenceId ?? 0),
   );
-  return { count: files.length, newestTime: String(newest), maxSequenceId: Math.max(...ids) };
+  return {
+    count: files.length,
+    newestTime: String(newest),
+    maxSequenceId: Math.max(...ids),
+    ...(files.every(({ facts }) => facts.familyMarkers === 0) && { hasNoFamilyMarker: true }),
+  };
 }
 
 function findFlaw(region: SnapshotRegion, family: FamilyName, files: readonly StoreFile[]): string | undefined {
@@ -241,6 +246,10 @@ function findFlaw(region: SnapshotRegion, family: FamilyName, files: readonly St
   const replaced = new Set(files.flatMap(({ facts }) => facts.replaces));
   const stale = files.find((file) => replaced.has(file.name) || (!file.half && replaced.has(toOwnName(file))));
   if (stale) return `the file ${stale.name} is listed beside the result of its compaction`;
+  // A server searches a link's whole name for a sequence ID, and that name begins with the name of a table. Which of two
+  // matches it takes depends on the version (HB301).
+  const misread = files.find(({ name }) => /SeqId_.*=/.test(name));
+  if (misread) return `a server takes a part of the name of the link ${misread.name} for a sequence ID`;
   const resized = files.find(({ half, bytes, facts }) => half === undefined && bytes !== facts.bytes);
   if (resized) return `the file ${resized.name} does not have the length that its server knows`;
   const stray = files.find((file) => hasRowsOutside(file, region));

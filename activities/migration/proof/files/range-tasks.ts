@@ -14,7 +14,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import type { MapperTask } from '../../../jobs/jobs.ts';
 import { isForAgent, onBothSides, readByAgent, readWithRetries, runFilesJob } from './file-jobs.ts';
 import { type FilesCompare, type FilesSide, requireFile, toFolder } from './files-compare.ts';
-import { listDecodedFiles, type PlannedRange, SIDES, sumDistinctBytes } from './plan-ranges.ts';
+import { listDecodedFiles, type PlannedRange, type PlannedStore, SIDES, sumDistinctBytes } from './plan-ranges.ts';
 
 /** The prefix of the names of the folders into which the tasks write their digests. */
 export const DIGESTS_PREFIX = 'digests-';
@@ -117,7 +117,7 @@ async function decode(batch: Batch, side: FilesSide): Promise<void> {
 function toWords(batch: Batch, at: number, side: Side): string[] {
   const { ranges, untilMs = JAVA_LONG_MAX, provenUntilMs } = batch;
   const stores = ranges[at]!.stores.flatMap(({ maxVersions, fromMs, common, files }) => [
-    ['store', maxVersions, fromMs, common?.newestTime ?? '', common?.maxSequenceId ?? ''].join(','),
+    ['store', maxVersions, fromMs, ...toCommonFields(common)].join(','),
     ...files[side]
       .slice(common?.count ?? 0)
       .map((file) =>
@@ -125,6 +125,11 @@ function toWords(batch: Batch, at: number, side: Side): string[] {
       ),
   ]);
   return [toStamp(batch, at, side), side, String(untilMs), String(provenUntilMs), ...stores];
+}
+
+function toCommonFields(common: PlannedStore['common']): (string | number)[] {
+  if (common === undefined) return ['', ''];
+  return [common.newestTime, common.maxSequenceId, ...(common.hasNoFamilyMarker ? ['unmarked'] : [])];
 }
 
 /** @returns the keys of the rows that differ in range number `at`, or undefined if the sketches cannot reveal them. */

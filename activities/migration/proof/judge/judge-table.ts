@@ -1,10 +1,19 @@
+import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { VerificationVerdict } from '../../../../workflows/contract/migration/status.ts';
 import type { PeerId, TableName } from '../../../../workflows/contract/names.ts';
+import { plural } from '../../../../workflows/contract/quantities.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { type JudgedRows, toComparedRows } from '../../../comparing/compared-rows.ts';
 import type { Comparison, Tally } from '../../../comparing/comparison.ts';
 import { keepExamples } from '../../../comparing/keep-examples.ts';
-import { EXACT_RULES, type JudgeOptions, judgeSuspects, LIVE_RULES } from '../../../comparing/recheck-rows.ts';
+import { judgeSuspects } from '../../../comparing/recheck-rows.ts';
+import {
+  EXACT_RULES,
+  type JudgeOptions,
+  LIVE_REPAIR_RULES,
+  LIVE_RULES,
+  type RecheckRules,
+} from '../../../comparing/recheck-rules.ts';
 import { judgeAndRepair, type RepairOptions } from '../../../comparing/repair-rows.ts';
 import { digestOf } from '../../../digest.ts';
 import { toFreeMarker } from '../../../replication/marker-takers.ts';
@@ -31,6 +40,8 @@ export interface FirstCheck {
   showKeys: boolean;
   /** Absent inside the fence, where no edits are in flight. */
   live?: LivePeer;
+  /** A cutover waits for this verdict. Busy rows are left to its fence, where they rest. */
+  isAwaited?: boolean | undefined;
   /** Set if the target is repaired. */
   repair?: Omit<RepairOptions, keyof JudgeOptions> | undefined;
 }
@@ -41,17 +52,33 @@ export interface JudgedTable {
   carried: string[];
 }
 
-/** Rechecks the rows that differed, and returns the verdict. */
+/**
+ * Rechecks the rows that differed, and returns the verdict.
+ *
+ * @throws Failure `cutover.failed` if a row stays unjudged inside the fence, since no later round would read it.
+ */
 export async function judgeTable(check: FirstCheck, deps: StepDeps): Promise<JudgedTable> {
   const { comparison, tally, live, repair } = check;
   const options = {
     comparison,
-    rules: live ? LIVE_RULES : EXACT_RULES,
+    rules: chooseRules(check),
     isCaughtUp: () => (live ? isCaughtUp(comparison, live) : Promise.resolve(true)),
   };
   const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
+  const { unjudged = 0 } = recheck;
+  if (!live && unjudged > 0 && recheck.different.length === 0) {
+    const { source, table } = comparison;
+    const message = `${source.name}: ${plural(unjudged, 'row')} of ${table.table} kept changing although writes are stopped, and could not be compared.`;
+    throw new Failure('cutover.failed', message, { cluster: source.name, table: table.table });
+  }
   const carried = [...recheck.moving, ...recheck.different.map(({ row }) => row)];
   return { verdict: await toVerdict({ ...check, recheck }, deps), carried };
+}
+
+function chooseRules({ live, repair, isAwaited }: FirstCheck): RecheckRules {
+  if (!live) return EXACT_RULES;
+  if (repair) return LIVE_REPAIR_RULES;
+  return isAwaited === true ? { ...LIVE_RULES, busy: undefined } : LIVE_RULES;
 }
 
 /** The verdict states what was proven and up to which time, and never more (I8). */

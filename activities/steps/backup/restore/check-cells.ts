@@ -77,13 +77,16 @@ async function checkRegion(clone: Clone, region: DigestedRange): Promise<RangeDi
 async function checkPage(clone: Clone, range: Page): Promise<RangeDigest> {
   const { input, cluster, description, files } = clone;
   for (let reads = 1; ; reads += 1) {
+    const startedMs = clone.ctx.nowMs();
     const page = { ...range, ignoreBeforeMs: clone.ignoreBeforeMs };
     // Read the files first: a damaged block fails at once there, while a client of the servers retries for minutes.
     const stored = await files.read(page);
     const served = await cluster.digestRange({ ...page, table: input.scratch });
     if (stored === undefined || stored.digest === served.digest) return served;
     if (reads === MAX_READS_OF_PAGE) throw toDiffers(input, { served, stored });
-    clone.ignoreBeforeMs = toIgnoreBefore(description, await readNewestClockMs(cluster));
+    // Also leave out what expires during the next two reads, if they take twice as long.
+    const readingMs = 2 * (clone.ctx.nowMs() - startedMs);
+    clone.ignoreBeforeMs = toIgnoreBefore(description, (await readNewestClockMs(cluster)) + readingMs);
   }
 }
 

@@ -9,6 +9,7 @@ import { defineActivity, openSide, type StepWorld } from '../../../step/define-s
 import { compareByJobs } from '../../../comparing/compare-by-jobs.ts';
 import { compareWhole } from '../../../comparing/compare-ranges.ts';
 import type { Comparison } from '../../../comparing/comparison.ts';
+import { requireAllCellsVisible } from '../../../comparing/hidden-cells.ts';
 import { listBeforeCompare } from '../../../migration/proof/outside-wals/changed-files.ts';
 import { type FirstCheck, judgeTable } from '../../../migration/proof/judge/judge-table.ts';
 import { withPresentTtl } from '../../../comparing/present-ttl.ts';
@@ -66,6 +67,7 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   );
   await waitOutListedWrites(future, { cluster: source.cluster, ctx: world.ctx, measureWrites });
   const comparison = await startProof(input, world);
+  await requireAllCellsVisible([comparison]);
   const { byFiles, ...check } = await checkOnce(input, { comparison, plan, world });
   const live = { peerId, markerTable };
   const { verdict, carried } = await judgeTable({ run, scope: 'table', showKeys, live, ...check, repair }, world.deps);

@@ -9,13 +9,13 @@ describe('toIgnoreBefore', () => {
     expect(toIgnoreBefore({ families: [{ name: 'd', ttlSeconds: FOREVER }] }, 10_000)).toBeUndefined();
   });
 
-  test('with a TTL of a day, ignores the cells that expire within two minutes', () => {
+  test('with a TTL of a day, ignores the cells that expire within ten seconds', () => {
     const nowMs = 1_000_000_000;
     const families = [
       { name: 'd', ttlSeconds: 86_400 },
       { name: 'e', ttlSeconds: FOREVER },
     ];
-    expect(toIgnoreBefore({ families }, nowMs)).toEqual({ d: nowMs - 86_400_000 + 120_000 });
+    expect(toIgnoreBefore({ families }, nowMs)).toEqual({ d: nowMs - 86_400_000 + 10_000 });
   });
 
   test('with a TTL of sixty years, ignores no cell', () => {
@@ -23,8 +23,8 @@ describe('toIgnoreBefore', () => {
     expect(toIgnoreBefore({ families }, Date.parse('2026-12-26T00:00:00Z'))).toEqual({ d: 0 });
   });
 
-  test('with a TTL of a minute, still compares the cells of the last half minute', () => {
-    expect(toIgnoreBefore({ families: [{ name: 'd', ttlSeconds: 60 }] }, 1_000_000)).toEqual({ d: 1_000_000 - 30_000 });
+  test('with a TTL of six seconds, still compares the cells of the last three', () => {
+    expect(toIgnoreBefore({ families: [{ name: 'd', ttlSeconds: 6 }] }, 1_000_000)).toEqual({ d: 1_000_000 - 3_000 });
   });
 });
 
@@ -34,19 +34,22 @@ describe('toBounds', () => {
     { name: 'e', ttlSeconds: FOREVER },
   ];
 
+  const expiring = { d: { beforeMs: 950_000, minVersions: 0 } };
+
   test('for a whole table, ignores only expiring cells and the families that are left out', () => {
-    const bounds = { ignoreBeforeMs: { d: 970_000, stays: Number.MAX_SAFE_INTEGER } };
+    const bounds = { expiring, ignoreBeforeMs: { stays: Number.MAX_SAFE_INTEGER } };
     const table = { table: 't', families, leftOut: ['stays'] };
     expect(toBounds(table, 1_000_000)).toEqual({ source: bounds, target: bounds });
   });
 
-  test('for a part of a table, uses the family names of each side and the later of the two start times', () => {
+  test('for a part of a table, uses the family names of each side', () => {
     const target = { names: { e: 'new' }, leftOut: ['e'] };
     const part = { families, leftOut: ['stays'], scope: { target, fromMs: 5, toMs: 9, versions: 2 } };
+    const both = { expiring, beforeMs: 9, versions: 2 };
     const whole = Number.MAX_SAFE_INTEGER;
     expect(toBounds({ table: 't', ...part }, 1_000_000)).toEqual({
-      source: { ignoreBeforeMs: { d: 970_000, e: 5, stays: whole }, beforeMs: 9, versions: 2 },
-      target: { ignoreBeforeMs: { d: 970_000, new: 5, e: whole }, beforeMs: 9, versions: 2 },
+      source: { ignoreBeforeMs: { d: 5, e: 5, stays: whole }, ...both, familyNames: { e: 'new' } },
+      target: { ignoreBeforeMs: { d: 5, new: 5, e: whole }, ...both, familyNames: {} },
     });
   });
 });

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.FileChecksum;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.Cell;
@@ -37,7 +39,7 @@ public final class StoreFileFacts {
       facts.addRow("firstRow", file.readOptional("getFirstRowKey", byte[].class));
       facts.addRow("lastRow", file.readOptional("getLastRowKey", byte[].class));
       if (mayBeCommon && file.countCells() > 0) facts.addRow("middleRow", readMiddleRow(file));
-      if (mayBeCommon) facts.addChecksum(readChecksum(files, file.status.getPath()));
+      if (mayBeCommon && !hasCorruptBlock(files, file.status)) facts.addChecksum(readChecksum(files, file.status.getPath()));
     }
     return "{" + String.join(",", facts.fields) + "}";
   }
@@ -45,6 +47,7 @@ public final class StoreFileFacts {
   private void addMetadata(OpenStoreFile file) throws IOException {
     addLong("maxSequenceId", file.readMetadata("MAX_SEQ_ID_KEY"));
     addLong("maxCellSequenceId", file.readMetadata("MAX_MEMSTORE_TS_KEY"));
+    addLong("familyMarkers", file.readMetadata("DELETE_FAMILY_COUNT"));
     addLong("bulkLoadMs", file.readMetadata("BULKLOAD_TIMESTAMP"));
     byte[] keepsIds = file.readMetadata("SKIP_RESET_SEQ_ID");
     add("keepsSequenceIds", keepsIds != null && keepsIds.length == 1 && Bytes.toBoolean(keepsIds));
@@ -78,6 +81,12 @@ public final class StoreFileFacts {
       at += length;
     }
     return names;
+  }
+
+  /** HDFS tells the checksum of a block that it knows to be corrupt, since it reads no data for that (HB246). */
+  private static boolean hasCorruptBlock(FileSystem files, FileStatus status) throws IOException {
+    for (BlockLocation block : files.getFileBlockLocations(status, 0, status.getLen())) if (block.isCorrupt()) return true;
+    return false;
   }
 
   /** A DataNode fails to sum checksums of the type NULL (HB246). A file without a checksum is read whole, which shows any damage. */

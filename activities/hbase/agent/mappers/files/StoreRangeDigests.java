@@ -65,8 +65,7 @@ public final class StoreRangeDigests extends TaskMapper {
       String[] fields = word.split(",", 6);
       if (fields[0].equals("store")) {
         StoreRules.Times times = new StoreRules.Times(Long.parseLong(fields[2]), untilMs, nowMs);
-        StoreRules.Common common = fields[3].isEmpty() ? null : new StoreRules.Common(Long.parseLong(fields[3]), Long.parseLong(fields[4]));
-        stores.add(new Store(new StoreRules(Integer.parseInt(fields[1]), times, common)));
+        stores.add(new Store(new StoreRules(Integer.parseInt(fields[1]), times, parseCommon(fields))));
         continue;
       }
       OpenStoreFile file = new OpenStoreFile(conf, files, fields[5]);
@@ -79,6 +78,11 @@ public final class StoreRangeDigests extends TaskMapper {
       if (cursor.cell != null) stores.get(stores.size() - 1).cursors.add(cursor);
     }
     return stores;
+  }
+
+  /** A sixth field says that no common file has a family marker. */
+  private static StoreRules.Common parseCommon(String[] fields) {
+    return fields[3].isEmpty() ? null : new StoreRules.Common(Long.parseLong(fields[3]), Long.parseLong(fields[4]), fields.length < 6);
   }
 
   private static byte[] toBytes(String hex) {

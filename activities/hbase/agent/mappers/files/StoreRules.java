@@ -24,10 +24,12 @@ final class StoreRules {
   static final class Common {
     final long newestTime;
     final long maxSequenceId;
+    final boolean mayHaveFamilyMarkers;
 
-    Common(long newestTime, long maxSequenceId) {
+    Common(long newestTime, long maxSequenceId, boolean mayHaveFamilyMarkers) {
       this.newestTime = newestTime;
       this.maxSequenceId = maxSequenceId;
+      this.mayHaveFamilyMarkers = mayHaveFamilyMarkers;
     }
   }
 
@@ -93,7 +95,16 @@ final class StoreRules {
     }
     previous = cell;
     if (cell.getTimestamp() < times.fromMs) return Verdict.LEAVE_OUT;
+    if (mayMissMarkerWithCommon(cell)) return Verdict.LIST_ROW;
     return cell.getTypeByte() == PUT ? judgePut(cell, sequenceId) : judgeMarker(cell);
+  }
+
+  /** HB248 needs a family marker, and a newer cell in the column without a name. The common files may have either of the two. */
+  private boolean mayMissMarkerWithCommon(KeyValue cell) {
+    if (common == null || cell.getQualifierLength() > 0) return false;
+    byte type = cell.getTypeByte();
+    if (type != DELETE_FAMILY && type != DELETE_FAMILY_VERSION) return common.mayHaveFamilyMarkers;
+    return cell.getTimestamp() <= common.newestTime;
   }
 
   /** A marker counts at any time: one from the future hides the cells of today. */

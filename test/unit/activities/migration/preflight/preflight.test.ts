@@ -204,6 +204,7 @@ describe('runPreflight', () => {
     ],
     ['grants', (f) => f.surroundings.source.grants.push(GRANT), 'warn acl.not-carried'],
     ['Apache Ranger', (f) => Object.assign(f.target.facts.settings, RANGER), 'warn acl.ranger'],
+    ['labels that the user lacks', (f) => (f.surroundings.source.hidesLabeledCells = true), 'error cells.hidden'],
     ['visibility labels', (f) => (f.surroundings.source.hasLabels = true), 'warn cells.visibility-labels'],
     [
       'a label with another number',

@@ -10,6 +10,7 @@ import { countTableCells } from '../../../../../workflows/contract/comparing/com
 import { Failure } from '../../../../../workflows/contract/failure.ts';
 import { MAX_STEP_ATTEMPTS } from '../../../../../workflows/contract/run.ts';
 import { createPlainContext } from '../../../../support/plain-context.ts';
+import { checkOutRelease } from '../../../../support/releases.ts';
 import { createStepsFixture, PEER, PEER_ID, replaceVerbs, TABLE } from '../../steps/steps-fixture.ts';
 import { toKey } from './proof-fixture.ts';
 
@@ -314,4 +315,21 @@ test('an agent begins no further read after one has failed', async () => {
   const read = async (item) => (begun.push(item), item === 0 ? failWith('hbase.failed')() : item);
   await expect(readByAgent([...Array(300).keys()], read)).rejects.toMatchObject({ code: 'hbase.failed' });
   expect(begun.length).toBeLessThan(5);
+});
+
+test.each(['its result', 'only its plan'])('a compare of which 0.6.0 has stored %s is continued', async (stored) => {
+  const released = await import(`${checkOutRelease('0.6.0')}/activities/steps/migration/compare/compare-table.ts`);
+  const { fixture, input, compare, lose, old } = await startCopy();
+  lose();
+  const { readStoreFiles, decodeStoreRange } = old.cluster;
+  const withoutNewFacts = async (files) =>
+    (await readStoreFiles(files)).map((facts) => ({ ...facts, familyMarkers: undefined }));
+  const lost = () => Promise.reject(new Failure('ssh.failed', 'lost'));
+  const isWhole = stored === 'its result';
+  replaceVerbs(fixture, { readStoreFiles: withoutNewFacts, decodeStoreRange: isWhole ? decodeStoreRange : lost });
+  const [first] = await Promise.allSettled([fixture.call(released.compareTable, input)]);
+  expect(first.status).toBe(isWhole ? 'fulfilled' : 'rejected');
+  // The stored plan has the facts of the files, so nobody asks for them again.
+  replaceVerbs(fixture, { readStoreFiles: lost, decodeStoreRange });
+  expect(await compare()).toMatchObject({ result: 'different', method: 'files', exampleKeys: [LOST] });
 });

@@ -56,41 +56,70 @@ test('even in a quiet table that is not summed, a row is read again when the TTL
 });
 
 /** Changes another column of ROW, until the answer is called. */
-function keepHot({ put, clock }) {
+function keepHot({ put, clock }, more = {}) {
   let isHot = true;
   const write = () => {
     if (!isHot) return;
-    put(ROW, { qualifier: '62' });
+    put(ROW, { qualifier: '62', ...more });
     clock.after(50, write);
   };
   write();
   return () => (isHot = false);
 }
 
-test('a lost column of a busy row stays a suspect across renewals, and is found once the row is quiet', async () => {
+test('a renewal finds a lost column of a busy row, and no difference in a healthy one', async () => {
+  const proof = await startProof();
+  keepHot(proof);
+  const healthy = await proof.renew();
+  expect(healthy.different).toEqual([]);
+  proof.putUnshipped(ROW);
+  expect(await proof.renew()).toMatchObject({ different: [{ exampleKeys: [ROW] }] });
+});
+
+test('a renewal for which a cutover waits leaves a busy row to the fence, which finds its lost column', async () => {
   const proof = await startProof();
   proof.putUnshipped(ROW);
   const stop = keepHot(proof);
+  const renew = async () => proof.endRenewal({ ...(await proof.openNext()), isAwaited: true });
   const startedMs = proof.clock.nowMs();
-  expect(await proof.renew()).toMatchObject({ different: [] });
-  expect(await proof.renew()).toMatchObject({ different: [] });
+  expect(await renew()).toMatchObject({ different: [] });
+  expect(await renew()).toMatchObject({ different: [] });
   expect(proof.clock.nowMs() - startedMs).toBeLessThan(120_000);
   stop();
   expect(await proof.fence()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
 });
 
-test('a lost column of a row that was busy during the full compare is also found later', async () => {
-  let stop;
+test('the full compare finds a lost column of a busy row', async () => {
   const before = async (proof) => {
     proof.putUnshipped(ROW);
     await proof.rollSource();
     await proof.clock.runFor(1_800_000);
-    stop = keepHot(proof);
+    keepHot(proof);
   };
-  const { first, fence } = await startProof({ before });
+  expect((await startProof({ before })).first).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a row that the full compare could not judge is counted, and the fence reads it although no WAL names it', async () => {
+  let stop;
+  const { first, fence } = await startProof({
+    before: async (proof) => void (stop = keepHot(proof, { skipWal: true })),
+  });
   stop();
-  expect(first.result).toBe('equal');
+  expect(first).toMatchObject({ result: 'equal', changingRows: 1 });
   expect(await fence()).toMatchObject({ result: 'different', exampleKeys: [ROW] });
+});
+
+test('a row that differs and keeps changing inside the fence forbids the cutover', async () => {
+  const proof = await startProof({ writeProof: { by: 'rows', rowsPerSecond: 25_000 } });
+  proof.put(ROW);
+  keepHot(proof, { skipWal: true });
+  await expect(proof.fence()).rejects.toThrow(/1 row of .* kept changing/);
+});
+
+test('a user who no longer sees every cell renews no proof', async () => {
+  const proof = await startProof();
+  proof.new.state.hiddenCells = { labeled: true, families: [] };
+  await expect(proof.renew()).rejects.toMatchObject({ code: 'hbase.denied' });
 });
 
 test('a WAL that has lost cells since it was summed makes the table outdated', async () => {

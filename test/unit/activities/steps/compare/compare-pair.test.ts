@@ -4,6 +4,7 @@ import { comparePair } from '../../../../../activities/steps/compare/compare-pai
 import { planCompare } from '../../../../../activities/steps/compare/plan-compare.ts';
 import type { ComparePairInput } from '../../../../../workflows/contract/comparing/compare-tables.ts';
 import { tableSpec } from '../../../../model/model-fixture.ts';
+import { MAX_TIMESTAMP } from '../../../../model/row-verbs.ts';
 import type { Mutation } from '../../../../model/writes.ts';
 import { createStepsFixture, PEER_ID, type StepsFixture, TABLE, toRow } from '../steps-fixture.ts';
 
@@ -151,7 +152,7 @@ describe('comparePair while clients write', () => {
   test.each([
     [['new'], { result: 'different', differentRows: 1 }],
     [['old'], { result: 'different', differentRows: 1 }],
-    [['old', 'new'], { result: 'equal', changingRows: 1 }],
+    [['old', 'new'], { result: 'incomplete', changingRows: 1 }],
   ] as const)('judges a row that is constantly written on %j within two minutes', async (sides, verdict) => {
     const fixture = await replicatedFixture();
     const { clock } = fixture;
@@ -166,6 +167,67 @@ describe('comparePair while clients write', () => {
     const startedMs = clock.nowMs();
     expect(await fixture.call(comparePair, pair(fixture))).toMatchObject(verdict);
     expect(clock.nowMs() - startedMs).toBeLessThan(120_000);
+  });
+
+  const ROW = toRow(3);
+  const farAhead = { qualifier: '62', timestampMs: 2 ** 50 };
+  test.each([
+    ['is healthy', {}, undefined, 'equal'],
+    ['has a further column on the target', {}, { qualifier: '63' }, 'different'],
+    ['has a cell from the future on the target, in the busy column', {}, farAhead, 'different'],
+    ['is overwritten under one timestamp', { timestampMs: 5 }, undefined, 'incomplete'],
+  ])('judges a row that changes faster than replication ships, and %s', async (_what, write, onTarget, result) => {
+    const fixture = await replicatedFixture();
+    const { clock, old, new: target } = fixture;
+    old.state.tables.get(TABLE).families.get('d').maxVersions = 1;
+    target.state.tables.get(TABLE).families.get('d').maxVersions = 1;
+    if (onTarget) mutateTarget(fixture, { row: ROW, ...onTarget });
+    const keepWriting = (count: number): void => {
+      const value = count.toString(16).padStart(8, '0');
+      const cell = { row: ROW, family: 'd', qualifier: '62', type: 'put', value, timestampMs: clock.nowMs(), ...write };
+      old.mutate(TABLE, { ...cell, skipWal: true });
+      clock.after(3_000, () => target.mutate(TABLE, { ...cell, skipWal: true }));
+      clock.after(100, () => keepWriting(count + 1));
+    };
+    keepWriting(0);
+    await clock.runFor(5_000);
+    expect(await fixture.call(comparePair, pair(fixture))).toMatchObject({ result });
+  });
+});
+
+describe('what a compare is tempted to leave out', () => {
+  async function planAndCompare(fixture: StepsFixture, request: object = {}) {
+    const asked = { source: 'old', target: 'new', tables: [TABLE], ...request };
+    const { tables } = await fixture.call(planCompare, { request: asked, workflowId: 'wf' });
+    return fixture.call(comparePair, pair(fixture, { table: tables[0] }));
+  }
+  const setTtl = (fixture: StepsFixture, side: 'old' | 'new', ttlSeconds: number) =>
+    Object.assign(fixture[side].state.tables.get(TABLE).families.get('d'), { ttlSeconds });
+
+  test.each([{}, { agentCompareCells: 0 }])(
+    'finds the largest timestamp in a family with a TTL, with %j',
+    async (how) => {
+      const fixture = await replicatedFixture();
+      for (const side of ['old', 'new'] as const) setTtl(fixture, side, 86_400);
+      mutateTarget(fixture, { row: toRow(3), qualifier: '62', timestampMs: MAX_TIMESTAMP });
+      expect(await planAndCompare(fixture, how)).toMatchObject({ differentRows: 1 });
+    },
+  );
+
+  test('finds a cell that only the side with the longer TTL still shows', async () => {
+    const fixture = await replicatedFixture();
+    setTtl(fixture, 'old', 3_600);
+    mutateTarget(fixture, { row: 'fe', timestampMs: fixture.clock.nowMs() - 7_200_000 });
+    expect(await planAndCompare(fixture)).toMatchObject({ differentRows: 1 });
+  });
+
+  test.each([
+    [{ labeled: true, families: [] }, 'visibility label'],
+    [{ labeled: false, families: [`${TABLE}/d`] }, `may not read all of ${TABLE}/d`],
+  ])('refuses a user from whom HBase hides %j', async (hidden, message) => {
+    const fixture = await replicatedFixture();
+    fixture.old.state.hiddenCells = hidden;
+    await expect(planAndCompare(fixture)).rejects.toThrow(message);
   });
 });
 

@@ -34,9 +34,9 @@ test.each(['agents', 'jobs'] as const)(
     const nowMs = fixture.clock.nowMs();
     const cell = { family: 'd', qualifier: '61', type: 'put', value: 'ee' } as const;
     fixture.new.mutate(TABLE, { ...cell, row: 'fe', timestampMs: nowMs - 30 * DAY_MS });
-    // The second version of this row expires within a minute.
+    // The second version of this row expires within seconds.
     fixture.old.mutate(TABLE, { ...cell, row: 'fd', timestampMs: nowMs });
-    fixture.new.mutate(TABLE, { ...cell, row: 'fd', timestampMs: nowMs - 7 * DAY_MS + 60_000 });
+    fixture.new.mutate(TABLE, { ...cell, row: 'fd', timestampMs: nowMs - 7 * DAY_MS + 5_000 });
     const how = { level: 'cells', method, peerId: PEER_ID, showKeys: true } as const;
     const verdict = await fixture.call(compareTable, { run: fixture.run, table, ...how });
     expect(verdict).toMatchObject({ result: 'different', exampleKeys: ['fe'] });
