@@ -100,6 +100,10 @@ import { stopFenceGuard } from '../activities/steps/migration/cutover/stop-fence
 import { switchClients } from '../activities/steps/migration/cutover/switch-clients.ts';
 import { unfenceTables } from '../activities/steps/migration/cutover/unfence-tables.ts';
 import { proveQuiet } from '../activities/steps/migration/cutover/prove-quiet.ts';
+import { disableMovedTables } from '../activities/steps/migration/moved/disable-moved-tables.ts';
+import { disableRedirectedTables } from '../activities/steps/migration/moved/disable-redirected-tables.ts';
+import { keepLateLoads } from '../activities/steps/migration/moved/keep-late-loads.ts';
+import { waitForReaders } from '../activities/steps/migration/moved/wait-for-readers.ts';
 import { setReadOnlyAfterMark } from '../activities/steps/migration/cutover/set-read-only-after-mark.ts';
 import { followWals } from '../activities/steps/migration/compare/follow-wals.ts';
 import { followWrites } from '../activities/steps/migration/compare/follow-writes.ts';
@@ -246,6 +250,10 @@ const STEPS = {
   followWrites,
   waitForClocks,
   setReadOnlyAfterMark,
+  waitForReaders,
+  disableMovedTables,
+  disableRedirectedTables,
+  keepLateLoads,
   installHold,
   confirmHold,
   readRedirect,

@@ -2,12 +2,14 @@ import { ALL_KEPT } from './contract/kept.ts';
 import { toShellWord } from './contract/shell-words.ts';
 import type { Requests } from './contract/both/requests.ts';
 import { FAILOVER_EPOCH, toUnshippedResidues } from './contract/migration/failover.ts';
-import type { ClusterName } from './contract/names.ts';
+import type { LateWrites } from './contract/migration/late-writes.ts';
+import type { ClusterName, TableName } from './contract/names.ts';
 import type { CleanReport, AuditResult, NoteKind } from './contract/notes.ts';
 import type { Outcome, RunRef } from './contract/run.ts';
 import type { RunOverview } from './contract/both/run-overview.ts';
 import { toLateResidues } from './flow/late-loads.ts';
 import { logLine } from './flow/log-line.ts';
+import { closesMovedTables } from './flow/moved-tables.ts';
 import { removeHold } from './flow/remove-hold.ts';
 import { auditAndClose, settleAll, uniqueResidues } from './flow/settle.ts';
 import { whyNotToClean } from './contract/both/living-run.ts';
@@ -50,7 +52,8 @@ async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests[
   const { operation, holds } = overview;
   if (holds?.[0]?.run.runId === runId) return cleanHold(overview, dryRun);
   const run = lost === undefined ? overview.run : withoutCluster(overview.run, lost);
-  const isOperation = operation !== undefined;
+  // A compare is no operation, but has clones too if it reads a moved table.
+  const isOperation = operation !== undefined || overview.notes.some(({ kind }) => kind === 'scratch');
   // If the source is lost, the target's tables are never undone: they are the only copy, and clients may use them.
   const isSourceLost = lost === overview.run.source;
   const outcome = isSourceLost ? 'completed' : dryRun ? toOutcome(overview) : await decide({ ...overview, run });
@@ -60,6 +63,7 @@ async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests[
   const how = { outcome, dropTargetTables, dryRun, isOperation, isTargetAway };
   const { settled, residues, failures } = await settleAll(run, how);
   if (isTargetAway) failures.push(toLeftOnTarget(overview));
+  const lateWrites = isFinished && !isTargetAway ? await closeMovedTables(overview) : [];
   const audit = dryRun || isTargetAway ? NOTHING : await auditAndClose(run, outcome);
   const left = [...audit.leaks, ...(dryRun ? [] : failures)];
   if (!dryRun) logLine(run, `clean: ${outcome}, left: ${left.length === 0 ? 'nothing' : left.join('; ')}`);
@@ -71,7 +75,8 @@ async function clean({ runId, dryRun, dropTargetTables, force, lost }: Requests[
     outcome,
     dryRun,
     settled: [...settled, ...ofHold.settled],
-    residues: uniqueResidues([...late, ...audit.residues, ...residues, ...ofHold.residues]),
+    residues: uniqueResidues([...late, ...audit.residues, ...withoutAudited(residues, audit), ...ofHold.residues]),
+    ...(lateWrites.length > 0 && { lateWrites }),
     leaks: failures,
     foreign: isSourceLost ? [] : audit.foreign,
   };
@@ -201,6 +206,7 @@ async function finishForward({ run, plan, notes, marks, holds }: RunOverview): P
   const opening = { run, markerTable, tables, ...(renamed.length > 0 && { renamed }), ...toUnfence(plan) };
   const ofHold = holds?.some((hold) => hold.run.source === run.target) && { endsRedirect: true as const };
   await step('openTarget', { ...opening, ...ofHold }, { summary: `open ${run.target} for writes` });
+  await sealApplicationFence({ run, plan, marks }, tables);
   const sentinel = `${run.runId}-clean`;
   const proof = await step(
     'proveDrained',
@@ -208,7 +214,37 @@ async function finishForward({ run, plan, notes, marks, holds }: RunOverview): P
     { summary: 'prove that every write has arrived', kind: 'change' },
   );
   await finishRenames(run, renamed);
-  return toLateResidues(run, proof);
+  return closesMovedTables() ? [] : toLateResidues(run, proof);
+}
+
+/** Behind an application's fence the source still takes writes, and no peer ships those that follow the last drain. */
+async function sealApplicationFence(
+  { run, plan, marks }: Pick<RunOverview, 'run' | 'plan' | 'marks'>,
+  tables: TableName[],
+): Promise<void> {
+  const epoch = marks.find(({ decision }) => decision === 'cut-over')?.epoch;
+  const isWanted = plan?.request.cutover.readOnlyAfterMark ?? plan?.disablesMoved;
+  if (epoch === undefined || !isWanted || !closesMovedTables()) return;
+  await step('setReadOnlyAfterMark', { run, epoch, tables }, { summary: `make the tables of ${run.source} READONLY` });
+}
+
+/** Disables the moved tables, unless their clients may not have been switched yet, and looks for late bulk loads. */
+async function closeMovedTables({ run, plan }: RunOverview): Promise<LateWrites[]> {
+  if (plan === undefined || !closesMovedTables()) return [];
+  if (plan.disablesMoved)
+    await step(
+      'disableMovedTables',
+      { run, onlyIfLeft: true },
+      { summary: `disable the moved tables of ${run.source}` },
+    );
+  return step('keepLateLoads', { run }, { summary: 'look a last time for bulk loads' });
+}
+
+/** The audit has seen the fences after the disable, so its words for them count. */
+function withoutAudited(residues: CleanReport['residues'], audit: AuditResult): CleanReport['residues'] {
+  const isAudited = ({ cluster, command }: CleanReport['residues'][number]): boolean =>
+    audit.residues.some((one) => one.cluster === cluster && one.command === command);
+  return residues.filter((one) => !one.what.startsWith('fence ') || !isAudited(one));
 }
 
 /**

@@ -80,7 +80,8 @@ async function compareAll({ plan, run, live }: Compare): Promise<CompareReport> 
   const found = new Map<string, TableComparison>();
   // A compare needs a run record only if it has jobs or snapshots to clean up, or if it repairs. A repair reserves the
   // tables that it writes, which needs a run record too.
-  const hasSnapshots = request.by === 'files';
+  const hasClones = tables.some(({ movedOn }) => movedOn !== undefined);
+  const hasSnapshots = request.by === 'files' || hasClones;
   const isRecorded = request.repair === true || hasSnapshots || tables.some(({ method }) => method === 'jobs');
   live.enter('comparing');
   try {
@@ -92,7 +93,7 @@ async function compareAll({ plan, run, live }: Compare): Promise<CompareReport> 
   } finally {
     if (isRecorded) {
       live.enter('completing');
-      await CancellationScope.nonCancellable(() => closeReading(run, { hasSnapshots }));
+      await CancellationScope.nonCancellable(() => closeReading(run, { hasSnapshots, hasClones }));
     }
   }
   const { unread } = live.status;

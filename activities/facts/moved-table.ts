@@ -10,11 +10,16 @@ export interface Move extends TableMove {
   runId: RunId;
   /** The table's name on the other cluster, if the run renamed it. Releases before 0.5.0 did not record it. */
   as?: TableName | undefined;
+  /**
+   * When the table was last enabled before it got the label. It tells the run's own disable from that of a restore
+   * (H113). Absent on HBase 1.x, and in labels of releases before 1.0.0.
+   */
+  stateMs?: number | undefined;
 }
 
 /** WARNING: this value stays in descriptors for years; only add words at its end. */
-export function formatMove({ runId, to, at, table, as }: Move): string {
-  return `${runId} ${to} ${at} ${table}${as === undefined ? '' : ` ${as}`}`;
+export function formatMove({ runId, to, at, table, as = '', stateMs }: Move): string {
+  return `${runId} ${to} ${at} ${table} ${as} ${stateMs ?? ''}`.trimEnd();
 }
 
 const PLAIN_WORD = /^[\w:.+-]+$/;
@@ -26,10 +31,21 @@ const PLAIN_WORD = /^[\w:.+-]+$/;
  *   printed commands.
  */
 export function readMove({ table, attributes }: Pick<TableDescription, 'table' | 'attributes'>): Move | undefined {
-  const [runId = '', to = '', at = '', labelled, as] = attributes[MOVED_ATTRIBUTE]?.split(' ') ?? [];
+  const [runId = '', to = '', at = '', labelled, as, state = ''] = attributes[MOVED_ATTRIBUTE]?.split(' ') ?? [];
   const areNames = CLUSTER_NAME.test(to) && (!as || TABLE_NAME.test(as));
   const isLabel = labelled === table && areNames && PLAIN_WORD.test(runId) && PLAIN_WORD.test(at);
-  return isLabel ? { runId, table, to, at, ...(as && { as }) } : undefined;
+  const added = { ...(as && { as }), ...(/^\d+$/.test(state) && { stateMs: Number(state) }) };
+  return isLabel ? { runId, table, to, at, ...added } : undefined;
+}
+
+/** Whether a run has moved the table away, and its fence still stands. */
+export function isFencedAsMoved(found: TableDescription): boolean {
+  return found.readOnly && readMove(found) !== undefined;
+}
+
+/** Whether the table is disabled only because it has moved (H110). Whoever needs its cells takes it for an enabled one. */
+export function isDisabledAsMoved(found: TableDescription): boolean {
+  return !found.enabled && isFencedAsMoved(found);
 }
 
 export function findMove(tables: readonly Pick<TableDescription, 'table' | 'attributes'>[]): TableMove | undefined {

@@ -6,7 +6,7 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { STALE_ATTRIBUTE } from '../names/own-names.ts';
-import { readMove } from './moved-table.ts';
+import { isFencedAsMoved } from './moved-table.ts';
 import { parseDescriptorFile, readDescriptorFiles } from './table-lineage.ts';
 
 /** A server's clock is known from its last report, which may be this old. */
@@ -24,7 +24,7 @@ export interface StaleCopy {
 
 /** A table that has moved away also counts as a stale copy, until someone lifts its fence. */
 export function isLabelledCopy(found: TableDescription): boolean {
-  return STALE_ATTRIBUTE in found.attributes || (found.readOnly && readMove(found) !== undefined);
+  return STALE_ATTRIBUTE in found.attributes || isFencedAsMoved(found);
 }
 
 /** @returns undefined if the table has no label. */
@@ -57,7 +57,7 @@ export async function requireUnwritten(
 
 /**
  * Whether the table has a cell or a delete marker from `fromMs` on. The scan's time range skips all older store files.
- * A disabled copy cannot be scanned, and counts as unwritten: no repair can write to a disabled table either.
+ * A disabled copy cannot be scanned, and counts as unwritten. A run that enables it asks again before it changes a row.
  */
 async function isWritten(
   cluster: HBaseCluster,

@@ -3,6 +3,7 @@ import { digestOf } from '../digest.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { inParallel } from '../in-parallel.ts';
 import { getCallsAtOnce } from '../step/batching.ts';
+import { isFencedAsMoved, readMove } from './moved-table.ts';
 
 const AT_ONCE = 8;
 
@@ -22,6 +23,8 @@ export interface TableLineage {
   schema?: string | undefined;
   /** When the table was last enabled or disabled. Absent on 1.x, which keeps the state in ZooKeeper. */
   stateMs?: number | undefined;
+  /** If the table is fenced because it has moved: its `stateMs` at that time, from its label. */
+  movedStateMs?: number | undefined;
   /** The count and size of the files of a disabled table that has no `stateMs`. Any write would have changed them. */
   stored?: string | undefined;
   /** Records of 0.2.0 and earlier lack this field. */
@@ -67,6 +70,7 @@ export async function readDescribedLineage(
         descriptorFile: file,
         schema: description.schemaDigest,
         stateMs,
+        ...(isFencedAsMoved(description) && { movedStateMs: readMove(description)?.stateMs }),
         enabled,
         ...(!enabled && stateMs === undefined && { stored: await readStored(cluster, { table, rootDir }) }),
         regions: regions.map(({ encodedName }) => encodedName).toSorted(),
@@ -87,7 +91,7 @@ async function readStored(
 }
 
 /** Returns the timestamp of the cell in `hbase:meta` that says whether the table is enabled (HB100). */
-async function readStateMs(cluster: HBaseCluster, table: TableName): Promise<number | undefined> {
+export async function readStateMs(cluster: HBaseCluster, table: TableName): Promise<number | undefined> {
   const { namespace, qualifier } = splitTableName(table);
   const row = Buffer.from(namespace === 'default' ? qualifier : table).toString('hex');
   const cells = await cluster.readRow('hbase:meta', row);
@@ -169,6 +173,8 @@ export function isCreatedAgain(was: TableLineage, now: TableLineage): boolean {
  * the replication scope explains the rewrite.
  */
 function wasDisabled(was: TableLineage, now: TableLineage): boolean {
+  // The table was not disabled until it moved, and a later restore of an older state would have removed its label (H113).
+  if (now.movedStateMs !== undefined && now.movedStateMs === (was.movedStateMs ?? was.stateMs)) return false;
   return was.stateMs === undefined || now.stateMs === undefined
     ? was.schema !== now.schema || was.descriptor === now.descriptor
     : was.stateMs !== now.stateMs || now.enabled === false;

@@ -215,6 +215,7 @@ function createReplicationVerbs(call: Call): ReplicationVerbs {
     flushFullRegions: (tables, limitMs) => call('flushFullRegions', { tables, limitMs }),
     flushServer: (server) => call('flushServer', { server }),
     findBulkLoads: (tables, sinceMs) => call('findBulkLoads', { tables, sinceMs }),
+    listTableFiles: (table) => call('listTableFiles', { table }),
     listLoadedFiles: (table, sinceMs) => call('listLoadedFiles', { table, sinceMs }),
     loadFiles: (table, folder) => call('loadFiles', { table, folder }),
   };

@@ -51,6 +51,12 @@ export interface ReplicationVerbs {
   findBulkLoads(tables: TableName[], sinceMs: number): Promise<BulkLoads[]>;
   /** Lists the files that the bulk-load markers of a table name. */
   listLoadedFiles(table: TableName, sinceMs: number): Promise<LoadedFile[]>;
+  /**
+   * Lists the files in the folders of a table's regions, also if it is disabled. `atMs` is when a file was written. It
+   * leaves out links, references, and what a MOB compaction has loaded (HB150). Returns undefined if the gateway does not
+   * see the table's folder.
+   */
+  listTableFiles(table: TableName): Promise<LoadedFile[] | undefined>;
   /** Bulk-loads the files in `<folder>/<family>/`, and may move them away. */
   loadFiles(table: TableName, folder: string): Promise<void>;
 }

@@ -169,6 +169,7 @@ export const VERBS = {
   flushFullRegions: { ...change, kind: 'bulk_change' },
   flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),
+  listTableFiles: bulk(z.array(loadedFile).optional()),
   listLoadedFiles: bulk(z.array(loadedFile)),
   loadFiles: { ...change, kind: 'bulk_change' },
 

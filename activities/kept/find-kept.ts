@@ -2,6 +2,7 @@ import type { KeptThing } from '../../workflows/contract/kept.ts';
 import { splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import { inParallel } from '../in-parallel.ts';
 import { toUnshippedFolder } from '../migration/failover/unshipped-files.ts';
+import { toLateFolder } from '../migration/moved/late-folder.ts';
 import { isOwnName, MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { hasKept } from '../run-record/record-files.ts';
 import type { KeptPlace } from './removal.ts';
@@ -15,12 +16,12 @@ const TABLES_AT_ONCE = 8;
 export async function findKept(place: KeptPlace): Promise<KeptThing[]> {
   const { cluster, records, runId } = place;
   const record = records.of(runId);
-  const exported = toUnshippedFolder(record, runId);
-  const [allTables, snapshots, ofSet, exportedFiles] = await Promise.all([
+  const folders = [toUnshippedFolder(record, runId), toLateFolder(record, runId)];
+  const [allTables, snapshots, ofSet, listed] = await Promise.all([
     cluster.listTables(),
     cluster.findSnapshots(runId),
     record.readKeptSnapshots(),
-    cluster.files.list(exported),
+    Promise.all(folders.map((folder) => cluster.files.list(folder))),
   ]);
   const tables = await inParallel({ items: allTables, limit: TABLES_AT_ONCE }, async (table) =>
     (await isKeptTable(place, table)) ? [table] : [],
@@ -33,7 +34,10 @@ export async function findKept(place: KeptPlace): Promise<KeptThing[]> {
       'snapshot',
       snapshots.filter((name) => isOwnName(name, runId) && !hasKept(ofSet, name)),
     ),
-    ...toThings('folder', exportedFiles.length === 0 ? [] : [exported]),
+    ...toThings(
+      'folder',
+      folders.filter((_, at) => listed[at]!.length > 0),
+    ),
   ];
 }
 

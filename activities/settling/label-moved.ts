@@ -1,4 +1,5 @@
 import { formatMove, readMove } from '../facts/moved-table.ts';
+import { readStateMs } from '../facts/table-lineage.ts';
 import type { TableDescription } from '../hbase/table-verbs.ts';
 import { MOVED_ATTRIBUTE } from '../names/own-names.ts';
 import type { FenceNote } from '../run-record/note-values.ts';
@@ -17,5 +18,6 @@ export async function findMovedLabel(
   if (mark === undefined) return undefined;
   const { table } = found;
   const as = (await record.findMigrationPlan())?.tables.find((one) => one.table === table)?.renamed?.as;
-  return { [MOVED_ATTRIBUTE]: formatMove({ runId: run.runId, table, to: run.target, at: mark.at, as }) };
+  const stateMs = await readStateMs(cluster, table);
+  return { [MOVED_ATTRIBUTE]: formatMove({ runId: run.runId, table, to: run.target, at: mark.at, as, stateMs }) };
 }

@@ -1,3 +1,4 @@
+import { STAYS_DISABLED } from '../../workflows/contract/migration/moved-tables.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { dependsOnMark, type HeldAttempt, releaseWrites, sealMoved } from '../migration/hold/hold-writes.ts';
 import type { FenceNote, GuardNote } from '../run-record/note-values.ts';
@@ -40,12 +41,17 @@ async function checkLastingFence(note: FenceNote, settling: Settling): Promise<L
     return { state: 'there', action: 'make it READONLY', act: () => sealMoved(held, settling.world).then(label) };
   if (fence === 'command') {
     const why = 'its application stays fenced from the source';
+    const both = `${unfence} && ${command} unfence`;
+    if (now?.readOnly === true && !now.enabled) return { state: 'kept', why: STAYS_DISABLED, command: both, label };
     return now?.readOnly === true && !readOnlyBefore
-      ? { state: 'kept', why: `${why}, and it is READONLY`, command: `${unfence} && ${command} unfence`, label }
+      ? { state: 'kept', why: `${why}, and it is READONLY`, command: both, label }
       : { state: 'kept', why, command: `${command} unfence`, label };
   }
   if (!now || (now.enabled && !now.readOnly)) return { state: 'settled' };
-  const why = 'it stays fenced, so that a client that still writes there gets an error';
+  const ofReaders = fence === 'hold' ? '' : '; one that reads gets old rows, unless you disable it';
+  const why = now.enabled
+    ? `it stays fenced, so that a client that still writes there gets an error${ofReaders}`
+    : STAYS_DISABLED;
   return { state: 'kept', why, command: unfence, label };
 }
 

@@ -14,6 +14,7 @@ import { formatColumns } from '../render/columns.ts';
 import { flag, splitList, text } from '../terminal/flags.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { formatArchiveUse } from '../render/backup/archive-use.ts';
+import { formatLateWrites } from '../../workflows/contract/migration/late-writes.ts';
 
 /** Lists the runs that have a record on a cluster, even if Temporal no longer knows them. */
 export const leaksCommand = defineCommand<object>({
@@ -114,7 +115,11 @@ export const cleanCommand = defineCommand<CleanFlags>({
     yes: flag('Do not ask'),
   },
   arguments: [{ placeholder: 'run-id', brief: 'As `leaks` or the status of the run names it' }],
-  exits: { 1: 'nothing was changed: the answer was no', 9: 'something of the run is still there; the output names it' },
+  exits: {
+    1: 'nothing was changed: the answer was no',
+    9: 'something of the run is still there; the output names it',
+    [FAILURES['cutover.late-writes'].exit]: 'the cutover is completed, but late writes stayed behind',
+  },
   run: clean,
 });
 
@@ -143,7 +148,8 @@ async function clean({ flags, arguments: [runId = ''], context, output }: Comman
   const show = (report: CleanReport): number => {
     output.document(report);
     for (const line of format(report)) output.line(line);
-    return report.leaks.length === 0 ? 0 : 9;
+    if (report.leaks.length > 0) return FAILURES['run.leaks'].exit;
+    return report.lateWrites === undefined ? 0 : FAILURES['cutover.late-writes'].exit;
   };
   const isDry = flags.dryRun === true;
   if (!isDry && isAsked(context, { isAgreed: flags.yes === true })) {
@@ -168,11 +174,12 @@ function toKeptQuestion({ settled }: CleanReport): string | undefined {
   return settled.length === 0 ? undefined : `Delete ${settled.length === 1 ? 'it' : 'them'}? This cannot be undone.`;
 }
 
-function formatReport({ dryRun, outcome, settled, residues, leaks }: CleanReport): string[] {
+function formatReport({ dryRun, outcome, settled, residues, leaks, lateWrites = [] }: CleanReport): string[] {
   return [
     `${dryRun ? 'would be' : 'was'} ${outcome}`,
     ...settled.map(({ cluster, kind, subject, action }) => `  ${cluster} ${kind} ${subject}: ${action}`),
     ...residues.map((residue) => `  kept on ${residue.cluster}: ${formatResidue(residue)}`),
+    ...lateWrites.map((late) => `  LATE WRITES: ${formatLateWrites(late)}`),
     ...leaks.map((leak) => `  still there: ${leak}`),
   ];
 }

@@ -47,6 +47,8 @@ export interface LedgerCheckOptions {
   asOfMs?: number;
   /** Maps a table's name on the writer's first cluster to its name on this cluster, if the two differ. */
   renamed?: Readonly<Record<string, string>>;
+  /** The clients have left this cluster, so its tables must be disabled. Each is enabled while it is read. */
+  hasMoved?: boolean;
 }
 
 /** Reads every row the ledger touches from the cluster and compares all its versions with what was acknowledged. */
@@ -109,7 +111,7 @@ function toFamilies(all: readonly LedgerFamily[], table: string): Map<string, Le
 /** Reads the ledger's rows from the cluster. The result's keys use the table names of the writer's first cluster. */
 async function readHistories(histories: RowHistory[], options: LedgerCheckOptions): Promise<Map<string, SeenRow>> {
   const rename = ({ table, row }: RowHistory) => ({ table: options.renamed?.[table] ?? table, row });
-  const seen = await readRows(options.cluster, histories.map(rename));
+  const seen = await readRows(options.cluster, histories.map(rename), options);
   return new Map(
     histories.flatMap((history) => {
       const found = seen.get(toRowKey(rename(history)));

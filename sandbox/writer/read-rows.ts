@@ -20,12 +20,20 @@ export interface SeenRow {
 }
 
 /** Every visible version of each row, by `toRowKey`; a row that is not there has none. */
-export async function readRows(cluster: ScriptCluster, wanted: readonly RowName[]): Promise<Map<string, SeenRow>> {
+export async function readRows(
+  cluster: ScriptCluster,
+  wanted: readonly RowName[],
+  { hasMoved = false } = {},
+): Promise<Map<string, SeenRow>> {
   const folder = await mkdtemp(path.join(tmpdir(), 'temporal-hbase-check-'));
   try {
     const [names, found] = [path.join(folder, 'rows'), path.join(folder, 'found')];
     await writeFile(names, wanted.map(({ table, row }) => `${table}\t${row}\n`).join(''));
-    await runScript(cluster, { script: 'read-rows.rb', args: [names, found], timeoutMs: READ_TIMEOUT_MS });
+    await runScript(cluster, {
+      script: 'read-rows.rb',
+      args: [names, found, ...(hasMoved ? ['moved'] : [])],
+      timeoutMs: READ_TIMEOUT_MS,
+    });
     return parseSeenRows(await readFile(found, 'utf8'));
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -34,6 +34,17 @@ def cells(name)
   end.join(' ')
 end
 
+# For a look at a table that a run has disabled, since its clients have left.
+def while_enabled(name)
+  raise "#{name} is not disabled" unless plain_admin.isTableDisabled(table_name(name))
+  plain_admin.enableTable(table_name(name))
+  begin
+    yield
+  ensure
+    plain_admin.disableTable(table_name(name))
+  end
+end
+
 # The row and the tags of each cell that has any. Only this codec brings them to a client.
 def tags(name)
   conf = org.apache.hadoop.hbase.HBaseConfiguration.create

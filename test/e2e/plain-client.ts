@@ -18,6 +18,8 @@ export interface PlainClient extends AsyncDisposable {
   run(...lines: string[]): Promise<string>;
   /** Every visible version of every cell, as `row/family:qualifier/timestamp=value`. */
   readCells(table: string): Promise<string[]>;
+  /** The same of a table that its clients have left. It fails unless that table is disabled, and leaves it so. */
+  readMovedCells(table: string): Promise<string[]>;
 }
 
 export function openPlainClient({ binDir }: { binDir: string }, options: string[] = []): PlainClient {
@@ -64,9 +66,11 @@ export function openShellProcess(
     return answer;
   }
 
+  const toCells = (answer: string): string[] => answer.split(' ').filter((cell) => cell !== '');
   return {
     run,
-    readCells: async (table) => (await run(`cells '${table}'`)).split(' ').filter((cell) => cell !== ''),
+    readCells: async (table) => toCells(await run(`cells '${table}'`)),
+    readMovedCells: async (table) => toCells(await run(`while_enabled('${table}') { cells '${table}' }`)),
     async [Symbol.asyncDispose]() {
       shell.kill();
       await closed;

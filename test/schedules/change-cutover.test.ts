@@ -68,7 +68,7 @@ describe('changeCutover', () => {
     run.scenario.input.cutover!.fence = 'command';
     await run.approve();
     await run.end();
-    expect([isFenced(run.old, 'shop:orders'), run.clients.isFenced('shop:orders')]).toEqual([false, true]);
+    expect([isFenced(run.old, 'shop:orders'), run.clients.isFenced('shop:orders')]).toEqual([true, true]);
     expect(run.clients.homeOf('shop:orders')).toBe('new');
     await expectNothingLost(run);
   });

@@ -163,7 +163,7 @@ test('a failback is refused if someone has lifted the fence', async () => {
   loseSource(run);
   await failOver(run);
   await bringSourceBack(run);
-  await run.settle(run.old.cluster.alterTable('shop:items', { readOnly: false }));
+  await run.settle(run.old.cluster.giveBack('shop:items', { readOnly: false, enable: true }));
   await run.send('failBack');
   const refused = await run.until(({ notices }) => notices.at(-1)!.message.includes('lifted the fence of shop:items'));
   expect(refused.phase).toBe('failed-over');

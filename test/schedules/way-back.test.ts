@@ -144,11 +144,12 @@ test('the approval of the cutover does not count for the rollback', async () => 
 
 test.each([
   ['a write to the opened source', (run: SteeredRun) => run.old.mutate('shop:orders', put('77')), 'opened'],
-  ['a bulk load into the fenced source', (run: SteeredRun) => run.old.bulkLoad('shop:orders', [put('77')]), 'fenced'],
+  ['a bulk load into the fenced source', (run: SteeredRun) => run.old.bulkLoad('shop:orders', [put('77')]), 'enabled'],
   ['a truncated region', (run: SteeredRun) => truncateRegion(run.new.state, 'shop:orders', '10'), 'fenced'],
 ])('%s is a conflict, which blocks until a person decides', async (_, spoil, when) => {
   const run = await cutOver();
-  if (when === 'fenced') spoil(run);
+  if (when === 'enabled') await run.settle(run.old.cluster.enableTable('shop:orders'));
+  if (when !== 'opened') spoil(run);
   await run.send('rollBack');
   if (when === 'opened') {
     await run.until(({ canCutOver }) => canCutOver);
@@ -170,7 +171,7 @@ test.each([
 
 test('a write to the source, whose fence someone has lifted, keeps the gate of a rollback closed', async () => {
   const run = await cutOver();
-  await run.settle(run.old.cluster.alterTable('shop:orders', { readOnly: false }));
+  await run.settle(run.old.cluster.giveBack('shop:orders', { readOnly: false, enable: true }));
   run.old.mutate('shop:orders', put('77'));
   await run.send('rollBack');
   const { blockers } = await run.until(({ phase }) => phase === 'awaiting-approval');

@@ -51,15 +51,15 @@ test('cleanRun: if the target is unreachable, it releases the source, and says w
 
 test('cleanRun: after the mark it completes the cutover', async () => {
   const marks: RunOverview['marks'] = [{ epoch: 1, decision: 'cut-over', by: 'workflow', at: plan.createdAt }];
-  const lateLoads = [{ table: 'shop:a', files: 2, lastAtMs: Date.parse(plan.createdAt) }];
+  const late = { kind: 'bulk-load', cluster: 'old', table: 'shop:a', what: '2 files came', command: 'load' } as const;
   const stubs = createStubSteps([], {
     listRuns: async () => [{ ...overview, marks }],
-    proveDrained: async () => ({ rolled: [], passes: [], sentinels: 1, durationMs: 1, lateLoads }),
+    keepLateLoads: async () => [late],
   });
   await env.withWorkflow(stubs, clean, async (handle) => {
     const report = (await handle.result()) as unknown as CleanReport;
     expect(report.outcome).toBe('completed');
-    expect(report.residues[0]?.what).toContain('2 files were bulk-loaded into shop:a');
+    expect(report.lateWrites).toEqual([late]);
   });
   expect(stubs.names().slice(0, 4)).toEqual(['checkInput', 'listRuns', 'openTarget', 'proveDrained']);
   // Both sides and the holders of WALs come in the same turn, in any order.

@@ -1,5 +1,6 @@
 import type { Side, Outcome, RunRef } from './run.ts';
 import type { ClusterName, RunId } from './names.ts';
+import type { LateWrites } from './migration/late-writes.ts';
 
 /**
  * A note is an entry of the run record about one thing that the run has created or changed. This list has the kinds of
@@ -80,6 +81,8 @@ export interface CleanReport {
   settled: { cluster: string; kind: string; subject: string; action: string }[];
   /** What stays on purpose, with the command that removes it. */
   residues: { cluster: string; what: string; command: string }[];
+  /** Writes that stayed on the source of a cutover. Absent if there are none. */
+  lateWrites?: LateWrites[];
   /** What could not be removed. Empty if all went well. */
   leaks: string[];
   /** Differences that others have made. They are only listed. */

@@ -4,8 +4,7 @@ import type { RunRef } from '../contract/run.ts';
 import { plural } from '../contract/quantities.ts';
 
 /**
- * Returns report entries for bulk loads that reached only the source. The cutover is already committed, so a person
- * must handle these loads.
+ * Returns report entries for bulk loads that reached only the source, in a run without the patch `closes-moved-tables`.
  */
 export function toLateResidues(
   { source, target }: RunRef,

@@ -147,13 +147,19 @@ export async function auditAndClose(run: RunRef, outcome: Outcome): Promise<Audi
   return { ...audit, residues: audit.residues.map((residue) => withCheckedCommand(run.runId, residue)) };
 }
 
-/** Cleans up a read-only run. It can have left only its jobs, and the snapshots of a compare by files. */
-export async function closeReading(run: RunRef, { hasSnapshots = false } = {}): Promise<void> {
+/** Cleans up a read-only run. It can have left only its jobs, its snapshots, and the clones of moved tables. */
+export async function closeReading(run: RunRef, { hasSnapshots = false, hasClones = false } = {}): Promise<void> {
   for (const side of sidesOf(run))
     await step(
       'settleNotes',
       { run, side, kind: 'job', outcome: 'completed' },
       { summary: `remove the jobs of ${run[side]}` },
+    );
+  for (const side of hasClones ? sidesOf(run) : [])
+    await step(
+      'settleNotes',
+      { run, side, kind: 'scratch', outcome: 'completed' },
+      { summary: `drop the clones of ${run[side]}` },
     );
   for (const side of hasSnapshots ? sidesOf(run) : [])
     await step(

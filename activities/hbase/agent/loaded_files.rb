@@ -5,6 +5,8 @@ module TemporalHBase
     LOADER_OF_2_0 = 'org.apache.hadoop.hbase.tool.LoadIncrementalHFiles'
     # The target may have fewer regions than the source, so that one of them gets more files than the default of 32.
     MAX_FILES_KEY = 'hbase.mapreduce.bulkload.max.hfiles.perRegion.perFamily'
+    # Links and references have other signs in their names.
+    OWN_FILE = /\A[0-9a-f]+(_SeqId_\d+_)?\z/
 
     def initialize(cluster, wals)
       @cluster = cluster
@@ -24,6 +26,19 @@ module TemporalHBase
       loads.flatten
     end
 
+    def list_table_files(request)
+      table = request.table
+      root = Root.new(@cluster, nil)
+      folder = HadoopFs::Path.new(root.path, "data/#{table.getNamespaceAsString}/#{table.getQualifierAsString}")
+      return nil unless root.files.exists(folder)
+      families = @cluster.admin { |admin| Descriptors.of(admin).read(admin, table).getColumnFamilies.to_a }
+      regions = root.children(folder).map { |status| status.getPath }.select { |path| path.getName =~ /\A[0-9a-f]+\z/ }
+      @cluster.bulk_fan_out.map(regions) do |region|
+        request.stop_if_cancelled
+        families.map { |family| list_store(root, table, region, family) }
+      end.flatten
+    end
+
     # HBase splits a file that spans regions, and moves the files out of the folder.
     def load_files(request)
       conf = HB::HBaseConfiguration.create(@cluster.conf)
@@ -39,6 +54,16 @@ module TemporalHBase
     end
 
     private
+
+    def list_store(root, table, region, family)
+      store = { 'region' => region.getName, 'family' => family.getNameAsString }
+      files = root.children(HadoopFs::Path.new(region, store['family'])).select { |status| status.getPath.getName =~ OWN_FILE }
+      files.map do |status|
+        name = status.getPath.getName
+        next if Descriptors.mob?(family) && MobFiles.compaction?(@cluster, table.getNameAsString, ["#{store['region']}/#{store['family']}/#{name}"])
+        store.merge('name' => name, 'atMs' => status.getModificationTime, 'uri' => status.getPath.to_s)
+      end.compact
+    end
 
     def find(root, path)
       StoreFile.link(root, path).getAvailablePath(root.files).to_s

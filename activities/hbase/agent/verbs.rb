@@ -105,6 +105,7 @@ module TemporalHBase
     'listLiveWals' => [:wals, :list_live_wals, :read],
     'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],
+    'listTableFiles' => [:loaded_files, :list_table_files, :bulk],
     'listLoadedFiles' => [:loaded_files, :list_loaded_files, :bulk],
     'loadFiles' => [:loaded_files, :load_files, :bulk_change],
 

@@ -24,11 +24,11 @@ export interface CountedRequests {
 export async function countRequests(
   cluster: HBaseCluster,
   tables: TableName[],
-  ctx: StepContext,
+  { ctx, forMs = COUNT_FOR_MS }: { ctx: StepContext; forMs?: number },
 ): Promise<CountedRequests> {
   const first = groupByTable(await cluster.readRequestCounts(tables));
   const startedMs = ctx.nowMs();
-  await ctx.sleep(COUNT_FOR_MS);
+  await ctx.sleep(forMs);
   const last = groupByTable(await cluster.readRequestCounts(tables));
   const countedMs = ctx.nowMs() - startedMs;
   // Round the rate up, so that a single request never shows as zero.

@@ -38,7 +38,7 @@ import {
   planTargetSettings,
 } from './target-schema.ts';
 
-export interface PlanParts extends Pick<MigrationPlan, 'unshippedFolder' | 'newTables' | 'senders'> {
+export interface PlanParts extends Pick<MigrationPlan, 'unshippedFolder' | 'newTables' | 'senders' | 'disablesMoved'> {
   runId: RunId;
   workflowId: string;
   firstRunId?: string;
@@ -61,7 +61,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
   const { runId, facts, request, inventory } = parts;
   const source = toPlannedCluster(facts.source, inventory);
   const target = toPlannedCluster(facts.target, inventory);
-  const { stagingRoot, wayBack, unshippedFolder, newTables } = parts;
+  const { stagingRoot, wayBack, unshippedFolder, newTables, disablesMoved } = parts;
   const senders =
     parts.senders ?? facts.senders?.found.flatMap(({ name, incoming }) => (incoming.length > 0 ? name : [])) ?? [];
   const plan: Omit<MigrationPlan, 'digest'> = {
@@ -80,6 +80,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     findings: parts.findings,
     writeProof: toWriteProof(request),
     ...(wayBack && { wayBack }),
+    ...(disablesMoved && { disablesMoved }),
     ...(unshippedFolder !== undefined && { unshippedFolder }),
     ...(newTables && { newTables }),
     ...(senders.length > 0 && { senders }),

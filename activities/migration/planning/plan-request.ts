@@ -21,7 +21,7 @@ import { findBackupSets } from '../preflight/find-backup-sets.ts';
 interface Planning
   extends
     Pick<PlanMigrationInput, 'workflowId' | 'firstRunId' | 'isPreview'>,
-    Pick<PlanParts, 'unshippedFolder' | 'newTables' | 'choosesMappers'> {
+    Pick<PlanParts, 'unshippedFolder' | 'newTables' | 'choosesMappers' | 'disablesMoved'> {
   facts: PreflightFacts;
 }
 

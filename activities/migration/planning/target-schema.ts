@@ -1,5 +1,6 @@
 import type { MigrationRequest, PlannedTable, SettingsChange } from '../../../workflows/contract/migration/plan.ts';
 import type { FamilyName } from '../../../workflows/contract/names.ts';
+import { isDisabledAsMoved } from '../../facts/moved-table.ts';
 import { isLabelledCopy } from '../../facts/stale-copy.ts';
 import type { ClusterFacts, TableDescription } from '../../hbase/cluster.ts';
 import { fitTracker } from '../../restoring/fitted-schema.ts';
@@ -118,9 +119,9 @@ function canContinueFrom(table: TableFacts, wave: Wave): boolean {
   if (table.target === undefined || !isLabelledCopy(table.target)) return false;
   const target = withoutFamilies(table.target, listKeptFamilies(table, wave));
   const mayRepair = wave.request.standing !== undefined || staleCopy?.isUnwritten === true;
-  return (
-    mayRepair && target.enabled === source.enabled && findVisibleDifferences({ source, target }, wave).length === 0
-  );
+  // `adoptCopy` enables a table that was disabled when it moved.
+  const isEnabled = target.enabled || (source.enabled && isDisabledAsMoved(target));
+  return mayRepair && isEnabled === source.enabled && findVisibleDifferences({ source, target }, wave).length === 0;
 }
 
 /**

@@ -89,9 +89,10 @@ function toEarlierCopy({ table, target, staleCopy }: FoundTable, cluster: string
     const message = `${table} on ${cluster} is the copy of an earlier run, and empty. It is compared, and gets the rows of the source.`;
     return preflightFinding('target.earlier-copy', { level: 'info', table, cluster, message, fix: 'Nothing to do.' });
   }
-  const loss = staleCopy
-    ? 'No cell of it is newer than its label; what clients have written to it with an older timestamp is lost.'
-    : 'What clients have written to the copy is lost.';
+  const loss =
+    staleCopy && target.enabled
+      ? 'No cell of it is newer than its label; what clients have written to it with an older timestamp is lost.'
+      : 'What clients have written to the copy is lost.';
   const message = `${table} on ${cluster} is the copy of an earlier run, so nothing is copied. It is compared, and each row that differs is made equal to the source. ${loss}`;
   return preflightFinding('target.earlier-copy', { level: 'warn', table, cluster, message });
 }

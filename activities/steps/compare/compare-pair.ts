@@ -1,5 +1,6 @@
 import type { DifferenceKind, TableComparison } from '../../../workflows/contract/comparing/compare-tables.ts';
 import { compareByJobs } from '../../comparing/compare-by-jobs.ts';
+import { compareMoved } from '../../comparing/compare-moved.ts';
 import { compareRanges, compareWhole } from '../../comparing/compare-ranges.ts';
 import { toComparedRows } from '../../comparing/compared-rows.ts';
 import { type Comparison, startComparison, type Tally, withTags } from '../../comparing/comparison.ts';
@@ -47,13 +48,15 @@ export const comparePair = defineActivity({
     undo: 'none needed: it only reads',
     doneWhen: 'each row that differed was read again',
   }),
-  run: (input, world) => {
-    const { table, targetTable, byFiles } = input.table;
-    const compared = compare(input, world);
-    const tables = { source: table, target: targetTable };
-    return byFiles ? cleanUpAfterLastAttempt(compared, { run: input.run, tables }, world) : compared;
-  },
+  run: (input, world) => compareMoved(input, world, compareReadable),
 });
+
+function compareReadable(input: Input, world: StepWorld): Promise<TableComparison> {
+  const { table, targetTable, byFiles } = input.table;
+  const compared = compare(input, world);
+  const tables = { source: table, target: targetTable };
+  return byFiles ? cleanUpAfterLastAttempt(compared, { run: input.run, tables }, world) : compared;
+}
 
 async function compare(input: Input, world: StepWorld): Promise<TableComparison> {
   const { run, table, level, showKeys, repair } = input;

@@ -13,6 +13,7 @@ import { toInvalidMessage } from '../../../workflows/contract/requests/problems.
 import { listSkippedFamilies, type Movers, readMovers } from '../../comparing/skipped-families.ts';
 import { digestOf } from '../../digest.ts';
 import type { SizedTable } from '../../facts/facts.ts';
+import { isDisabledAsMoved } from '../../facts/moved-table.ts';
 import { readSizedTable } from '../../facts/read-sized-table.ts';
 import { resolveTables } from '../../facts/resolve-tables.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
@@ -100,6 +101,7 @@ async function planPair(
   const leftOut = skippedFamilies.map(({ family }) => family);
   const families = joinFamilies(here, there).filter(({ name }) => !leftOut.includes(name));
   const byFiles = request.by === 'files' && { byFiles: { agentCompareCells: request.agentCompareCells } };
+  const movedOn = [...(here.enabled ? [] : ['source' as const]), ...(there.enabled ? [] : ['target' as const])];
   return {
     table,
     targetTable,
@@ -107,13 +109,14 @@ async function planPair(
     sizeBytes,
     method,
     ...byFiles,
+    ...(movedOn.length > 0 && { movedOn }),
     ...(leftOut.length > 0 && { leftOut, skippedFamilies }),
   };
 }
 
 function whyUnread(table: SizedTable | undefined, name: string): string | undefined {
   if (table === undefined) return `${name} does not exist`;
-  return table.enabled ? undefined : `${name} is disabled, so no one can read it`;
+  return table.enabled || isDisabledAsMoved(table) ? undefined : `${name} is disabled, so no one can read it`;
 }
 
 /**

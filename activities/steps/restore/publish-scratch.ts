@@ -1,6 +1,6 @@
 import { defineStep, observeOpen } from '../../step/define-step.ts';
-import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { findUnquiet } from '../../restoring/quiet-table.ts';
+import { ensureScratchTable } from '../../restoring/scratch-table.ts';
 
 /**
  * Creates a scratch table by cloning a snapshot into the run's own namespace. The clone is altered at once to be
@@ -21,25 +21,6 @@ export const publishScratch = defineStep({
     if (findUnquiet(found, keepTtl) !== undefined) return { done: false, why: `${table} is not quiet yet` };
     return observeOpen(cluster, table);
   },
-  apply: async ({ namespace, table: { table, snapshot }, keepTtl }, { cluster, record }) => {
-    await record.note('scratch', namespace, { namespace });
-    await ensureScratchNamespace(cluster, namespace);
-    if (!(await cluster.readTable(table))) await cluster.cloneSnapshot(snapshot, table);
-    const found = await cluster.readTable(table);
-    const change = found && findUnquiet(found, keepTtl);
-    if (change) await cluster.alterTable(table, change);
-  },
+  apply: ({ namespace, table: { table, snapshot }, keepTtl }, side) =>
+    ensureScratchTable(side, { namespace, table, snapshot, keepTtl }),
 });
-
-/**
- * The steps for several tables may create the namespace at the same time, so a failure is ignored if the namespace
- * exists afterwards.
- */
-async function ensureScratchNamespace(cluster: HBaseCluster, namespace: string): Promise<void> {
-  if ((await cluster.listNamespaces()).includes(namespace)) return;
-  try {
-    await cluster.createNamespace(namespace);
-  } catch (error) {
-    if (!(await cluster.listNamespaces()).includes(namespace)) throw error;
-  }
-}

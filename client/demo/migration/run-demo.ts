@@ -86,7 +86,13 @@ async function judgeWriter(
   const returns = pauses.filter(({ to }) => to === clusters.old.name);
   if (returns.length === 0) return { pauses, errors, onNew: [await writer.check(clusters.new)] };
   const checkAtReturn = ({ table, firstMs }: WritePause): Promise<LedgerCheck> =>
-    checkLedger({ ledger: writer.ledgerFile, cluster: clusters.new, tables: [table], asOfMs: firstMs - 1 });
+    checkLedger({
+      ledger: writer.ledgerFile,
+      cluster: clusters.new,
+      tables: [table],
+      asOfMs: firstMs - 1,
+      hasMoved: true,
+    });
   const [onOld, onNew] = await Promise.all([writer.check(clusters.old), Promise.all(returns.map(checkAtReturn))]);
   return { pauses, errors, onNew, onOld };
 }

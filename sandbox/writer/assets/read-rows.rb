@@ -1,5 +1,6 @@
-# Prints every visible version of given rows. Usage: hbase client-script read-rows.rb ROWS_FILE OUTPUT_FILE
+# Prints every visible version of given rows. Usage: hbase client-script read-rows.rb ROWS_FILE OUTPUT_FILE [moved]
 # ROWS_FILE: "table TAB row in hex" a line. OUTPUT_FILE: "row" lines each followed by its "cell" lines, then "end".
+# With "moved", each table is enabled while it is read. HBase refuses that unless the table was disabled.
 require 'java'
 
 CL = org.apache.hadoop.hbase.client
@@ -20,7 +21,9 @@ util = org.apache.hadoop.hbase.CellUtil
 File.open(ARGV.fetch(1), 'w') do |out|
   rows = File.readlines(ARGV.fetch(0)).map { |line| line.chomp.split("\t") }
   rows.group_by(&:first).each do |name, group|
-    table = conn.getTable(org.apache.hadoop.hbase.TableName.valueOf(name))
+    table_name = org.apache.hadoop.hbase.TableName.valueOf(name)
+    conn.getAdmin.enableTable(table_name) if ARGV[2] == 'moved'
+    table = conn.getTable(table_name)
     group.each_slice(500) do |slice|
       started = java.lang.System.current_time_millis
       results = table.get(java.util.ArrayList.new(slice.map { |_, row| get_for(row) }))
@@ -32,6 +35,7 @@ File.open(ARGV.fetch(1), 'w') do |out|
       end
     end
     table.close
+    conn.getAdmin.disableTable(table_name) if ARGV[2] == 'moved'
   end
   out.puts('end')
 end

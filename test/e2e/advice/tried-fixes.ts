@@ -332,6 +332,7 @@ export const TRIED_ELSEWHERE: Record<string, string> = {
   'cells.narrower-family': 'rights/what-is-left-out',
   'cluster.dead-servers': 'advice/follow-cluster-fixes',
   'coprocessor.not-on-target': 'migrate/what-the-target-lacks',
+  'cutover.late-writes': 'migrate/moved-tables',
   'family.encrypted': 'migrate/encrypted-tables',
   'family.mob': 'advice/follow-fixes',
   'family.mob-splits': 'migrate/mob-tables',

@@ -140,7 +140,7 @@ test.concurrent('a set whose table has moved is unhealthy, and continues on the 
     restore('_before', { to: before, backup: backupId, set: undefined }),
   ]);
   expect(await onNew.readCells(`${table}_after`)).toEqual(await onNew.readCells(table));
-  expect(await onNew.readCells(`${table}_before`)).toEqual(await onOld.readCells(table));
+  expect(await onNew.readCells(`${table}_before`)).toEqual(await onOld.readMovedCells(table));
   await command('schedule', 'delete', set, '--yes');
   const findLeaks = async () => (await bench.findNewLeaks()).filter((leak) => leak.includes(set));
   await expect.poll(findLeaks, { timeout: 60_000, interval: 1_000 }).toEqual([]);

@@ -99,7 +99,7 @@ test('after a failover: the page applies the writes that never arrived, and keep
   await operator.run('failover', '--yes', '--switch-clients', 'switch-writers');
   await onNew.run(`put '${table}', 'newer', 'a:q', 'since'`);
   const exported = await operator.until('the export', ({ failover, leaks }) => !!failover?.unshipped && !!leaks);
-  const [onSource, onTarget] = await Promise.all([onOld.readCells(table), onNew.readCells(table)]);
+  const [onSource, onTarget] = await Promise.all([onOld.readMovedCells(table), onNew.readCells(table)]);
   expect([onSource.filter(isLost).length, onTarget.filter(isLost)]).toEqual([1, []]);
 
   const [block = ''] = await readBlocks('way-back.md', 'Apply the exported writes');

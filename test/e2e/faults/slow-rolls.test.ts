@@ -58,7 +58,7 @@ test('if servers roll their WALs slowly, the peer ships no row that a truncate h
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
   const cells = await onNew.readCells('orders');
   expect(cells).toHaveLength(20);
-  expect(cells).toEqual(await onOld.readCells('orders'));
+  expect(cells).toEqual(await onOld.readMovedCells('orders'));
 });
 
 test('if someone rolls the WALs as a peer is added, every write arrives and the server survives (H72)', async () => {

@@ -70,7 +70,11 @@ test('a peer with the defaults of HBase repeats one batch for ever, also after i
 test('a migration and its way back ship a backlog to a slow target, and repair reordered rows (H92)', async () => {
   await using bench = await openBench(sandbox.description, 'slow-target');
   const readServers = () => Promise.all([onOld.run(SERVERS), onNew.run(SERVERS)]);
-  const readDigests = () => Promise.all([onOld, onNew].map((shell) => shell.run("digest_cells 'orders'")));
+  const digest = "digest_cells 'orders'";
+  const readDigests = (left: typeof onOld) =>
+    Promise.all(
+      [onOld, onNew].map((shell) => shell.run(shell === left ? `while_enabled('orders') { ${digest} }` : digest)),
+    );
   const servers = await readServers();
   await onOld.run(createSlowTable('orders', 0), "fill 'orders', 'd', 1..20");
   const { workflowId } = await bench.hbase.startMigration({
@@ -93,7 +97,7 @@ test('a migration and its way back ship a backlog to a slow target, and repair r
   await bench.hbase.retryTable(workflowId, 'orders', { repair: true });
   await approveWhenReady(bench, workflowId, SLOWLY);
   await waitFor('the way back', isOfferedFrom('new'));
-  const [moved, arrived] = await readDigests();
+  const [moved, arrived] = await readDigests(onOld);
   expect(moved).toMatch(new RegExp(`^${BACKLOG_ROWS} `));
   expect(arrived).toBe(moved);
 
@@ -103,7 +107,7 @@ test('a migration and its way back ship a backlog to a slow target, and repair r
   await bench.hbase.rollBack(workflowId, 'test');
   await approveWhenReady(bench, workflowId, SLOWLY);
   await waitFor('the way forward', isOfferedFrom('old'));
-  const [returned, written] = await readDigests();
+  const [returned, written] = await readDigests(onNew);
   expect(written).not.toBe(moved);
   expect(returned).toBe(written);
   await bench.hbase.completeMigration(workflowId, 'test');

@@ -95,6 +95,8 @@ export function defineVerbTests(open: () => HBaseCluster): void {
       expect(await cluster.readSchemas(['no:such', table])).toEqual([schema]);
       const folders = (await cluster.listRegionFolders(table)).toSorted((a, b) => a.name.localeCompare(b.name));
       expect(folders).toMatchObject(names.map((name) => ({ name, describedRegion: name, references: [] })));
+      expect(await cluster.listTableFiles(table)).toEqual([]);
+      expect(await cluster.listTableFiles('no:such')).toBeUndefined();
     });
   });
 

@@ -45,6 +45,7 @@ test("HBase's own pe and IntegrationTestBigLinkedList are moved while they run",
   await operator.run('switched');
   await bench.hbase.waitForMigration(workflowId);
 
+  await onOld.run("enable 'list'", "enable 'TestTable'");
   const before = [await countOnOld('list'), await countOnOld('TestTable')];
   console.log(`written before the cutover: ${before.join(' and ')}`);
   expect([before[0] < NODES, before[1] > 0 && before[1] < COUNTERS]).toEqual([true, true]);

@@ -141,6 +141,9 @@ test('the source has only what was written before the mark', async () => {
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
   // This shell has been redirected, and still knows the target's regions.
   await onOld.run('plain_connection.clearRegionLocationCache');
+  await onOld.run(
+    'plain_admin.listTableNames.select { |one| plain_admin.isTableDisabled(one) }.each { |one| plain_admin.enableTable(one) }',
+  );
   for (const ledger of ledgers)
     expect((await ledger.read(onOld)).count, ledger.title).toBeLessThan((await ledger.finish()).count);
   expect((await readColumn(onOld, 'source_split', 'job:q')).length).toBeLessThan(MIN_TASK_ROWS);

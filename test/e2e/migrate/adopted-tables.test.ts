@@ -103,7 +103,7 @@ test('a standby is adopted, leaves its peers as advised, and is compacted to the
     const readFormats = () =>
       target.run(`close_compacted_files '${table}'; catalogjanitor_run`, `file_formats '${table}'`);
     await expect.poll(readFormats, WAIT).toBe('GZ/FAST_DIFF');
-    const cells = await source.readCells(table);
+    const cells = await source.readMovedCells(table);
     expect([cells.length, await target.readCells(table)]).toEqual([count, cells]);
     expect(await source.run(`family '${table}', 'd'`)).toContain('NONE');
   }

@@ -25,7 +25,10 @@ test('advise sees a move, a reader of the moved table, and the queue of a foreig
   const cutover = { approval: 'automatic', switchClients: 'switch-writers' };
   const { plan } = await bench.hbase.planMigration({ source: 'old', target: 'new', tables: [moved] });
   await bench.hbase.waitForMigration((await migrate({ tables: [moved], cutover })).workflowId);
+  const closed = await survey();
+  expect([closed.codes, closed.tables[moved]?.state]).toEqual([[], 'moved']);
   await onOld.run(
+    `enable '${moved}'`,
     `alter '${fed}', NAME => 'd', REPLICATION_SCOPE => 1`,
     `add_peer '${name}', CLUSTER_KEY => '${plan.target.clusterKey}', TABLE_CFS => { '${fed}' => [] }`,
   );

@@ -21,7 +21,7 @@ test('the example application queues its writes during the cutover: none fails, 
     target: 'new',
     tables: [table],
     acceptWarnings: ACCEPTED,
-    cutover: { ...BY_APPLICATION, readOnlyAfterMark: true },
+    cutover: BY_APPLICATION,
   });
   await approveWhenReady(bench, workflowId);
   const { residues } = await bench.hbase.waitForMigration(workflowId);
@@ -29,14 +29,14 @@ test('the example application queues its writes during the cutover: none fails, 
   await application.stop();
 
   expect(application.errors).toEqual([]);
-  const rowsOf = async (shell: typeof source) => (await shell.readCells(table)).map((cell) => cell.split('/')[0]);
+  const rowsOf = (cells: string[]) => cells.map((cell) => cell.split('/')[0]);
   const acknowledgedBy = (...clusters: string[]) =>
     application.acknowledged
       .filter(({ cluster }) => clusters.includes(cluster))
       .map(({ row }) => row)
       .toSorted();
-  expect(await rowsOf(target)).toEqual(acknowledgedBy('old', 'new'));
-  expect(await rowsOf(source)).toEqual(acknowledgedBy('old'));
-  await expect(source.run(`put '${table}', 'forgotten', 'd:q', 'v'`)).rejects.toThrow('read only');
+  expect(rowsOf(await target.readCells(table))).toEqual(acknowledgedBy('old', 'new'));
+  expect(rowsOf(await source.readMovedCells(table))).toEqual(acknowledgedBy('old'));
+  await expect(source.run(`enable '${table}'`, `put '${table}', 'forgotten', 'd:q', 'v'`)).rejects.toThrow('read only');
   expect(residues.map(({ command }) => command)).toEqual([`temporal-hbase unfence old ${table} && fence-app unfence`]);
 });

@@ -151,7 +151,7 @@ test('a rollback shows the permissions that have changed since the cutover', asy
   const is = ({ phase, source: clientsOn }: MigrationStatus) => phase === 'way-back' && clientsOn === 'old';
   await waitFor('the end of the rollback', is);
   expect(await readGrants(source)).toEqual(before);
-  for (const table of TABLES) expect(await source.readCells(table)).toEqual(await target.readCells(table));
+  for (const table of TABLES) expect(await source.readCells(table)).toEqual(await target.readMovedCells(table));
 });
 
 test('the command in the result gives the prepared table its split points again', async () => {
@@ -159,8 +159,8 @@ test('the command in the result gives the prepared table its split points again'
   await stage.bench.hbase.completeMigration(workflowId, 'test');
   const { residues } = await stage.bench.hbase.waitForMigration(workflowId);
   const { command = '' } = residues.find(({ what }) => what.startsWith('other regions: prepared')) ?? {};
-  // The rollback has fenced it, and a READONLY table does not compact.
-  await target.run("set_read_only 'prepared', false");
+  // The rollback has fenced and disabled it, and a READONLY table does not compact.
+  await target.run("set_read_only 'prepared', false", "enable 'prepared'");
   const listStarts =
     "regions('prepared').map { |one| org.apache.hadoop.hbase.util.Bytes.toStringBinary(one.getStartKey) }.join(' ')";
   expect(await target.run(listStarts)).toBe('');

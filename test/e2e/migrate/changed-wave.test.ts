@@ -46,7 +46,7 @@ test('a wave that cannot meet its bound leaves out a healthy table, takes anothe
 
   expect(report).toMatchObject({ phase: 'done', leaks: [], changedCutover: { maxWritePauseMs: 120_000 } });
   expect(report.evidenceDigest).not.toBe(refused.evidenceDigest);
-  expect(await target.readCells(first)).toEqual(await source.readCells(first));
+  expect(await target.readCells(first)).toEqual(await source.readMovedCells(first));
   expect(await source.run(`plain_admin.getDescriptor(table_name('${first}')).isReadOnly`)).toBe('true');
   await source.run(`fill '${later}', 'd', 18..25, 'gap'; deleteall '${later}', 'r002'`);
   expect(await target.readCells(later)).toHaveLength(20);
@@ -66,7 +66,7 @@ test('the next migration takes over the stale copy of that table', async () => {
   const { tables, leaks } = await bench.hbase.waitForMigration(workflowId);
 
   expect([tables.map(({ copiedBytes }) => copiedBytes), leaks]).toEqual([[0], []]);
-  const cells = await source.readCells(later);
+  const cells = await source.readMovedCells(later);
   expect([cells.length, await target.readCells(later)]).toEqual([24, cells]);
   expect([await readRegions(), await readLabel(later)]).toEqual([regions, '']);
   await target.run(`fill '${later}', 'd', 41..41`);

@@ -57,7 +57,7 @@ test('a migration carries a bulk load without a new copy, and gives its table an
   expect(report).toMatchObject({ phase: 'done', leaks: [], tables: [{ attempts: 1 }] });
 
   await target.run(`catalogjanitor_run; cleaner_chore_run; reopen_regions '${as}'`);
-  expect(await target.readCells(as)).toEqual(await source.readCells(table));
+  expect(await target.readCells(as)).toEqual(await source.readMovedCells(table));
   expect(await target.run(`plain_admin.listNamespaces.include?('${namespace}')`)).toBe('false');
   expect(await target.run(`setting '${as}', 'hbase.hstore.time.to.purge.deletes'`)).toBe('');
   await target.run(`fill '${as}', 'd', 41..41`);

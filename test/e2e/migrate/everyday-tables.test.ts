@@ -116,9 +116,11 @@ test('a wave of everyday tables moves, and a cell that has lost its tag is found
   expect([await source.run(isDisabled), await target.run(isDisabled)]).toEqual(['true', 'true']);
   await target.run("enable 'day:retired'");
   for (const table of TABLES)
-    expect(await target.readCells(table)).toEqual(table === 'day:retired' ? retired : await source.readCells(table));
+    expect(await target.readCells(table)).toEqual(
+      table === 'day:retired' ? retired : await source.readMovedCells(table),
+    );
   const tags = await target.run("tags 'day:tagged'");
-  expect([tags, tags.split(' ').length]).toEqual([await source.run("tags 'day:tagged'"), 3]);
+  expect([tags, tags.split(' ').length]).toEqual([await source.run("enable 'day:tagged'", "tags 'day:tagged'"), 3]);
   expect(await readSettings(TABLES, TRACKER)).toEqual(TABLES.map(() => 'FILE'));
   expect(await readSettings(['day:replicas'], 'REGION_REPLICATION')).toEqual(['2']);
   const jar = await target.run("put_jar '/jars/hook.jar'");

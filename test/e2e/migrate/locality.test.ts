@@ -84,5 +84,5 @@ test('the gate shows a low locality, and a major compaction raises it and keeps 
   expect(report).toMatchObject({ phase: 'done', leaks: [], cutovers: [{ outcome: 'cut-over' }] });
   const cells = await target.readCells(table);
   expect(cells).toHaveLength(59);
-  expect(cells).toEqual(await source.readCells(table));
+  expect(cells).toEqual(await source.readMovedCells(table));
 });

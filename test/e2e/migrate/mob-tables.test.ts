@@ -76,7 +76,7 @@ test('delete markers kept by KEEP_DELETED_CELLS on 2.4 refuse a MOB table, which
   expect(Number(await target.run(`setting '${table}', 'hbase.hstore.time.to.purge.deletes'`))).toBeGreaterThan(0);
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  expect(await target.readCells(table)).toEqual(await source.readCells(table));
+  expect(await target.readCells(table)).toEqual(await source.readMovedCells(table));
 });
 
 test('MOB values migrated from 2.4 to 2.6 survive a MOB compaction, a rename and the cleaners', async () => {
@@ -118,8 +118,8 @@ test('MOB values migrated from 2.4 to 2.6 survive a MOB compaction, a rename and
     "close_compacted_files 'mob:photos'",
   );
   await waitForCleaners('after_migration');
-  expect(await target.readCells('mob:photos')).toEqual(await source.readCells('mob:photos'));
-  expect(await target.readCells('mob:calm')).toEqual(await source.readCells('mob:quiet'));
+  expect(await target.readCells('mob:photos')).toEqual(await source.readMovedCells('mob:photos'));
+  expect(await target.readCells('mob:calm')).toEqual(await source.readMovedCells('mob:quiet'));
   expect(await target.run("tags 'mob:calm'")).toMatch(/^brief=\w+$/);
   expect(await target.readCells('mob:photos')).toHaveLength(41);
   expect(await target.run("plain_admin.getDescriptor(table_name('mob:calm')).isCompactionEnabled")).toBe('false');
@@ -171,5 +171,5 @@ test('HB259: a table that gets MOB during its migration is copied again, over a 
   await bench.hbase.retryTable(workflowId, table);
   await approveWhenReady(bench, workflowId);
   expect(await bench.hbase.waitForMigration(workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  expect(await target.readCells(table)).toEqual(await source.readCells(table));
+  expect(await target.readCells(table)).toEqual(await source.readMovedCells(table));
 });

@@ -55,6 +55,9 @@ export async function moveUnusualTables(bench: Bench, runName: string, tables: U
   // The cutover labels the tables that it leaves, so their schemas are read before it.
   const schemas = await Promise.all(moved.map(({ table }) => atOnce(() => source.readTable(table))));
   await migrate(bench, runName, moved);
+  // The run has disabled the tables that it has moved, so each of these calls fails if it has not.
+  const live = moved.filter(({ make }) => !make.disabled);
+  await Promise.all(live.map(({ table }) => atOnce(() => source.enableTable(table))));
   const held = { old: await readCells(clusters.old, moved), new: await readCells(clusters.new, moved) };
   // A run takes minutes, so the test reports every table that is wrong.
   for (const [at, one] of moved.entries()) {

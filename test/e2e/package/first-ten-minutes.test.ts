@@ -115,6 +115,8 @@ test("the README's commands back up, restore and migrate behind a proxy, even if
   });
   expect(ui.listForeignRequests()).toEqual([]);
   await using target = openPlainClient(clusters.new);
-  expect(await target.run("digest_cells 'orders'")).toBe(await source.run("digest_cells 'orders'"));
+  expect(await target.run("digest_cells 'orders'")).toBe(
+    await source.run("while_enabled('orders') { digest_cells 'orders' }"),
+  );
   expect(await target.run("digest_cells 'orders'")).toMatch(/^200 /);
 });

@@ -102,5 +102,5 @@ export async function startLiveMigration(
 async function expectSameCells(clusters: Profile['sandbox']['clusters'], tables: string[]) {
   await using onOld = openPlainClient(clusters.old);
   await using onNew = openPlainClient(clusters.new);
-  for (const table of tables) expect(await onNew.readCells(table)).toEqual(await onOld.readCells(table));
+  for (const table of tables) expect(await onNew.readCells(table)).toEqual(await onOld.readMovedCells(table));
 }

@@ -36,7 +36,7 @@ test.concurrent(
     await operator.approve();
     const report = await bench.hbase.waitForMigration(operator.workflowId);
     expect(report).toMatchObject({ phase: 'done', leaks: [] });
-    expect(await onOld.readCells(table)).toEqual(await onNew.readCells(table));
+    expect(await onOld.readCells(table)).toEqual(await onNew.readMovedCells(table));
     expect(await onOld.readCells(table)).toContainEqual(expect.stringMatching(/^r001.*=later1$/));
     expect(await readFailsafes(onOld, report)).toContain('unshipped/d:q/1000=v');
 

@@ -1,11 +1,14 @@
 /** One run on the shared pair beside others, with HBase's shell on both clusters as the judge. */
 import { KEPT_SNAPSHOT } from '../../support/kept.ts';
 import { randomUUID } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
+import { parseDocument } from 'yaml';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient, type PlainClient } from '../plain-client.ts';
-import { type Bench, openSharedBench } from '../support.ts';
+import { type Bench, openBench, openSharedBench } from '../support.ts';
 import { ACCEPTED_BOTH_WAYS, createOperator } from './operator.ts';
 
 /** The other runs on the pair cause the last two. */
@@ -40,6 +43,16 @@ export function useScenes() {
       ...shared,
       name,
       tables,
+      /** Starts a worker whose clusters file also has the command `noop`. */
+      async openBenchWithNoop() {
+        const { sandbox } = bench;
+        const clusters = parseDocument(await readFile(sandbox.clustersFile, 'utf8'));
+        clusters.setIn(['commands', 'noop'], { runOn: 'old', argv: ['/bin/true'] });
+        const file = path.join(sandbox.stateDir, `clusters-${name}.yaml`);
+        await writeFile(file, String(clusters), { mode: 0o600 });
+        const environment = { ...sandbox.environment, TEMPORAL_HBASE_CLUSTERS: file };
+        return openBench({ ...sandbox, environment }, name);
+      },
       async replicate(more: object = {}) {
         const { workflowId } = await bench.hbase.startReplication({ ...request, acceptWarnings, ...more });
         const operator = createOperator(bench, workflowId);

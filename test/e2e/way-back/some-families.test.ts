@@ -32,7 +32,7 @@ test.concurrent('compare, failover and failback of a one-family standby cover on
   await operator.run('failback', ...SWITCH, accepted, '--give-up-unshipped', '--max-write-pause=3m');
   await operator.approve();
   expect(await bench.hbase.waitForMigration(operator.workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  const expected = [...(await onNew.readCells(table)), ...stayed];
+  const expected = [...(await onNew.readMovedCells(table)), ...stayed];
   expect((await onOld.readCells(table)).toSorted()).toEqual(expected.toSorted());
 
   // No run says any more that the family is left out on purpose.

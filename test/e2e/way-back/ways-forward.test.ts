@@ -43,7 +43,9 @@ test.concurrent('new tables and a new family move with a cutover and with its ro
   await operator.until('the way forward', isOfferedFrom('old'));
   await operator.run('complete');
   expect(await bench.hbase.waitForMigration(operator.workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  const [back, left] = await Promise.all([onOld, onNew].map((on) => Promise.all(tables.map(on.readCells))));
+  const [back, left] = await Promise.all(
+    [onOld.readCells, onNew.readMovedCells].map((read) => Promise.all(tables.map(read))),
+  );
   expect(back).toEqual(left);
   expect(back!.map((cells) => cells.length)).toEqual([30, 5, 5]);
 });
@@ -66,7 +68,7 @@ test.concurrent('a rollback brings a bulk load that is compacted and too large f
   await operator.until('the way forward', isOfferedFrom('old'));
   await operator.run('complete');
   expect(await bench.hbase.waitForMigration(operator.workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  const [back, left] = await Promise.all([onOld.readCells(table), onNew.readCells(table)]);
+  const [back, left] = await Promise.all([onOld.readCells(table), onNew.readMovedCells(table)]);
   expect([back.length, back.join() === left.join()]).toEqual([60_020, true]);
 });
 
@@ -121,16 +123,10 @@ test.concurrent('with the source and its workflow lost, clean frees the standby'
 });
 
 test.concurrent("a write that passes an application's fence arrives under the table's new name", async ({ expect }) => {
-  const { bench, name, onOld, onNew, tables, migrate } = await openScene('t');
+  const { name, onOld, onNew, tables, migrate, openBenchWithNoop } = await openScene('t');
   const [table, as] = [tables[0]!, `${name}:u`];
-  const { sandbox } = bench;
-  const clusters = parseDocument(await readFile(sandbox.clustersFile, 'utf8'));
-  clusters.setIn(['commands', 'noop'], { runOn: 'old', argv: ['/bin/true'] });
-  const file = path.join(sandbox.stateDir, `clusters-${name}.yaml`);
-  await writeFile(file, String(clusters), { mode: 0o600 });
-  const environment = { ...sandbox.environment, TEMPORAL_HBASE_CLUSTERS: file };
-  await using own = await openBench({ ...sandbox, environment }, name);
-  const cutover = { fence: 'command', fenceCommand: 'noop', readOnlyAfterMark: true, maxWritePause: '3m' };
+  await using own = await openBenchWithNoop();
+  const cutover = { fence: 'command', fenceCommand: 'noop', maxWritePause: '3m' };
   const operator = await migrate({ tables: [{ table, as }], cutover }, own);
   await operator.approve();
   await operator.until('the switch', hasBlocker('clients'));
@@ -138,6 +134,6 @@ test.concurrent("a write that passes an application's fence arrives under the ta
   await onOld.run(`put '${table}', 'late', 'd:q', 'v', 1000`, `deleteall '${table}', 'r001'`);
   await operator.run('switched');
   expect(await own.hbase.waitForMigration(operator.workflowId)).toMatchObject({ phase: 'done', leaks: [] });
-  expect(await onNew.readCells(as)).toEqual(await onOld.readCells(table));
+  expect(await onNew.readCells(as)).toEqual(await onOld.readMovedCells(table));
   expect(await onNew.run(`plain_admin.listTableNamesByNamespace('${name}').map(&:to_s).join(' ')`)).toBe(as);
 });

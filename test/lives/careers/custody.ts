@@ -2,13 +2,21 @@
 import { KEPT_SNAPSHOT } from '../../support/kept.ts';
 import type { FailoverTable } from '../../../workflows/contract/migration/failover.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
-import { ShellError } from '../../e2e/plain-client.ts';
+import { type PlainClient, ShellError } from '../../e2e/plain-client.ts';
 import { judgeCells, parseCell } from '../judge.ts';
 import type { DrawnEvent } from '../life.ts';
 import type { ClusterName, Round } from '../round.ts';
 import { readState, type Subject } from '../subject.ts';
 
 const toRow = (cell: string): string => cell.slice(0, cell.indexOf('/'));
+
+/** An operator enables a table that a run has disabled, since its clients have left. It stays READONLY. */
+async function readEvenIfMoved(shell: PlainClient, table: string): ReturnType<typeof readState> {
+  const found = await readState(shell, table);
+  if (found?.isEnabled !== false || found.settings['temporal-hbase.moved'] === undefined) return found;
+  await shell.run(`ensure_enabled '${table}'`);
+  return readState(shell, table);
+}
 
 export class Custody {
   readonly #round: Round;
@@ -41,7 +49,7 @@ export class Custody {
     const { table, story, states } = this.#subject;
     const shell = this.#round.stage.shells[this.#round.away];
     try {
-      const before = await readState(shell, table);
+      const before = await readEvenIfMoved(shell, table);
       if (!before?.isEnabled) return;
       // On a fenced table these never end, and hold its lock meanwhile (HB37).
       if (before.settings['READONLY'] === 'true' && lines.some((line) => /^(?:flush|snapshot_of) /.test(line))) return;
@@ -102,7 +110,7 @@ export class Custody {
     const { shells } = this.#round.stage;
     const lost = new Set(this.#owed);
     for (const shell of Object.values(shells))
-      for (const cell of (await readState(shell, table))?.cells ?? []) lost.delete(cell);
+      for (const cell of (await readEvenIfMoved(shell, table))?.cells ?? []) lost.delete(cell);
     for (const { cluster, what, command } of residues) {
       if (lost.size === 0) return;
       const read = async (line: string) => JSON.parse(await shells[cluster as ClusterName].run(line)) as string[];

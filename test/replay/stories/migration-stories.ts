@@ -5,7 +5,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { holdAt } from '../../workflows/backup/backup-site.ts';
 import { ACCEPTED, requestFor } from '../../workflows/model-environment.ts';
 import { resetToBeforeApproval } from '../../workflows/migration/reset-run.ts';
-import { approve, type Handle, until } from '../../workflows/workflow-environment.ts';
+import { approve, type Handle, readStatus, until } from '../../workflows/workflow-environment.ts';
 import { cancelAt, ended, launched, type Stage, type Stories } from './story.ts';
 
 const TABLES = ['shop:a', 'shop:b'];
@@ -204,6 +204,17 @@ export const MIGRATION_STORIES: Stories = {
       stage.source.bulkLoad('shop:a', [{ row: '15', family: 'd', qualifier: '61', value: 'aa' }]);
       await until(handle, ({ notices }) => notices.some(({ message }) => / loaded on \S+ too/.test(message)));
       await approve(handle);
+      return ended(handle);
+    },
+    'completed-with-a-reader-and-a-late-load': async (stage) => {
+      const handle = await atTheGate(stage, { fence: 'command', fenceCommand: FENCE_COMMAND });
+      let reads = 0;
+      const [region] = stage.source.state.tables.get('shop:a')!.regions;
+      Object.defineProperty(region!, 'reads', { get: () => (reads += 1) });
+      await approve(handle);
+      await waitUntil('a reader is named', async () => isBlockedBy('readers')(await readStatus(handle)), 240_000);
+      stage.source.bulkLoad('shop:a', [{ row: '15', family: 'd', qualifier: '61', value: 'aa' }]);
+      await handle.executeUpdate('clientsSwitched', { args: [{ by: 'ann' }] });
       return ended(handle);
     },
     'completed-with-an-application-fence': async (stage) => {

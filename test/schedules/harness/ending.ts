@@ -8,6 +8,7 @@ import { judgeApproval, judgeCancelling, judgeEnding } from './answers.ts';
 import { listLeftovers, takeInventory } from './leftovers.ts';
 import { judgeLastingFences, judgeJobs, judgeLedger, judgeSides } from './properties.ts';
 import type { Schedule } from './run-schedule.ts';
+import { formatLateWrites } from '../../../workflows/contract/migration/late-writes.ts';
 
 export interface End {
   broken: string[];
@@ -65,10 +66,14 @@ export async function judgeEnd(schedule: Schedule, handle: SimHandle): Promise<E
 export function isToldLoad(line: string, { clients, told }: { clients: Clients; told: readonly string[] }): boolean {
   return clients.loads.some(
     ({ table, row }) =>
-      told.some((residue) => residue.includes(`bulk-loaded into ${table} after the last check`)) &&
+      told.some((line) => line.includes(`bulk-loaded into ${table} after the last check`) || isKeptLoad(line, table)) &&
       (line.startsWith(`I3: at the mark ${table} ${row} differs`) ||
         (line.startsWith(`I1: ${row} `) && line.includes(`(${table} on `))),
   );
+}
+
+function isKeptLoad(line: string, table: string): boolean {
+  return line.startsWith(`${table} on `) && /bulk-loaded too late to reach \w+; kept in /.test(line);
 }
 
 export function hasFailedAs(outcome: Outcome | undefined, code: string): boolean {
@@ -95,7 +100,7 @@ export async function clean(schedule: Schedule): Promise<Cleaned> {
       continue;
     const report = await cleanUntilClean(schedule, run.runId);
     if (report instanceof Error) cleaned.broken.push(`I5: cleanRun: ${report.message}`);
-    else cleaned.residues.push(...(report as CleanReport).residues.map(describeResidue));
+    else cleaned.residues.push(...listNamed(report as CleanReport));
   }
   return cleaned;
 }
@@ -120,8 +125,12 @@ async function cleanUntilClean({ simulator, clock }: Schedule, runId: string): P
   return report;
 }
 
-export function describeResidue({ what, command }: { what: string; command: string }): string {
-  return `${what} ${command}`;
+/** What a status or a report names as left on purpose, or as written too late. */
+export function listNamed({
+  residues = [],
+  lateWrites = [],
+}: Partial<Pick<CleanReport, 'residues' | 'lateWrites'>> = {}): string[] {
+  return [...residues.map(({ what, command }) => `${what} ${command}`), ...lateWrites.map(formatLateWrites)];
 }
 
 async function end(clock: Schedule['clock'], promise: Promise<unknown>): Promise<unknown> {

@@ -75,6 +75,8 @@ export function listLeftovers(
   const mayStay = (key: string): boolean => {
     const [cluster, kind, subject] = key.split(' ');
     if (kind === 'snapshot' && isNamedSnapshot(subject!, residues)) return true;
+    const [lateFolder] = /^.*\/late\/\w+\/[^/]+/.exec(subject!) ?? [];
+    if (kind === 'file' && lateFolder && residues.some((line) => line.includes(`kept in ${lateFolder} `))) return true;
     if (cluster === 'old')
       return (
         (kind === 'fence' || /^\{"temporal-hbase.moved":"[^"]+"\}$/.test(after.get(key) ?? '')) &&

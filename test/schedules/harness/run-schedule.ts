@@ -9,7 +9,7 @@ import { arrangeAccidents } from './accidents.ts';
 import { createAnswers, type Answers } from './answers.ts';
 import { type Build, getTodaysBuild } from './builds.ts';
 import { startClients, type Clients } from './clients.ts';
-import { describeResidue, judgeEnd, type End } from './ending.ts';
+import { judgeEnd, listNamed, type End } from './ending.ts';
 import { type Lies, withLies } from './lies.ts';
 import { resetEnded, resetPastMark, startUnruly } from './unruly.ts';
 import { takeInventory, type Inventory } from './leftovers.ts';
@@ -146,7 +146,7 @@ export async function runSchedule(options: ScheduleOptions): Promise<ScheduleRes
 /** What a run says that it leaves on purpose stays, whatever comes after it. */
 export async function keepResidues({ residues }: Schedule, handle: SimHandle): Promise<void> {
   const status = await handle.query<MigrationStatus>('status');
-  residues.push(...status.residues.map(describeResidue));
+  residues.push(...listNamed(status));
 }
 
 /** A reset can come while no worker answers. Whoever resets the run then knows only its last status. */
@@ -156,7 +156,7 @@ export async function keepResiduesBeforeReset(schedule: Schedule, handle: SimHan
     await keepResidues(schedule, handle);
   } catch (error) {
     if (!String(error).includes('nobody answers')) throw error;
-    schedule.residues.push(...(last?.residues ?? []).map(describeResidue));
+    schedule.residues.push(...listNamed(last));
   }
 }
 

@@ -32,7 +32,7 @@ cluster.unknown cluster.wrong-root compare.by-cells compare.by-files compare.fal
 compare.one-process compare.write-rate
 coprocessor.only-on-target copy.disk copy.exists copy.has-data
 copy.incomplete copy.increment copy.local-jobs copy.name copy.no-base copy.no-rows copy.not-in-use copy.same-table copy.unreachable cutover.failed
-cutover.late-writes cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit disk.nearly-full disk.no-size
+cutover.past-no-return cutover.too-slow cutover.unfenced-by-guard disk.limit disk.nearly-full disk.no-size
 disk.over-limit
 disk.staging-full disk.target-full disk.target-tight disk.wal-growth
 export.back-dated export.bulk-loads export.deletes export.later export.new-base export.partial export.phoenix

@@ -51,7 +51,7 @@ test('status counts the tables, and no line of --watch is longer than 160 charac
     expect(log.split('\n').filter(({ length }) => length > 160)).toEqual([]);
     expect(log).toMatch(/^copying; 80 tables: \d+ \w+, \d+ \w+/m);
     expect(log).toMatch(/^done; 80 tables cut-over/m);
-    expect(log.match(/it stays fenced/g)).toHaveLength(1);
+    expect(log.match(/it stays disabled/g)).toHaveLength(1);
     expect(log).toContain('(temporal-hbase unfence old billing:customer_events_');
     expect(log).toContain('likewise for 79 more tables: 19 in billing, 20 in catalog, 20 in shop, 20 in telemetry');
 

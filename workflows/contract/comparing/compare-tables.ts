@@ -72,6 +72,8 @@ export interface PlannedPair extends ComparedTable {
   method: CompareMethod;
   /** If set, the table is compared by its store files where that is possible, and otherwise by `method`. */
   byFiles?: { agentCompareCells: number };
+  /** The sides on which the table is disabled because it has moved. A clone of it is read there. */
+  movedOn?: Side[];
   /** The families that are not compared, with details. `leftOut` lists only their names. */
   skippedFamilies?: SkippedFamily[];
 }

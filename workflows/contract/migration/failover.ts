@@ -104,6 +104,7 @@ export interface FailoverSteps {
     tables: TableName[];
     newTables?: NewTablesWatch;
     choosesMappers?: boolean;
+    disablesMoved?: true | undefined;
   }): Promise<MigrationPlan>;
 }
 

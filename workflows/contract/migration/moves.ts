@@ -5,6 +5,7 @@ import type { Remark } from './messages.ts';
 import type { MigrationPlan } from './plan.ts';
 import type { MigrationRequest } from './requests/migrate-tables.ts';
 import type { CutoverInput } from './requests/start-cutover.ts';
+import type { MoveKind } from './status.ts';
 
 /** Starts the cutover of a standing replication, or another cutover after a rollback. */
 export interface StartCutover extends Remark, CutoverInput {}
@@ -73,6 +74,8 @@ export interface PendingMoves {
   laterChanges?: ChangeCutover[] | undefined;
   /** Who has cancelled the cutover or rollback that `status.requested` shows. */
   withdrawnBy?: string | undefined;
+  /** A move that was asked for while the cutover waited for its last readers. The way back then begins with it. */
+  nextMove?: { move: MoveKind; by: string } | undefined;
   /** Who has ended the rollback window, by `completeMigration`. */
   completedBy?: string | undefined;
   /** A `failOver` without a digest, which asks what a failover would lose. */

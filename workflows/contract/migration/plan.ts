@@ -208,6 +208,11 @@ export interface MigrationPlan {
    * Set if this run is a way back: it keeps another run's cutover reversible. Its source is that run's target (H65).
    */
   wayBack?: PlannedWayBack;
+  /**
+   * True if the run disables the tables that its clients have left (H110). Absent if the workflow began before 1.0.0,
+   * since its operator has planned with readable tables.
+   */
+  disablesMoved?: true | undefined;
   /** Only for a failback: the folder on this run's target into which the failover exported the unshipped writes. */
   unshippedFolder?: string | undefined;
   /**

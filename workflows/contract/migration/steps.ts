@@ -2,6 +2,7 @@ import type { WithFailsafe } from '../failsafe.ts';
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
 import type { ClientNews, RedirectTrouble, RedirectWatchInput, SeenRedirect } from './hold.ts';
+import type { MovedTableSteps } from './moved-tables.ts';
 import type { MoveSteps } from './moves.ts';
 import type { RequestCurveSteps } from './request-curve.ts';
 import type {
@@ -55,7 +56,7 @@ export interface ChangedScope extends StepResult {
  *
  * WARNING: these names (with the prefix `hbase.`) are in recorded histories; never rename one.
  */
-export interface MigrationSteps extends MoveSteps, FailoverSteps, RequestCurveSteps {
+export interface MigrationSteps extends MovedTableSteps, MoveSteps, FailoverSteps, RequestCurveSteps {
   // --- before anything is written
   /**
    * Validates the request, resolves its patterns, checks both clusters, and generates every name. Reports all problems

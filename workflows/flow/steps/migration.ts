@@ -1,5 +1,6 @@
 import { CancellationScope } from '@temporalio/workflow';
 import type { FenceResult } from '../../contract/migration/fencing.ts';
+import type { DisabledTables } from '../../contract/migration/moved-tables.ts';
 import type { WatchEvent } from '../../contract/migration/run-watch.ts';
 import { toIso } from '../../contract/quantities.ts';
 import type { MigrationSteps } from '../../contract/migration/steps.ts';
@@ -7,6 +8,7 @@ import { changed, copied, type StepTable, toEqual } from './step-row.ts';
 
 const CHECKED_EVENT: WatchEvent = { key: 'looked', kind: 'looked', message: '', events: [] };
 const fenced = (): FenceResult => ({ changed: true, provenAtMs: Date.now(), regions: 0 });
+const noneDisabled = (): DisabledTables => ({ disabled: [], withOwnFamilies: [] });
 
 export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   planMigration: { timeout: 'change' },
@@ -101,6 +103,10 @@ export const MIGRATION_STEPS: StepTable<MigrationSteps> = {
   rehearseRenames: { timeout: 'job', creates: ['snapshot', 'marker-table'], dryRun: changed },
   dropOldNames: { timeout: 'job', dryRun: changed },
   switchClients: { timeout: 'change', dryRun: changed },
+  waitForReaders: { timeout: 'wait', dryRun: () => [] },
+  disableMovedTables: { timeout: 'change', dryRun: noneDisabled },
+  disableRedirectedTables: { timeout: 'change', dryRun: noneDisabled },
+  keepLateLoads: { timeout: 'job', dryRun: () => [] },
   liftFence: { timeout: 'change' },
   readProvenTimes: { timeout: 'attempt' },
   markFailover: { timeout: 'change' },

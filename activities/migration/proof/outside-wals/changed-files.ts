@@ -44,12 +44,16 @@ export async function listBeforeCompare(
 }
 
 /** Lists a table's files and stores the listing, unless one with this name already exists. */
-export async function keepFilesNow(place: TableOnSide, name: number | string): Promise<void> {
+export async function keepFilesNow(
+  place: TableOnSide,
+  name: number | string,
+  state: Pick<ProvenFiles, 'wasFenced'> = {},
+): Promise<void> {
   const listed = await place.cluster.listStoreFiles(place.table);
   requireNoFileMissing(place, listed);
   if (listed === undefined) return;
   const listedAt = await readClockBounds(place.cluster);
-  await keepProvenFiles(place, name, { listedAt, regions: toProvenRegions(listed) });
+  await keepProvenFiles(place, name, { listedAt, regions: toProvenRegions(listed), ...state });
 }
 
 /** The files of all tables on one cluster, after a window has closed. */

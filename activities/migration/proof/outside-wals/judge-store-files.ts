@@ -6,6 +6,11 @@ import type { RegionFiles } from '../../../hbase/table-verbs.ts';
 export interface ProvenFiles {
   listedAt: ClockBounds;
   regions: Record<string, string[]>;
+  /**
+   * The table was READONLY, so it had no edits that a region could recover. It may have been disabled since, and closed
+   * its regions before the window began (H114).
+   */
+  wasFenced?: true;
 }
 
 export interface FileHistory {
@@ -38,7 +43,7 @@ export function findUnexplainedRegions({ proven, events, laterEvents = [], liste
     ];
     const past = { before: proven.regions[region] ?? [], sinceMs: proven.listedAt.oldestMs, events: own };
     const all = [...own, ...(later.get(region) ?? [])];
-    const allowed = new Set([...past.before, ...filesOf(all, 'written'), ...listRecovered(all)]);
+    const allowed = new Set([...past.before, ...filesOf(all, 'written'), ...listRecovered(all, proven)]);
     const replaced = new Set(filesOf(all, 'replaced'));
     return checks.some(({ files, atMs }) => {
       const found = new Set(files);
@@ -85,9 +90,9 @@ function listAcquired({ before, sinceMs, events }: RegionPast, untilMs: number):
  * It opens with reference files, or with files of recovered edits. HBase writes no marker when it creates either kind
  * (HB135), so these files count as explained.
  */
-function listRecovered(events: readonly FileEvent[]): string[] {
+function listRecovered(events: readonly FileEvent[], { wasFenced }: ProvenFiles): string[] {
   const turns = events.filter(({ kind }) => kind === 'opened' || kind === 'closed').toSorted((a, b) => a.atMs - b.atMs);
-  const unclosed = turns.filter((_, index) => turns[index - 1]?.kind !== 'closed');
+  const unclosed = turns.filter((_, index) => (index === 0 ? !wasFenced : turns[index - 1]?.kind !== 'closed'));
   return filesOf(unclosed, 'opened');
 }
 

@@ -11,6 +11,7 @@ import { noteAdoption } from '../../../backup/roots/note-adoption.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { toRecordedSchema } from '../../../backup/compare/recorded-schema.ts';
 import { toSavedSurroundings } from '../../../restoring/omissions/arrival.ts';
+import { isDisabledAsMoved } from '../../../facts/moved-table.ts';
 
 /**
  * The margin that is added to a backup's end time if its history has clocks without a margin, as 0.2.0 stored them. It
@@ -113,7 +114,7 @@ async function describeTable(
     snapshot,
     ...toRecordedSchema(description),
     regions: description.regions.map(({ startKey, endKey }) => ({ startKey, endKey })),
-    ...(live?.enabled === false && { disabled: true }),
+    ...(live?.enabled === false && !isDisabledAsMoved(live) && { disabled: true }),
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
     newBytes: copied.copiedBytes,
     files: files.length,

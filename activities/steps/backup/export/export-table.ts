@@ -14,6 +14,8 @@ import { listDataFiles } from '../../../backup/exports/check-files.ts';
 import { openChain } from '../../../backup/exports/open-chain.ts';
 import { readKept } from '../../../backup/exports/seen-tables.ts';
 import { readRecords, toFullName, toTransferFailure, toTransferJob } from '../../../copying/transfer-job.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { readEvenIfMoved } from '../../../restoring/readable-clone.ts';
 
 /** How many times the Export job is launched at most. Another launch gets past a killed tool or a brief fault. */
 const LAUNCHES = 3;
@@ -33,6 +35,8 @@ export const exportTable = defineActivity({
 
 interface TableExport {
   input: ExportTableInput;
+  /** The table that the job scans, which is a clone if the exported one has moved. */
+  read: TableName;
   world: StepWorld;
   cluster: HBaseCluster;
   store: ExportChainStore;
@@ -46,7 +50,9 @@ async function run(input: ExportTableInput, world: StepWorld): Promise<ExportedT
   const written = await store.readWrittenTable(plan.exportId, table);
   if (written) return toRef(written.file, written.digest);
   const kept = await readKept({ record, cluster, plan }, table);
-  const exported = await launch({ input, world, cluster, store, hasRowLimit: ROW_LIMIT in kept.attributes });
+  const exported = await readEvenIfMoved({ run: ref, side: 'source', table }, world, (read) =>
+    launch({ input, read, world, cluster, store, hasRowLimit: ROW_LIMIT in kept.attributes }),
+  );
   const bytes = exported.files.reduce((sum, file) => sum + file.bytes, 0);
   const file: ExportedTableFile = { formatVersion: 1, id: plan.exportId, ...kept, ...exported, bytes };
   return toRef(file, await store.writeTable(file));
@@ -84,7 +90,7 @@ async function launch(opened: TableExport): Promise<Pick<ExportedTableFile, 'fol
 
 /** @throws Failure `job.failed`, also for an exit code other than 0. */
 async function runOnce(
-  { input, world, cluster, hasRowLimit }: TableExport,
+  { input, read, world, cluster, hasRowLimit }: TableExport,
   { uri, number }: { uri: string; number: number },
 ): Promise<FinishedJob> {
   const { run: ref, plan, table, sizeBytes } = input;
@@ -96,7 +102,7 @@ async function runOnce(
       table,
       generation: number,
       bytes: sizeBytes,
-      args: toArgs(input, uri),
+      args: toArgs({ ...input, table: read }, uri),
       settings: {
         ...(raw ? { 'hbase.mapreduce.include.deleted.rows': 'true' } : {}),
         ...(hasRowLimit ? { 'hbase.export.scanner.batch': '1' } : {}),

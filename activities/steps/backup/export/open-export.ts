@@ -19,6 +19,7 @@ import { decideRange, findReasonsForBase, followChain, type Range } from '../../
 import { describeWarnings } from '../../../backup/exports/describe-warnings.ts';
 import { openChain } from '../../../backup/exports/open-chain.ts';
 import { type KeptTable, keepTables } from '../../../backup/exports/seen-tables.ts';
+import { readEvenIfMoved } from '../../../restoring/readable-clone.ts';
 
 /**
  * Chooses the export's time range. The run holds the chain's lease, so the chain's last export cannot change any more.
@@ -34,7 +35,8 @@ export const openExport = defineActivity({
   run: open,
 });
 
-async function open({ run, plan }: ExportInput, { deps }: StepWorld): Promise<OpenedExport> {
+async function open({ run, plan }: ExportInput, world: StepWorld): Promise<OpenedExport> {
+  const { deps } = world;
   const { request, root, exportId } = plan;
   const place = { cluster: run.source, rootUri: root.uri };
   const [store, { cluster, record }] = await Promise.all([
@@ -68,7 +70,7 @@ async function open({ run, plan }: ExportInput, { deps }: StepWorld): Promise<Op
       raw,
       tables,
       bulkLoaded,
-      later: await listLater(cluster, { plan, clocksMs }),
+      later: await listLater(cluster, { run, plan, clocksMs }, world),
       skipped: plan.skipped ?? [],
     }),
   };
@@ -184,11 +186,14 @@ const BEYOND_CLOCKS_MS = 60_000;
  */
 async function listLater(
   cluster: HBaseCluster,
-  { plan, clocksMs }: { plan: ExportPlan; clocksMs: readonly number[] },
+  { run, plan, clocksMs }: ExportInput & { clocksMs: readonly number[] },
+  world: StepWorld,
 ): Promise<TableName[]> {
   const future = { fromMs: Math.max(...clocksMs) + BEYOND_CLOCKS_MS, toMs: Number.MAX_SAFE_INTEGER };
   const found = await inParallel({ items: plan.exported, limit: 8 }, async ({ table }) => {
-    const { rows } = await cluster.listTouchedRows({ table, ...future, startRow: '', limit: 1 });
+    const { rows } = await readEvenIfMoved({ run, side: 'source', table }, world, (readable) =>
+      cluster.listTouchedRows({ table: readable, ...future, startRow: '', limit: 1 }),
+    );
     return rows.length > 0 ? [table] : [];
   });
   return found.flat();

@@ -5,6 +5,7 @@ import { EXPORT } from '../../../../workflows/contract/backup/requests/export-ta
 import type { Problem } from '../../../../workflows/contract/failures.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { judgeSavedUnused } from '../../../../workflows/contract/unused-table.ts';
+import { isDisabledAsMoved } from '../../../facts/moved-table.ts';
 import { readUnused } from '../../../facts/unused-tables.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
@@ -95,7 +96,7 @@ function findProblems(
       ? [{ field: 'families', message: `HBase ${version} exports one family or all of them; use a chain for each` }]
       : []),
     ...tables
-      .filter(({ enabled }) => !enabled)
+      .filter((found) => !found.enabled && !isDisabledAsMoved(found))
       .map(({ table }) => ({
         field: 'tables',
         message: `${table} is disabled on ${cluster}, so it cannot be read; enable it, or back it up with \`temporal-hbase backup now\`, which takes disabled tables`,

@@ -1,5 +1,5 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
-import { toLiftedFence } from '../../../facts/moved-table.ts';
+import { isDisabledAsMoved, toLiftedFence } from '../../../facts/moved-table.ts';
 import { isLabelledCopy, requireUnwritten } from '../../../facts/stale-copy.ts';
 import { noteTargetTable } from '../../../restoring/bring-back.ts';
 import { findUnrestored, keepTombstonesAndMark, PURGE_HOLD } from '../../../restoring/restored-state.ts';
@@ -31,7 +31,7 @@ export const adoptCopy = defineStep({
     return { done: true, result: { failsafe: await readFailsafe({ cluster, record }, toChange(input)) } };
   },
   apply: async (input, { cluster, record, ctx }) => {
-    const { table, group, grants, adopted } = input.table;
+    const { table, group, grants, adopted, disabled } = input.table;
     const [found, note] = await Promise.all([cluster.readTable(table), record.readNote('target-table', table)]);
     const isLabelled = found !== undefined && isLabelledCopy(found);
     if (!found || (!isLabelled && !adopted && note === undefined)) {
@@ -46,6 +46,11 @@ export const adoptCopy = defineStep({
     // In a failback, the adopted table is the fenced table of the old source. Note that fence, so that an undo restores
     // it if the clients do not come back (H9).
     await noteTargetTable(target, found.readOnly ? { ...toLiftedFence(found), isCopy: true } : undefined);
+    if (!disabled && isDisabledAsMoved(found)) {
+      await cluster.enableTable(table);
+      // Only an enabled table shows whether it was written to. It is still READONLY and labelled.
+      await requireUnwritten(cluster, { ...found, enabled: true }, input.table);
+    }
     if (findUnrestored(found, input) !== undefined) await keepTombstonesAndMark(target);
     await setLimits(cluster, table, { group, grants });
   },

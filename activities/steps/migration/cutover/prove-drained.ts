@@ -6,6 +6,7 @@ import { findOpenWorkflows } from '../../../step/open-workflows.ts';
 import { isRetired, readNotedPeers } from '../../../replication/retired-peers.ts';
 import { drain } from '../../../migration/draining/drain.ts';
 import { findLateLoads } from '../../../migration/draining/late-loads.ts';
+import { keepFencedFiles } from '../../../migration/moved/late-files.ts';
 
 /** I1: every write acknowledged before the fence is on the target, or this throws. */
 export const proveDrained = defineActivity({
@@ -21,12 +22,15 @@ export const proveDrained = defineActivity({
     const { run, markerTable, sentinel, timeLimitMs } = input;
     if (await wasCleanedUp(input, deps)) return { rolled: [], passes: [], sentinels: 0, durationMs: 0 };
     const [source, target] = await Promise.all([deps.cluster(run.source), deps.cluster(run.target)]);
-    if (input.lateLoadsInto !== undefined) await receiveLateWrites(run, world);
+    if (input.lateLoadsInto !== undefined) {
+      await keepFencedFiles(await openSide(run, world), input.lateLoadsInto);
+      await receiveLateWrites(run, world);
+    }
     const peerIds = await leaveOutIdle(input, deps);
     const proof = await drain({ ctx, source, target, markerTable, peerIds, sentinel, timeLimitMs });
     if (input.lateLoadsInto !== undefined) await noteDrained(input, deps);
     const copying = await findOpenWorkflows(input.copies ?? [], world);
-    return { ...proof, ...(await findLateLoads(source, input, world)), ...(copying.length > 0 ? { copying } : {}) };
+    return { ...proof, ...(await findLateLoads(input, world)), ...(copying.length > 0 ? { copying } : {}) };
   },
 });
 

@@ -57,7 +57,7 @@ async function survey(request: MigrationRequest, world: StepWorld): Promise<Esta
   ctx.progress({ phase: `read the tables of ${source}` });
   const known: Survey = { deps, ctx, cluster, facts, tables: located, runs };
   const [{ countedMs, byTable }, dependents] = await Promise.all([
-    countRequests(cluster, names, ctx),
+    countRequests(cluster, names, { ctx }),
     readDependents(known),
   ]);
   const tables = known.tables.map((one): EstateTable => {

@@ -1,9 +1,11 @@
 import { FAILOVER_EPOCH } from '../../../../workflows/contract/migration/failover.ts';
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { formatMove, readMove } from '../../../facts/moved-table.ts';
+import { readStateMs } from '../../../facts/table-lineage.ts';
 import { waitUntilFenced } from '../../../fences/fence-one-table.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { readFailover } from '../../../migration/failover/failover-record.ts';
+import { keepFencedFiles } from '../../../migration/moved/late-files.ts';
 import { MOVED_ATTRIBUTE } from '../../../names/own-names.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
@@ -27,11 +29,15 @@ export const fenceOldSource = defineActivity({
       if (!isFenced)
         await cluster.alterTable(table, {
           readOnly: true,
-          attributes: { [MOVED_ATTRIBUTE]: formatMove({ ...move, table }) },
+          attributes: { [MOVED_ATTRIBUTE]: formatMove({ ...move, table, stateMs: await readStateMs(cluster, table) }) },
         });
       if (found.enabled) await waitUntilFenced({ ctx: world.ctx, cluster, table, fence: 'readonly' });
       return !isFenced;
     });
+    await keepFencedFiles(
+      { cluster, record },
+      tables.map(({ table }) => table),
+    );
     return { changed: fenced.includes(true) };
   },
 });

@@ -13,7 +13,7 @@ import { defineActivity, openSide } from '../../../step/define-step.ts';
 export const planFailback = defineActivity({
   name: 'planFailback',
   evenEnded: true,
-  run: async ({ run, firstRunId, request: before, settings, tables, newTables, choosesMappers = false }, world) => {
+  run: async ({ run, firstRunId, request: before, settings, tables, ...ofFirstRun }, world) => {
     const { source: target, target: source } = run;
     // Drop the options that were meant for the first target. The old source still has its original settings.
     const { carry: _carry, coprocessors: _coprocessors, storage: _storage, adopt: _adopt, ...kept } = before;
@@ -36,9 +36,6 @@ export const planFailback = defineActivity({
         await old.alterTable(table, { attributes: { [STALE_ATTRIBUTE]: run.runId } });
     const unshippedFolder = toUnshippedFolder((await openSide(run, world)).record, run.runId);
     const facts = await readRequestFacts(request, world);
-    return planByFacts(
-      { facts, workflowId: run.workflowId, firstRunId, unshippedFolder, newTables, choosesMappers },
-      world,
-    );
+    return planByFacts({ facts, workflowId: run.workflowId, firstRunId, unshippedFolder, ...ofFirstRun }, world);
   },
 });

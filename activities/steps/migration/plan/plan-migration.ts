@@ -38,7 +38,10 @@ async function plan(
   const late = await findBegun(request, firstRunId, world);
   if (late !== undefined) return { ...late, ...ofNamespace };
   const choosesMappers = !namesMappers(input);
-  const planned = await planByFacts({ facts, workflowId, firstRunId, isPreview, choosesMappers }, world);
+  const planned = await planByFacts(
+    { facts, workflowId, firstRunId, isPreview, choosesMappers, disablesMoved: true },
+    world,
+  );
   const source = await world.deps.cluster(request.source);
   const ofPreview = isPreview === true && { reopenings: await forecastReopenings(source, planned) };
   if (isStanding === true) return { ...planned, ...ofPreview, ...ofNamespace };

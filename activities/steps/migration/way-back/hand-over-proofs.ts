@@ -36,7 +36,7 @@ export const handOverProofs = defineActivity({
     const proofs = await inParallel({ items: plan.tables, limit: 4 }, async ({ table }) => {
       const proof = toCutoverProof(table);
       if (isGuarded) {
-        await keepFilesNow({ ...target, table }, sinceMs);
+        await keepFilesNow({ ...target, table }, sinceMs, { wasFenced: true });
         const future = await findFutureRows({ run: wayBack, plan, table }, world);
         const provenWals = fenced?.tables.includes(table) ? fenced.provenWals : undefined;
         await keepProofStart(source, { table, proof, sinceMs }, { carried: [], provenWals, ...future });

@@ -55,7 +55,7 @@ async function planNow(input: StepInput<'planWayBack'>, world: StepWorld): Promi
   const binding = findings.filter(({ level, code }) => level === 'error' || code.startsWith('peer.matches-table:'));
   requireAcceptable(binding, { refusal: `There is no way back from ${run.target} to ${run.source}`, ...request });
   const ofRun = await readPlan(run, deps);
-  const { firstRunId, senders } = ofRun;
+  const { firstRunId, senders, disablesMoved } = ofRun;
   const { patterns } = getNewTablesWatch(ofRun);
   const matching = resolveTables(patterns, { existing: facts.source.tableNames, cluster: run.target }).tables;
   const { fence, fenceCommand } = ofCutover.cutover;
@@ -66,6 +66,7 @@ async function planNow(input: StepInput<'planWayBack'>, world: StepWorld): Promi
     workflowId: run.workflowId,
     firstRunId,
     senders,
+    disablesMoved,
     wayBack: { ...wayBack, ...(knownDifferences.length > 0 && { knownDifferences }) },
     newTables: { patterns, others: matching.filter((table) => !input.tables.includes(table)) },
     choosesMappers: hasChosenMappers(ofRun),

@@ -71,7 +71,9 @@ export const cutoverSchema = z.strictObject({
     .describe('Command of the clusters file that fences and unfences the application; needed with "command".'),
   readOnlyAfterMark: flag
     .optional()
-    .describe('With "command": make the tables of the source READONLY when the clients are switched (default: false).'),
+    .describe(
+      'With "command": make the tables of the source READONLY when the clients are switched, and then disable them (default: true).',
+    ),
   switchClients: named('a command')
     .optional()
     .describe('Command of the clusters file that switches the clients (default: a person switches them).'),

@@ -12,6 +12,7 @@ import { isCancelled } from '../../workflow-failure.ts';
 import { waitForRedirect } from '../hold/redirect.ts';
 import { MUST_FINISH as policy, retryOnResume } from '../retry-on-resume.ts';
 import { getWave, type Run, getLiveWave } from '../run.ts';
+import { disablesMovedTables } from './close-moved-tables.ts';
 import { reopenAttempt } from './cutover-attempt.ts';
 import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed, toUnfence } from '../../../contract/migration/plan.ts';
@@ -48,7 +49,8 @@ export async function openTargetAndSwitchClients(run: Run): Promise<void> {
     step('stopFenceGuard', { run: ref, epoch }, { summary: 'stop the fence guard' }),
   );
   for (const why of silent) tracker.notice(`a fence guard of attempt ${epoch} may still run: ${why}; it does no harm`);
-  if (cutover.readOnlyAfterMark || cutover.fence === 'hold') await setReadOnly(run, input.tables);
+  const isSealed = cutover.readOnlyAfterMark ?? (cutover.fence === 'command' && disablesMovedTables(run));
+  if (isSealed || cutover.fence === 'hold') await setReadOnly(run, input.tables);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { RunId } from '../../../contract/names.ts';
 import { toLateResidues } from '../../late-loads.ts';
+import { closesMovedTables } from '../../moved-tables.ts';
 import { auditAndClose, settleAll, toLeaksFailure, uniqueResidues } from '../../settle.ts';
 import { step } from '../../step-proxies.ts';
 import { hasUnneededHold, removeCoprocessors } from '../hold/coprocessors.ts';
@@ -10,6 +11,7 @@ import { getWave, type Run } from '../run.ts';
 import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed } from '../../../contract/migration/plan.ts';
 import { finishRenames } from '../../finish-renames.ts';
+import { closeMovedTables } from './close-moved-tables.ts';
 import { listLostRegions } from './lost-regions.ts';
 
 /** After this time the status shows the drain as blocked, and `resume` repeats it. */
@@ -18,7 +20,7 @@ const DRAINING = 'prove again that every write has arrived';
 
 /**
  * Drains the peers once more. `settleAll` then completes each note of the run record: first `remove_peer`, then the
- * scopes, snapshots, staging folders and the marker table. The source stays fenced, and the report says so (H9).
+ * scopes, snapshots, staging folders and the marker table. The source stays fenced and is disabled, and the report says so (H9, H110).
  *
  * @throws ApplicationFailure `run.leaks` if the audit finds leftovers of this run. The run record then stays for
  * `clean`.
@@ -49,9 +51,11 @@ async function cleanUp(run: Run, provenBy?: RunId): Promise<void> {
   // Put the residues into the status before the run record is closed. If the workflow is reset or terminated after
   // that, it cannot find the residues again.
   tracker.update({ residues: uniqueResidues([...tracker.status.residues, ...residues]) });
+  await closeMovedTables(run);
   const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));
   const { leaks } = audit;
-  const left = [...audit.residues, ...residues, ...listLostRegions(run)];
+  const current = residues.filter((one) => tracker.status.residues.includes(one));
+  const left = [...audit.residues, ...current, ...listLostRegions(run)];
   const earlier = tracker.status.residues.filter((one) => !residues.includes(one));
   tracker.update({ residues: uniqueResidues([...earlier, ...left]), leaks });
   for (const foreign of audit.foreign) tracker.notice(`not created by this run, left as it is: ${foreign}`);
@@ -75,6 +79,7 @@ async function drainAgain(run: Run): Promise<void> {
     { summary: DRAINING, kind: 'change' },
   );
   await endForgottenCopies(run, proof.copying ?? []);
+  if (closesMovedTables()) return;
   const late = toLateResidues(ref, proof);
   tracker.update({ residues: [...tracker.status.residues, ...late] });
   for (const { cluster, what, command } of late) tracker.notice(`${cluster}: ${what}; ${command}`);

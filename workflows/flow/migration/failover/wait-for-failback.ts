@@ -33,8 +33,8 @@ export async function waitForFailback(run: Run): Promise<Run | undefined> {
     const { patterns, others } = getNewTablesWatch(plan);
     const newTables = { patterns, others: [...others, ...listLeftOnSource(tracker.status)] };
     const tables = listFailedOver(run).filter((table) => !without.includes(table));
-    const choosesMappers = hasChosenMappers(plan);
-    const input = { run: ref, firstRunId, request: plan.request, settings, tables, newTables, choosesMappers };
+    const ofFirstRun = { newTables, choosesMappers: hasChosenMappers(plan), disablesMoved: plan.disablesMoved };
+    const input = { run: ref, firstRunId, request: plan.request, settings, tables, ...ofFirstRun };
     try {
       const planned = await step('planFailback', input, { summary: 'check both clusters for the failback' });
       return toFailback(run, planned, { by, without });

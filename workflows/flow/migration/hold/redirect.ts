@@ -11,6 +11,7 @@ import { toShellWord } from '../../../contract/shell-words.ts';
 import { isDryRun, noteWait } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { isStopped, toCause } from '../../workflow-failure.ts';
+import { disableRedirected } from '../cutover/close-moved-tables.ts';
 import { MUST_FINISH, retryOnResume } from '../retry-on-resume.ts';
 import { type Ending, getLiveWave, type Run } from '../run.ts';
 import { removeCoprocessors, toHoldRef } from './coprocessors.ts';
@@ -113,6 +114,7 @@ export async function removeRedirect(run: Run): Promise<void> {
     await stopRedirectWatch(run);
     await reportWritableCopies(run);
   }
+  await disableRedirected(run);
   await removeCoprocessors(run, MUST_FINISH);
   const { from, to, endedBy } = tracker.status.redirect ?? {};
   tracker.notice(`${endedBy} ended the redirect from ${from} to ${to}`);

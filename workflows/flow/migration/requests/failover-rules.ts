@@ -1,5 +1,6 @@
 import { describeNotYet, toFailoverSwitch } from '../../../contract/migration/describe-switch.ts';
 import { HOW_TO_GIVE_UP_WRITES, listMovedTables } from '../../../contract/migration/failover.ts';
+import { READERS } from '../../../contract/migration/moved-tables.ts';
 import type { FailBack, FailOver } from '../../../contract/migration/moves.ts';
 import { defineRule, refuseAtEnd, refusePastMark, who } from './define-rule.ts';
 import { readBody } from './message-bodies.ts';
@@ -71,5 +72,7 @@ function refuseFailback(
     return `the writes that never arrived are not exported yet; wait, or ${HOW_TO_GIVE_UP_WRITES}`;
   if (unshipped.gaps)
     return `the export may lack writes: ${unshipped.gaps.join('; ')}. A failback keeps a snapshot of each table; to continue, ${HOW_TO_GIVE_UP_WRITES}`;
-  return phase === 'failed-over' ? undefined : `the peers of ${source} are not removed yet`;
+  return phase === 'failed-over' || tracker.isBlockedBy(READERS)
+    ? undefined
+    : `the peers of ${source} are not removed yet`;
 }

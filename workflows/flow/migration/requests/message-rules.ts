@@ -21,6 +21,7 @@ import { readBody } from './message-bodies.ts';
 import { isFencing, isProven, listLeftOnSource, listNewTables, stuckTables, waveTables } from '../status/readiness.ts';
 import { toShownStatus } from '../status/shown-status.ts';
 import { markPatch } from '../../retired-patches.ts';
+import { READERS } from '../../../contract/migration/moved-tables.ts';
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -130,11 +131,11 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
     refuse: refuseSwitched,
     accept: (requests, remark) => {
       const { redirect } = requests.tracker.status;
-      if (redirect !== undefined && !requests.tracker.isBlockedBy('clients')) {
+      if (redirect !== undefined && !requests.tracker.isBlockedBy('clients', READERS)) {
         requests.tracker.update({ redirect: { endedBy: who(remark), ...redirect } });
         const warnings = [warnOfClientList(redirect, Date.now()), warnOfWritableCopies(redirect)];
         return [
-          `the redirect ends: a client that still looks its tables up on ${redirect.from} reads old rows, and cannot write`,
+          `the redirect ends: a client that still looks its tables up on ${redirect.from} can no longer reach them`,
           ...warnings.flatMap((warning) => warning ?? []),
         ].join('. Warning: ');
       }
@@ -179,7 +180,7 @@ function refuseApproval(requests: OperatorRequests, approval: Approval): string 
 
 function refuseSwitched({ tracker }: OperatorRequests): string | undefined {
   const { redirect, requested } = tracker.status;
-  if (tracker.isBlockedBy('clients')) return undefined;
+  if (tracker.isBlockedBy('clients', READERS)) return undefined;
   if (redirect === undefined) return 'the migration does not wait for the clients now';
   return requested && `the ${requested.move} needs the redirect; end it afterwards`;
 }

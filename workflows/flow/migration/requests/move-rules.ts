@@ -1,5 +1,6 @@
 import type { ChangeCutover } from '../../../contract/migration/cutover-change.ts';
 import type { Remark } from '../../../contract/migration/messages.ts';
+import { READERS } from '../../../contract/migration/moved-tables.ts';
 import type { MoveMessageName, StartCutover } from '../../../contract/migration/moves.ts';
 import { wasReset } from '../reset/was-reset.ts';
 import { isFencing } from '../status/readiness.ts';
@@ -104,7 +105,7 @@ function refuseReturn(requests: OperatorRequests): string | undefined {
   const refused = refuseClosed(requests) ?? refuseSecondMove(requests) ?? refuseLostPeer(requests);
   if (refused !== undefined) return refused;
   if (status.redirect?.endedBy !== undefined) return 'too early: the redirect is being removed';
-  if (status.phase !== 'way-back') {
+  if (status.phase !== 'way-back' && !requests.tracker.isBlockedBy(READERS)) {
     const waits = status.blockers.map(({ message, fix }) => (fix === undefined ? message : `${message} → ${fix}`));
     return [`too early: the cutover has not ended, its phase is ${status.phase}`, ...waits].join('; ');
   }
@@ -124,8 +125,8 @@ function refuseClosed({ tracker, moves, isStopping }: OperatorRequests): string 
   return moves.completedBy !== undefined || isStopping || isLate ? 'the way back is being closed' : undefined;
 }
 
-function refuseSecondMove({ tracker }: OperatorRequests): string | undefined {
-  const { requested } = tracker.status;
+function refuseSecondMove({ tracker, moves }: OperatorRequests): string | undefined {
+  const requested = tracker.status.requested ?? moves.nextMove;
   return requested && `${requested.by} has asked for the ${requested.move} already; cancelMigration takes it back`;
 }
 

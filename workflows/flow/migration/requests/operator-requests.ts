@@ -9,6 +9,7 @@ import type {
   Resume,
   RetryTable,
 } from '../../../contract/migration/messages.ts';
+import { READERS } from '../../../contract/migration/moved-tables.ts';
 import type { PendingMoves } from '../../../contract/migration/moves.ts';
 import { NO_TWIN, PLAN_OUTDATED } from '../../../contract/migration/run-watch.ts';
 import type { PendingRequests } from '../../../contract/migration/run-state.ts';
@@ -229,6 +230,8 @@ export class OperatorRequests {
   }
 
   requestMove(move: MoveKind, by: string): void {
+    // The status still has the direction of the last cutover, so it can show this move only once the way back begins.
+    if (this.tracker.isBlockedBy(READERS)) return void (this.moves.nextMove = { move, by });
     this.tracker.update({ requested: { move, by, at: toIso(Date.now()) } });
     this.tracker.notice(
       `${by} asked for the ${move} from ${this.tracker.status.source} to ${this.tracker.status.target}`,

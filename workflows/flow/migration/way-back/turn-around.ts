@@ -99,7 +99,7 @@ export async function takeOverProofs(run: Run): Promise<HandedOverProofs | undef
  * cut over. The way back's peer and replication scopes were already set up before the cutover.
  */
 export function turnAround(run: Run, { plan, sinceMs, proofs: names, outdated }: HandedOverProofs): Run {
-  const { tracker } = run;
+  const { tracker, requests } = run;
   const tables = tracker.status.tables.flatMap((row): TableStatus[] => {
     const proof = names[row.table];
     const verification = row.verification && { ...row.verification, provenUntilMs: sinceMs, proof };
@@ -117,6 +117,9 @@ export function turnAround(run: Run, { plan, sinceMs, proofs: names, outdated }:
   proofs.outdate(outdated);
   const next = createRun({ ...run, plan, continued: { state, proofs: proofs.toState() } });
   tracker.enter('way-back');
+  const { nextMove } = requests.moves;
+  requests.moves.nextMove = undefined;
+  if (nextMove !== undefined) requests.requestMove(nextMove.move, nextMove.by);
   return next;
 }
 
