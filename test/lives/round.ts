@@ -190,7 +190,9 @@ export class Round {
     await this.forEach(subjects, async (subject) => {
       const { table, last } = subject;
       const found = await readState(shell, table);
-      if (found !== undefined && found.isEnabled !== last.isEnabled) {
+      // A run disables the table that its clients have left. Whether a forgotten reader gets old rows is not judged here.
+      const isClosed = found?.isEnabled === false && found.settings['temporal-hbase.moved'] !== undefined;
+      if (found !== undefined && !isClosed && found.isEnabled !== last.isEnabled) {
         return subject.end('harmed', `${table} was left ${found.isEnabled ? 'enabled' : 'disabled'}`);
       }
       const readable =
