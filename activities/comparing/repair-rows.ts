@@ -28,6 +28,8 @@ export interface RepairOptions extends JudgeOptions {
   maxRows?: number | undefined;
   /** Called before each write: throws when the target may not be changed any more. */
   requireWritable?(): Promise<void>;
+  /** Marks the repair's entries in the target's WALs. */
+  clusterId?: string;
   /** Called once, before the first write. */
   takeFailsafe(): Promise<Failsafe>;
   /**
@@ -135,7 +137,7 @@ async function repairRow(options: RepairOptions, { row }: DifferentRow): Promise
     if (change.puts.length + change.deletes.length === 0) return;
     ctx.signal.throwIfAborted();
     await options.requireWritable?.();
-    await target.writeVersions(targetTable, change);
+    await target.writeVersions(targetTable, { ...change, clusterId: options.clusterId });
     if (hasUncovered(deleted, change.deletes)) uncoveringRounds += 1;
     deleted = change.deletes;
   }

@@ -4,6 +4,8 @@ import { count, fields, text, texts } from './reply.ts';
 import { wal } from './replication-verbs.ts';
 import type { CellBounds, DigestRange, RangeDigest, RowPage, RowRange } from './row-verbs.ts';
 import { family, region } from './table-verbs.ts';
+import { loggedIds } from './sequence-verbs.ts';
+import type { ReplicatedCells } from './target-write-verbs.ts';
 
 /** The verbs that backups use on a cluster, and on a backup root that its gateway can read. */
 export interface BackupVerbs {
@@ -130,6 +132,12 @@ export interface WalRowsPage {
    * A time on the server's clock for each encoded region name. The region's cells written before that time are skipped.
    */
   closedAtMs?: Record<string, number> | undefined;
+  /** Requests `ids`, for which `sinceMs` does not count. */
+  withIds?: true | undefined;
+  /** Requests `replicated` for these cells. `sinceMs` does not count for that either. */
+  counted?: ReplicatedCells | undefined;
+  /** Leaves out the entries that have none of these cells. */
+  only?: ReplicatedCells | undefined;
   /** `nextEntry` of the previous page; 0 for the first. */
   fromEntry: number;
   /** The maximum number of rows in a page. A page may exceed it if its last entry has many rows. */
@@ -149,6 +157,8 @@ export interface SumsQuestion {
    * rows.
    */
   isClosed?: boolean;
+  /** With `seconds`, there is one sum for each cell in place of each row. Its key is the same on both clusters. */
+  isByCell?: true;
   /**
    * If set, the reply lists the rows that have order-dependent cells. A cell is order-dependent if the row's content
    * depends on the order in which a server applies the cell and its neighbours. Only the source's WALs show which cells
@@ -217,6 +227,10 @@ export const walRows = z.object({
       /** Rows with cell TTLs, each with the earliest and the latest expiry of its cells. Returned with `futureRows`. */
       expiringRows: z.array(z.tuple([text, count, count])).optional(),
       sums: z.array(cellSum).optional(),
+      /** The number of cells by the second of their timestamps. */
+      replicated: z.record(text, count).optional(),
+      /** By the encoded name of the region. */
+      ids: z.record(text, loggedIds).optional(),
     }),
   ),
   /** The number of entries read so far, of all tables. */

@@ -6,10 +6,12 @@ import type { FenceVerbs } from './fence-verbs.ts';
 import type { FileStore, HdfsVerbs } from './file-store.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
 import type { RowVerbs } from './row-verbs.ts';
+import type { SequenceVerbs } from './sequence-verbs.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { StoreFileVerbs } from './store-file-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
 import type { TableVerbs } from './table-verbs.ts';
+import type { TargetWriteVerbs } from './target-write-verbs.ts';
 
 export type { ClusterFacts, PeeredFacts, ServerClock } from './fact-verbs.ts';
 export type { FenceProbe, TableLocks } from './fence-verbs.ts';
@@ -52,6 +54,8 @@ export interface HBaseCluster
     TableVerbs,
     SnapshotVerbs,
     StoreFileVerbs,
+    SequenceVerbs,
+    TargetWriteVerbs,
     ReplicationVerbs,
     RowVerbs,
     SurroundingVerbs,

@@ -17,10 +17,12 @@ import { type Neighbours, reachNameservices } from './nameservices.ts';
 import { OtherGateways } from './other-gateways.ts';
 import { listRoot, listSnapshotFiles, listSnapshotStores, readSnapshotFiles } from './paged-listings.ts';
 import { getSchemaDigest } from './schema-digest.ts';
+import type { SequenceVerbs } from './sequence-verbs.ts';
 import type { SnapshotVerbs } from './snapshot-verbs.ts';
 import type { StoreFileVerbs } from './store-file-verbs.ts';
 import type { SurroundingVerbs } from './surroundings.ts';
 import type { TableVerbs } from './table-verbs.ts';
+import type { TargetWriteVerbs } from './target-write-verbs.ts';
 import { type Call, createCall, MOVE_LIMIT_MS, PROBE_LIMIT_MS } from './verbs.ts';
 import type { HdfsVerbs } from './file-store.ts';
 
@@ -46,6 +48,8 @@ export function createRealCluster(
     ...createTableVerbs(call),
     ...createSnapshotVerbs(call),
     ...createStoreFileVerbs(call),
+    ...createSequenceVerbs(call),
+    ...createTargetWriteVerbs(call),
     ...createReplicationVerbs(call),
     ...createRowVerbs(call),
     ...createSurroundingVerbs(call),
@@ -188,6 +192,26 @@ export function createStoreFileVerbs(call: Call): StoreFileVerbs {
     listSnapshotStores: (name) => listSnapshotStores(call, name),
     readStoreFiles: (files) => call('readStoreFiles', { files }),
     decodeStoreRange: (task) => call('decodeStoreRange', task),
+  };
+}
+
+function createSequenceVerbs(call: Call): SequenceVerbs {
+  return {
+    readLastIds: (tables) => call('readLastIds', { tables }),
+    // The agent parses one long text much faster than a list.
+    listRowsByIds: (regions, limit) =>
+      call('listRowsByIds', {
+        regions: regions.map(({ ranges, ...place }) => ({ ...place, ids: ranges.join(',') })),
+        limit,
+      }),
+  };
+}
+
+function createTargetWriteVerbs(call: Call): TargetWriteVerbs {
+  return {
+    findLocalWrites: (question) => call('findLocalWrites', question),
+    exportWrites: ({ seconds, digests, ...question }) =>
+      call('exportWrites', { ...question, seconds: seconds?.join(','), digests: digests?.join(',') }),
   };
 }
 

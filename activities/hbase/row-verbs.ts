@@ -60,6 +60,8 @@ export interface VersionsChange {
   deletes: StoredCell[];
   /** Each of these is deleted with all older versions of its column. */
   columnDeletes?: StoredCell[];
+  /** Marks the entry in the WAL. Readers may then see a part of the change before the rest. */
+  clusterId?: string | undefined;
 }
 
 /** The start is inclusive, the stop is exclusive, and '' is open. */

@@ -20,6 +20,7 @@ import { count, space, text, texts } from './reply.ts';
 import { bulkLoads, keyIdentity, liveWals, peer, queuedWal, queues, walRoot, loadedFile } from './replication-verbs.ts';
 import { cell, deleteMarker, rangeDigest, rowPage, storedCell, touchedRows } from './row-verbs.ts';
 import { snapshot } from './snapshot-verbs.ts';
+import { lastIds, rowsByIds } from './sequence-verbs.ts';
 import { storeFileFacts, storesPage } from './store-file-verbs.ts';
 import {
   hiddenCells,
@@ -33,6 +34,7 @@ import {
   unloggedCount,
 } from './surroundings.ts';
 import { mobPage, region, regionFiles, regionFolder, requestCount, table, tableSchema } from './table-verbs.ts';
+import { localWrites } from './target-write-verbs.ts';
 
 /** The kind of a verb (as in `agent/verbs.rb`), the shape of its reply, and its time limit. */
 interface VerbSpec<Reply extends z.ZodType = z.ZodType> {
@@ -101,6 +103,8 @@ export const VERBS = {
   listServersOf: read(z.array(text)),
   listRegionFolders: bulk(z.array(regionFolder)),
   listStoreFiles: bulk(z.array(regionFiles).optional()),
+  readLastIds: read(z.array(lastIds)),
+  listRowsByIds: { ...bulk(z.array(rowsByIds)), kind: 'bulk_change' },
   findBorrowedMobCell: bulk(mobPage),
   compactFamily: { ...change, reply: flag },
   isEveryRegionOpen: read(flag),
@@ -170,6 +174,8 @@ export const VERBS = {
   flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),
   listTableFiles: bulk(z.array(loadedFile).optional()),
+  findLocalWrites: bulk(z.array(localWrites)),
+  exportWrites: { ...change, kind: 'bulk_change' },
   listLoadedFiles: bulk(z.array(loadedFile)),
   loadFiles: { ...change, kind: 'bulk_change' },
 

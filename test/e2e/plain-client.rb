@@ -23,6 +23,24 @@ def fill(name, family, numbers, value = 'v', time_ms = nil)
   plain_connection.getTable(table_name(name)).put(java.util.ArrayList.new(puts_list))
 end
 
+def fill_without_wal(name, numbers)
+  put_with_durability(name, numbers) { 'SKIP_WAL' }
+end
+
+# One batch, in which the rows with odd numbers skip the WAL.
+def fill_half_without_wal(name, numbers)
+  put_with_durability(name, numbers) { |number| number.odd? ? 'SKIP_WAL' : 'USE_DEFAULT' }
+end
+
+def put_with_durability(name, numbers)
+  client = org.apache.hadoop.hbase.client
+  puts_list = numbers.map do |number|
+    one = client.Put.new(format('r%03d', number).to_java_bytes).setDurability(client.Durability.valueOf(yield(number)))
+    one.addColumn('d'.to_java_bytes, 'q'.to_java_bytes, "v#{number}".to_java_bytes)
+  end
+  plain_connection.getTable(table_name(name)).put(java.util.ArrayList.new(puts_list))
+end
+
 # Every visible version of every cell, read one at a time.
 def cells(name)
   scan = org.apache.hadoop.hbase.client.Scan.new.readAllVersions.setBatch(1)

@@ -39,6 +39,8 @@ import { copyFile, copyWal, listHeldWals, readWalRows } from './wal-archive.ts';
 import { createMobVerbs } from './mob.ts';
 import { createLoadedFileVerbs } from './loaded-files.ts';
 import { callAlone } from '../../activities/hbase/batch-verbs.ts';
+import { createSequenceVerbs } from './sequence-ids.ts';
+import { createTargetWriteVerbs } from './target-writes.ts';
 
 const MIN_REGION_BYTES = 2 * 1024 ** 2;
 
@@ -78,6 +80,8 @@ export function createModelCluster(world: snapshots.SnapshotWorld, files: FileSt
     ...createSnapshotVerbs(world),
     ...createBackupVerbs(world),
     ...createStoreFileVerbs(world, files),
+    ...createSequenceVerbs(state),
+    ...createTargetWriteVerbs(state, files),
     ...createReplicationVerbs(state),
     ...createRowVerbs(state),
     ...createHoldVerbs(state, files),
@@ -353,6 +357,7 @@ function readFacts(state: ClusterState): ClusterFacts {
       'hbase.regionserver.wal.enablecompression': 'false',
       'hbase.snapshot.enabled': 'true',
       'mapreduce.framework.name': 'yarn',
+      ...traits.settings,
     },
     abilities: [],
   };

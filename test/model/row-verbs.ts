@@ -88,9 +88,9 @@ export function createRowVerbs(state: ClusterState): RowVerbs {
     readRows: async (name, range) =>
       readRowPage(requireReadable(state, name).rows, range, (row) => readCells(state, requireTable(state, name), row)),
     readMarkers: async (name, row) => readMarkers(requireReadable(state, name), row),
-    writeVersions: async (table, { row, puts, deletes, columnDeletes = [] }) => {
+    writeVersions: async (table, { row, puts, deletes, columnDeletes = [], clusterId }) => {
       const write = ({ time, ...cell }: StoredCell, type: CellType) =>
-        mutate(state, table, { row, ...cell, type, timestampMs: Number(time), by: 'worker' });
+        mutate(state, table, { row, ...cell, type, timestampMs: Number(time), by: 'worker', clusterId });
       for (const cell of puts) write(cell, 'put');
       for (const cell of deletes) write(cell, 'delete');
       for (const cell of columnDeletes) write(cell, 'delete-column');

@@ -76,13 +76,15 @@ async function summarizeChain({ cluster, publish }: MapperWorld, own: Record<str
     tables: own['tables'].split(','),
     sinceMs: Number(own['since']),
     futureFromMs: Number(own['future']),
+    counted: { sourceId: own['source'], leftOut: own['left-out']?.split(',') ?? [] },
   };
   let tail: string | undefined;
   for (let at = 0; at < words.length; at += 4) {
     const [file, uri, bytes, startedMs] = words.slice(at);
     const order = own['order'] ? { windowMs, skewMs, sampleOneIn, startedMs: Number(startedMs), tail } : undefined;
     const sums = { salt: own['salt'], tables: summed, isClosed: true, order };
-    const page = await cluster.readWalRows({ ...asked, uri, bytes: Number(bytes), sums, fromEntry: 0, limit: 100_000 });
+    const wal = { uri, bytes: Number(bytes), fromEntry: 0, limit: 100_000 };
+    const page = await cluster.readWalRows({ ...asked, ...wal, sums, withIds: true });
     if (page.nextEntry === undefined) await publish(file, JSON.stringify(page));
     ({ tail } = page);
   }

@@ -11,6 +11,7 @@ import {
   type TableState,
   type Wal,
 } from './state.ts';
+import { append } from './append.ts';
 
 /** Region servers, their logs, and what happens when one dies. */
 
@@ -189,6 +190,9 @@ export function splitRegion(state: ClusterState, tableName: string): void {
   const keys = table.rows.keys(parent.startKey, parent.endKey);
   const middle = keys[Math.floor(keys.length / 2)];
   if (middle === undefined || middle === parent.startKey) return;
+  // A close flushes what is in memory.
+  for (const mark of ['flush', 'close'] as const)
+    append(state, { table, region: parent, cells: [], consumedBy: [], mark });
   const daughter = (part: Partial<RegionState>): RegionState => ({
     ...parent,
     ...part,
@@ -196,8 +200,11 @@ export function splitRegion(state: ClusterState, tableName: string): void {
     hasReferences: true,
     origin: undefined,
     unlogged: 0,
+    written: [],
   });
-  table.regions.splice(table.regions.indexOf(parent), 1, daughter({ endKey: middle }), daughter({ startKey: middle }));
+  const daughters = [daughter({ endKey: middle }), daughter({ startKey: middle })];
+  table.regions.splice(table.regions.indexOf(parent), 1, ...daughters);
+  for (const region of daughters) append(state, { table, region, cells: [], consumedBy: [], mark: 'open' });
 }
 
 function regionsOf(state: ClusterState): RegionState[] {

@@ -6,6 +6,7 @@ import type { ModelClock } from './clock.ts';
 import type { ModelFileSystem } from './files.ts';
 import type { Random } from './random.ts';
 import type { Cell, FamilyRules, RowStore } from './rows.ts';
+import type { LoggedIds } from '../../activities/hbase/sequence-verbs.ts';
 
 /** Everything one modelled cluster consists of. Only the files of this folder touch it. */
 export interface ClusterState {
@@ -81,6 +82,8 @@ export interface ClusterState {
 export interface ClusterTraits {
   /** @default 3.3.6 */
   hadoopVersion?: string;
+  /** Further settings of the site. */
+  settings?: Record<string, string>;
   version: string;
   servers: number;
   /** WAL groups of one server; above 1 is multiwal. */
@@ -140,6 +143,9 @@ export interface WalEntry {
   table: string;
   /** Its encoded name. */
   region: string;
+  id: number;
+  /** The marker of a flush, an opening or a close. The model logs only those of a split, and of a flush that a test asks for. */
+  mark?: LoggedIds['marks'][number][1];
   cells: Omit<Cell, 'sequence'>[];
   /** As the region knew it when it wrote: an edit without scope is never shipped, whatever comes later. */
   scopes: Record<string, number>;
@@ -212,6 +218,12 @@ export interface RegionState {
   writes?: number;
   /** The model counts no reads by itself, so a test sets them. */
   reads?: number;
+  /** The last sequence ID that it has taken. It begins with 1. */
+  lastId?: number;
+  /** The sequence ID and the row of each write. */
+  written?: [id: number, row: string][];
+  /** A compaction of all its files has run after this ID, as a test has set it. */
+  compactedId?: number;
   /** Mutations without WAL that are in memory only. */
   unlogged?: number;
   /** The region that its folder describes, where that is another one (HB125). */

@@ -12,8 +12,11 @@ import { Failure } from '../../workflows/contract/failure.ts';
 import { digestNode, requireOutsideRoots, type FileNode, type ModelFileSystems } from './files.ts';
 import { ENTRY_BYTES } from './replication.ts';
 import type { SnapshotWorld } from './snapshots.ts';
-import { createSummer, type SummedPage, tellSums } from './wal-sums.ts';
+import { createSummer, type SummedPage, tellSums, toSecond } from './wal-sums.ts';
 import { pause, serverNowMs, type ClusterState, type QueueState, type Wal, type WalEntry } from './state.ts';
+import type { LoggedIds } from '../../activities/hbase/sequence-verbs.ts';
+import { addLoggedId } from './sequence-ids.ts';
+import { listMigratedCells, seemsReplicated } from './target-writes.ts';
 
 /** WALs as files: where they stand, how long they stay, and what is in them. */
 
@@ -145,7 +148,9 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
   const summer = createSummer(page);
   for (const entry of all.slice(0, fromEntry)) summer.skip(entry);
   const loads = new Map<string, string[]>();
+  const replicated = new Map<string, Record<string, number>>();
   const emptied = new Map<string, string[]>();
+  const ids = new Map<string, Record<string, LoggedIds>>();
   const events = new Map(tables.map((table): [string, FileEvent[]] => [table, []]));
   const count = (): number => [...rows.values()].reduce((sum, one) => sum + one.rows.size + one.sums.size, 0);
   let entries = fromEntry;
@@ -153,6 +158,13 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
     const entry = all[entries]!;
     const { table, atMs, loaded, emptyRegion, fileEvent } = entry;
     if (atMs > (markersUntilMs ?? Infinity)) break;
+    if (page.only && !seemsReplicated(page.only, entry)) continue;
+    if (page.counted && seemsReplicated(page.counted, entry))
+      for (const second of listMigratedCells(page.counted, entry).map(toSecond)) {
+        const counts = replicated.getOrInsert(table, {});
+        counts[second] = (counts[second] ?? 0) + 1;
+      }
+    if (page.withIds) addLoggedId(ids.getOrInsert(table, {}), entry);
     if (atMs < sinceMs) {
       summer.skip(entry);
       continue;
@@ -171,14 +183,21 @@ export function readWalRows(world: SnapshotWorld, page: WalRowsPage): WalRows {
         ...(touched.futureRows.length > 0 && { futureRows: touched.futureRows }),
         ...(touched.expiringRows.length > 0 && { expiringRows: touched.expiringRows }),
         ...(touched.sums.size > 0 && { sums: tellSums(touched) }),
+        ...(replicated.has(table) && { replicated: replicated.get(table) }),
+        ...(ids.has(table) && { ids: ids.get(table) }),
         loadedRegions: loads.get(table) ?? [],
         emptyRegions: emptied.get(table) ?? [],
         fileEvents: events.get(table) ?? [],
       }))
       .filter((one) =>
-        [one.rows, one.emptyRegions, one.fileEvents, one.loadedRegions, one.sums ?? []].some(
-          ({ length }) => length > 0,
-        ),
+        [
+          one.rows,
+          one.emptyRegions,
+          one.fileEvents,
+          one.loadedRegions,
+          one.sums ?? [],
+          Object.keys(one.ids ?? {}),
+        ].some(({ length }) => length > 0),
       ),
     entries,
     ...(count() >= limit ? { nextEntry: entries } : summer.tellTail()),

@@ -33,7 +33,12 @@ export function createSummer({ sums, futureFromMs = Infinity }: WalRowsPage) {
       for (const cell of entry.cells.filter((one) => !table || isWanted(table, one))) {
         if (cell.timestampMs - entry.atMs > futureFromMs) page.futureRows.push([cell.row, cell.timestampMs]);
         if (futureFromMs !== Infinity) addIfExpiring(page, entry, cell);
-        if (table) addSum(page, table.seconds ? cell.row : toSecond(cell), `${sums!.salt} ${toText(cell)}`);
+        if (table)
+          addSum(
+            page,
+            sums!.isByCell ? toCellKey(cell) : table.seconds ? cell.row : toSecond(cell),
+            `${sums!.salt} ${toText(cell)}`,
+          );
         const isCleared = table && (!order || (order.isOrderIndependent(entry, cell) && !isListed(table, entry)));
         if (!isCleared) page.rows.add(cell.row);
       }
@@ -46,10 +51,13 @@ export function tellSums({ sums }: SummedPage): CellSum[] {
   return [...sums].map(([key, { cells, sum }]) => [key, cells, BigInt.asUintN(128, sum).toString(16)]);
 }
 
-const toSecond = ({ timestampMs }: LoggedCell): string => String(Math.floor(timestampMs / 1_000));
+export const toSecond = ({ timestampMs }: LoggedCell): string => String(Math.floor(timestampMs / 1_000));
 
 const toText = ({ row, family, qualifier, timestampMs, type, value }: LoggedCell): string =>
   [row, family, qualifier, timestampMs, type, value].join(' ');
+
+export const toCellKey = (cell: LoggedCell): string =>
+  createHash('sha256').update(toText(cell)).digest('hex').slice(0, 24);
 
 function addIfExpiring(page: SummedPage, { atMs }: WalEntry, { row, timestampMs, ttlMs = Infinity }: LoggedCell): void {
   const expiresMs = timestampMs + ttlMs;

@@ -1,3 +1,4 @@
+import { append, takeId } from './append.ts';
 import { isHeld } from './holds.ts';
 import {
   hbaseFailed,
@@ -6,7 +7,6 @@ import {
   type ClusterState,
   type RegionState,
   type TableState,
-  type WalEntry,
 } from './state.ts';
 import { type Cell, type CellType, createRowStore } from './rows.ts';
 
@@ -21,9 +21,12 @@ export interface Mutation {
   /** Absent: the server's clock decides. */
   timestampMs?: number;
   ttlMs?: number;
-  skipWal?: boolean;
+  /** `mixed`: in one batch with the logged write before it, whose sequence ID it shares. */
+  skipWal?: boolean | 'mixed';
   /** A hold lets the worker write to a table that has moved. */
   by?: 'worker';
+  /** As `Import` and `CopyTable` set it. */
+  clusterId?: string | undefined;
 }
 
 /**
@@ -38,7 +41,8 @@ export function mutate(state: ClusterState, tableName: string, mutation: Mutatio
   table.rows.add(cell);
   region.writes = (region.writes ?? 0) + 1;
   if (mutation.skipWal) region.unlogged = (region.unlogged ?? 0) + 1;
-  else append(state, { table, region, cells: [cell], consumedBy: [] });
+  else append(state, { table, region, cells: [cell], consumedBy: mutation.clusterId ? [mutation.clusterId] : [] });
+  if (mutation.skipWal) takeId(region, [cell], { isShared: mutation.skipWal === 'mixed' });
   return cell;
 }
 
@@ -61,40 +65,6 @@ function defaultTimestamp(state: ClusterState, table: TableState, { row, family,
   const visible = table.rows.read(row, { rules: table.families, nowMs: serverNowMs(state) });
   const newest = visible.find((cell) => cell.family === family && cell.qualifier === qualifier);
   return newest?.timestampMs ?? serverNowMs(state);
-}
-
-export interface Edit {
-  table: TableState;
-  region: RegionState;
-  cells: Omit<Cell, 'sequence'>[];
-  consumedBy: string[];
-  loaded?: WalEntry['loaded'];
-  emptyRegion?: string;
-  fileEvent?: WalEntry['fileEvent'];
-}
-
-export function append(
-  state: ClusterState,
-  { table, region, cells, consumedBy, loaded, emptyRegion, fileEvent }: Edit,
-): void {
-  const server = state.servers.find((one) => one.name === region.server)!;
-  const groups = [...server.current.values()];
-  const group = groups[Number.parseInt(region.encodedName.slice(-8), 16) % groups.length]!;
-  if (region.logged?.server !== server.name) region.logged = { server: server.name, sinceMs: serverNowMs(state) };
-  group.entries.push({
-    openedMs: region.logged.sinceMs,
-    table: table.name,
-    region: region.encodedName,
-    cells,
-    scopes: { ...region.scopes },
-    consumedBy,
-    bulkLoadFiles: loaded ? 1 : 0,
-    ...(loaded && { loaded }),
-    ...(emptyRegion !== undefined && { emptyRegion }),
-    ...(fileEvent && { fileEvent }),
-    atMs: serverNowMs(state),
-  });
-  state.wakeShippers();
 }
 
 /** READONLY does not fence it (H12), its rows are not in the log, and only a disabled table stops it. */
@@ -138,8 +108,9 @@ export function flushToFile(
   const table = requireTable(state, tableName);
   const region = findRegion(table, row);
   region.storeFiles = [...(region.storeFiles ?? []), file];
+  region.unlogged = 0;
   const fileEvent = { region: region.encodedName, kind: 'written' as const, files: [file] };
-  append(state, { table, region, cells: [], consumedBy: [], fileEvent });
+  append(state, { table, region, cells: [], consumedBy: [], fileEvent, mark: 'flush' });
 }
 
 export function findRegion(table: TableState, row: string): RegionState {

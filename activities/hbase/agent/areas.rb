@@ -8,6 +8,7 @@ module TemporalHBase
     peers = Peers.new(cluster)
     wals = Wals.new(cluster)
     queues = Queues.new(cluster, wals)
+    servers = RegionServers.new(cluster, tables)
     limits = Limits.new(cluster)
     permissions = Permissions.new(cluster, limits)
     {
@@ -20,11 +21,12 @@ module TemporalHBase
       :permissions => permissions, :surroundings => Surroundings.new(cluster, limits, permissions),
       :hdfs => Hdfs.new(cluster), :phoenix => Phoenix.new(cluster), :applications => Applications.new(cluster),
       :snapshot_schemas => SnapshotSchemas.new(cluster), :region_folders => RegionFolders.new(cluster),
-      :store_files => StoreFiles.new(cluster, tables), :mob_files => MobFiles.new(cluster),
+      :store_files => StoreFiles.new(cluster, tables, servers), :mob_files => MobFiles.new(cluster),
+      :target_writes => TargetWrites.new(cluster, wals, files),
       :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster),
       :file_groups => FileGroups.new(files), :snapshot_pages => SnapshotPages.new(cluster),
       :holds => Holds.new(cluster, tables, files), :cluster_ids => ClusterIds.new(cluster),
-      :snapshot_stores => SnapshotStores.new(cluster, files)
+      :snapshot_stores => SnapshotStores.new(cluster, files), :sequence_ids => SequenceIds.new(cluster, tables, servers)
     }
   end
 

@@ -145,6 +145,23 @@ module TemporalHBase
       create_within_quota(files, path, content)
     end
 
+    # For a text that is too large for the memory. The block writes it, and answers the rest of the file's name, or nil for no file.
+    def publish_private(name)
+      path, files = writable(name)
+      create_private_parent(name)
+      draft = HadoopFs::Path.new(path.getParent, '.' + path.getName + '.' + unique)
+      out = java.io.BufferedWriter.new(java.io.OutputStreamWriter.new(files.create(draft, false), 'UTF-8'))
+      begin
+        ending = yield out
+      ensure
+        out.close
+      end
+      return if ending.nil? || files.rename(draft, path.suffix(ending)) || Storages.exists?(files, path.suffix(ending))
+      raise Java::JavaIo::IOException.new("cannot rename #{draft} to #{path.suffix(ending)}")
+    ensure
+      files.delete(draft, false) if draft
+    end
+
     # nil only when the file is provably absent.
     def read(name)
       buffer = read_into_buffer(name)

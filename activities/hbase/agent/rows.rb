@@ -116,8 +116,8 @@ module TemporalHBase
       markers.tell
     end
 
-    # At once, so that no reader sees half of it, unless a cell has tags: only a batch carries those (HB153). A delete is of this
-    # very version.
+    # At once, so that no reader sees half of it, unless it has tags or a cluster ID: only a batch carries those on every line
+    # (HB153, HB267). A delete is of this very version.
     def write_versions(request)
       row = Hex.decode(request.fetch('row'))
       put = HBClient::Put.new(row)
@@ -126,9 +126,11 @@ module TemporalHBase
       request.fetch('deletes').each { |cell| delete.addColumn(*place(cell)) }
       (request['columnDeletes'] || []).each { |cell| delete.addColumns(*place(cell)) }
       changes = [put, delete].reject { |mutation| mutation.isEmpty }
-      tagged = request.fetch('puts').any? { |cell| !cell['tags'].to_s.empty? }
+      mark = request['clusterId'] && java.util.ArrayList.new([java.util.UUID.fromString(request['clusterId'])])
+      changes.each { |mutation| mutation.setClusterIds(mark) } if mark
+      needs_batch = mark || request.fetch('puts').any? { |cell| !cell['tags'].to_s.empty? }
       @cluster.table(request.table) do |table|
-        request.change { tagged ? write_batch(table, changes) : write_at_once(table, row, changes) }
+        request.change { needs_batch ? write_batch(table, changes) : write_at_once(table, row, changes) }
       end
       nil
     end

@@ -2,12 +2,10 @@ module TemporalHBase
   # The store files that the regions of a table read. Their servers are asked, since a folder also has the files that a
   # compaction has replaced (HB135).
   class StoreFiles
-    CLUSTER_CONNECTION = 'org.apache.hadoop.hbase.client.ClusterConnection'.freeze
-
-    def initialize(cluster, tables)
+    def initialize(cluster, tables, servers)
       @cluster = cluster
       @tables = tables
-      @lock = Mutex.new
+      @servers = servers
     end
 
     def list_store_files(request)
@@ -26,14 +24,14 @@ module TemporalHBase
 
     def describe(location, families, root, folder)
       region = @tables.region_info(location).getEncodedName
-      stores = families.map { |family| [family, ask_server(location, family)] }
+      stores = families.map { |family| [family, @servers.list_files(location, family)] }
       return { 'region' => region, 'missing' => [] } if stores.any? { |_family, names| names.nil? }
       missing = stores.map do |family, names|
         next [] if folder.nil? || names.empty?
         store = HadoopFs::Path.new(folder, "#{region}/#{HBUtil::Bytes.toString(family)}")
         absent = find_absent(names, root.children(store).map { |file| file.getPath.getName })
         # A compaction may have replaced the file between the two looks.
-        absent &= ask_server(location, family) || [] unless absent.empty?
+        absent &= @servers.list_files(location, family) || [] unless absent.empty?
         absent.map { |name| "#{store}/#{name}" }
       end
       { 'region' => region, 'files' => stores.map { |_family, names| names }.flatten, 'missing' => missing.flatten }
@@ -43,36 +41,6 @@ module TemporalHBase
     def find_absent(names, listed)
       expected = listed.include?('.filelist') ? names.reject { |name| name =~ /[=.]/ } : names
       expected - listed
-    end
-
-    # Answers nil for a region that is not open where `hbase:meta` says.
-    def ask_server(location, family)
-      return nil if location.getServerName.nil?
-      server = server_stub(location.getServerName)
-      paths = protobuf_util.getStoreFiles(server, @tables.region_info(location).getRegionName, family)
-      paths.map { |path| path.split('/').last }
-    rescue Java::OrgApacheHadoopHbaseSecurity::AccessDeniedException
-      raise
-    rescue Java::JavaIo::IOException
-      nil
-    end
-
-    # HBase 3 has no ClusterConnection, so there the agent opens a channel of its own (HB210).
-    def server_stub(server)
-      return @cluster.connection.getAdmin(server) if TemporalHBase.java_class?(CLUSTER_CONNECTION)
-      user = Java::OrgApacheHadoopHbaseSecurity::User.getCurrent
-      channel = rpc_client.createBlockingRpcChannel(server, user, @cluster.conf.getInt('hbase.rpc.timeout', 60_000))
-      Java::OrgApacheHadoopHbaseShadedProtobufGenerated::AdminProtos::AdminService.newBlockingStub(channel)
-    end
-
-    # It closes idle connections by itself. It needs no cluster ID, which only selects a delegation token.
-    def rpc_client
-      @lock.synchronize { @rpc_client ||= Java::OrgApacheHadoopHbaseIpc::RpcClientFactory.createClient(@cluster.conf, nil) }
-    end
-
-    def protobuf_util
-      is_shaded = TemporalHBase.java_class?('org.apache.hadoop.hbase.shaded.protobuf.ProtobufUtil')
-      is_shaded ? Java::OrgApacheHadoopHbaseShadedProtobuf::ProtobufUtil : Java::OrgApacheHadoopHbaseProtobuf::ProtobufUtil
     end
   end
 end

@@ -37,6 +37,8 @@ module TemporalHBase
     'listServersOf' => [:tables, :list_servers_of, :read],
     'listRegionFolders' => [:region_folders, :list_region_folders, :bulk],
     'listStoreFiles' => [:store_files, :list_store_files, :bulk],
+    'readLastIds' => [:sequence_ids, :read_last_ids, :read],
+    'listRowsByIds' => [:sequence_ids, :list_rows_by_ids, :bulk_change],
     'findBorrowedMobCell' => [:mob_files, :find_borrowed_mob_cell, :bulk],
     'compactFamily' => [:mob_files, :compact_family, :change],
     'flushFullRegions' => [:memstores, :flush_full_regions, :bulk_change],
@@ -106,6 +108,8 @@ module TemporalHBase
     'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],
     'listTableFiles' => [:loaded_files, :list_table_files, :bulk],
+    'findLocalWrites' => [:target_writes, :find_local_writes, :bulk],
+    'exportWrites' => [:target_writes, :export_writes, :bulk_change],
     'listLoadedFiles' => [:loaded_files, :list_loaded_files, :bulk],
     'loadFiles' => [:loaded_files, :load_files, :bulk_change],
 

@@ -27,7 +27,7 @@ module TemporalHBase
 
     # A reader remembers its question, so only the same question may continue with it.
     def place(request, entries)
-      %w[uri tables sinceMs markersUntilMs futureFromMs sums closedAtMs].map { |name| request[name] } + [entries]
+      %w[uri tables sinceMs markersUntilMs futureFromMs sums closedAtMs withIds counted only].map { |name| request[name] } + [entries]
     end
 
     def wake(request)
@@ -51,6 +51,9 @@ module TemporalHBase
       reading = Java::TemporalhbaseProof::WalRows.new(@cluster.conf, request.fetch('uri'), request['bytes'] || 0, tables, request.fetch('sinceMs'))
       reading.readMarkersUntil(request['markersUntilMs']) if request['markersUntilMs']
       reading.nameFutureRows(request['futureFromMs']) if request['futureFromMs']
+      reading.count(TargetWrites.replicated_cells(request['counted'])) if request['counted']
+      reading.readOnly(TargetWrites.replicated_cells(request['only'])) if request['only']
+      reading.tellIds if request['withIds']
       (request['closedAtMs'] || {}).each { |region, at_ms| reading.leaveOutBefore(region, at_ms) }
       ask_for_sums(reading, request['sums']) if request['sums']
       reading.skipTo(request['fromEntry'] || 0) { request.stop_if_cancelled }
@@ -61,6 +64,7 @@ module TemporalHBase
       asked['tables'].each do |table|
         sums = Java::TemporalhbaseProof::CellSums.new(asked['salt'], table['leftOut'].to_java(:string))
         sums.sumByRow(table['seconds'].join(',')) if table['seconds']
+        sums.sumByCell if asked['isByCell']
         reading.sum(table['table'], sums, table['listedFromMs'] || 0, table['listedUntilMs'] || 0)
       end
       reading.listAllIfCutOff if asked['isClosed']

@@ -97,6 +97,25 @@ module TemporalHBase
       events.select { |table, at, _| wanted.key?(table) && at >= since }
     end
 
+    # A file is written from its start to its last modification; HDFS does not move the modification time of an open one,
+    # so the newest of each group always counts, but for a server that was gone before.
+    def written_since(since_ms)
+      live = Status.read_servers(@cluster).map { |s| s.to_s }
+      written = @cluster.fan_out.map(server_folders) do |folder|
+        wals = children(folder.getPath).select { |status| Wals.of_tables?(status.getPath.getName) }
+        is_old = !live.include?(folder.getPath.getName) && !wals.empty? && gone_by(folder, wals) < since_ms
+        is_old ? [] : newest_and_since(wals, since_ms)
+      end
+      (written + old_wals.select { |s| s.getModificationTime >= since_ms && Wals.of_tables?(s.getPath.getName) }).flatten
+    end
+
+    # Asked before reading, and only of a file system that can tell.
+    def closed?(path)
+      files.respond_to?(:isFileClosed) && files.isFileClosed(path)
+    rescue Java::JavaIo::FileNotFoundException
+      false
+    end
+
     def files
       root.getFileSystem(@cluster.conf)
     end
@@ -169,18 +188,6 @@ module TemporalHBase
       ([folder] + wals).map { |status| status.getModificationTime }.push(begun + 2 * every).max
     end
 
-    # A file is written from its start to its last modification; HDFS does not move the modification time of an open one,
-    # so the newest of each group always counts, but for a server that was gone before.
-    def written_since(since_ms)
-      live = Status.read_servers(@cluster).map { |s| s.to_s }
-      written = @cluster.fan_out.map(server_folders) do |folder|
-        wals = children(folder.getPath).select { |status| Wals.of_tables?(status.getPath.getName) }
-        is_old = !live.include?(folder.getPath.getName) && !wals.empty? && gone_by(folder, wals) < since_ms
-        is_old ? [] : newest_and_since(wals, since_ms)
-      end
-      (written + old_wals.select { |s| s.getModificationTime >= since_ms && Wals.of_tables?(s.getPath.getName) }).flatten
-    end
-
     def newest_and_since(wals, since_ms)
       wals.group_by { |status| group(status) }.values.map do |group|
         newest = group.max_by { |status| started_ms(status) }
@@ -223,13 +230,6 @@ module TemporalHBase
       others = unreadable.size > 1 ? ", and #{unreadable.size - 1} more WALs" : ''
       message = "A WAL cannot be read, so bulk loads in it are not seen: #{unreadable.first}#{others}"
       raise Refusal.new('failed', message)
-    end
-
-    # Asked before reading, and only of a file system that can tell.
-    def closed?(path)
-      files.respond_to?(:isFileClosed) && files.isFileClosed(path)
-    rescue Java::JavaIo::FileNotFoundException
-      false
     end
   end
 end

@@ -78,6 +78,13 @@ export async function requireClientsOnSource(run: RunRef, world: Pick<StepWorld,
     await requireNotCutOver((await openSide(run, world, side)).record, run);
 }
 
+/** Whether a cutover or a failover has moved the clients. */
+export async function hasCutOver(run: RunRef, world: Pick<StepWorld, 'deps'>): Promise<boolean> {
+  for (const side of ['target', 'source'] as const)
+    if ((await findCutOver((await openSide(run, world, side)).record, run)) !== undefined) return true;
+  return false;
+}
+
 function toDecided({ run, epoch }: Epoch, { decision, by, at }: Mark): Failure {
   const place = { cluster: run.source };
   return decision === 'unfence'

@@ -29,11 +29,16 @@ export async function compareFencedRows(
     runRound({ ...round, purpose: { kind: 'fence' } }, world),
   );
   const [{ checks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
-  const verdicts = await inParallel({ items: checks, limit: TABLES_AT_ONCE }, async ({ comparison, outcome }) => {
-    if ('error' in outcome) throw outcome.error;
-    const { run, showKeys } = input;
-    return (await judgeTable({ run, scope: 'window', showKeys, comparison, tally: outcome.tally }, world.deps)).verdict;
-  });
+  const verdicts = await inParallel(
+    { items: checks, limit: TABLES_AT_ONCE },
+    async ({ comparison, outcome, unlogged }) => {
+      if ('error' in outcome) throw outcome.error;
+      const { run, showKeys } = input;
+      return (
+        await judgeTable({ run, scope: 'window', showKeys, comparison, tally: outcome.tally, unlogged }, world.deps)
+      ).verdict;
+    },
+  );
   if (input.hasWayBack === true) {
     const tables = verdicts.filter(({ result }) => result === 'equal').map(({ table }) => table);
     await keepFencedWals((await openSide(input.run, world, 'target')).record, { epoch: input.epoch, tables, wals });

@@ -106,14 +106,17 @@ async function judge(
   { run, showKeys, tables, markerTable, isAwaited }: CompareTouchedInput & Pick<MigrationPlan, 'markerTable'>,
   { check, files, world }: { check: CheckedTable; files: WindowFiles[]; world: StepWorld },
 ): Promise<TableOutcome> {
-  const { comparison, outcome, fileEvents } = check;
+  const { comparison, outcome, fileEvents, unlogged } = check;
   const { table } = comparison.table;
   const { peerId = '', sinceMs = 0 } = tables.find((one) => one.table.table === table) ?? {};
   try {
     if ('error' in outcome) throw outcome.error;
     const live = { peerId, markerTable };
     const tally = sumTallies([outcome.tally, await compareChangedRegions({ comparison, sinceMs, fileEvents }, files)]);
-    return await judgeTable({ run, scope: 'window', showKeys, comparison, tally, live, isAwaited }, world.deps);
+    return await judgeTable(
+      { run, scope: 'window', showKeys, comparison, tally, live, isAwaited, unlogged },
+      world.deps,
+    );
   } catch (error) {
     world.ctx.signal.throwIfAborted();
     // Rethrow a failure that is retryable or not specific to this table. Returning it as the table's failure would

@@ -10,6 +10,8 @@ import { type RoundWal, type RoundWals, sumBytes, toCrashKey, toGroup } from './
 import type { OpenRound, RoundCost } from './round.ts';
 import { TouchedRows } from './rows/touched-rows.ts';
 
+const MAX_UNLOGGED_ROWS = 100_000;
+
 interface CountingStart {
   round: OpenRound;
   checkpoint: Checkpoint;
@@ -43,6 +45,7 @@ export class Counting {
   readonly #sidesOfJobs = new Set<Side>();
   readonly #readMs: Partial<Record<Side, number>> = {};
   readonly #futureCounts = new Map<TableName, number>();
+  readonly #unlogged = new Map<TableName, Set<string>>();
 
   constructor({ round, checkpoint, listed, method, futures }: CountingStart) {
     const { ctx } = round.world;
@@ -73,6 +76,23 @@ export class Counting {
     this.#futureCounts.set(table, count);
     rows[row] = Math.max(untilMs, rows[row] ?? 0);
     if (count > MAX_FUTURE_ROWS) Object.assign(known, { future: undefined, whyNotSummed: MANY_FUTURE_ROWS });
+  }
+
+  /** Remembers rows that have a write without WAL. A sample is enough to see whether such writes go on. */
+  keepUnlogged(table: TableName, rows: readonly string[]): void {
+    const kept = this.#unlogged.getOrInsert(table, new Set());
+    for (const row of rows.slice(0, Math.max(0, MAX_UNLOGGED_ROWS - kept.size))) kept.add(row);
+  }
+
+  /** @returns undefined if the table has shown no write without WAL. */
+  getUnlogged(table: TableName): ReadonlySet<string> | undefined {
+    return this.checkpoint.tables[table]?.skipsWal && (this.#unlogged.get(table) ?? new Set());
+  }
+
+  /** The numbers of the counted WALs that the next round can still read. */
+  listStayingWals(): Set<number | undefined> {
+    const { wals, ending } = this.listed;
+    return new Set(wals.filter(({ key }) => !ending.has(key)).map(({ key }) => this.checkpoint.wals[key]));
   }
 
   /** @throws ChangeOfMethod */

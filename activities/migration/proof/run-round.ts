@@ -11,6 +11,7 @@ import { inParallel } from '../../in-parallel.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import { openWindowSide } from './wals/retaining-peers.ts';
 import { type Checkpoint, openCheckpoint } from './checkpoint/checkpoint.ts';
+import { explainArrivals } from './arrivals/explain-arrivals.ts';
 import { explainBuckets } from './sums/buckets.ts';
 import { ChangeOfMethod, chooseMethod, endWindow, type Method } from './sums/sum-or-read.ts';
 import { countSlice, toSlices } from './sums/count-wals.ts';
@@ -19,6 +20,7 @@ import { findFutureRows, type FoundFuture } from './rows/future-rows.ts';
 import { createKeeper, type KeepCheckpoint } from './checkpoint/next-checkpoint.ts';
 import { listRoundWals, type RoundWal } from './wals/round-wals.ts';
 import type { OpenRound, Round, RoundCost } from './round.ts';
+import { explainIds, readRoundIds } from './sequence-ids/explain-ids.ts';
 import { summarizeBacklog } from './sums/summarize-backlog.ts';
 import type { TableOutcome } from './rows/touched-rows.ts';
 
@@ -28,6 +30,8 @@ export interface CheckedTable {
   comparison: Comparison;
   outcome: TableOutcome;
   whyNotSummed: string | undefined;
+  /** Set if the table has shown a write without WAL: rows that have had one in this round. */
+  unlogged: ReadonlySet<string> | undefined;
   /**
    * The table's WAL markers of flushes, compactions, opens and closes. Filled only in a round that renews the proof.
    */
@@ -73,7 +77,10 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   const checkpoint = await chooseMethod(round, { checkpoint: opened.checkpoint, ends, method });
   const isSummed = checkpoint.summing !== undefined;
   const futures = await findUnknownFutures(round, checkpoint);
-  const listed = await listRoundWals(round, { isSumming: isSummed });
+  const reading = readRoundIds(round);
+  // Nothing is written inside the fence, so there the WALs need not wait for the IDs.
+  const before = round.purpose.kind === 'fence' ? Promise.resolve() : reading;
+  const [ids, listed] = await Promise.all([reading, before.then(() => listRoundWals(round, { isSumming: isSummed }))]);
   const counting = new Counting({ round, checkpoint, listed, method, futures });
   const keep = createKeeper(counting, opened.number);
   const slices = toSlices(counting);
@@ -87,6 +94,8 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   await summaries.remove();
   await explainBuckets(counting);
   counting.checkMethod();
+  await explainIds(counting, ids);
+  await explainArrivals(counting);
   await counting.rows.readAll();
   const cost = counting.finish();
   for (const [table, found] of futures) Object.assign(checkpoint.tables[table] ?? {}, found);
@@ -108,7 +117,8 @@ async function findUnknownFutures(round: OpenRound, { tables }: Checkpoint): Pro
   return new Map(await inParallel({ items: unknown, limit: TABLES_AT_ONCE }, find));
 }
 
-function toChecked({ checkpoint, listed, rows }: Counting, comparison: Comparison): CheckedTable {
+function toChecked(counting: Counting, comparison: Comparison): CheckedTable {
+  const { checkpoint, listed, rows } = counting;
   const { table } = comparison.table;
   const listEvents = (side: Side): FileEvent[] =>
     listed.wals
@@ -119,6 +129,7 @@ function toChecked({ checkpoint, listed, rows }: Counting, comparison: Compariso
     comparison,
     outcome: rows.getOutcome(table),
     whyNotSummed: checkpoint.tables[table]?.whyNotSummed,
+    unlogged: counting.getUnlogged(table),
     fileEvents,
   };
 }

@@ -31,6 +31,7 @@ import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watc
 import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
 import { judgeRefused, type Shipping } from './watch-shipping.ts';
 import type { CheckKind } from './check-state.ts';
+import { type TargetWritesWatch, watchArrivalsStart, watchTargetWrites } from './watch-target-writes.ts';
 import { watchTwins } from './watch-twins.ts';
 import { startWritesWatch, watchWrites, type WritesWatch } from './watch-writes.ts';
 
@@ -38,7 +39,7 @@ const LAGS_EVERY_MS = 30_000;
 const GUARDS_EVERY_MS = 300_000;
 
 /** The state that all checks of one watch share. */
-export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, ServersWatch, PlanWatch {
+export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, ServersWatch, PlanWatch, TargetWritesWatch {
   input: WatchRunInput;
   world: StepWorld;
   peers: PeerInfo[];
@@ -83,6 +84,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
   return {
     input,
     world,
+    startedMs: world.ctx.nowMs(),
     run,
     tables,
     seen,
@@ -120,6 +122,8 @@ export const CHECKS: Record<CheckKind, { everyMs: number; run(watch: RunWatch): 
   'target-schemas': { everyMs: 12_000, run: checkTargetSchemas },
   /** This check is rare, since finding bulk loads means reading WALs. */
   writes: { everyMs: 30_000, run: checkWrites },
+  'target-writes': { everyMs: 30_000, run: watchTargetWrites },
+  arrivals: { everyMs: 12_000, run: (watch) => watchArrivalsStart(watch).then(() => []) },
   links: { everyMs: LINKS_EVERY_MS, run: watchLinks },
   twins: { everyMs: 12_000, run: watchTwins },
   plan: { everyMs: 20_000, run: watchPlan },

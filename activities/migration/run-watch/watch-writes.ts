@@ -9,6 +9,7 @@ import type { HBaseCluster, UnloggedCount } from '../../hbase/cluster.ts';
 import { leaveOutCopied } from '../draining/bulk-loads.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { type Outages, trackOutages } from './metrics-outages.ts';
+import { noteCountedUnlogged } from '../proof/sequence-ids/skips-wal.ts';
 
 /**
  * Watches for bulk loads and writes without WAL. Replication ships neither, so only a compare finds their rows (H12 and
@@ -16,6 +17,7 @@ import { type Outages, trackOutages } from './metrics-outages.ts';
  */
 export interface WritesWatch {
   source: HBaseCluster;
+  record: RunRecord;
   input: WatchRunInput;
   baseline: UnloggedBaseline;
   /** A context that reports no progress, which would overwrite the watch's figures in the heartbeat. */
@@ -49,13 +51,13 @@ const TRY_AGAIN_MS = 2_000;
 const MAX_HOSTS_AGE_MS = 10 * 60_000;
 
 export async function startWritesWatch(
-  { source, input, record }: Pick<WritesWatch, 'source' | 'input'> & { record: RunRecord },
+  { source, input, record }: Pick<WritesWatch, 'source' | 'input' | 'record'>,
   ctx: StepContext,
 ): Promise<WritesWatch> {
   const first = await keepUnloggedBaseline({ cluster: source, record }, ctx);
   const counts = { ...first.counts, ...input.unloggedFrom };
   const quiet = withProgress(ctx, () => undefined);
-  return { source, input, ctx: quiet, baseline: { ...first, counts }, outages: new Map(), counts: {} };
+  return { source, record, input, ctx: quiet, baseline: { ...first, counts }, outages: new Map(), counts: {} };
 }
 
 /** Stores the baseline once. A stopped server is left out, so if it comes back, its whole count is treated as new. */
@@ -90,6 +92,7 @@ export async function watchWrites(watch: WritesWatch): Promise<WatchEvent[]> {
   // With `once`, outages are not tracked: that takes several checks, and a cutover may be waiting for the result.
   const blind = input.once === true ? {} : await trackOutages(watch.outages, { source, counts: now }, ctx);
   const events = judgeUnlogged({ cluster: source.name, baseline, now, blind });
+  if (events.some(({ kind }) => kind === 'unlogged-writes')) await noteCountedUnlogged(watch);
   lower(baseline, watch.counts);
   return [...loads, ...events];
 }

@@ -28,7 +28,7 @@ export const resumeCommand = defineMessage<{ what?: string }>({
   isForOperations: true,
   flags: {
     what: text(
-      'Code of the one blocker to lift (default: all but `rejected`, `quiet-hours`, `no-twin` and `plan-outdated`)',
+      'Code of the one blocker to lift (default: all but `rejected`, `quiet-hours`, `no-twin`, `plan-outdated` and `target-writes`)',
       'code',
     ),
   },

@@ -5,7 +5,9 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { exportSnapshot, putRows, split, withBackupRoot, type BackupVerbSubject } from './backup-roots.ts';
 import { newNamespace } from './open-clusters.ts';
+import { defineSequenceIdTest } from './sequence-id-tests.ts';
 import { defineStoreFileTest } from './store-file-tests.ts';
+import { defineTargetWriteTest } from './target-write-tests.ts';
 import { defineWalHolderTest } from './wal-holder-tests.ts';
 import { defineWalRowsTest } from './wal-rows-tests.ts';
 
@@ -21,6 +23,8 @@ async function countCacheThreads(): Promise<number> {
 export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
   defineWalRowsTest(open);
   defineStoreFileTest(open);
+  defineSequenceIdTest(open);
+  defineTargetWriteTest(open);
   definePlainBackupVerbTests(() => open().cluster);
 
   test('copyStoreFile copies the bytes, replaces a partial file, and skips a complete one', async () => {

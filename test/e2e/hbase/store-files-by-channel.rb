@@ -13,7 +13,7 @@ end
 
 cluster = TemporalHBase::Cluster.new
 request = Struct.new(:table).new(org.apache.hadoop.hbase.TableName.valueOf(ARGV[1]))
-store_files = TemporalHBase::StoreFiles.new(cluster, TemporalHBase::Tables.new(cluster, nil))
+store_files = TemporalHBase.areas(cluster)[:store_files]
 puts "listed #{TemporalHBase::Json.dump(store_files.list_store_files(request))}"
 $stdout.flush
 java.lang.System.exit(0)

@@ -3,6 +3,7 @@ import type { CopiedLoads } from './draining.ts';
 import type { PeerId } from '../names.ts';
 import type { PlannedTable } from './plan.ts';
 import type { CompareMethod } from '../comparing/compare-tables.ts';
+import type { KnownTargetWrites } from './target-writes.ts';
 
 export interface CompareTableInput {
   run: RunRef;
@@ -54,6 +55,7 @@ export interface CompareInsideFenceInput extends CopiedLoads {
    * added the rollback window later.
    */
   hasWayBack?: boolean;
+  targetWrites?: KnownTargetWrites;
   /** Only for `followWals`: true if writes are stopped, and replication is still shipping the last of them. */
   isBesideDrain?: true;
 }

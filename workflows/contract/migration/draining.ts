@@ -1,5 +1,6 @@
 import type { PeerId, TableName } from '../names.ts';
 import type { RunRef } from '../run.ts';
+import type { LateWrites } from './late-writes.ts';
 
 export interface ProveDrainedInput extends Partial<CopiedLoads> {
   run: RunRef;
@@ -26,6 +27,8 @@ export interface DrainProof {
   lateLoads?: { table: TableName; files: number; lastAtMs: number }[];
   /** The reason why late bulk loads could not be checked. Absent if they were checked. */
   lateLoadsUnread?: string;
+  /** What clients have written without WAL since the fence of an application. Absent if there is nothing. */
+  lateWrites?: LateWrites[];
   /** The workflows in `copies` that are still running. */
   copying?: string[];
 }

@@ -61,8 +61,8 @@ export interface CancelMigration {
 }
 
 /**
- * Without `code`, this lifts every blocker that waits for `resume`, except `rejected`, `quiet-hours`, `no-twin` and
- * `plan-outdated`. Those are lifted only if `code` names them.
+ * Without `code`, this lifts every blocker that waits for `resume`, except `rejected`, `quiet-hours`, `no-twin`,
+ * `plan-outdated` and `target-writes`. Those are lifted only if `code` names them.
  */
 export interface Resume {
   by?: string;

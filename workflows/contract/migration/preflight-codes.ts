@@ -499,7 +499,7 @@ export const PREFLIGHT_CODES = {
   'writes.unlogged': row(
     'info',
     'Clients of the source skip the WAL, for tables that HBase does not name. If that continues, whole tables are compared before the cutover',
-    'If no client of these tables skips the WAL, add "writes.unlogged" to "acceptWarnings": then nothing is compared for it',
+    'If no client of these tables skips the WAL, add "writes.unlogged" to "acceptWarnings": then no table is compared whole for it',
   ),
   'quota.not-carried': row(
     'info',

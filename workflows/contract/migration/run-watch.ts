@@ -3,6 +3,7 @@ import type { HeldWals, Locality } from '../progress.ts';
 import type { ClusterName, PeerId, TableName } from '../names.ts';
 import type { CopiedLoads } from './draining.ts';
 import type { MigrationPlan, PlannedTable } from './plan.ts';
+import type { KnownTargetWrites, TargetWrites } from './target-writes.ts';
 
 /**
  * The blocker code of a cutover that would break someone else's peer. The run waits for a twin, which is a peer that
@@ -52,6 +53,7 @@ export interface WatchRunInput extends Partial<CopiedLoads> {
    * @default the count before the run
    */
   unloggedFrom?: Record<string, number>;
+  targetWrites?: KnownTargetWrites;
   /** The network paths to check. */
   links: WatchedLink[];
   /**
@@ -109,6 +111,7 @@ export interface WatchClustersInput extends Pick<
   | 'heldWals'
   | 'once'
   | 'unloggedFrom'
+  | 'targetWrites'
   | 'loadedUntilMs'
   | 'links'
   | 'tunedDiskLimitPercent'
@@ -169,6 +172,8 @@ export type WatchEvent = {
     | 'bulk-load'
     | 'unlogged-writes'
     | 'metrics-unreadable'
+    /** Someone other than replication has written to the target. */
+    | 'target-writes'
     | 'table-dropped'
     /** A table's descriptor was rewritten, for example by a restore. */
     | 'table-rewritten'
@@ -185,6 +190,7 @@ export type WatchEvent = {
   events?: WatchEvent[];
   /** Each server's count of writes without WAL at this check. */
   unlogged?: Record<string, number>;
+  targetWrites?: TargetWrites;
   table?: TableName;
   message: string;
   /** The commands that fix this particular problem. */

@@ -9,6 +9,7 @@ import type { RedirectStatus } from './hold.ts';
 import type { FoundLateWrites } from './late-writes.ts';
 import type { PauseForecast } from './pause-forecast.ts';
 import type { Reopenings } from './reopenings.ts';
+import type { TargetWrites } from './target-writes.ts';
 
 /** WARNING: phase names are in recorded histories and in users' scripts; never rename one. */
 export type MigrationPhase =
@@ -80,6 +81,7 @@ export interface TableStatus {
   failure?: { code: FailureCode; message: string; logTail?: string };
   /** Who decided to cut over without this table. The table stays on the source, and is no longer in the wave. */
   leftOutBy?: string;
+  targetWrites?: TargetWrites;
 }
 
 /** The result of comparing one table. It states what was proven and up to what time, and claims nothing more (I8). */
@@ -93,6 +95,8 @@ export interface VerificationVerdict extends ComparedRows {
   scope: 'table' | 'window';
   /** The verdict covers all writes that were acknowledged before this time, in ms by the source's clock. */
   provenUntilMs: number;
+  /** True if a client has written to the source's table without WAL. Replication does not carry such writes. */
+  skipsWal?: true;
   /**
    * Up to 10 keys of differing rows, in hex. Only with `verify.showKeys`; otherwise a file on the gateway is named
    * instead.

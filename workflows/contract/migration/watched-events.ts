@@ -129,6 +129,14 @@ const ROWS = {
     wayBack: `${WHOLE_COMPARE} before the rollback`,
     failover: 'doubt',
   },
+  'target-writes': {
+    what: '[someone writes to the target](cutover.md#writes-on-the-target)',
+    blocker: 'target-writes',
+    ...forAll(
+      'stop that writer, and repeat on the source what it has written. Then send resume with {"code": "target-writes"}',
+    ),
+    failover: 'continues',
+  },
   'peer-disabled': {
     what: 'the peer is disabled',
     blocker: 'peer-changed',
@@ -227,6 +235,7 @@ const BY_KIND: Partial<Record<SeenEvent['kind'], WatchedEventName>> = {
   'table-rewritten': 'rewritten',
   'unlogged-writes': 'unlogged-writes',
   'metrics-unreadable': 'unlogged-writes',
+  'target-writes': 'target-writes',
   'hfile-refs': 'hfile-refs',
   'marker-taken': 'marker-taken',
   'tables-taken': 'tables-taken',

@@ -9,6 +9,7 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.UUID;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -28,6 +29,10 @@ public final class WalEntries implements Closeable {
   /** Its encoded name. */
   public byte[] region;
   public long writtenMs;
+  /** The region counts them up, one for each entry, and for some things that leave no entry (HB264). */
+  public long sequenceId;
+  /** The clusters that have logged it before. Replication sets them, but so can any client (HB267). */
+  public List<UUID> clusterIds;
   public List<Cell> cells;
   /** Cells are region events, bulk loads, flushes and compactions, and no edits. */
   public boolean isMarker;
@@ -41,6 +46,8 @@ public final class WalEntries implements Closeable {
   private final MethodHandle getTable;
   private final MethodHandle getRegionName;
   private final MethodHandle getWriteTime;
+  private final MethodHandle getSequenceId;
+  private final MethodHandle getClusterIds;
   private final MethodHandle isMetaEdit;
   private final MethodHandle getCells;
 
@@ -62,6 +69,9 @@ public final class WalEntries implements Closeable {
       getTable = toHandle(find(key.getReturnType(), new Class<?>[0], "getTableName", "getTablename"), TableName.class);
       getRegionName = toHandle(key.getReturnType().getMethod("getEncodedRegionName"), byte[].class);
       getWriteTime = toHandle(key.getReturnType().getMethod("getWriteTime"), long.class);
+      // On 1.x, `getSequenceId` waits until a server has assigned the ID, which never happens to a key that was read.
+      getSequenceId = toHandle(find(key.getReturnType(), new Class<?>[0], "getLogSeqNum", "getSequenceId"), long.class);
+      getClusterIds = toHandle(key.getReturnType().getMethod("getClusterIds"), List.class);
       isMetaEdit = toHandle(editType.getMethod("isMetaEdit"), boolean.class);
       getCells = toHandle(editType.getMethod("getCells"), List.class);
       reader = open(open, stream.asFileSystem(), wal, from, conf);
@@ -84,6 +94,8 @@ public final class WalEntries implements Closeable {
         table = (TableName) getTable.invokeExact(key);
         region = (byte[]) getRegionName.invokeExact(key);
         writtenMs = (long) getWriteTime.invokeExact(key);
+        sequenceId = (long) getSequenceId.invokeExact(key);
+        clusterIds = (List<UUID>) getClusterIds.invokeExact(key);
         cells = (List<Cell>) getCells.invokeExact(edit);
         isMarker = (boolean) isMetaEdit.invokeExact(edit);
         return true;

@@ -62,7 +62,7 @@ public final class WalReading implements Closeable {
   }
 
   /** Behind what was read last. */
-  long position() {
+  public long position() {
     return position;
   }
 

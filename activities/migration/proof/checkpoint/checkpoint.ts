@@ -10,6 +10,8 @@ import type { FileEvent } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import type { RunSide } from '../../../step/define-step.ts';
 import { getCallsAtOnce } from '../../../step/batching.ts';
+import type { Side } from '../../../../workflows/contract/run.ts';
+import type { IdLedger } from '../sequence-ids/id-ledger.ts';
 
 export interface Checkpoint {
   /** WAL entries written before this time, by the server's clock, are ignored. */
@@ -63,6 +65,12 @@ export interface TableCheckpoint {
   comparedWrites?: number | undefined;
   /** The WALs whose rows the cutover has proven. Present only on a way back, until its first renewal. */
   provenWals?: ProvenWals | undefined;
+  /** Absent in a proof that an older release has begun. The account then begins with the next round. */
+  ids?: Partial<Record<Side, IdLedger>> | undefined;
+  /** By the second of the cells' timestamps. A second in which the numbers are equal is removed. */
+  arrivals?: Record<string, ArrivalCount> | undefined;
+  /** The table has shown a write without WAL on the source. */
+  skipsWal?: true | undefined;
 }
 
 /**
@@ -90,6 +98,14 @@ export interface Bucket {
   sum: string;
   /** The number of cells, on both sides together. */
   cells: number;
+  wals: number[];
+}
+
+export interface ArrivalCount {
+  /** The cells that the source has logged, minus those that the target has logged with the source's cluster ID. */
+  missing: number;
+  /** The latter alone, and the target's WALs that have them. */
+  arrived: number;
   wals: number[];
 }
 
@@ -179,7 +195,10 @@ export interface ProofEnd {
   sinceMs: number;
 }
 
-export type ProofStart = Pick<TableCheckpoint, 'carried' | 'future' | 'whyNotSummed' | 'provenWals' | 'comparedWrites'>;
+export type ProofStart = Pick<
+  TableCheckpoint,
+  'carried' | 'future' | 'whyNotSummed' | 'provenWals' | 'comparedWrites' | 'ids' | 'skipsWal'
+>;
 
 /** Stores the starting state for the first round after a whole compare. */
 export function keepProofStart(source: RunSide, { table, proof, sinceMs }: ProofEnd, start: ProofStart): Promise<void> {
@@ -219,7 +238,7 @@ export async function openCheckpoint(
 export function toUncounted(tables: Checkpoint['tables'], ends: readonly ProofEnd[]): Checkpoint {
   const entries = Object.entries(tables).map(([table, entry]): [TableName, TableCheckpoint] => [
     table,
-    { ...entry, fileEvents: {}, buckets: undefined },
+    { ...entry, fileEvents: {}, buckets: undefined, arrivals: undefined },
   ]);
   const sinceMs = Math.min(...ends.map((end) => end.sinceMs)) - HELD_UP_MS;
   return { sinceMs, wals: {}, nextWalNumber: 0, summedCells: 0, tables: Object.fromEntries(entries) };

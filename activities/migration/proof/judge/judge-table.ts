@@ -6,7 +6,7 @@ import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { type JudgedRows, toComparedRows } from '../../../comparing/compared-rows.ts';
 import type { Comparison, Tally } from '../../../comparing/comparison.ts';
 import { keepExamples } from '../../../comparing/keep-examples.ts';
-import { judgeSuspects } from '../../../comparing/recheck-rows.ts';
+import { judgeSuspects, type Recheck } from '../../../comparing/recheck-rows.ts';
 import {
   EXACT_RULES,
   type JudgeOptions,
@@ -42,6 +42,8 @@ export interface FirstCheck {
   live?: LivePeer;
   /** A cutover waits for this verdict. Busy rows are left to its fence, where they rest. */
   isAwaited?: boolean | undefined;
+  /** Set if the table has shown a write without WAL: rows that have had one since the last proof. */
+  unlogged?: ReadonlySet<string> | undefined;
   /** Set if the target is repaired. */
   repair?: Omit<RepairOptions, keyof JudgeOptions> | undefined;
 }
@@ -64,7 +66,8 @@ export async function judgeTable(check: FirstCheck, deps: StepDeps): Promise<Jud
     rules: chooseRules(check),
     isCaughtUp: () => (live ? isCaughtUp(comparison, live) : Promise.resolve(true)),
   };
-  const recheck = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
+  const found = repair ? await judgeAndRepair(tally, { ...options, ...repair }) : await judgeSuspects(tally, options);
+  const recheck = { ...found, ...withoutWaitingFor(check.unlogged, found) };
   const { unjudged = 0 } = recheck;
   if (!live && unjudged > 0 && recheck.different.length === 0) {
     const { source, table } = comparison;
@@ -79,6 +82,15 @@ function chooseRules({ live, repair, isAwaited }: FirstCheck): RecheckRules {
   if (!live) return EXACT_RULES;
   if (repair) return LIVE_REPAIR_RULES;
   return isAwaited === true ? { ...LIVE_RULES, busy: undefined } : LIVE_RULES;
+}
+
+/**
+ * A row that keeps changing is usually left to the next round, since replication will bring its writes. It never brings
+ * those without WAL, so such a row is different now, and not only inside the fence.
+ */
+function withoutWaitingFor(unlogged: FirstCheck['unlogged'], recheck: Recheck): Pick<Recheck, 'different' | 'moving'> {
+  const { lost = [], moving = [] } = Object.groupBy(recheck.moving, (row) => (unlogged?.has(row) ? 'lost' : 'moving'));
+  return { different: [...recheck.different, ...lost.map((row) => ({ row, kind: 'otherCells' }) as const)], moving };
 }
 
 /** The verdict states what was proven and up to which time, and never more (I8). */
@@ -96,6 +108,7 @@ export async function toVerdict(judged: FirstCheck & JudgedRows, deps: StepDeps)
     provenUntilMs: comparison.provenUntilMs,
     ...rows,
     ...(onlyOnTarget > 0 && { onlyOnTarget }),
+    ...(judged.unlogged && { skipsWal: true }),
     ...(recheck.isTooLarge && { needsCopy: true }),
     ...(examplesFile && { examplesFile }),
     ...(exampleRows && {

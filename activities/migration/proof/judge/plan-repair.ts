@@ -7,6 +7,7 @@ import { takeRepairFailsafe } from '../../../restoring/take-failsafe.ts';
 import type { StepWorld } from '../../../step/define-step.ts';
 import { readExportedRows } from '../../failover/unshipped-files.ts';
 import { requireClientsOnSource } from '../../fencing/marks.ts';
+import { toOwnClusterId } from '../../target-writes/writes-question.ts';
 import type { FirstCheck } from './judge-table.ts';
 
 const ROWS_AT_ONCE = 8;
@@ -21,6 +22,7 @@ export function toRepairOptions(
   const repairsAll = (plan.request.standing ?? plan.wayBack) !== undefined || table.targetBefore === 'copy';
   return {
     maxRows: repairsAll ? MAX_SUSPECTS : undefined,
+    clusterId: toOwnClusterId(run.runId),
     requireWritable: () => requireClientsOnSource(run, world),
     takeFailsafe: () => takeRepairFailsafe(run, table.table, world),
     countLost: isUnasked && ((rows) => countLost({ plan, table: table.table, rows }, world)),

@@ -132,6 +132,12 @@ export class TouchedRows {
       );
   }
 
+  /** Compares these regions of one cluster whole. */
+  readWhole(table: TableName, place: { cluster: HBaseCluster; regions: readonly string[] }): Promise<void> {
+    const open = this.#get(table);
+    return this.#compare(open, () => compareRegions(open.comparison, place));
+  }
+
   async #readWaiting(open: OpenTable): Promise<void> {
     await this.#compare(open, () => {
       const rows = this.#takeWaiting(open);

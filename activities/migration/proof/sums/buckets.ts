@@ -69,10 +69,8 @@ export async function explainBuckets(counting: Counting): Promise<void> {
 }
 
 function listDue(counting: Counting): OpenBucket[] {
-  const { checkpoint, listed } = counting;
-  const staying = new Set(
-    listed.wals.filter(({ key }) => !listed.ending.has(key)).map(({ key }) => checkpoint.wals[key]),
-  );
+  const { checkpoint } = counting;
+  const staying = counting.listStayingWals();
   const mayStillBalance = ({ second, wals }: OpenBucket): boolean =>
     toDistance(counting, second) === 'near' && wals.every((number) => staying.has(number));
   return Object.entries(checkpoint.tables)

@@ -2,7 +2,10 @@
 import type { Side } from '../../../../workflows/contract/run.ts';
 import type { WalRows } from '../../../hbase/backup-verbs.ts';
 import { inParallel } from '../../../in-parallel.ts';
+import { toReplicatedCells } from '../../target-writes/writes-question.ts';
+import { addArrivals } from '../arrivals/arrival-counts.ts';
 import type { Counting } from '../counting.ts';
+import { addLogged } from '../sequence-ids/id-ledger.ts';
 import { countWalsAtOnce, readWal, type TouchedReading } from '../wals/read-touched.ts';
 import { type RoundWal, toCrashKey, toGroup } from '../wals/round-wals.ts';
 import { addToBuckets, removeBalanced } from './buckets.ts';
@@ -65,7 +68,8 @@ async function countWal(counting: Counting, wal: RoundWal, summaries: Summaries)
   const number = checkpoint.nextWalNumber;
   checkpoint.nextWalNumber += 1;
   const take: TouchedReading['take'] = (touched) => takePage(counting, { wal, number, touched });
-  const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, take };
+  const accounts = { withIds: true, counted: toReplicatedCells(counting.round.plan, wal.side) } as const;
+  const question = { sums: toSumsQuestion(counting, wal), futureFromMs: WINDOW_MS, ...accounts, take };
   const summary = await summaries.read(wal);
   for (const touched of summary?.tables ?? []) await take(touched);
   const tail = summary ? summary.tail : await readWal({ ...toReading(counting, wal), ...question }, wal);
@@ -104,6 +108,8 @@ async function takePage(
   const isProven = wal.startedMs < (entry?.provenWals?.[toGroup(wal)] ?? 0);
   const { rows: listed, sums = [] } = isProven ? { rows: [] } : touched;
   if (entry && fileEvents.length > 0) (entry.fileEvents[wal.key] ??= []).push(...fileEvents);
+  if (entry && touched.ids) addLogged(((entry.ids ??= {})[wal.side] ??= { regions: {} }), touched.ids);
+  if (entry && touched.replicated) addArrivals(entry, { side: wal.side, wal: number, cells: touched.replicated });
   if (entry?.buckets) addToBuckets(entry.buckets, { side: wal.side, wal: number, sums });
   if (wal.side === 'source') for (const [, cells] of sums) checkpoint.summedCells += cells;
   // Remember the rows with future timestamps. For a summed table, take them only from the source's WALs. If only the

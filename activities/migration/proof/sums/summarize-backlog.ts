@@ -12,6 +12,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import type { JobSpec } from '../../../jobs/jobs.ts';
 import { removeJobs, toMapperJob } from '../../../step/mapper-jobs.ts';
 import { reasonIn, runJob } from '../../../step/run-job.ts';
+import { toReplicatedCells } from '../../target-writes/writes-question.ts';
 import type { Counting } from '../counting.ts';
 import type { OpenRound } from '../round.ts';
 import { type RoundWal, sumBytes, toGroup } from '../wals/round-wals.ts';
@@ -75,7 +76,13 @@ async function summarize(counting: Counting, wals: RoundWal[]): Promise<string |
   if (!isYarn(await cluster.readFacts())) return undefined;
   // A killed round may have left its job behind, possibly with different parameters.
   await removeSummaries(round, first.side);
-  const question = { tables, sinceMs, futureFromMs: WINDOW_MS, sums };
+  const question = {
+    tables,
+    sinceMs,
+    futureFromMs: WINDOW_MS,
+    sums,
+    counted: toReplicatedCells(round.plan, first.side),
+  };
   const generation = digestOf({ question, by: round.world.ctx.operation, atMs: round.startedMs }).slice(0, 16);
   const folder = `${toFolder(round, first.side)}/${generation}`;
   const work = {

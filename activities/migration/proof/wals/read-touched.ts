@@ -20,7 +20,7 @@ const RETRY_PAUSES_MS = [500, 2_000, 8_000];
 
 export interface TouchedReading extends Pick<
   WalRowsPage,
-  'tables' | 'sinceMs' | 'markersUntilMs' | 'futureFromMs' | 'sums' | 'closedAtMs'
+  'tables' | 'sinceMs' | 'markersUntilMs' | 'futureFromMs' | 'sums' | 'closedAtMs' | 'withIds' | 'counted' | 'only'
 > {
   ctx: StepContext;
   cluster: HBaseCluster;
@@ -52,9 +52,9 @@ export async function countWalsAtOnce(cluster: HBaseCluster, wals: readonly Wind
 
 /** @returns the last page's `tail`. */
 export async function readWal(reading: TouchedReading, wal: WindowWal): Promise<string | undefined> {
-  const { tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs } = reading;
-  const { path: uri = '', bytes } = wal;
-  const question = { uri, bytes, tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs, limit: PAGE_ROWS };
+  const { tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs, withIds, counted, only } = reading;
+  const wanted = { tables, sinceMs, markersUntilMs, futureFromMs, sums, closedAtMs, withIds, counted, only };
+  const question = { ...wanted, uri: wal.path ?? '', bytes: wal.bytes, limit: PAGE_ROWS };
   let reader = await chooseReader(reading.cluster, wal);
   for (let fromEntry = 0; ;) {
     const asked = { ...question, fromEntry };

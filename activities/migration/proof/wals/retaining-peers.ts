@@ -8,6 +8,8 @@ import { removePeer } from '../../../replication/remove-peer.ts';
 import type { NoteValues } from '../../../run-record/note-values.ts';
 import type { RunRecord } from '../../../run-record/run-record.ts';
 import { openSide, type StepWorld } from '../../../step/define-step.ts';
+import { keepLastIds, toWindowIdsName } from '../sequence-ids/last-ids.ts';
+import { toArrivalsStartName } from '../arrivals/arrivals-start.ts';
 
 /**
  * One cluster of a run, with its retaining peers. A retaining peer ships nothing. It keeps every WAL since the last
@@ -74,8 +76,9 @@ export async function releaseRetainingPeers(
   const released = retainingPeers.filter(({ number }) => !keep.includes(number));
   for (const { id, number } of released) {
     await removePeer({ cluster, world }, id);
-    // Remove the list of the peer's first WALs, since a standing replication opens a new window every hour for years.
-    await cluster.files.remove(record.keptPath(toKeptName(number)));
+    // Remove what was stored for the peer, since a standing replication opens a new window every hour for years.
+    for (const name of [toKeptName(number), toWindowIdsName(number), toArrivalsStartName(number)])
+      await cluster.files.remove(record.keptPath(name));
     await record.removeNote('wal-holder', id);
   }
   return released.length > 0;
@@ -98,6 +101,7 @@ export async function openWindowOn(side: WindowSide, { run, window, world }: Ope
   const { held, next } = window;
   const id = mintRetainingPeerId(run.runId, next);
   if (!side.retainingPeers.some(({ number }) => number === next)) {
+    if (held !== undefined) await keepLastIds(side, { run, name: toWindowIdsName(next), world });
     await closeWindow(side, { held, world });
     // Release the peers that an unfinished renewal has left. The peer `held` keeps all of their WALs too.
     await releaseRetainingPeers(side, { keep: held === undefined ? [] : [held], world });

@@ -12,6 +12,13 @@ import { inParallel } from '../../../in-parallel.ts';
 import type { CompareInsideFenceInput } from '../../../../workflows/contract/migration/compare.ts';
 import { startFencedProof } from '../../../migration/proof/round.ts';
 import { withBatching } from '../../../step/batching.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
+import {
+  exportLocalWrites,
+  listWatched,
+  requireWritesAccepted,
+  type TargetSearch,
+} from '../../../migration/target-writes/find-target-writes.ts';
 
 /** With at most this many small tables, each is divided into ranges, to keep the agents' threads busy. */
 const MAX_DIVIDED_TABLES = 2;
@@ -36,7 +43,7 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
     world.deps.cluster(input.run.source),
     world.deps.cluster(input.run.target),
   ]);
-  const { tables, loadedUntilMs } = input;
+  const { run, tables, loadedUntilMs, targetWrites: known } = input;
   const names = tables.map(({ table: { table } }) => table);
   const memory = openFenceMemory(input, world.ctx);
   const [clocks] = await Promise.all([
@@ -46,14 +53,24 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   // The start time of the first attempt is kept, so that the checks for bulk loads also cover what that attempt
   // compared.
   const startMs = memory.keepStart(clocks.oldestMs);
+  const lookbackMs = startMs - BULK_LOAD_LOOKBACK_MS;
   // Searching the older WALs for bulk loads is slow, so it runs in parallel with the compare. The second search, after
   // the compare, then reads only the WALs since `startMs`.
   const [verdicts] = await Promise.all([
     compareTables(input, { ...world, memory, clocks }),
-    requireNoBulkLoads(source, { tables: names, sinceMs: startMs - BULK_LOAD_LOOKBACK_MS, loadedUntilMs }),
+    requireNoBulkLoads(source, { tables: names, sinceMs: lookbackMs, loadedUntilMs }),
+    known && exportLastWrites({ run, tables: listWatched(names, known), walsSinceMs: lookbackMs }, world),
   ]);
-  await requireNoBulkLoads(source, { tables: names, sinceMs: startMs, loadedUntilMs });
+  await Promise.all([
+    requireNoBulkLoads(source, { tables: names, sinceMs: startMs, loadedUntilMs }),
+    known && requireWritesAccepted({ run, tables: listWatched(names, known), known }, world),
+  ]);
   return verdicts;
+}
+
+/** Replication has ended, so it can overwrite no later write on the target. */
+async function exportLastWrites(search: Omit<TargetSearch, 'plan'>, world: StepWorld): Promise<void> {
+  await exportLocalWrites({ ...search, plan: await readPlan(search.run, world.deps) }, world);
 }
 
 interface FenceWorld extends StepWorld {

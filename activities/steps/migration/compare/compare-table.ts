@@ -20,6 +20,8 @@ import { compareDisabled } from '../../../migration/proof/rows/compare-disabled.
 import { compareByFiles } from '../../../migration/proof/files/compare-by-files.ts';
 import { cleanUpAfterLastAttempt } from '../../../migration/proof/files/files-leftovers.ts';
 import { startProof } from '../../../migration/proof/round.ts';
+import { openLedgers } from '../../../migration/proof/sequence-ids/last-ids.ts';
+import { findSkipsWal } from '../../../migration/proof/sequence-ids/skips-wal.ts';
 
 /**
  * Compares what a reader can see: every visible cell and version with its timestamp. While clients write, a row counts
@@ -59,6 +61,7 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   if (table.disabled) return { ...(await compareDisabled(input, world)), proof };
   const source = await openSide(run, world);
   const measureWrites = await startCountingWrites(source.cluster, [table.table], world.ctx);
+  const ids = await openLedgers({ run, table: table.table, proof }, world);
   const keepFiles = await listBeforeCompare({ run, table: table.table, proof }, world);
   // Scan for rows with future timestamps, and store the result in the run record. A retry may reuse the compare jobs of
   // the first attempt, and must then use the scan that was made before those jobs started.
@@ -74,7 +77,10 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
   const sinceMs = verdict.provenUntilMs;
   await keepFiles(sinceMs);
   const { writes: comparedWrites, perSecond } = await measureWrites();
-  await keepProofStart(source, { table: table.table, proof, sinceMs }, { carried, comparedWrites, ...future });
+  const hasDiffered = verdict.differentRows + (verdict.repairedRows ?? 0) > 0;
+  const skipsWal = (await findSkipsWal(source, table.table, hasDiffered)) || undefined;
+  const start = { carried, comparedWrites, ...future, ids, skipsWal };
+  await keepProofStart(source, { table: table.table, proof, sinceMs }, start);
   const writesPerSecond = perSecond[table.table];
   // If a table still differs after a repair, delete markers on the target hide the repaired cells, and the table must
   // be copied again. On a way back, `retryTable` copies a table only if `needsCopy` is set.
@@ -84,6 +90,7 @@ async function compareOneTable(asked: CompareTableInput, world: StepWorld): Prom
     ...verdict,
     ...byFiles,
     ...(hasRepairFailed && { needsCopy: true }),
+    ...(skipsWal && { skipsWal }),
     proof,
     ...(writesPerSecond !== undefined && { writesPerSecond }),
   };

@@ -30,6 +30,7 @@ import { noteFirstFence, wasFenced } from '../../../migration/fencing/first-fenc
 import { beginWritePause } from '../../../migration/fencing/write-pauses.ts';
 import { getCallsAtOnce, withBatching } from '../../../step/batching.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
+import { keepFencedIds } from '../../../migration/fencing/late-unlogged.ts';
 
 /**
  * Fences the source's tables. Writes may be refused from this step's first call until the target opens or the fence is
@@ -58,7 +59,7 @@ async function fenceAll(input: FenceTablesInput, world: StepWorld): Promise<Fenc
   }
   const firstMs = await noteFirstFence(record, { epoch: input.epoch, nowMs: () => world.ctx.nowMs() });
   const done = await (input.fence === 'command'
-    ? fenceApplication(input, cluster, world)
+    ? fenceApplication(input, { cluster, record }, world)
     : fenceInHBase({ input, cluster, record, world }));
   const time = { tables: namesOf(input), durationMs: world.ctx.nowMs() - firstMs };
   // Check the mark again: the guard may have set it meanwhile, and lifted the fence that was just proven.
@@ -114,7 +115,8 @@ async function fenceInHBase({ input, cluster, record, world }: HBaseFence) {
   };
 }
 
-async function fenceApplication(input: FenceTablesInput, cluster: HBaseCluster, world: StepWorld) {
+async function fenceApplication(input: FenceTablesInput, source: RunSide, world: StepWorld) {
+  const { cluster } = source;
   // A worker of 0.6.0 may still run the flow of 0.2.0 on this task queue. Only that flow sets no time limit, and it never
   // calls `proveQuiet`, so it would cut over while the application still writes.
   if (input.mostMs === undefined)
@@ -125,7 +127,11 @@ async function fenceApplication(input: FenceTablesInput, cluster: HBaseCluster, 
     inParallel({ items: tables, limit: TABLES_AT_ONCE }, (table) => cluster.listRegions(table)),
   ]);
   await callFenceCommand(input, 'fence', world);
-  return { changed: true, regions: regions.flat().length, quietSinceMs: await readQuietStartMs(cluster, markerTable) };
+  const [quietSinceMs] = await Promise.all([
+    readQuietStartMs(cluster, markerTable),
+    keepFencedIds(source, { epoch: input.epoch, tables }, world),
+  ]);
+  return { changed: true, regions: regions.flat().length, quietSinceMs };
 }
 
 function namesOf({ tables }: FenceInput): TableName[] {

@@ -1,4 +1,5 @@
 import { OWN_PREFIX, type PeerId, type TableName } from '../../../../workflows/contract/names.ts';
+import { findLateUnlogged } from '../../../migration/fencing/late-unlogged.ts';
 import { receiveLateWrites } from '../../../migration/fencing/late-writes.ts';
 import { defineActivity, type StepInput, openSide } from '../../../step/define-step.ts';
 import type { StepDeps } from '../../../step/deps.ts';
@@ -29,6 +30,8 @@ export const proveDrained = defineActivity({
     const peerIds = await leaveOutIdle(input, deps);
     const proof = await drain({ ctx, source, target, markerTable, peerIds, sentinel, timeLimitMs });
     if (input.lateLoadsInto !== undefined) await noteDrained(input, deps);
+    const lateWrites = input.lateLoadsInto === undefined ? [] : await findLateUnlogged(run, world);
+    if (lateWrites.length > 0) proof.lateWrites = lateWrites;
     const copying = await findOpenWorkflows(input.copies ?? [], world);
     return { ...proof, ...(await findLateLoads(input, world)), ...(copying.length > 0 ? { copying } : {}) };
   },

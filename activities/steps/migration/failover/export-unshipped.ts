@@ -1,22 +1,18 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { UnshippedWrites } from '../../../../workflows/contract/migration/failover.ts';
 import type { FamilyName, PeerId, TableName } from '../../../../workflows/contract/names.ts';
-import { toPrintedKey } from '../../../../workflows/contract/printed-key.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
 import { HELD_UP_MS } from '../../../facts/read-clocks.ts';
-import type { HBaseCluster, StoredCell, TableDescription } from '../../../hbase/cluster.ts';
-import { WHOLE_FAMILY } from '../../../hbase/row-verbs.ts';
+import type { TableDescription } from '../../../hbase/cluster.ts';
+import { exportRows, type RowExport } from '../../../migration/failover/export-rows.ts';
 import { readFailover } from '../../../migration/failover/failover-record.ts';
-import { toUnshippedFolder, toUnshippedPrefix } from '../../../migration/failover/unshipped-files.ts';
+import { toUnshippedFolder } from '../../../migration/failover/unshipped-files.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { readTouched } from '../../../migration/proof/wals/read-touched.ts';
 import { openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { listUnshippedWals, selectWalsFrom } from '../../../migration/proof/wals/window-wals.ts';
 import { readNotedPeers } from '../../../replication/retired-peers.ts';
-import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
-
-const ROWS_AT_ONCE = 1_000;
 
 /**
  * Exports the writes that never reached the target. Every row with such a write appears in the source's WALs after the
@@ -58,7 +54,7 @@ async function exportAll(run: RunRef, source: RunSide, world: StepWorld): Promis
     else if (!found.enabled && rows.size > 0) throw toDisabled(run, table);
     else {
       const leftOut = await listLeftOut(pair, found, families?.[table]);
-      tables.push({ table, rows: await exportTable({ ...pair, leftOut }, table, [...rows].toSorted()) });
+      tables.push({ table, rows: await exportRows({ ...pair, leftOut }, table, [...rows].toSorted()) });
     }
   }
   return { folder, suffix, tables, ...(gaps.length > 0 && { gaps }) };
@@ -66,7 +62,7 @@ async function exportAll(run: RunRef, source: RunSide, world: StepWorld): Promis
 
 /** The families of either cluster that the run does not replicate. Their writes were never meant to arrive. */
 async function listLeftOut(
-  { target }: Pick<Pair, 'target'>,
+  { target }: Pick<RowExport, 'target'>,
   found: TableDescription,
   wanted: readonly FamilyName[] | undefined,
 ): Promise<FamilyName[]> {
@@ -135,64 +131,4 @@ async function listKeepers(
     peerIds: [...peers, ...retainingPeers].map(({ id }) => id).filter(isListed),
     removed: [...peers, ...lostHolders].map(({ id }) => id).filter((id) => !isListed(id)),
   };
-}
-
-interface Pair {
-  source: HBaseCluster;
-  target: HBaseCluster;
-  ctx: StepContext;
-  folder: string;
-  suffix: string;
-  leftOut: readonly FamilyName[];
-}
-
-/** @returns the number of rows that differ. */
-async function exportTable(pair: Pair, table: TableName, rows: string[]): Promise<number> {
-  const { source, ctx, folder, suffix } = pair;
-  let [exported, files] = [0, 0];
-  for (let done = 0; done < rows.length; done += ROWS_AT_ONCE) {
-    const batch = rows.slice(done, done + ROWS_AT_ONCE);
-    for (let left = await findDifferent(pair, table, batch); left.length > 0;) {
-      const { lines, read } = await readLines(pair, table, left);
-      const path = `${folder}/${toUnshippedPrefix(table)}${files}${suffix}`;
-      if (lines.length > 0) await source.files.create(path, lines.join(''), { isPrivate: true });
-      files += 1;
-      exported += lines.length;
-      left = left.slice(read);
-    }
-    ctx.progress({ phase: 'exporting rows', table, done: done + batch.length, total: rows.length, unit: 'rows' });
-  }
-  return exported;
-}
-
-/** Compares digests first: most of the rows have arrived, and their cells need not leave the clusters. */
-async function findDifferent({ source, target, leftOut }: Pair, table: TableName, rows: string[]): Promise<string[]> {
-  const ignoreBeforeMs = Object.fromEntries(leftOut.map((family) => [family, WHOLE_FAMILY]));
-  const question = { table, rows, withTags: true, ignoreBeforeMs } as const;
-  const digest = async (cluster: HBaseCluster): Promise<Map<string, string>> =>
-    new Map((await cluster.digestRows(question)).map((one) => [one.row, one.digest]));
-  const [here, there] = await Promise.all([digest(source), digest(target)]);
-  return rows.filter((row) => here.get(row) !== there.get(row));
-}
-
-/**
- * Returns the lines for the first rows, as many as fit into one reply. `read` is the number of rows that were covered.
- */
-async function readLines(
-  { source, target, leftOut }: Pair,
-  table: TableName,
-  rows: string[],
-): Promise<{ lines: string[]; read: number }> {
-  const readCells = async (cluster: HBaseCluster): Promise<StoredCell[][]> =>
-    (await cluster.readVersionsOfRows(table, rows)).map((cells) =>
-      cells.filter(({ family }) => !leftOut.includes(family)),
-    );
-  const [here, there] = await Promise.all([readCells(source), readCells(target)]);
-  const read = Math.min(here.length, there.length);
-  const lines = rows.slice(0, read).flatMap((row, at) => {
-    const isEqual = JSON.stringify(here[at]) === JSON.stringify(there[at]);
-    const line = { table, row, key: toPrintedKey(row), source: here[at], target: there[at] };
-    return isEqual ? [] : [`${JSON.stringify(line)}\n`];
-  });
-  return { lines, read };
 }

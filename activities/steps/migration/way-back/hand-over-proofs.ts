@@ -5,9 +5,11 @@ import { findReplaced, keepLineage } from '../../../migration/proof/outside-wals
 import { readFencedWals } from '../../../migration/proof/wals/fenced-wals.ts';
 import { findFutureRows } from '../../../migration/proof/rows/future-rows.ts';
 import { keepProofStart } from '../../../migration/proof/checkpoint/checkpoint.ts';
-import { HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
+import { FIRST_IDS, HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
+import { openLedger } from '../../../migration/proof/sequence-ids/id-ledger.ts';
+import { readKeptIds } from '../../../migration/proof/sequence-ids/last-ids.ts';
 
 /**
  * Lets the way back start from the cutover's proofs: the tables were equal when the cutover committed, so a rollback
@@ -28,6 +30,7 @@ export const handOverProofs = defineActivity({
     const wayBack = toMigrationRef(plan);
     const [source, target] = await Promise.all([openSide(wayBack, world), openSide(wayBack, world, 'target')]);
     const sinceMs = Number((await source.record.readKept(HELD_SINCE))?.value ?? 0);
+    const firstIds = await readKeptIds(source, FIRST_IDS);
     const fenced = await readFencedWals((await openSide(run, world, 'target')).record, epoch);
     // The cutover's proofs stay valid only if the old table cannot have changed, which needs a fence that HBase itself
     // enforces. They are not reused with the fence `disable` either, since a disabled table's store files cannot be
@@ -39,7 +42,8 @@ export const handOverProofs = defineActivity({
         await keepFilesNow({ ...target, table }, sinceMs, { wasFenced: true });
         const future = await findFutureRows({ run: wayBack, plan, table }, world);
         const provenWals = fenced?.tables.includes(table) ? fenced.provenWals : undefined;
-        await keepProofStart(source, { table, proof, sinceMs }, { carried: [], provenWals, ...future });
+        const ids = { source: firstIds[table] && openLedger(firstIds[table]) };
+        await keepProofStart(source, { table, proof, sinceMs }, { carried: [], provenWals, ...future, ids });
       }
       return [table, await keepLineage({ run: wayBack, table }, world, proof)] as const;
     });

@@ -3,8 +3,9 @@ import { keepFilesNow } from '../../../migration/proof/outside-wals/changed-file
 import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { mintRetainingPeerId, openWindowOn, openWindowSide } from '../../../migration/proof/wals/retaining-peers.ts';
 import { keepUnloggedBaseline } from '../../../migration/run-watch/watch-writes.ts';
-import { HELD_SINCE } from '../../../migration/way-back/cutover-proof.ts';
+import { FIRST_IDS, HELD_SINCE } from '../../../migration/way-back/cutover-proof.ts';
 import { defineActivity } from '../../../step/define-step.ts';
+import { keepLastIds } from '../../../migration/proof/sequence-ids/last-ids.ts';
 
 /**
  * Adds a disabled peer (a holder) on the cluster that the clients have moved to. It keeps the WALs for a rollback's
@@ -24,6 +25,7 @@ export const watchWayBack = defineActivity({
     const heldFromMs = Math.max(...(await openWindowOn(side, { run, window: { next: 1 }, world })));
     const sinceMs = await side.record.keepFirst(HELD_SINCE, async () => heldFromMs);
     await keepUnloggedBaseline(side, world.ctx);
+    await keepLastIds(side, { run, name: FIRST_IDS, world });
     const { tables } = await readPlan(run, world.deps);
     await inParallel({ items: tables, limit: 4 }, ({ table }) => keepFilesNow({ ...side, table }, sinceMs));
     return { changed: true };

@@ -10,6 +10,7 @@ import { plural, toIso } from '../../../contract/quantities.ts';
 import { runSideBySide } from '../../bounded.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith, isStopped, toCause } from '../../workflow-failure.ts';
+import { listTargetWrites } from '../monitor/target-writes.ts';
 import { getPeerIds } from '../peers/peers.ts';
 import { getLiveWave, getWave, type Run } from '../run.ts';
 import { watchBlockers } from '../status/readiness.ts';
@@ -126,7 +127,11 @@ async function waitForClocks(run: Run, withinMs: number): Promise<void> {
 
 /** Compares the tables while writes are fenced. A table for which no result comes back counts as different (I3). */
 async function compareFenced(run: Run, withinMs: number): Promise<void> {
-  const input = { ...toCompareInput(run), hasWayBack: wantsWayBack(run) };
+  const input = {
+    ...toCompareInput(run),
+    hasWayBack: wantsWayBack(run),
+    targetWrites: listTargetWrites(run.tracker.status),
+  };
   const summary = `compare ${plural(input.tables.length, 'table')} inside the fence`;
   const verdicts = await step('compareInsideFence', input, { summary, withinMs });
   for (const verdict of verdicts) recordVerdict(run.tracker, verdict);

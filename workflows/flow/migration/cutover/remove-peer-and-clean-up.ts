@@ -13,6 +13,7 @@ import { isRenamed } from '../../../contract/migration/plan.ts';
 import { finishRenames } from '../../finish-renames.ts';
 import { closeMovedTables } from './close-moved-tables.ts';
 import { listLostRegions } from './lost-regions.ts';
+import { reportLateWrites } from './report-late-writes.ts';
 
 /** After this time the status shows the drain as blocked, and `resume` repeats it. */
 const FINAL_DRAIN_LIMIT_MS = 15 * 60_000;
@@ -78,6 +79,7 @@ async function drainAgain(run: Run): Promise<void> {
     },
     { summary: DRAINING, kind: 'change' },
   );
+  reportLateWrites(run, proof.lateWrites ?? []);
   await endForgottenCopies(run, proof.copying ?? []);
   if (closesMovedTables()) return;
   const late = toLateResidues(ref, proof);

@@ -15,6 +15,7 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   approval: { code: 'approval', level: 'warn' },
   'no-twin': { code: 'blocked', level: 'warn' },
   'plan-outdated': { code: 'blocked', level: 'warn' },
+  'target-writes': { code: 'blocked', level: 'error' },
   'watch-blind': { code: 'watch-blind', level: 'error' },
   watch: { code: 'watch-blind', level: 'error' },
   'redirect-blind': { code: 'watch-blind', level: 'error' },

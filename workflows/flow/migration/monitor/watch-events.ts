@@ -10,6 +10,7 @@ import { getAdvice } from './open-events.ts';
 import { explainLag } from './lag-blocker.ts';
 import { showMissingTwins } from './other-peers.ts';
 import { showOutdatedPlan } from './outdated-plan.ts';
+import { showTargetWrites, takeTargetWrites } from './target-writes.ts';
 
 /**
  * HBase keeps shipped WALs for ten minutes by default. If the watch could not check for longer than this limit, a bulk
@@ -23,17 +24,26 @@ export function applyWatchAnswer(run: Run, answer: WatchEvent): void {
   watched.unlogged = answer.unlogged ?? watched.unlogged;
   if (answer.heldWals) run.tracker.update({ heldWals: answer.heldWals });
   if (answer.locality) run.tracker.update({ locality: answer.locality });
-  for (const { key, kind, table, message, fix, gone } of answer.events ?? [answer]) {
+  for (const { key, kind, table, message, fix, gone, targetWrites } of answer.events ?? [answer]) {
     const known = watched.seen.find((seen) => seen.key === key);
     if (gone === true && known) {
       watched.seen = watched.seen.filter((seen) => seen !== known);
       resolveProblem(run, known);
     } else if (gone !== true && !known) {
-      const problem = { key, kind, table, message, ...(fix !== undefined && { fix }), atMs: Date.now() };
+      const problem = {
+        key,
+        kind,
+        table,
+        message,
+        ...(fix !== undefined && { fix }),
+        ...(targetWrites && { targetWrites }),
+        atMs: Date.now(),
+      };
       watched.seen = [...watched.seen, problem];
       raiseProblem(run, problem);
     }
   }
+  showTargetWrites(run);
   explainLag(run);
   run.tracker.recordMilestone('watch');
 }
@@ -52,7 +62,7 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
     case 'unlogged-writes':
       if (!plan.request.acceptWarnings.includes('writes.unlogged')) return outdateAllProofs(run, message);
       return tracker.notice(
-        `${message} "acceptWarnings" says that they are for other tables, so nothing is compared for them.`,
+        `${message} "acceptWarnings" says that they are for other tables, so no table is compared whole for them.`,
       );
     case 'metrics-unreadable':
       return outdateAllProofs(run, message);
@@ -60,6 +70,8 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
       return compareWholeSoon(run, problem);
     case 'bulk-load':
       return tracker.block({ code: kind, table, message, fix: getAdvice(run, kind) });
+    case 'target-writes':
+      return takeTargetWrites(run, problem);
     case 'table-dropped':
     case 'hfile-refs':
     case 'schema-changed':

@@ -13,6 +13,7 @@ import type { Run } from '../run.ts';
 import { waitForNextRound } from '../wait-for-next-round.ts';
 import { isCutoverNear } from './other-peers.ts';
 import { carryChanges, hasAcceptedDifferences, waitsForPlanFacts } from './outdated-plan.ts';
+import { listTargetWrites } from './target-writes.ts';
 import { applyWatchAnswer } from './watch-events.ts';
 
 /** The blocker code for a watch that has stopped. */
@@ -49,8 +50,9 @@ export async function restartWatch(
   const { watched } = run.state;
   await run.background.stop('watch');
   // Keep the bulk loads among the known events. They stay in the WALs, so the watch would report them again, although
-  // the new copy has their files.
-  watched.seen = watched.seen.filter(({ table, kind }) => !table || table !== copiedAgain || kind === 'bulk-load');
+  // the new copy has their files. Keep the writes on the target too, which a new copy does not bring back.
+  const kept = ['bulk-load', 'target-writes'];
+  watched.seen = watched.seen.filter(({ table, kind }) => !table || table !== copiedAgain || kept.includes(kind));
   startWatch(run);
 }
 
@@ -189,6 +191,7 @@ function runWatchStep(run: Run, { once }: { once?: true } = {}): Promise<WatchEv
     links: listLinks(run.plan),
     loadedUntilMs,
     unloggedFrom: watched.unloggedFrom,
+    targetWrites: listTargetWrites(run.tracker.status),
     tunedDiskLimitPercent: run.requests.copyLimits.diskLimitPercent,
     ...(run.tracker.status.requested && { isMoving: true as const }),
     ...(isCutoverNear(run) && { gate: { acceptWarnings: run.plan.request.acceptWarnings, rechecksPlan } }),

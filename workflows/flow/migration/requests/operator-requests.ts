@@ -14,6 +14,7 @@ import type { PendingMoves } from '../../../contract/migration/moves.ts';
 import { NO_TWIN, PLAN_OUTDATED } from '../../../contract/migration/run-watch.ts';
 import type { PendingRequests } from '../../../contract/migration/run-state.ts';
 import type { MoveKind } from '../../../contract/migration/status.ts';
+import { TARGET_WRITES } from '../../../contract/migration/target-writes.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { listNewTables, stuckTables } from '../status/readiness.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
@@ -34,12 +35,13 @@ export const RESUMABLE = [
   'quiet-hours',
   NO_TWIN,
   PLAN_OUTDATED,
+  TARGET_WRITES,
 ];
 /**
  * Lifting these blockers is a deliberate decision, so `resume` must name their code. A `resume` that was meant for
  * another blocker must not lift them.
  */
-const BY_NAME_ONLY = new Set(['rejected', 'quiet-hours', NO_TWIN, PLAN_OUTDATED]);
+const BY_NAME_ONLY = new Set(['rejected', 'quiet-hours', NO_TWIN, PLAN_OUTDATED, TARGET_WRITES]);
 
 interface Settings {
   /** Called when the approval changes. The approval is not stored in the status, but it affects what is shown. */
@@ -169,8 +171,17 @@ export class OperatorRequests {
     if (gap) this.tracker.notice(`${resume.by ?? 'someone'} accepted this gap: ${gap.message}`);
     const changes = lifted.find(({ code }) => code === PLAN_OUTDATED);
     if (changes) this.tracker.notice(`${resume.by ?? 'someone'} accepted these changes. ${changes.message}`);
+    for (const blocker of lifted) if (blocker.code === TARGET_WRITES) this.#acceptWrites(resume, blocker);
     const left = this.#listResumable();
     return `lifted ${describe(lifted)}${left.length === 0 ? '' : `; still waiting: ${describe(left)}`}`;
+  }
+
+  #acceptWrites({ by = 'someone' }: Resume, { table = '', message }: Blocker): void {
+    const writes = this.tracker.getTable(table)?.targetWrites;
+    if (writes === undefined) return;
+    const forGood = writes.coprocessor !== undefined && ({ isAcceptedForGood: true } as const);
+    this.tracker.setTable(table, { targetWrites: { ...writes, acceptedCells: writes.cells, ...forGood } });
+    this.tracker.notice(`${by} accepted these writes${forGood ? ', and all later ones' : ''}. ${message}`);
   }
 
   leaveOut(by: string, tables: readonly string[]): void {

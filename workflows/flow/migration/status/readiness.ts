@@ -13,6 +13,7 @@ const WATCH_BLOCKERS = [
   'no-twin',
   'plan-outdated',
   'hfile-refs',
+  'target-writes',
   'watch',
   'watch-blind',
 ];

@@ -19,8 +19,10 @@ export function recordVerdict(tracker: MigrationStatusTracker, verdict: Verifica
     const only = onlyOnTarget === undefined ? '' : `, of which ${onlyOnTarget} ${exist} only on ${target}`;
     const loss =
       onlyOnTarget === undefined ? `overwrite what ${target} has` : `delete the rows that only ${target} has`;
-    const fix = `retryTable with "repair" makes the rows equal, and retryTable copies the table again. Both ${loss}, after a snapshot; or cutOverWithout`;
-    block(tracker, [table], { message: `${describeDifferentRows(differentRows)}${only}${why}`, fix });
+    const cause = verdict.skipsWal ? '; a client writes to it without WAL, and replication does not carry that' : '';
+    const first = verdict.skipsWal ? 'stop that client, or make it use the WAL. Then ' : '';
+    const fix = `${first}retryTable with "repair" makes the rows equal, and retryTable copies the table again. Both ${loss}, after a snapshot; or cutOverWithout`;
+    block(tracker, [table], { message: `${describeDifferentRows(differentRows)}${only}${cause}${why}`, fix });
     return;
   }
   // A `window` compare reads only recently written rows, so it can extend a proof but not create one.

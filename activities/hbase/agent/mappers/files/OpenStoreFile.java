@@ -22,6 +22,7 @@ import org.apache.hadoop.hbase.io.hfile.CacheConfig;
 import org.apache.hadoop.hbase.io.hfile.HFile;
 import org.apache.hadoop.hbase.io.hfile.HFileScanner;
 import org.apache.hadoop.hbase.util.Bytes;
+import org.apache.hadoop.hbase.util.VersionInfo;
 
 import temporalhbase.FileDigests;
 
@@ -30,6 +31,7 @@ import temporalhbase.FileDigests;
  * for an empty store (H95). The jar is compiled against HBase 1.7, so the calls that only HBase 2 has go by reflection.
  */
 final class OpenStoreFile implements Closeable {
+  private static final boolean IS_LINE_ONE = VersionInfo.getVersion().startsWith("1.");
   private static final MethodHandle GET_CELL = findGetCell();
 
   final FileStatus status;
@@ -41,9 +43,18 @@ final class OpenStoreFile implements Closeable {
     HFileLink link = FileDigests.toLink(archivePath, conf);
     this.conf = conf;
     status = link.getFileStatus(files);
+    reader = open(follow(link, files));
+  }
+
+  private HFile.Reader open(FileSystem files) throws IOException {
+    if (IS_LINE_ONE) {
+      Configuration uncached = new Configuration(conf);
+      uncached.setFloat("hfile.block.cache.size", 0);
+      return HFile.createReader(files, status.getPath(), new CacheConfig(uncached), conf);
+    }
     Class<?>[] types = {FileSystem.class, Path.class, CacheConfig.class, boolean.class, Configuration.class};
-    Object[] arguments = {follow(link, files), status.getPath(), getDisabledCache(), true, conf};
-    reader = (HFile.Reader) call(find(HFile.class, "createReader", types), null, arguments);
+    Object[] arguments = {files, status.getPath(), getDisabledCache(), true, conf};
+    return (HFile.Reader) call(find(HFile.class, "createReader", types), null, arguments);
   }
 
   long countCells() {
@@ -142,9 +153,10 @@ final class OpenStoreFile implements Closeable {
 
   private static MethodHandle findGetCell() {
     try {
-      return MethodHandles.publicLookup().findVirtual(HFileScanner.class, "getCell", MethodType.methodType(Cell.class));
+      String getter = IS_LINE_ONE ? "getKeyValue" : "getCell";
+      return MethodHandles.publicLookup().findVirtual(HFileScanner.class, getter, MethodType.methodType(Cell.class));
     } catch (ReflectiveOperationException error) {
-      throw new IllegalStateException("Store files are read only with the classes of HBase 2", error);
+      throw new IllegalStateException(error);
     }
   }
 }

@@ -23,6 +23,8 @@ public final class CellSums {
   private final byte[][] leftOut;
   /** If it is not null, only the cells of these seconds count, and each row has a sum. Otherwise each second has one. */
   private Set<Long> seconds;
+  /** If it is not null, each cell has a sum in place of each row. */
+  private CellDigest cellKeys;
   private Map<Object, Sum> sums = new HashMap<>();
 
   private static final class Sum {
@@ -50,6 +52,11 @@ public final class CellSums {
     for (String second : wanted.split(",")) seconds.add(Long.parseLong(second));
   }
 
+  /** Call it after {@link #sumByRow}. */
+  public void sumByCell() throws IOException {
+    cellKeys = new CellDigest(false);
+  }
+
   boolean isWanted(Cell cell) {
     for (byte[] family : leftOut) if (CellUtil.matchingFamily(cell, family)) return false;
     return seconds == null || seconds.contains(toSecond(cell));
@@ -60,7 +67,7 @@ public final class CellSums {
     digest.addBytes(salt);
     digest.add(cell);
     byte[] sha = digest.take();
-    Object key = seconds == null ? (Object) toSecond(cell) : ByteBuffer.wrap(CellUtil.cloneRow(cell));
+    Object key = seconds == null ? (Object) toSecond(cell) : cellKeys != null ? toKey(cell, cellKeys) : ByteBuffer.wrap(CellUtil.cloneRow(cell));
     sums.computeIfAbsent(key, unused -> new Sum()).add(sha);
     return Bytes.toLong(sha, 16);
   }
@@ -69,11 +76,11 @@ public final class CellSums {
     return sums.size();
   }
 
-  /** A JSON array of [second or row, cells, sum]. The next sums begin at zero. */
+  /** A JSON array of [second or row or cell, cells, sum]. The next sums begin at zero. */
   String take() {
     StringJoiner told = new StringJoiner(",", "[", "]");
     for (Map.Entry<Object, Sum> each : sums.entrySet()) {
-      Object key = seconds == null ? each.getKey() : Bytes.toHex(((ByteBuffer) each.getKey()).array());
+      Object key = each.getKey() instanceof ByteBuffer ? Bytes.toHex(((ByteBuffer) each.getKey()).array()) : each.getKey();
       Sum sum = each.getValue();
       String hex = Bytes.toHex(Bytes.add(Bytes.toBytes(sum.high), Bytes.toBytes(sum.low)));
       told.add("[\"" + key + "\"," + sum.cells + ",\"" + hex + "\"]");
@@ -82,7 +89,13 @@ public final class CellSums {
     return told.toString();
   }
 
-  private static long toSecond(Cell cell) {
+  /** Names a cell on either cluster. */
+  static String toKey(Cell cell, CellDigest digest) {
+    digest.add(cell);
+    return Bytes.toHex(digest.take(), 0, 12);
+  }
+
+  static long toSecond(Cell cell) {
     return cell.getTimestamp() / 1000;
   }
 }

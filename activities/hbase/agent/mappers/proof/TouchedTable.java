@@ -30,6 +30,8 @@ final class TouchedTable {
   /** Encoded names of regions, quoted, that opened without a file. No WAL has the rows that they may have had (HB130). */
   private final Set<String> emptyRegions = new HashSet<>();
   private final FileEvents fileEvents = new FileEvents();
+  final SequenceIds sequenceIds = new SequenceIds();
+  final CellsBySecond replicated = new CellsBySecond();
   /** Null if the table is not summed. */
   private final CellSums sums;
 
@@ -38,7 +40,12 @@ final class TouchedTable {
   }
 
   int size() {
-    return rows.size() + futureRows.size() + expiringRows.size() + fileEvents.size() + (sums == null ? 0 : sums.size());
+    return rows.size() + futureRows.size() + expiringRows.size() + fileEvents.size() + sequenceIds.size() + replicated.size()
+        + (sums == null ? 0 : sums.size());
+  }
+
+  boolean isEmpty() {
+    return size() == 0 && sequenceIds.isEmpty();
   }
 
   void addRow(Cell cell) {
@@ -73,6 +80,8 @@ final class TouchedTable {
     expiringRows.forEach((row, times) -> expiring.add("[\"" + Bytes.toHex(row.array()) + "\"," + times.getMin() + "," + times.getMax() + "]"));
     return "{\"table\":" + Json.quote(table) + ",\"loadedRegions\":" + loadedRegions + ",\"fileEvents\":" + fileEvents
         + ",\"emptyRegions\":" + emptyRegions + ",\"rows\":" + keys + future + expiring
+        + (replicated.size() == 0 ? "" : ",\"replicated\":" + replicated)
+        + (sequenceIds.isEmpty() ? "" : ",\"ids\":" + sequenceIds)
         + (sums == null ? "" : ",\"sums\":" + sums.take()) + "}";
   }
 }

@@ -39,6 +39,9 @@ public final class WalRows implements Closeable {
   private CellOrder cellOrder;
   private long sampleOneIn;
   private boolean listsAllRows;
+  private boolean tellsIds;
+  private ReplicatedCells counted;
+  private ReplicatedCells only;
   private boolean hasMore;
 
   private static final class Summed {
@@ -72,6 +75,21 @@ public final class WalRows implements Closeable {
   /** Names the rows whose timestamps are more than so far ahead of the time of their write, and those with a cell that expires soon. */
   public void nameFutureRows(long aheadMs) {
     futureFromMs = aheadMs;
+  }
+
+  /** Tells the sequence IDs of all entries of the tables, whenever they were written. */
+  public void tellIds() {
+    tellsIds = true;
+  }
+
+  /** Counts these cells by the second of their timestamps, whenever they were written. */
+  public void count(ReplicatedCells cells) {
+    counted = cells;
+  }
+
+  /** Leaves out all other entries. */
+  public void readOnly(ReplicatedCells cells) {
+    only = cells;
   }
 
   /** Every row that was written between these two times is listed too. */
@@ -123,15 +141,18 @@ public final class WalRows implements Closeable {
       WalEntries entry = reading.entry();
       if (entry.writtenMs > markersUntilMs) break;
       TouchedTable touched = page.get(entry.table);
-      if (touched == null) continue;
+      if (touched == null || only != null && !only.hasEntry(entry)) continue;
       int before = touched.size();
+      if (tellsIds) touched.sequenceIds.add(entry);
+      if (counted != null && counted.hasEntry(entry))
+        for (Cell cell : entry.cells) if (counted.hasFamily(entry.table, cell)) touched.replicated.add(cell);
       add(touched, entry);
       count += touched.size() - before;
     }
     hasMore = count >= limit;
     StringJoiner told = new StringJoiner(",", "[", "]");
     page.forEach((table, touched) -> {
-      if (touched.size() > 0) told.add(touched.tell(table.getNameAsString()));
+      if (!touched.isEmpty()) told.add(touched.tell(table.getNameAsString()));
     });
     String end = hasMore ? ",\"nextEntry\":" + entries() : cellOrder == null ? "" : ",\"tail\":\"" + cellOrder.tellTail() + "\"";
     return "{\"entries\":" + entries() + end + ",\"tables\":" + told + "}";

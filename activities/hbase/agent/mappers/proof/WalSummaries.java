@@ -41,6 +41,8 @@ public final class WalSummaries extends TaskMapper {
       reading.sum(words[0], new CellSums(conf.get(PREFIX + "salt"), leftOut), Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
     reading.listAllIfCutOff();
+    reading.tellIds();
+    reading.count(new ReplicatedCells(conf.get(PREFIX + "source"), conf.getTrimmedStrings(PREFIX + "left-out")));
     return reading;
   }
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { readCheckpoint, keepCheckpoint } from '../../../../../activities/migration/proof/checkpoint/checkpoint.ts';
 import { MANY_FUTURE_ROWS } from '../../../../../activities/migration/proof/rows/future-rows.ts';
 import { openSide } from '../../../../../activities/step/define-step.ts';
-import { append } from '../../../../model/writes.ts';
+import { append } from '../../../../model/append.ts';
 import { PEER_ID, replaceVerbs, TABLE } from '../../steps/steps-fixture.ts';
 import { startProof } from './proof-fixture.ts';
 

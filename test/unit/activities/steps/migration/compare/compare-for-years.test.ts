@@ -103,6 +103,6 @@ test('closed proof windows leave no files in the run record', async () => {
   }
   for (const { cluster } of [fixture.old, fixture.new]) {
     const seen = await fixture.settle(cluster.files.list(`/user/hbase/.temporal-hbase/runs/${run.runId}/seen`));
-    expect(seen.map(({ name }) => name)).toEqual(['window-6.json']);
+    expect(seen.map(({ name }) => name)).toEqual(['last-ids-6.json', 'window-6.json']);
   }
 });
