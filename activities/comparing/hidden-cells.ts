@@ -23,7 +23,8 @@ export async function requireAllCellsVisible(comparisons: readonly Comparison[])
     table: targetTable,
     families: listCompared(table).map((name) => table.scope?.target?.names[name] ?? name),
   }));
-  await Promise.all([requireOnCluster(first.source, onSource), requireOnCluster(first.target, onTarget)]);
+  await requireOnCluster(first.source, onSource);
+  await requireOnCluster(first.target, onTarget);
 }
 
 function listCompared({ families, leftOut = [] }: ComparedTable): FamilyName[] {
