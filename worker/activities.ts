@@ -176,6 +176,8 @@ import { replanTable } from '../activities/steps/migration/plan/replan-table.ts'
 import { adoptCopy } from '../activities/steps/migration/copy/adopt-copy.ts';
 import { carryChanges } from '../activities/steps/migration/cutover/carry-changes.ts';
 import { carryBulkLoads } from '../activities/steps/migration/copy/carry-bulk-loads.ts';
+import { findLateChanges } from '../activities/steps/migration/cutover/find-late-changes.ts';
+import { setPurgeHold } from '../activities/steps/migration/cutover/set-purge-hold.ts';
 import { rehearseRenames } from '../activities/steps/migration/cutover/rehearse-renames.ts';
 
 /** The activity of each step. CONTRIBUTING.md says how to find the other files that a new step needs. */
@@ -223,6 +225,7 @@ const STEPS = {
   planFailback,
   carryBulkLoads,
   carryChanges,
+  findLateChanges,
   takeSnapshot,
   exportSnapshot,
   transferStaging,
@@ -262,6 +265,7 @@ const STEPS = {
   compareInsideFence,
   setMark,
   openTarget,
+  setPurgeHold,
   rehearseRenames,
   dropOldNames,
   switchClients,

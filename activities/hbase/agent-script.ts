@@ -48,6 +48,7 @@ const SHARED = [
   'peers',
   'wal_reading',
   'wals',
+  'replayed_wals',
   'loaded_files',
   'target_writes',
   'queues',

@@ -37,12 +37,17 @@ export interface ReplicationVerbs {
   countRefusedBatches(): Promise<number>;
   /** Returns the folder in which the gateway expects the WALs, and a summary of its contents. */
   readWalRoot(): Promise<WalRoot>;
-  /** Starts a roll of every live server's WALs. The call returns BEFORE the roll has happened (H2). */
-  rollWals(): Promise<void>;
+  /** Starts a roll of the WALs of these live servers, or of all. The call returns BEFORE the roll has happened (H2). */
+  rollWals(servers?: string[]): Promise<void>;
   /** The names of those of these WALs that are still open in the folder of their server. */
   listOpenWals(wals: { server: string; name: string }[]): Promise<string[]>;
   /** For each live server, the WALs that its crash would replay. */
   listLiveWals(): Promise<LiveWals[]>;
+  /**
+   * Lists the servers whose WALs have edits or compactions of tables with these names, each with all its WALs. That
+   * includes a crashed server until its WALs are split, and one whose WALs could not be read within `readForMs`.
+   */
+  findReplayingServers(tables: TableName[], readForMs: number): Promise<LiveWals[]>;
   /** Flushes the regions of these tables that have at least 2 MB in their memstores, and stops after `limitMs`. */
   flushFullRegions(tables: TableName[], limitMs: number): Promise<void>;
   /** Flushes every region of a server, so that its next WAL roll releases its older WALs. */

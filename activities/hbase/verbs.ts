@@ -170,6 +170,7 @@ export const VERBS = {
   rollWals: change,
   listOpenWals: read(texts),
   listLiveWals: read(z.array(liveWals)),
+  findReplayingServers: bulk(z.array(liveWals)),
   flushFullRegions: { ...change, kind: 'bulk_change' },
   flushServer: { ...change, kind: 'bulk_change' },
   findBulkLoads: bulk(z.array(bulkLoads)),

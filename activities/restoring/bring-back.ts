@@ -6,7 +6,9 @@ import { toLiftedFence } from '../facts/moved-table.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { isLabelledCopy, requireUnwritten } from '../facts/stale-copy.ts';
 import type { StepContext } from '../step/context.ts';
-import { isRestoredFrom, type RestoreTarget } from './restored-state.ts';
+import { retireEarlierWals } from './earlier-wals.ts';
+import { isRestoredFrom } from './purge-hold.ts';
+import { type RestoreTarget } from './restored-state.ts';
 import { mintRetryNames, parseRetryAttempt } from '../names/mint-names.ts';
 import { canRestoreInPlace, dropKeepingLimits, readDroppedLimits } from './replaced-table.ts';
 import { setLimits } from './table-limits.ts';
@@ -37,6 +39,7 @@ export async function bringBack(input: BringBack, ctx: StepContext): Promise<voi
   // until such a request has expired (H27).
   if (found && ctx.attempt > 1) await ctx.sleep(REQUEST_VALIDITY_MS);
   if (found && mayHaveOwnCells(found, input)) await takeFailsafe(input, toReplacement(input), ctx);
+  await retireEarlierWals({ cluster, ctx }, [table]);
   if (found && (await canRestoreInPlace(cluster, { table, snapshot: { name: snapshot } })))
     await cluster.restoreSnapshot(snapshot);
   else {

@@ -9,7 +9,7 @@ import type { FamilyName, TableName } from '../../workflows/contract/names.ts';
 import type { RewriteMobInput } from '../../workflows/contract/operation.ts';
 import type { HBaseCluster, RegionInfo } from '../hbase/cluster.ts';
 import type { RunSide } from '../step/define-step.ts';
-import { PURGE_HOLD } from './restored-state.ts';
+import { PURGE_HOLD } from './purge-hold.ts';
 import { toRubyString } from '../../workflows/contract/shell-words.ts';
 
 export interface MobMarkers {

@@ -75,13 +75,3 @@ export async function keepStage(record: RunRecord, table: TableName, stage: Stag
 export async function hasStage(record: RunRecord, table: TableName, stage: Stage): Promise<boolean> {
   return (await record.readKept(`${stage} ${table}`)) !== undefined;
 }
-
-/**
- * Stores and returns the servers that were live just before the run first put a restored table in place. Later calls
- * return the same list.
- */
-export function keepServersAtRestore({ cluster, record }: RunSide): Promise<string[]> {
-  return record.keepFirst('servers at the restore', async () =>
-    (await cluster.listLiveWals()).map(({ server }) => server),
-  );
-}

@@ -1,23 +1,10 @@
-import { createHash } from 'node:crypto';
 import type { FamilyName, SnapshotName } from '../../workflows/contract/names.ts';
 import type { PlannedTable } from '../../workflows/contract/migration/plan.ts';
 import type { HBaseCluster, TableChange, TableDescription } from '../hbase/cluster.ts';
 import type { RunRecord } from '../run-record/run-record.ts';
 import { MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { alterNamingTracker } from './fitted-schema.ts';
-
-/** Table setting that keeps tombstones through major compactions, in ms (HB19, H14). */
-export const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
-/**
- * The minimum time for which the run keeps tombstones: longer than any replication backlog lasts. The setting is
- * removed when the run ends.
- */
-const KEEP_MS = 30 * 24 * 3_600_000;
-/**
- * The value of `PURGE_HOLD` also records which snapshot was restored: modulo this number, it is a hash of the
- * snapshot's name. Adding the hash keeps tombstones up to 11 days longer, which does no harm.
- */
-const NAMING_MS = 1_000_000_000;
+import { isRestoredFrom, notePurgeHold } from './purge-hold.ts';
 
 export interface RestoreTarget {
   cluster: HBaseCluster;
@@ -83,29 +70,6 @@ export function removeLabels({ attributes }: TableDescription): Record<string, n
   return Object.fromEntries(
     [STALE_ATTRIBUTE, MOVED_ATTRIBUTE].filter((name) => name in attributes).map((name) => [name, null]),
   );
-}
-
-/** Notes the table's present `PURGE_HOLD` in the run record, and returns the attribute that the caller has to set. */
-export async function notePurgeHold(
-  record: RunRecord,
-  { found: { table, attributes }, snapshot }: { found: TableDescription; snapshot: SnapshotName },
-): Promise<Record<string, string>> {
-  const before = attributes[PURGE_HOLD] ?? null;
-  await record.note('purge-hold', table, { table, attribute: PURGE_HOLD, before });
-  return { [PURGE_HOLD]: String(toKeepMs(snapshot, before)) };
-}
-
-export function isRestoredFrom({ attributes }: TableDescription, snapshot: SnapshotName): boolean {
-  return Number(attributes[PURGE_HOLD] ?? Number.NaN) % NAMING_MS === toNamingMs(snapshot);
-}
-
-function toKeepMs(snapshot: SnapshotName, before: string | null): number {
-  const minMs = Math.max(KEEP_MS, Number(before ?? 0) || 0);
-  return Math.ceil(minMs / NAMING_MS) * NAMING_MS + toNamingMs(snapshot);
-}
-
-function toNamingMs(snapshot: SnapshotName): number {
-  return Number.parseInt(createHash('sha256').update(snapshot).digest('hex').slice(0, 12), 16) % NAMING_MS;
 }
 
 function findLeftOut({ families }: TableDescription, { leftOut = [], keptOnTarget = [] }: PlannedTable): FamilyName[] {

@@ -2,6 +2,7 @@ import type { SettledNotes } from '../../workflows/contract/notes.ts';
 import { toRubyString } from '../../workflows/contract/shell-words.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
 import { isBefore } from '../hbase/versions.ts';
+import { hasLongHold } from '../restoring/purge-hold.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { listLeftOut } from './settle-tables.ts';
 import { alterAsOwn, type Leftover, settleEach, type Settling } from './settling.ts';
@@ -31,8 +32,10 @@ async function checkPurgeHold(
   if (!now || (now.attributes[attribute] ?? null) === before) return { state: 'settled' };
   // Ask HBase not to reopen the regions even if the table is disabled, since someone may enable it before the alter.
   const keepsRegionsOpen = hasMoved && (await canAlterWithoutReopening(cluster, now));
-  if (hasMoved && now.enabled && !keepsRegionsOpen) {
-    const why = `it still keeps delete markers for over a month. ${AT_A_QUIET_TIME}`;
+  // Open regions would keep a long hold behind a descriptor that denies it, so such a hold stays where it can be seen.
+  const isLong = hasLongHold(now, before);
+  if (hasMoved && now.enabled && (isLong || !keepsRegionsOpen)) {
+    const why = `it still keeps delete markers for ${isLong ? 'over a month' : 'up to three minutes'}. ${AT_A_QUIET_TIME}`;
     return { state: 'kept', why, command: await formatReset(cluster, hold) };
   }
   const change = { attributes: { [attribute]: before }, ...(keepsRegionsOpen && { keepsRegionsOpen }) };

@@ -1,13 +1,16 @@
 import { toRubyString, toShellWord } from '../../workflows/contract/shell-words.ts';
-import { toSnapshotCommand } from '../../workflows/contract/kept.ts';
+import { NOTHING_TO_DO, toSnapshotCommand } from '../../workflows/contract/kept.ts';
 import type { SnapshotName, TableName } from '../../workflows/contract/names.ts';
+import type { SettledNotes } from '../../workflows/contract/notes.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { HBaseCluster, TableDescription } from '../hbase/cluster.ts';
 import { unlessGone } from '../hbase/unless-gone.ts';
 import { toSecondFailsafeName, toUndoneName } from '../names/own-names.ts';
 import type { NoteValues, RestoredTableNote } from '../run-record/note-values.ts';
+import type { RunRecord } from '../run-record/run-record.ts';
 import { formatReplicate } from '../replication/scope-command.ts';
 import { countUnsafeReferences } from '../restoring/cloned-references.ts';
+import { keepServersAt, retireWalsAfter } from '../restoring/earlier-wals.ts';
 import {
   canRestoreInPlace,
   dropKeepingLimits,
@@ -18,16 +21,51 @@ import {
 import { setLimits } from '../restoring/table-limits.ts';
 import type { RunSide } from '../step/define-step.ts';
 import { waitUntil } from '../step/wait-until.ts';
-import type { Leftover, NoteCheck, Settling } from './settling.ts';
+import { type Leftover, type NoteCheck, settleEach, type Settling } from './settling.ts';
 import { dropTable } from './settle-tables.ts';
 import { lendsMobFiles } from '../restoring/mob-files.ts';
+
+/** WARNING: these names are in run records. */
+const [UNDONE_TABLES, WALS_RETIRED] = ['tables of the undo', 'WALs of the undo retired'];
+
+/** An undo is a restore too. A crash must not replay the writes that it has discarded into the old tables (H58). */
+export async function settleRestoredTables(settling: Settling): Promise<SettledNotes> {
+  const { record, notes, outcome, dryRun } = settling;
+  const settle = (): Promise<SettledNotes> => settleEach<'restored-table'>(settling, checkRestoredTable);
+  if (outcome === 'completed' || dryRun) return settle();
+  // Each note goes when its table is back, so a later attempt needs a list of its own.
+  if (notes.some(({ value }) => (value as RestoredTableNote | null)?.before === 'exists')) {
+    await keepServersAt('undo', settling);
+    await record.keepFirst(UNDONE_TABLES, async () => notes.map(({ subject }) => subject));
+  }
+  const { settled, kept } = await settle();
+  const why = await retireWalsOfUndo(settling);
+  return { settled, kept: why === undefined ? kept : [...kept, { subject: 'in WALs', why, command: NOTHING_TO_DO }] };
+}
+
+async function retireWalsOfUndo(settling: Settling): Promise<string | undefined> {
+  const { record, world } = settling;
+  const tables: TableName[] = [];
+  for (const table of ((await record.readKept(UNDONE_TABLES))?.value as TableName[] | undefined) ?? [])
+    if (await mayHaveNewWrites(record, table)) tables.push(table);
+  if (tables.length === 0) return undefined;
+  const { why } = await record.keepFirst(WALS_RETIRED, async () => ({
+    why: await retireWalsAfter('undo', { ...settling, ctx: world.ctx }, tables),
+  }));
+  return why && `${why}. Compare these tables with a backup`;
+}
+
+/** Whether clients could write to the table after its failsafe snapshot was taken. */
+async function mayHaveNewWrites(record: RunRecord, table: TableName): Promise<boolean> {
+  return (await hasStage(record, table, 'replaced')) || hasStage(record, table, 'enabled meanwhile');
+}
 
 /**
  * If the run has completed, the restored table stays, and its previous content stays in a snapshot until someone
  * removes it. If the run is undone, a table that it created is dropped. A table that it overwrote gets its old content
  * back, and what clients have written meanwhile stays in a snapshot.
  */
-export const checkRestoredTable: NoteCheck<NoteValues['restored-table']> = async ({ value }, settling) => {
+const checkRestoredTable: NoteCheck<NoteValues['restored-table']> = async ({ value }, settling) => {
   if (value.merged !== undefined || value.copiedFrom !== undefined) return checkMerged(value, settling);
   if (settling.outcome === 'completed') {
     return value.unshipped ? checkUnshipped(value, settling) : checkFailsafe(value, settling);
@@ -165,7 +203,7 @@ async function putBack(
     const isReplaced = await hasStage(record, table, 'replaced');
     if (found.enabled && !isReplaced) await keepStage(record, table, 'enabled meanwhile');
     if (found.enabled) await cluster.disableTable(table);
-    if (isReplaced || (await hasStage(record, table, 'enabled meanwhile'))) await keepUndone(note, cluster);
+    if (await mayHaveNewWrites(record, table)) await keepUndone(note, cluster);
     if (await canRestoreInPlace(cluster, { table, snapshot: { name: failsafe } }))
       return cluster.restoreSnapshot(failsafe);
     await dropKeepingLimits({ cluster, record }, table);

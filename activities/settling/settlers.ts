@@ -5,7 +5,7 @@ import type { NoteValues } from '../run-record/note-values.ts';
 import { checkFence, checkGuard } from './settle-fence.ts';
 import { checkHold } from './settle-hold.ts';
 import { settlePurgeHolds } from './settle-purge-hold.ts';
-import { checkRestoredTable } from './settle-restored-table.ts';
+import { settleRestoredTables } from './settle-restored-table.ts';
 import { checkRootExport, checkRootLease, checkRootScratch } from './settle-root.ts';
 import { settleScopes } from './settle-scope.ts';
 import { checkImportedSnapshot, checkRecordedSnapshot, checkStaging } from './settle-snapshot.ts';
@@ -53,7 +53,7 @@ export const SETTLERS: Record<NoteKind, (settling: Settling) => Promise<SettledN
   'root-export': (settling) => settleEach<'root-export'>(settling, checkRootExport),
   'root-scratch': (settling) => settleEach<'root-scratch'>(settling, checkRootScratch),
   'root-lease': (settling) => settleEach<'root-lease'>(settling, checkRootLease),
-  'restored-table': (settling) => settleEach<'restored-table'>(settling, checkRestoredTable),
+  'restored-table': settleRestoredTables,
   scratch: (settling) => settleEach<'scratch'>(settling, checkScratch),
   'wal-holder': (settling) => settleEach<'wal-holder'>(settling, checkWalHolder),
   hold: (settling) => settleEach<'hold'>(settling, checkHold),

@@ -58,7 +58,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
   hosts: e2e('profiles/hosts*'),
   failover: e2e('way-back/failover'),
   kills: e2e('kills/*'),
-  permissions: e2e('migrate/{changed-since-plan,with-permissions,what-the-target-lacks}', 'rights/*'),
+  permissions: e2e('migrate/{changed-since-plan,late-changes,with-permissions,what-the-target-lacks}', 'rights/*'),
   phoenix: e2e('migrate/phoenix'),
   'lost-servers': e2e(
     'faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway,rolling-restart,slow-rolls}',

@@ -41,6 +41,26 @@ def put_with_durability(name, numbers)
   plain_connection.getTable(table_name(name)).put(java.util.ArrayList.new(puts_list))
 end
 
+# Deletes these rows up to that time.
+def delete_rows(name, numbers, time_ms)
+  deletes = numbers.map { |number| org.apache.hadoop.hbase.client.Delete.new(format('r%03d', number).to_java_bytes, time_ms) }
+  plain_connection.getTable(table_name(name)).delete(java.util.ArrayList.new(deletes))
+end
+
+# Flushes a table of one region, and returns when a major compaction has rewritten its files.
+def compact_wholly(name)
+  flush_regions name
+  before = store_files(name).map(&:getName)
+  plain_admin.majorCompact(table_name(name))
+  sleep 0.2 while (store_files(name).map(&:getName) - before).empty? || plain_admin.getCompactionState(table_name(name)).to_s != 'NONE'
+end
+
+# A region gets a higher number each time that it opens.
+def open_numbers(name)
+  locator = plain_connection.getRegionLocator(table_name(name))
+  regions(name).map { |region| locator.getRegionLocation(region.getStartKey, true).getSeqNum }.join(' ')
+end
+
 # Every visible version of every cell, read one at a time.
 def cells(name)
   scan = org.apache.hadoop.hbase.client.Scan.new.readAllVersions.setBatch(1)

@@ -29,7 +29,7 @@ import {
 import { describeTable } from './descriptors.ts';
 import { HOME, readUsage } from './files.ts';
 import { createRowVerbs, writeToEachRegion } from './row-verbs.ts';
-import { readServerClocks, readUnloggedMutations, requestRoll } from './servers.ts';
+import { findReplayingServers, readServerClocks, readUnloggedMutations, requestRoll } from './servers.ts';
 import * as snapshots from './snapshots.ts';
 import { hbaseFailed, liveServers, notFound, requireTable, toPeerInfo, type ClusterState } from './state.ts';
 import { createStoreFileVerbs } from './store-files.ts';
@@ -232,13 +232,14 @@ function createReplicationVerbs(state: ClusterState) {
     readPeerQueues: async (id) => readPeerQueues(state, id),
     measureQueuedWals: async (id) => measureQueuedWals(state, id),
     countRefusedBatches: async () => 0,
-    rollWals: async () => requestRoll(state),
+    rollWals: async (servers) => requestRoll(state, servers),
     listOpenWals: async (wals) =>
       wals.map(({ name }) => name).filter((name) => state.wals.some((wal) => wal.name === name && !wal.closed)),
     listLiveWals: async () =>
       state.servers
         .filter(({ live }) => live)
         .map(({ name, current }) => ({ server: name, wals: [...current.values()].map((wal) => wal.name) })),
+    findReplayingServers: async (names) => findReplayingServers(state, names),
     flushFullRegions: async () => {},
     flushServer: async () => {},
     ...createLoadedFileVerbs(state),

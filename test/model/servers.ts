@@ -1,4 +1,5 @@
 import type { ServerClock, UnloggedCount } from '../../activities/hbase/cluster.ts';
+import type { LiveWals } from '../../activities/hbase/replication-verbs.ts';
 import {
   liveServers,
   mintNumber,
@@ -53,9 +54,9 @@ export function createQueue(state: ClusterState, peer: string, server: ServerSta
 }
 
 /** Quick requests merge: a server rolls once for all that came before it did. */
-export function requestRoll(state: ClusterState): void {
+export function requestRoll(state: ClusterState, only?: string[]): void {
   for (const server of liveServers(state)) {
-    if (server.rollPending) continue;
+    if (server.rollPending || only?.includes(server.name) === false) continue;
     server.rollPending = true;
     state.clock.after(state.random.between(20, state.traits.rollDelayMs), () => {
       server.rollPending = false;
@@ -67,6 +68,15 @@ export function requestRoll(state: ClusterState): void {
 function rollNow(state: ClusterState, server: ServerState): void {
   for (const group of Array.from(server.current.keys())) openWal(state, server, group);
   state.wakeShippers();
+}
+
+/** The model has no memstores, so a crash would replay only the WALs that are being written. */
+export function findReplayingServers(state: ClusterState, tables: string[]): LiveWals[] {
+  const hasTables = ({ entries }: Wal): boolean =>
+    entries.some(({ table, cells }) => tables.includes(table) && cells.length > 0);
+  return state.servers
+    .filter(({ live, crashing, current }) => (live || crashing) && current.values().some(hasTables))
+    .map(({ name, current }) => ({ server: name, wals: [...current.values()].map((wal) => wal.name) }));
 }
 
 /** Kill -9. Its log is replayed, so nothing acknowledged is lost; its queue stays under its name for a while. */

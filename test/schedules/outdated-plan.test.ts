@@ -174,14 +174,15 @@ describe('a changed grant or quota that the run does not carry', () => {
     expect(findBlocker(await run.until(isOutdated), 'plan-outdated')?.message).toContain('dave RW');
     await run.send('resume', { code: 'plan-outdated' });
     await run.until(isOpen);
-    // A pause can begin at any time from here on, so only the check after the approval may read.
+    // A pause can begin at any time from here on, so only the checks around it may read, each on both clusters: one
+    // before the target is prepared, one before the fence, and one after the switch.
     let reads = 0;
     run.workers.onCall = ({ verb }) => void (reads += Number(verb === 'readSurroundings'));
     await run.clock.runFor(120_000);
     expect(reads).toBe(0);
     await run.approve();
     expect(await run.end()).toMatchObject({ phase: 'done' });
-    expect(reads).toBe(2);
+    expect(reads).toBe(6);
   });
 
   test('is only a notice if the request accepts its code, or if its finding is not a warning', async () => {
@@ -217,5 +218,69 @@ describe('a changed grant or quota that the run does not carry', () => {
     await run.approve();
     await run.until(isOfferedFrom('old'));
     expect(listGrants(run.old)).toEqual([`alice RW ${ORDERS}`]);
+  });
+});
+
+describe('what changes after the last check', () => {
+  /** Makes the change while writes are fenced, and returns what the report says of it. */
+  async function changeInPause(steering: Steering, change: (run: SteeredRun) => unknown) {
+    const setMark = async (input, real) => {
+      await change(run);
+      return real(input);
+    };
+    const run: SteeredRun = await atGate({ ...steering, sabotage: { setMark } });
+    await run.approve();
+    const { residues } = await run.end();
+    const late = residues.filter(({ what }) => !/^(fence|scope) /.test(what));
+    return { run, named: late.map(({ cluster, what, command }) => `${cluster}: ${what} (${command})`) };
+  }
+
+  test('is carried if it is a new permission, and named if it is a revocation or a quota', async () => {
+    const { run, named } = await changeInPause({}, changeSource);
+    const kept = [`alice RW ${ORDERS}`, 'bob R namespace shop'];
+    expect(listGrants(run.new)).toEqual([...kept, 'carol RW table shop:items', 'dave X namespace shop']);
+    expect(run.new.state.quotas).toEqual([toQuota(ORDERS)]);
+    expect(named).toEqual([
+      expect.stringMatching(/^new: it keeps permissions .*bob R on namespace shop, alice W on table shop:orders/),
+      expect.stringMatching(/^new: it gets the quotas of the approval, but those for shop:(orders|items), shop:/),
+    ]);
+  });
+
+  test('follows a table to its new name', async () => {
+    const input = { carry: ['acls' as const], tables: [{ table: 'shop:orders', as: 'shop:sales' }, 'shop:items'] };
+    const { run, named } = await changeInPause({ input }, ({ old }) => old.state.grants.push(grant('carol', 'W')));
+    expect(listGrants(run.new)).toEqual([
+      'alice RW table shop:sales',
+      'bob R namespace shop',
+      'carol W table shop:sales',
+    ]);
+    expect(named).toEqual([]);
+  });
+
+  test('is named with its command if the run carries nothing', async () => {
+    const { named } = await changeInPause({ input: { carry: [] } }, ({ old }) =>
+      old.state.grants.push(grant('carol', 'RW')),
+    );
+    expect(named).toEqual([
+      expect.stringMatching(/carol RW on table shop:orders.*\(Run in .*grant 'carol', 'RW', 'shop:orders'/),
+    ]);
+  });
+
+  test('is named if it is a table that matches the request', async () => {
+    const create = async ({ old: { cluster } }: SteeredRun) => {
+      for (const table of ['shop:late', 'elsewhere'])
+        await cluster.createTable({ table, families: [{ name: 'd' }], splitKeys: [] });
+    };
+    const { named } = await changeInPause({ input: { tables: ['shop:*'] } }, create);
+    expect(named).toEqual([expect.stringMatching(/^old: the new table shop:late .*--tables shop:late\)$/)]);
+  });
+
+  test('is called unknown if the look fails, and the run completes', async () => {
+    const findLateChanges = () => Promise.reject(new Failure('hbase.refused', 'no right'));
+    const run = await atGate({ sabotage: { findLateChanges } });
+    await run.approve();
+    const report = await run.end();
+    expect([report.phase, report.leaks]).toEqual(['done', []]);
+    expect(listNotices(report)).toMatch(/it is unknown whether tables, .*no right/);
   });
 });

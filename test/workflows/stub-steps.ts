@@ -129,6 +129,8 @@ function defaults(tables: string[], cutover: Partial<MigrationRequest['cutover']
     carryBulkLoads: async () => {
       throw failAs('hbase.not-found', 'The loaded file was compacted and deleted since.');
     },
+    findLateChanges: async () => ({ carried: [], left: [] }),
+    setPurgeHold: async () => ({ changed: false }),
     carryChanges: async () => ({ changed: false, notices: [] }),
     compareTable: async ({ table }) => equalVerdict(table.table),
     renewProofs: async ({ tables: given }) => toRenewed(given.map(({ table }) => table)),

@@ -108,8 +108,8 @@ export interface TablePublication {
   /** REPLICATION_SCOPE of the families whose scope differs from the snapshot's. */
   scopes?: Record<FamilyName, number>;
   /**
-   * True if the restored regions get the same names as earlier regions. After a crash, HBase could replay the earlier
-   * regions' WAL edits into the restored ones, so the run must get rid of those WALs (H58).
+   * True if the restore replaces a table, whose regions may have the names of the restored ones. After a crash, HBase
+   * could replay their WAL edits, so the run ends by getting rid of those WALs (H58).
    */
   reusesRegions?: true;
   /** The table has a MOB family whose values are rewritten after the restore (H60). */

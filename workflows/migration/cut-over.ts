@@ -20,6 +20,7 @@ import {
   proveAndRehearse,
 } from '../flow/migration/cutover/prepare-pause.ts';
 import { prepareTarget } from '../flow/migration/cutover/prepare-target.ts';
+import { lengthenPurgeHold } from '../flow/migration/cutover/purge-hold.ts';
 import { waitUntilProven } from '../flow/migration/cutover/wait-until-proven.ts';
 import { definePhase, type Phase } from '../flow/migration/define-phase.ts';
 import { BEFORE_MARK, retryOnResume } from '../flow/migration/retry-on-resume.ts';
@@ -41,6 +42,7 @@ export const approveAndCutOver: Phase = definePhase({ what: 'wait for the approv
       if (approval !== undefined && (await tryCutover(run, { evidence, approval }))) return;
       dropApproval(run, { isSilent: approval !== undefined });
       if (run.background.has('follow-writes')) await run.background.stop('follow-writes');
+      await lengthenPurgeHold(run);
     }
   } catch (error) {
     // Keep the approval on a cancellation, which includes continue-as-new. Drop it if a bug has ended the attempt.
@@ -71,7 +73,7 @@ async function tryCutover(run: Run, approved: ApprovedWave): Promise<boolean> {
   if (run.plan.request.cutover.fence === 'hold') {
     if (!(await prepareHold(run, approved.approval))) return false;
   } else if (hasUnneededHold(run)) await removeCoprocessors(run, BEFORE_MARK);
-  if (!(await prepareTarget(run))) return false; // Rehearses the renames, and adds the peer of the way back.
+  if (!(await prepareTarget(run))) return false; // Renames, the peer of the way back, and delete markers.
   await liftBandwidthLimit(run);
   run.recorder.start(
     run.ref,

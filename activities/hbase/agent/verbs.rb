@@ -105,6 +105,7 @@ module TemporalHBase
     'rollWals' => [:wals, :roll_wals, :change],
     'listOpenWals' => [:wals, :list_open_wals, :read],
     'listLiveWals' => [:wals, :list_live_wals, :read],
+    'findReplayingServers' => [:replayed_wals, :find_replaying_servers, :bulk],
     'flushServer' => [:wals, :flush_server, :bulk_change],
     'findBulkLoads' => [:wals, :find_bulk_loads, :bulk],
     'listTableFiles' => [:loaded_files, :list_table_files, :bulk],

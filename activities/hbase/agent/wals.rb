@@ -48,7 +48,8 @@ module TemporalHBase
 
     # Returns before the rolls have happened.
     def roll_wals(request)
-      @cluster.fan_out.map(Status.read_servers(@cluster)) do |server|
+      servers = Status.read_servers(@cluster).select { |server| request['servers'].nil? || request['servers'].include?(server.to_s) }
+      @cluster.fan_out.map(servers) do |server|
         @cluster.admin { |admin| request.change { admin.rollWALWriter(server) } }
       end
       nil
@@ -155,6 +156,13 @@ module TemporalHBase
       found.size == names.size ? found : old_wals
     end
 
+    # A server that lives begins a WAL every hour, and each step of a recovery moves or closes a file.
+    def gone_by(folder, wals)
+      begun = wals.map { |status| started_ms(status) }.max
+      every = @cluster.conf.getLong('hbase.regionserver.logroll.period', 3_600_000)
+      ([folder] + wals).map { |status| status.getModificationTime }.push(begun + 2 * every).max
+    end
+
     private
 
     # By the closed WALs that are still there: those of a group follow each other without a gap. HDFS does not tell the
@@ -179,13 +187,6 @@ module TemporalHBase
 
     def started_ms(status)
       Wals.parse(status.getPath.getName)['startedMs']
-    end
-
-    # A server that lives begins a WAL every hour, and each step of a recovery moves or closes a file.
-    def gone_by(folder, wals)
-      begun = wals.map { |status| started_ms(status) }.max
-      every = @cluster.conf.getLong('hbase.regionserver.logroll.period', 3_600_000)
-      ([folder] + wals).map { |status| status.getModificationTime }.push(begun + 2 * every).max
     end
 
     def newest_and_since(wals, since_ms)

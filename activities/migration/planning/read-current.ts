@@ -1,4 +1,4 @@
-import type { MigrationPlan, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
+import type { CarriedGrant, MigrationPlan, PlannedTable } from '../../../workflows/contract/migration/plan.ts';
 import type { ClusterName } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
 import { addPeers } from '../../facts/add-peers.ts';
@@ -9,6 +9,7 @@ import { findMissingCodecs, readSchemaDoubts, toTargetSchema, withStorage } from
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import { withoutFamilies } from '../../hbase/schema-digest.ts';
 import { type CarriedChanges, readCarriedChanges } from '../../run-record/carried-changes.ts';
+import type { RunRecord } from '../../run-record/run-record.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
 
 /** A plan whose tables have been copied, together with the current facts of the clusters. */
@@ -33,29 +34,76 @@ export async function readCurrentPlan(
 ): Promise<CurrentPlan | undefined> {
   const [from, to] = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
   const names = plan.tables.map(({ table }) => table);
-  const [marks, source, target, notes, carried] = await Promise.all([
+  const [marks, source, target, own] = await Promise.all([
     from.record.readMarks(),
     readLastingFacts(run.source, from.cluster, names),
     readLastingFacts(run.target, to.cluster, names),
-    to.record.readNotes('namespace'),
-    readCarriedChanges(to.record),
+    readOwnChanges(to.record),
   ]);
   if (marks.some(({ decision }) => decision === 'cut-over')) return undefined;
-  const tables = plan.tables.flatMap((planned) => toTableFacts(planned, source.tables, target.tables) ?? []);
-  const current = { ...plan, tables: plan.tables.filter(({ table }) => tables.some((one) => one.table === table)) };
-  const facts: PreflightFacts = {
-    request: plan.request,
-    source: source.side,
-    target: target.side,
-    tables,
-    surroundings: { source: source.surroundings, target: target.surroundings },
-    ...(await readDoubts(to.cluster, { plan: current, tables, target: target.side })),
-    failedProbes: [],
-    phoenixLeftOut: [],
-    closedPorts: [],
-    peerClusters: [],
+  const { plan: current, facts } = toCurrent(plan, source, target);
+  const doubts = await readDoubts(to.cluster, { ...facts, plan: current });
+  return { plan: current, facts: { ...facts, ...doubts }, ...own };
+}
+
+/**
+ * The same after the mark, for what surrounds the tables. A renamed table has its new name everywhere in the result,
+ * also in the facts of the source.
+ */
+export async function readMovedPlan(
+  { run, plan }: { run: RunRef; plan: MigrationPlan },
+  world: StepWorld,
+): Promise<CurrentPlan> {
+  const [from, to] = await Promise.all([openSide(run, world), openSide(run, world, 'target')]);
+  const newNames = new Map(plan.tables.map(({ table, renamed }) => [table, renamed?.as ?? table]));
+  const [source, target, { ownNamespaces, carried }] = await Promise.all([
+    readLastingFacts(run.source, from.cluster, [...newNames.keys()]),
+    readLastingFacts(run.target, to.cluster, [...new Set([...newNames].flat())]),
+    readOwnChanges(to.record),
+  ]);
+  const subjects = new Map([...newNames].map(([table, as]) => [`table ${table}`, `table ${as}`]));
+  const rename = <T extends { table: string }>(one: T): T => ({ ...one, table: newNames.get(one.table) ?? one.table });
+  const move = (grants: CarriedGrant[] = []): CarriedGrant[] =>
+    grants.map((grant) => ({ ...grant, subject: subjects.get(grant.subject) ?? grant.subject }));
+  const surroundings = { ...source.surroundings, grants: move(source.surroundings.grants) };
+  const tables = plan.tables.map((planned) => ({ ...rename(planned), grants: move(planned.grants) }));
+  return {
+    ...toCurrent({ ...plan, tables }, { ...source, surroundings, tables: source.tables.map(rename) }, target),
+    ownNamespaces,
+    carried: carried && { ...carried, granted: move(carried.granted), everGranted: move(carried.everGranted) },
   };
-  return { plan: current, facts, ownNamespaces: notes.map(({ subject }) => subject), carried };
+}
+
+async function readOwnChanges(record: RunRecord): Promise<Pick<CurrentPlan, 'ownNamespaces' | 'carried'>> {
+  const [notes, carried] = await Promise.all([record.readNotes('namespace'), readCarriedChanges(record)]);
+  return { ownNamespaces: notes.map(({ subject }) => subject), carried };
+}
+
+type LastingFacts = Awaited<ReturnType<typeof readLastingFacts>>;
+
+function toCurrent(
+  plan: MigrationPlan,
+  source: LastingFacts,
+  target: LastingFacts,
+): Pick<CurrentPlan, 'plan' | 'facts'> {
+  const tables = plan.tables.flatMap((planned) => toTableFacts(planned, source.tables, target.tables) ?? []);
+  return {
+    plan: { ...plan, tables: plan.tables.filter(({ table }) => tables.some((one) => one.table === table)) },
+    facts: {
+      request: plan.request,
+      source: source.side,
+      target: target.side,
+      tables,
+      surroundings: { source: source.surroundings, target: target.surroundings },
+      missingClasses: [],
+      missingCodecs: [],
+      refusedSchemas: [],
+      failedProbes: [],
+      phoenixLeftOut: [],
+      closedPorts: [],
+      peerClusters: [],
+    },
+  };
 }
 
 /** Omits the servers' clocks and lags, which the watch and the cutover check themselves. */

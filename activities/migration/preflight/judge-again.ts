@@ -77,8 +77,11 @@ export interface PlanDifference {
 
 type JudgedPlan = Pick<MigrationPlan, 'tables' | 'findings' | 'wayBack'>;
 
-/** @param facts the current facts, in which the target's tables are the run's copies. */
-export function judgeAgain(facts: PreflightFacts, plan: JudgedPlan): PlanDifference[] {
+/**
+ * @param facts the current facts, in which the target's tables are the run's copies.
+ * @param codes limits the findings that count.
+ */
+export function judgeAgain(facts: PreflightFacts, plan: JudgedPlan, codes = /./): PlanDifference[] {
   // The codes of the plan's own warnings count as accepted. This matters for a way back (the reverse replication after
   // a cutover), whose warnings no one is asked to accept.
   const warned = plan.findings.filter(({ level }) => level === 'warn').map(({ code }) => code);
@@ -90,7 +93,7 @@ export function judgeAgain(facts: PreflightFacts, plan: JudgedPlan): PlanDiffere
   // A rollback copies no files, so it does not matter which MOB files its target could take.
   const repeated = repeatChecks(facts).filter(({ code }) => !plan.wayBack || !code.startsWith('family.mob'));
   const found = [...repeated, ...judgeDrift(facts, plan)].filter(
-    (finding) => isBlocking(finding) || !isPlanned(finding),
+    (finding) => codes.test(finding.code) && (isBlocking(finding) || !isPlanned(finding)),
   );
   const kinds = Map.groupBy(found, ({ code, level, cluster }) => `${code} ${level} ${cluster}`);
   return [...kinds.values()]

@@ -6,7 +6,7 @@ import type { TableDescription } from '../../hbase/cluster.ts';
 import { GROUP_ATTRIBUTE } from '../../hbase/schema-digest.ts';
 import { compareSettings, type SettingDifference } from '../../hbase/table-settings.ts';
 import { FILE_TRACKER, fitTracker, toTracker } from '../../restoring/fitted-schema.ts';
-import { PURGE_HOLD } from '../../restoring/restored-state.ts';
+import { PURGE_HOLD } from '../../restoring/purge-hold.ts';
 import { findTargetDifferences } from '../planning/target-schema.ts';
 import { describeDifferences, listOwnLimits } from './describe-settings.ts';
 import { judgeSplitPoints } from './judge-split-points.ts';

@@ -18,7 +18,10 @@ export async function watchNewTables(source: HBaseCluster, wanted: KnownTables):
   return tables.slice(0, MAX_EVENTS).map((table) => toEvent(source.name, table));
 }
 
-async function listUnshipped(source: HBaseCluster, { patterns, known, clusterKey }: KnownTables): Promise<TableName[]> {
+export async function listUnshipped(
+  source: HBaseCluster,
+  { patterns, known, clusterKey }: KnownTables,
+): Promise<TableName[]> {
   const existing = await source.listTables();
   const { tables } = resolveTables(withoutStatistics(patterns), { existing, cluster: source.name });
   const later = tables.filter((table) => !known.includes(table));

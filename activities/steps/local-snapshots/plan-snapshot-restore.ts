@@ -150,7 +150,7 @@ async function toPlanned(
     ...(byScratch ? { instant: { scratch, snapshot: mintSnapshotName(runId, { table: as, round: 'instant_' }) } } : {}),
     ...(isScoped ? { scopes } : {}),
     ...planMobRewrite(described.families, version),
-    ...(as === info.table && { reusesRegions: true }),
+    ...(found && { reusesRegions: true }),
     ...(request.keepDisabled && found?.enabled === false && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };

@@ -8,13 +8,13 @@ import { toSecondFailsafeName } from '../../names/own-names.ts';
 import type { RestoredTableNote } from '../../run-record/note-values.ts';
 import { compactsByItself, countUnsafeReferences } from '../../restoring/cloned-references.ts';
 import { requireNoDeletedFamily } from '../../restoring/deleted-families.ts';
+import { keepServersAt, retireEarlierWals } from '../../restoring/earlier-wals.ts';
 import { ensureNamespace } from '../../restoring/ensure-namespace.ts';
 import { judgePublished } from '../../restoring/judge-published.ts';
 import {
   canRestoreInPlace,
   dropKeepingLimits,
   hasStage,
-  keepServersAtRestore,
   keepStage,
   readDroppedLimits,
 } from '../../restoring/replaced-table.ts';
@@ -57,7 +57,8 @@ export const publishRestore = defineStep({
   apply: async (input, world) => {
     const { table: planned } = input;
     const opened = await open(input, world);
-    if (planned.reusesRegions) await keepServersAtRestore(opened);
+    if (planned.before === 'absent' && !opened.found) await retireEarlierWals(world, [planned.table]);
+    if (planned.reusesRegions) await keepServersAt('restore', opened);
     if (!opened.isChecked) {
       await dropScratch(planned, opened);
       await (planned.before === 'absent' ? bringBack(planned, opened) : overwrite(planned, opened));

@@ -299,6 +299,24 @@ export function defineVerbTests(open: () => HBaseCluster): void {
     await expect.poll(listOld, { timeout: 30_000 }).toEqual([]);
   });
 
+  test('only the server with edits of a dropped table would replay them, until it is flushed and rolled', async () => {
+    const cluster = open();
+    await withNamespace(cluster, newNamespace(), async (namespace) => {
+      const table = `${namespace}:t`;
+      const find = (name = table) => cluster.findReplayingServers([name], 60_000);
+      await cluster.createTable({ table, families: FAMILIES, splitKeys: SPLITS });
+      expect(await find()).toEqual([]);
+      await cluster.putRow(table, { row: '41', family: 'a', qualifier: 'q', value: '01' });
+      await cluster.disableTable(table);
+      await cluster.deleteTable(table);
+      const servers = (await find()).map(({ server }) => server);
+      expect([servers.length, await find(`${namespace}:other`)]).toEqual([1, []]);
+      await cluster.flushServer(servers[0]!);
+      await cluster.rollWals(servers);
+      await expect.poll(() => find(), { timeout: 30_000 }).toEqual([]);
+    });
+  });
+
   test('one of many creators of a file wins, its text is kept, and folders are listed and measured', async () => {
     const { files } = open();
     const folder = `/tmp/files-${Date.now()}`;

@@ -1,6 +1,6 @@
 import type { HBaseCluster } from '../../../activities/hbase/cluster.ts';
 import { formatReplicate } from '../../../activities/replication/scope-command.ts';
-import { PURGE_HOLD } from '../../../activities/restoring/restored-state.ts';
+import { PURGE_HOLD } from '../../../activities/restoring/purge-hold.ts';
 import { formatGrant } from '../../../activities/restoring/table-limits.ts';
 
 export interface TableLine {

@@ -78,6 +78,8 @@ export interface RunState {
    * tables. `earlier` has up to two rehearsals before it.
    */
   rehearsedPause?: RehearsedPause & { fence: string; tables: number; earlier?: RehearsedPause[] };
+  /** The tables that may keep their delete markers only for minutes, since a cutover was prepared. */
+  shortPurgeHolds?: TableName[] | undefined;
   watched: WatchMemory;
   /** When quiet hours begin or end next. */
   quietChangesAtMs?: number;

@@ -1,3 +1,4 @@
+import type { CleanReport } from '../notes.ts';
 import type { WithFailsafe } from '../failsafe.ts';
 import type { StepResult, Side, RunRef } from '../run.ts';
 import type { FailoverSteps } from './failover.ts';
@@ -176,6 +177,15 @@ export interface MigrationSteps extends MovedTableSteps, MoveSteps, FailoverStep
    * source's current quotas.
    */
   carryChanges(input: { run: RunRef; leftOut: TableName[] }): Promise<{ changed: boolean; notices: string[] }>;
+  /**
+   * After the mark, finds the tables, permissions, quotas and labels that came after the last check. `carried` has a
+   * notice for what it has given to the target, and `left` the entries of the report for the rest.
+   */
+  findLateChanges(input: {
+    run: RunRef;
+    leftOnSource: TableName[];
+    acceptWarnings: string[];
+  }): Promise<{ carried: string[]; left: CleanReport['residues'] }>;
 
   // --- proof
   compareTable(input: CompareTableInput): Promise<VerificationVerdict>;
@@ -323,12 +333,16 @@ export interface MigrationSteps extends MovedTableSteps, MoveSteps, FailoverStep
      * redirect of these tables, if there is one.
      */
     endsRedirect?: true;
+    /** No cutover has prepared the tables, so the step also shortens the time for which they keep delete markers. */
+    isFailover?: true;
     markerTable?: TableName | undefined;
     tables: TableName[];
     renamed?: RenamedTable[];
     /** The command that stopped the application's writes to this cluster at an earlier cutover. */
     fenceCommand?: string | undefined;
   }): Promise<StepResult>;
+  /** Sets for how long the target's tables keep delete markers: minutes for their clients, or long for replication. */
+  setPurgeHold(input: { run: RunRef; tables: TableName[]; to: 'short' | 'long' }): Promise<StepResult>;
   /**
    * Tests before the fence that tables can be renamed: it creates and drops clones like those `openTarget` will make.
    */

@@ -83,7 +83,7 @@ async function plan(
   }
   const findings = [...judgeRestore(judged), ...ofPlaces, ...judgeReadOnly(root, cluster.name)];
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
-  const planned = known.tables.map((table) => toPlanned({ request, runId, facts, isOwnBackup }, table));
+  const planned = known.tables.map((table) => toPlanned({ request, runId, facts }, table));
   return {
     ...chosen,
     tables: shareMappers(planned, { request, facts, hasMapperLimit }),
@@ -222,8 +222,7 @@ function toPlanned(
     request,
     runId,
     facts: { peers, version },
-    isOwnBackup,
-  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'runId'> & { facts: PeeredFacts; isOwnBackup: boolean },
+  }: Pick<AskedOperation<RestoreRequest>, 'request' | 'runId'> & { facts: PeeredFacts },
   { as, backedUp, found, byScratch, schemaChange }: RestoreFacts['tables'][number],
 ): PlannedRestore {
   const scratch = `${scratchNamespace(runId)}:${mintScratchName(as)}`;
@@ -245,7 +244,7 @@ function toPlanned(
     ...(schemaChange && { schemaChange }),
     ...(trial && { trial }),
     ...planMobRewrite(backedUp.families, version),
-    ...((found !== undefined || (isOwnBackup && as === backedUp.table)) && { reusesRegions: true }),
+    ...(found && { reusesRegions: true }),
     ...(request.keepDisabled && wasDisabled && { staysDisabled: true }),
     ...(request.acceptWarnings.includes('restore.settings-lost') && { mayLoseLimits: true }),
   };

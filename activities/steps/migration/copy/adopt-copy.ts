@@ -1,11 +1,14 @@
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import { isDisabledAsMoved, toLiftedFence } from '../../../facts/moved-table.ts';
 import { isLabelledCopy, requireUnwritten } from '../../../facts/stale-copy.ts';
+import { readPlan } from '../../../migration/planning/read-plan.ts';
 import { noteTargetTable } from '../../../restoring/bring-back.ts';
-import { findUnrestored, keepTombstonesAndMark, PURGE_HOLD } from '../../../restoring/restored-state.ts';
+import { retireEarlierWals } from '../../../restoring/earlier-wals.ts';
+import { PURGE_HOLD } from '../../../restoring/purge-hold.ts';
+import { findUnrestored, keepTombstonesAndMark } from '../../../restoring/restored-state.ts';
 import { findLostLimits, setLimits } from '../../../restoring/table-limits.ts';
 import { readFailsafe, type RiskyChange, takeFailsafe } from '../../../restoring/take-failsafe.ts';
-import { defineStep, observeOpen, type StepInput } from '../../../step/define-step.ts';
+import { defineStep, observeOpen, type ChangeWorld, type StepInput } from '../../../step/define-step.ts';
 import { STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 
 /**
@@ -30,7 +33,8 @@ export const adoptCopy = defineStep({
     if (seen?.done === false) return seen;
     return { done: true, result: { failsafe: await readFailsafe({ cluster, record }, toChange(input)) } };
   },
-  apply: async (input, { cluster, record, ctx }) => {
+  apply: async (input, world) => {
+    const { cluster, record, ctx } = world;
     const { table, group, grants, adopted, disabled } = input.table;
     const [found, note] = await Promise.all([cluster.readTable(table), record.readNote('target-table', table)]);
     const isLabelled = found !== undefined && isLabelledCopy(found);
@@ -39,6 +43,7 @@ export const adoptCopy = defineStep({
       throw new Failure('target.has-data', message, { cluster: cluster.name, table });
     }
     if (isLabelled) await requireUnwritten(cluster, found, input.table);
+    if (adopted) await retireWalsOfAdopted(input, world);
     const target = { ...input, cluster, record };
     // Take the failsafe snapshot now instead of before a later repair of rows. By then, replicated writes would have
     // pushed out older versions of the table's cells.
@@ -55,6 +60,18 @@ export const adoptCopy = defineStep({
     await setLimits(cluster, table, { group, grants });
   },
 });
+
+/**
+ * An operator may have cloned an adopted table over a trial (H58). Their own peer may still write to these tables, so a
+ * flush for each of them would find new WALs every time. One for all is enough.
+ */
+async function retireWalsOfAdopted({ run }: StepInput<'adoptCopy'>, world: ChangeWorld<'adoptCopy'>): Promise<void> {
+  await world.record.keepFirst('WALs of adopted tables retired', async () => {
+    const tables = (await readPlan(run, world.deps)).tables.filter(({ adopted }) => adopted).map(({ table }) => table);
+    await retireEarlierWals(world, tables);
+    return tables;
+  });
+}
 
 function toChange({ run, table: { table }, snapshot }: StepInput<'adoptCopy'>): RiskyChange {
   return { run, table, kind: 'adoption', id: snapshot };

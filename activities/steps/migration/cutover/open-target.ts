@@ -8,6 +8,7 @@ import type { StepContext } from '../../../step/context.ts';
 import { inParallel } from '../../../in-parallel.ts';
 import { TABLES_AT_ONCE } from '../../../fences/fence-one-table.ts';
 import { listMissingSentinels, toHex } from '../../../migration/draining/sentinels.ts';
+import { shortenHoldsAtFailover } from '../../../migration/failover/shorten-holds.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 import { renameTable } from '../../../migration/fencing/rename-table.ts';
 import type { RenamedTable } from '../../../../workflows/contract/migration/plan.ts';
@@ -34,15 +35,15 @@ export const openTarget = defineActivity({
     const opening = { target, tables, ctx: world.ctx };
     if (input.fenceCommand !== undefined) await unfenceApplication(input, world);
     if (input.endsRedirect) await takeClientsBack(await openSide(input.run, world, 'target'), tables, world);
-    try {
-      return { changed: await openAll({ ...opening, markerTable }) };
-    } catch (error) {
+    const changed = await openAll({ ...opening, markerTable }).catch(async (error: unknown) => {
       // The marker table is gone if the run was reset to here after its clean-up had begun. In that case the tables are
       // opened without it. To save time while writers wait, this is checked only after a failure.
       const isMissing = error instanceof Failure && error.code === 'hbase.not-found' && markerTable !== undefined;
       if (!isMissing || (await target.readTable(markerTable))) throw error;
-      return { changed: await openAll(opening) };
-    }
+      return openAll(opening);
+    });
+    if (input.isFailover) await shortenHoldsAtFailover(await openSide(input.run, world, 'target'), tables, world.ctx);
+    return { changed };
   },
 });
 

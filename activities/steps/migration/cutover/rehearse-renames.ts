@@ -7,6 +7,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import { judgeCloneName } from '../../../names/clone-limits.ts';
 import { mintSnapshotName } from '../../../names/mint-names.ts';
 import { ownName } from '../../../names/own-names.ts';
+import { retireEarlierWals } from '../../../restoring/earlier-wals.ts';
 import { dropTable } from '../../../settling/settle-tables.ts';
 import type { StepContext } from '../../../step/context.ts';
 import { defineActivity, openSide, type RunSide } from '../../../step/define-step.ts';
@@ -46,6 +47,9 @@ export const rehearseRenames = defineActivity({
     } finally {
       await forEach(removeClone);
     }
+    // The real clones are made while writers wait, so what an earlier table of a new name has left must go now.
+    const newNames = renamed.map((planned) => planned.renamed.as);
+    await retireEarlierWals({ ...target, ctx: world.ctx }, newNames);
     return { changed: false };
   },
 });

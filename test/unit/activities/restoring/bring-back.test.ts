@@ -29,3 +29,20 @@ test.each([
   await bench.run((steps) => steps.settleNotes({ run: input.run, ...drop }));
   expect(await bench.settle(cluster.readTable(TABLE))).toMatchObject({ enabled: true, attributes: {} });
 });
+
+test('a table is copied again only when no WAL has the writes of its first copy', async () => {
+  const bench = createBench();
+  await fillSource(bench);
+  const planned = await plan(bench);
+  await prepare(bench, planned);
+  await copy(bench, planned);
+  await restore(bench, planned);
+  const { cluster, state } = bench.new;
+  put(bench.new, TABLE, ['ff', '09']);
+  // Without the label of its snapshot, the table is restored again.
+  state.tables.get(TABLE)!.attributes = {};
+  const findReplaying = () => cluster.findReplayingServers([TABLE], 0);
+  expect(await findReplaying()).toHaveLength(1);
+  expect(await restore(bench, planned)).toEqual({ changed: true });
+  expect(await findReplaying()).toEqual([]);
+});

@@ -58,6 +58,28 @@ describe('settleNotes: what a restore has published', () => {
     expect(await notesOf(fixture, 'old', 'restored-table')).toEqual([]);
   });
 
+  test('no crash can replay the writes that the undo has discarded, also if its first attempt dies', async () => {
+    const fixture = await createStepsFixture();
+    const findReplaying = () => fixture.old.cluster.findReplayingServers([TABLE], 0);
+    await overwrite(fixture);
+    await fixture.withRecord('old', (record) => keepStage(record, TABLE, 'replaced'));
+    fixture.link.decide = ({ verb }) => ({ kind: verb === 'rollWals' ? 'refused' : 'none' });
+    await expect(settle(fixture, 'restored-table')).rejects.toThrow('rollWals');
+    expect([await read(fixture), await isEnabled(fixture), (await findReplaying()).length]).toEqual([OLD, true, 1]);
+    fixture.link.decide = () => ({ kind: 'none' });
+    await settle(fixture, 'restored-table');
+    expect(await findReplaying()).toEqual([]);
+  });
+
+  test('the undo names a server that has stopped meanwhile', async () => {
+    const fixture = await createStepsFixture();
+    await overwrite(fixture);
+    await fixture.withRecord('old', (record) => keepStage(record, TABLE, 'replaced'));
+    await fixture.withRecord('old', (record) => record.keepFirst('servers at the undo', async () => ['gone']));
+    const { kept } = await settle(fixture, 'restored-table');
+    expect(kept.at(-1)?.why).toMatch(/^gone stopped during the undo.* into shop:orders/);
+  });
+
   test('the undo keeps the writes of clients since the restore in a snapshot, and reports it', async () => {
     const fixture = await createStepsFixture();
     const { cluster } = fixture.old;

@@ -1,6 +1,7 @@
 import { getWave, type Run } from '../run.ts';
 import { unless } from '../unless.ts';
 import { dropUnusedWayBack, prepareWayBack } from '../way-back/prepare-way-back.ts';
+import { shortenPurgeHold } from './purge-hold.ts';
 import { rehearseRenames } from './rehearse-renames.ts';
 import { markPatch } from '../../retired-patches.ts';
 
@@ -16,6 +17,7 @@ export async function prepareTarget(run: Run): Promise<boolean> {
   const prepare = async (): Promise<true> => {
     await rehearseRenames(run);
     await prepareWayBack(run);
+    await shortenPurgeHold(run);
     return true;
   };
   const approvedTables = getWave(run).length;

@@ -12,6 +12,7 @@ import { hasRemovedPeers } from '../reset/recover.ts';
 import { isRenamed } from '../../../contract/migration/plan.ts';
 import { finishRenames } from '../../finish-renames.ts';
 import { closeMovedTables } from './close-moved-tables.ts';
+import { reportLateChanges } from './late-changes.ts';
 import { listLostRegions } from './lost-regions.ts';
 import { reportLateWrites } from './report-late-writes.ts';
 
@@ -48,6 +49,7 @@ export async function cleanUpAfterFailover(run: Run): Promise<void> {
 
 async function cleanUp(run: Run, provenBy?: RunId): Promise<void> {
   const { tracker, ref } = run;
+  await reportLateChanges(run);
   const { residues, failures } = await settleAll(ref, { outcome: 'completed', provenBy });
   // Put the residues into the status before the run record is closed. If the workflow is reset or terminated after
   // that, it cannot find the residues again.

@@ -13,6 +13,7 @@ import { dropUnusedWayBack } from '../way-back/prepare-way-back.ts';
 import { closeGate, EXPIRED } from './gate.ts';
 import { recoverFromRecord } from '../reset/recover.ts';
 import { previewPause } from './predict-pause.ts';
+import { lengthenPurgeHold } from './purge-hold.ts';
 
 /**
  * A move that an operator requests: a rollback, or the cutover of a standing replication. A cancel undoes only the
@@ -63,6 +64,7 @@ async function withdraw(run: Run, takeBack: Phase | undefined): Promise<boolean>
   if ((await recoverFromRecord(run, { before: 'attempt' })).hasCutOver) return true;
   // Start the watch again, so that it checks the disks while the next steps wait for an unreachable cluster.
   startWatch(run);
+  await lengthenPurgeHold(run);
   await takeBack?.(run);
   await dropUnusedWayBack(run);
   if (hasUnneededHold(run)) await removeCoprocessors(run, BEFORE_MARK);

@@ -25,7 +25,7 @@ export async function openAfterFailover(run: Run): Promise<void> {
   const tables = listFailedOver(run);
   const live = tables.filter((table) => isLive(getPlannedTable(run, table)));
   await insist(run, `open ${ref.target} for writes`, (summary) =>
-    step('openTarget', { run: ref, markerTable: plan.markerTable, tables: live }, { summary }),
+    step('openTarget', { run: ref, markerTable: plan.markerTable, tables: live, isFailover: true }, { summary }),
   );
   for (const table of tables) tracker.setTable(table, { phase: 'cut-over' });
   await switchClients(run, { tables, command: failover.switchClients });

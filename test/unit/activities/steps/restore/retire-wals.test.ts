@@ -10,6 +10,7 @@ async function retire(answer: (flushes: number) => { server: string; wals: strin
   replaceVerbs(fixture, {
     rollWals: async () => void (rolls += 1),
     flushServer: async (server) => void flushed.push(server),
+    findReplayingServers: async () => [{ server: 'idle', wals: ['idle.0'] }, ...answer(0)],
     listLiveWals: async () => [{ server: 'idle', wals: [`idle.${rolls}`] }, ...answer(flushed.length)],
   });
   await fixture.withRecord('old', (record) => record.keepFirst('servers at the restore', async () => ['idle', 'busy']));
