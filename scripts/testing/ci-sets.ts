@@ -28,8 +28,16 @@ export const CI_SETS: readonly CiSet[] = [
     sources: [
       ...below('activities', ['fences/', 'hbase/fence-verbs.ts']),
       ...below('activities/hbase/agent', ['fences.rb', 'guard.rb', 'marks.rb']),
-      ...below('activities/migration', ['draining/', 'failover/', 'fencing/', 'forecast/', 'way-back/']),
-      ...below('activities/steps/migration', ['cutover/', 'failover/', 'way-back/']),
+      ...below('activities/migration', [
+        'draining/',
+        'failover/',
+        'fencing/',
+        'forecast/',
+        'moved/',
+        'target-writes/',
+        'way-back/',
+      ]),
+      ...below('activities/steps/migration', ['cutover/', 'failover/', 'moved/', 'way-back/']),
       ...below('workflows/flow/migration', ['cutover/', 'failover/', 'reset/', 'undo/', 'way-back/']),
       ...below('workflows/migration', ['cut-over.ts', 'fail-over.ts', 'keep-way-back.ts', 'lift-fence.ts']),
       'workflows/flow/urgent-queue.ts',

@@ -117,7 +117,8 @@ function land(shipment: Shipment): void {
   const { source, edits, entries } = shipment;
   const accepted = tryToApply(shipment);
   // The answer can be lost although the batch landed: it is shipped again.
-  if (accepted && !source.state.random.chance(0.02)) return finishShipment(source, entries);
+  if (accepted && !source.state.random.chance(source.state.traits.repeatChance ?? 0.02))
+    return finishShipment(source, entries);
   if (accepted && edits.length === 0) return finishShipment(source, entries);
   const backOffMs = Math.min(1_000 * shipment.attempt, 5_000);
   source.state.clock.after(backOffMs, () => retry({ ...shipment, attempt: shipment.attempt + 1 }));

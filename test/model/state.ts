@@ -82,6 +82,8 @@ export interface ClusterState {
 export interface ClusterTraits {
   /** @default 3.3.6 */
   hadoopVersion?: string;
+  /** The chance that a batch is shipped again although it has arrived. @default 0.02 */
+  repeatChance?: number;
   /** Further settings of the site. */
   settings?: Record<string, string>;
   version: string;

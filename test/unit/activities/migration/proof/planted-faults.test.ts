@@ -112,7 +112,7 @@ test('a row that the full compare could not judge is counted, and the fence read
 test('a row that differs and keeps changing inside the fence forbids the cutover', async () => {
   const proof = await startProof({ writeProof: { by: 'rows', rowsPerSecond: 25_000 } });
   proof.put(ROW);
-  keepHot(proof, { skipWal: true });
+  keepHot(proof, { skipWal: 'mixed' });
   await expect(proof.fence()).rejects.toThrow(/1 row of .* kept changing/);
 });
 

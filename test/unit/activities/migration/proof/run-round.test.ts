@@ -77,7 +77,8 @@ describe('the choice between reading rows and summing writes', () => {
         await fixture.clock.runFor(20_000);
         replaceVerbs(fixture, { readRequestCounts });
       };
-      const { writeMany, renew, read } = await startProof({ whileHeld, restMs: 0 });
+      // The rows of a batch that arrives twice are read too.
+      const { writeMany, renew, read } = await startProof({ whileHeld, restMs: 0, traits: { repeatChance: 0 } });
       await writeMany(100);
       expect(await renew()).toMatchObject(EQUAL);
       expect(read.includes(toKey(1_050))).toBe(isRead);
