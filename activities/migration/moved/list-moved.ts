@@ -12,6 +12,8 @@ export const CLIENTS_LEFT = 'clients-left';
 export interface MovedTable {
   found: TableDescription;
   planned: PlannedTable;
+  /** ISO time of the mark, or of the failover. */
+  movedAt: string;
 }
 
 /**
@@ -27,7 +29,8 @@ export async function listMoved(run: RunRef, { cluster, record }: RunSide, { dep
   );
   return tables.flatMap((planned) => {
     const found = described.find(({ table }) => table === planned.table);
-    return found !== undefined && readMove(found)?.runId === run.runId ? [{ found, planned }] : [];
+    const move = found && readMove(found);
+    return found !== undefined && move?.runId === run.runId ? [{ found, planned, movedAt: move.at }] : [];
   });
 }
 

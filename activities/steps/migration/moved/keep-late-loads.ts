@@ -69,11 +69,11 @@ export const keepLateLoads = defineActivity({
 });
 
 async function listLate(
-  { planned: { table, families } }: MovedTable,
+  { planned: { table, families }, movedAt }: MovedTable,
   { logged, look: { source } }: { logged: LoggedLoads | undefined; look: Look },
 ): Promise<LoadedFile[]> {
   // A failover has no last drain. Its export names the loads from before the fence.
-  const sinceMs = logged?.untilMs ?? Date.parse((await source.record.readNote('fence', table))?.at ?? '');
+  const sinceMs = logged?.untilMs ?? Date.parse(movedAt);
   const earlier = logged?.files[table] ?? [];
   const later = await listLoadedSince(source, { table, sinceMs });
   return [...earlier, ...later.filter(({ name }) => !earlier.some((one) => one.name === name))].filter(({ family }) =>

@@ -135,7 +135,7 @@ export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
         requests.tracker.update({ redirect: { endedBy: who(remark), ...redirect } });
         const warnings = [warnOfClientList(redirect, Date.now()), warnOfWritableCopies(redirect)];
         return [
-          `the redirect ends: a client that still looks its tables up on ${redirect.from} can no longer reach them`,
+          `the redirect ends: a client that still looks its tables up on ${redirect.from} no longer reaches ${redirect.to}`,
           ...warnings.flatMap((warning) => warning ?? []),
         ].join('. Warning: ');
       }
