@@ -9,6 +9,7 @@ import type { Random } from '../../model/random.ts';
 import type { CareerStandby } from './career-standby.ts';
 import { readRows, truncate } from './moves.ts';
 import { put, type SteeredRun } from './steered-run.ts';
+import { MOVED_ATTRIBUTE } from '../../../activities/names/own-names.ts';
 
 export type Side = 'old' | 'new';
 export const toOther = (side: Side): Side => (side === 'old' ? 'new' : 'old');
@@ -148,6 +149,9 @@ export class CareerWorld {
     const home = this.homeOf(table);
     const side = isAtHome ? home : toOther(home);
     const found = run[side].state.tables.get(table);
+    // Someone enables a table that has moved, so that events still reach the fenced side. A run may enable it first.
+    if (found?.enabled === false && MOVED_ATTRIBUTE in found.attributes)
+      await run.settle(run[side].cluster.enableTable(table).catch((error) => this.story.push(`  ${error}`)));
     if (!found?.enabled || found.regions.length === 0) return;
     this.story.push(`${side}> ${name} ${table} ${row}`);
     const before = this.readRows(side, table);
