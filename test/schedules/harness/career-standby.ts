@@ -59,11 +59,21 @@ export class CareerStandby {
     if (this.#peer.tables?.every((one) => one.table !== table)) return false;
     const { cluster } = this.#run.world.member(STANDBY);
     await this.#run.settle(cluster.createTable({ table, families: FAMILIES, splitKeys: [] }));
+    await this.#addToTwin(table, side);
+    this.#fed.add(table);
+    return true;
+  }
+
+  /** A failover checks no twin, so the owner adds the tables that a standing replication has taken since its plan. */
+  async addLateTables(side: Side): Promise<void> {
+    for (const table of this.#fed)
+      if (!TABLES.includes(table) && this.#run[side].state.tables.has(table)) await this.#addToTwin(table, side);
+  }
+
+  async #addToTwin(table: string, side: Side): Promise<void> {
     const twin = this.#run[side].state.peers.get(PEER);
     if (twin && !doesPeerMatch(twin, table))
       await this.#run.settle(this.#run[side].cluster.setPeerTables(PEER, [...twin.tables, { table, families: [] }]));
-    this.#fed.add(table);
-    return true;
   }
 
   isFed(table: string): boolean {

@@ -189,6 +189,7 @@ class Career {
     await this.#attend(({ phase, leaks }) => phase === 'failed-over' && leaks !== undefined);
     state.isCutOff = false;
     world.home = toOther(world.home);
+    await this.#standby?.addLateTables(world.home);
     for (const table of world.wave) {
       if (run[world.home].state.tables.has(table)) continue;
       expect(tables.find((one) => one.table === table)?.provenUntil).toBeUndefined();
