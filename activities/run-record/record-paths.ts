@@ -68,3 +68,12 @@ function encodeByte(byte: number): string {
   // A dot is encoded too: `..` would be another folder, and hidden files are skipped by Hadoop's listings.
   return /[A-Za-z0-9_-]/.test(char) ? char : `~${byte.toString(16).padStart(2, '0')}`;
 }
+
+/** A folder of a run that is beside the run records of a cluster, and so outlives them. WARNING: stored on clusters. */
+export function toLastingFolder(
+  record: { folder: string },
+  kind: 'unshipped' | 'late' | 'target-writes',
+  runId: string,
+): string {
+  return `${record.folder.replace(/\/runs\/[^/]+$/, '')}/${kind}/${runId}`;
+}

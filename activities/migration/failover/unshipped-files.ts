@@ -5,11 +5,11 @@
 
 import type { RunId, TableName } from '../../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
-import { encodePathName } from '../../run-record/record-paths.ts';
+import { encodePathName, toLastingFolder } from '../../run-record/record-paths.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 
 export function toUnshippedFolder(record: RunRecord, runId: RunId): string {
-  return `${record.folder.replace(/\/runs\/[^/]+$/, '')}/unshipped/${runId}`;
+  return toLastingFolder(record, 'unshipped', runId);
 }
 
 /** The first part of the names of a table's files. */

@@ -6,7 +6,7 @@
 import type { RunId, TableName } from '../../../workflows/contract/names.ts';
 import { digestOf } from '../../digest.ts';
 import type { WritesExport, WritesQuestion } from '../../hbase/target-write-verbs.ts';
-import { encodePathName } from '../../run-record/record-paths.ts';
+import { encodePathName, toLastingFolder } from '../../run-record/record-paths.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import type { RunSide } from '../../step/define-step.ts';
 
@@ -23,7 +23,7 @@ export interface ExportedPart {
 }
 
 export function toExportFolder(record: RunRecord, { runId, table }: { runId: RunId; table?: TableName }): string {
-  const folder = `${record.folder.replace(/\/runs\/[^/]+$/, '')}/target-writes/${runId}`;
+  const folder = toLastingFolder(record, 'target-writes', runId);
   return table === undefined ? folder : `${folder}/${encodePathName(table)}`;
 }
 
