@@ -1,11 +1,10 @@
 import type { KeptThing } from '../../workflows/contract/kept.ts';
 import { splitTableName, type TableName } from '../../workflows/contract/names.ts';
 import { inParallel } from '../in-parallel.ts';
-import { toUnshippedFolder } from '../migration/failover/unshipped-files.ts';
-import { toLateFolder } from '../migration/moved/late-folder.ts';
 import { isOwnName, MOVED_ATTRIBUTE, STALE_ATTRIBUTE } from '../names/own-names.ts';
 import { hasKept } from '../run-record/record-files.ts';
 import type { KeptPlace } from './removal.ts';
+import { listLastingFolders } from '../run-record/record-paths.ts';
 
 const TABLES_AT_ONCE = 8;
 
@@ -16,7 +15,7 @@ const TABLES_AT_ONCE = 8;
 export async function findKept(place: KeptPlace): Promise<KeptThing[]> {
   const { cluster, records, runId } = place;
   const record = records.of(runId);
-  const folders = [toUnshippedFolder(record, runId), toLateFolder(record, runId)];
+  const folders = listLastingFolders(record, runId);
   const [allTables, snapshots, ofSet, listed] = await Promise.all([
     cluster.listTables(),
     cluster.findSnapshots(runId),

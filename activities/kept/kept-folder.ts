@@ -1,17 +1,16 @@
-import { toUnshippedFolder } from '../migration/failover/unshipped-files.ts';
-import { toLateFolder } from '../migration/moved/late-folder.ts';
 import { ownName } from '../names/own-names.ts';
 import { type KeptPlace, refuse, refuseOpenRun, type Removal } from './removal.ts';
 import { plural } from '../../workflows/contract/quantities.ts';
+import { listLastingFolders } from '../run-record/record-paths.ts';
 
 /**
- * Checks whether a kept folder may be removed: a staging folder, the unshipped writes that a failover has exported,
- * or the files of late bulk loads. The agent itself refuses any path in or above an HBase root (H21).
+ * Checks whether a kept folder may be removed: a staging folder, or an export of writes that are in no
+ * table. The agent itself refuses any path in or above an HBase root (H21).
  */
 export async function checkKeptFolder(place: KeptPlace, folder: string): Promise<Removal> {
   const { cluster, records, runId } = place;
   const record = records.of(runId);
-  const isExport = [toUnshippedFolder(record, runId), toLateFolder(record, runId)].includes(folder);
+  const isExport = listLastingFolders(record, runId).includes(folder);
   const parts = folder.split('/');
   if (!isExport && (!parts.includes(ownName(runId)) || parts.includes('..')))
     return refuse(`it is not a folder of run ${runId}`);

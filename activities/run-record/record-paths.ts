@@ -69,11 +69,18 @@ function encodeByte(byte: number): string {
   return /[A-Za-z0-9_-]/.test(char) ? char : `~${byte.toString(16).padStart(2, '0')}`;
 }
 
-/** A folder of a run that is beside the run records of a cluster, and so outlives them. WARNING: stored on clusters. */
+/** WARNING: these names are stored on clusters. */
+const LASTING_FOLDERS = ['unshipped', 'late', 'target-writes'] as const;
+
+/** A folder of a run that is beside the run records of a cluster, and so outlives them. */
 export function toLastingFolder(
   record: { folder: string },
-  kind: 'unshipped' | 'late' | 'target-writes',
-  runId: string,
+  kind: (typeof LASTING_FOLDERS)[number],
+  runId: RunId,
 ): string {
   return `${record.folder.replace(/\/runs\/[^/]+$/, '')}/${kind}/${runId}`;
+}
+
+export function listLastingFolders(record: { folder: string }, runId: RunId): string[] {
+  return LASTING_FOLDERS.map((kind) => toLastingFolder(record, kind, runId));
 }

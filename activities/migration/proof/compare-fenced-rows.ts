@@ -1,6 +1,6 @@
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { type CompareInsideFenceInput, isComparedWhole } from '../../../workflows/contract/migration/compare.ts';
-import { isLive } from '../../../workflows/contract/migration/plan.ts';
+import { isLive, type MigrationPlan } from '../../../workflows/contract/migration/plan.ts';
 import type { VerificationVerdict } from '../../../workflows/contract/migration/status.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { openSide, type StepWorld } from '../../step/define-step.ts';
@@ -14,6 +14,12 @@ import type { Clocks } from '../../comparing/comparison.ts';
 
 export type FencedTable = CompareInsideFenceInput['tables'][number];
 
+/** What the step has read already. Writers wait for each request. */
+interface FenceFacts {
+  clocks: Clocks;
+  plan: MigrationPlan;
+}
+
 export function isComparedByWals(fenced: FencedTable, fullInsideFenceCells: number): boolean {
   return !isLive(fenced.table) || !isComparedWhole(fenced, fullInsideFenceCells);
 }
@@ -22,10 +28,10 @@ export function isComparedByWals(fenced: FencedTable, fullInsideFenceCells: numb
 export async function compareFencedRows(
   input: CompareInsideFenceInput,
   world: StepWorld,
-  clocks: Clocks,
+  shared: FenceFacts,
 ): Promise<VerificationVerdict[]> {
   if (input.tables.length === 0) return [];
-  const comparing = prepareRound(input, world, clocks).then((round) =>
+  const comparing = prepareRound(input, world, shared).then((round) =>
     runRound({ ...round, purpose: { kind: 'fence' } }, world),
   );
   const [{ checks, wals }] = await Promise.all([comparing, requireSameTables(input, world)]);
@@ -50,12 +56,12 @@ export async function compareFencedRows(
 export async function prepareRound(
   input: CompareInsideFenceInput,
   world: StepWorld,
-  shared?: Clocks,
+  shared?: FenceFacts,
 ): Promise<Omit<Round, 'purpose'>> {
   const { run, level, window, peerIds, rowsPerSecond } = input;
   const [plan, tables] = await Promise.all([
-    readPlan(run, world.deps),
-    startRoundTables(input.tables, { run, world, clocks: shared }, (table, clocks) =>
+    shared?.plan ?? readPlan(run, world.deps),
+    startRoundTables(input.tables, { run, world, clocks: shared?.clocks }, (table, clocks) =>
       startFencedProof({ run, table, level, clocks }, world),
     ),
   ]);

@@ -95,7 +95,8 @@ async function countAll(round: OpenRound, method: Method): Promise<RoundResult> 
   await explainBuckets(counting);
   counting.checkMethod();
   await explainIds(counting, ids);
-  await explainArrivals(counting);
+  // One batch that arrives twice would make writers wait while WALs are read again.
+  if (round.purpose.kind !== 'fence') await explainArrivals(counting);
   await counting.rows.readAll();
   const cost = counting.finish();
   for (const [table, found] of futures) Object.assign(checkpoint.tables[table] ?? {}, found);

@@ -17,8 +17,8 @@ import {
   exportLocalWrites,
   listWatched,
   requireWritesAccepted,
-  type TargetSearch,
 } from '../../../migration/target-writes/find-target-writes.ts';
+import type { MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
 
 /** With at most this many small tables, each is divided into ranges, to keep the agents' threads busy. */
 const MAX_DIVIDED_TABLES = 2;
@@ -46,8 +46,9 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   const { run, tables, loadedUntilMs, targetWrites: known } = input;
   const names = tables.map(({ table: { table } }) => table);
   const memory = openFenceMemory(input, world.ctx);
-  const [clocks] = await Promise.all([
+  const [clocks, plan] = await Promise.all([
     readBothClocks(input.run, world),
+    readPlan(run, world.deps),
     ...tables.flatMap((fenced) => [source, target].map((cluster) => requireReadable(cluster, fenced))),
   ]);
   // The start time of the first attempt is kept, so that the checks for bulk loads also cover what that attempt
@@ -57,9 +58,10 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   // Searching the older WALs for bulk loads is slow, so it runs in parallel with the compare. The second search, after
   // the compare, then reads only the WALs since `startMs`.
   const [verdicts] = await Promise.all([
-    compareTables(input, { ...world, memory, clocks }),
+    compareTables(input, { ...world, memory, clocks, plan }),
     requireNoBulkLoads(source, { tables: names, sinceMs: lookbackMs, loadedUntilMs }),
-    known && exportLastWrites({ run, tables: listWatched(names, known), walsSinceMs: lookbackMs }, world),
+    // Replication has ended, so it can overwrite no later write on the target.
+    known && exportLocalWrites({ run, plan, tables: listWatched(names, known), walsSinceMs: lookbackMs }, world),
   ]);
   await Promise.all([
     requireNoBulkLoads(source, { tables: names, sinceMs: startMs, loadedUntilMs }),
@@ -68,14 +70,10 @@ async function compareAll(input: CompareInsideFenceInput, world: StepWorld): Pro
   return verdicts;
 }
 
-/** Replication has ended, so it can overwrite no later write on the target. */
-async function exportLastWrites(search: Omit<TargetSearch, 'plan'>, world: StepWorld): Promise<void> {
-  await exportLocalWrites({ ...search, plan: await readPlan(search.run, world.deps) }, world);
-}
-
 interface FenceWorld extends StepWorld {
   memory: FenceMemory;
   clocks: Clocks;
+  plan: MigrationPlan;
 }
 
 /** Compares small tables completely, and the others only in the rows that their WALs touch. */
@@ -88,7 +86,7 @@ async function compareTables(input: CompareInsideFenceInput, world: FenceWorld):
     inParallel({ items: small, limit: Number.POSITIVE_INFINITY }, (fenced) =>
       world.memory.once(fenced.table.table, () => compareSmall(input, { fenced, isDivided, world })),
     ),
-    compareFencedRows({ ...input, tables: tables.filter(isByWals) }, world, world.clocks),
+    compareFencedRows({ ...input, tables: tables.filter(isByWals) }, world, world),
   ]);
   return [...whole, ...touched];
 }

@@ -15,10 +15,9 @@ import {
   type LoggedLoads,
   readLoggedLoads,
 } from '../../../migration/moved/late-files.ts';
-import { toLateFolder } from '../../../migration/moved/late-folder.ts';
 import { listMoved, type MovedTable } from '../../../migration/moved/list-moved.ts';
 import { readPlan } from '../../../migration/planning/read-plan.ts';
-import { encodePathName } from '../../../run-record/record-paths.ts';
+import { encodePathName, toLastingFolder } from '../../../run-record/record-paths.ts';
 import { SETTLERS } from '../../../settling/settlers.ts';
 import { startSettling } from '../../../settling/settling.ts';
 import { defineActivity, openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
@@ -102,7 +101,7 @@ async function keep(moved: MovedTable, files: LoadedFile[], look: Look): Promise
 async function copyToTarget({ planned: { table } }: MovedTable, batches: LoadedFile[][], look: Look): Promise<string> {
   const { run, plan, source, world } = look;
   const target = await openSide(run, world, 'target');
-  const parent = toLateFolder(target.record, run.runId);
+  const parent = toLastingFolder(target.record, 'late', run.runId);
   const folder = `${parent}/${encodePathName(table)}`;
   if ((await target.cluster.files.list(folder)).length > 0) return folder;
   const name = `late-${digestOf(table).slice(0, 16)}`;
