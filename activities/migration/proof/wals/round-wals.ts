@@ -43,8 +43,9 @@ export interface RoundWals {
 export async function listRoundWals(round: OpenRound, { isSumming }: { isSumming: boolean }): Promise<RoundWals> {
   const { purpose, held } = round;
   if (purpose.kind === 'fence') {
-    // The drain has already rolled the source. Rolling the target syncs anything that someone else has written there.
-    const wals = await Promise.all([list(round, 'source', { held }), rollAndList(round, 'target')]);
+    // The drain has already rolled the source.
+    const onTarget = needsRollInFence(round) ? rollAndList(round, 'target') : list(round, 'target', { held });
+    const wals = await Promise.all([list(round, 'source', { held }), onTarget]);
     return { wals: wals.flat(), coveredUntilMs: Number.POSITIVE_INFINITY, shippingMs: 0, ending: new Set() };
   }
   if (purpose.kind === 'follow') return { ...(await closeWals(round, isSumming)), ending: new Set() };
@@ -56,6 +57,16 @@ export async function listRoundWals(round: OpenRound, { isSumming }: { isSumming
   // of the next window, while the WALs of both windows are still held.
   await round.world.ctx.sleep(Math.max(0, round.startedMs + SETTLE_MS - round.world.ctx.nowMs()));
   return { ...(await closeWals(round, isSumming)), ending };
+}
+
+/**
+ * An open WAL is read as far as it is synced. What someone else has written to the target without a sync is found by its
+ * sequence ID, if the servers tell their last one (HB266). But with `DURABILITY => ASYNC_WAL` that would include
+ * the last replicated cells, and the plan of a way back does not say which tables have it.
+ */
+function needsRollInFence({ plan: { target, findings, wayBack } }: OpenRound): boolean {
+  const hasAsyncTable = findings.some(({ code }) => code.startsWith('table.async-wal'));
+  return hasAsyncTable || wayBack !== undefined || isBefore(target.version, '1.4.0');
 }
 
 /**
