@@ -1,8 +1,10 @@
+import { toCleanCommand } from '../../../workflows/contract/kept.ts';
 import { type AuditResult, NOTE_KINDS, type SettledNotes } from '../../../workflows/contract/notes.ts';
 import { type Outcome, type RunRef, type Side, sidesOf } from '../../../workflows/contract/run.ts';
 import { defineActivity, type StepWorld, openSide } from '../../step/define-step.ts';
 import { toSecondFailsafeName, toUndoneName } from '../../names/own-names.ts';
 import type { NoteValues } from '../../run-record/note-values.ts';
+import { toLastingFolder } from '../../run-record/record-paths.ts';
 import { hasStage } from '../../restoring/replaced-table.ts';
 import { inParallel } from '../../in-parallel.ts';
 import { findByPrefix } from '../../settling/find-by-prefix.ts';
@@ -39,13 +41,29 @@ export const auditLeaks = defineActivity({
 });
 
 async function auditSide(input: AuditInput, side: Side, world: StepWorld): Promise<AuditResult> {
-  const [noted, ofRestore, foreign] = await Promise.all([
+  const [noted, ofRestore, foreign, exported] = await Promise.all([
     auditNotes(input, side, world),
     findKeptSnapshots(input, side, world),
     findForeignChanges(input.run, side, world),
+    side === 'target' ? findExportedWrites(input.run, world) : [],
   ]);
   const named = await findByPrefix(input.run, { side, kept: [...ofRestore, ...noted.snapshots] }, world);
-  return { leaks: [...noted.leaks, ...named], foreign, residues: noted.residues };
+  return { leaks: [...noted.leaks, ...named], foreign, residues: [...noted.residues, ...exported] };
+}
+
+/** The export of the writes on a target stays, since it may be their only record (H17). */
+async function findExportedWrites(run: RunRef, world: StepWorld): Promise<AuditResult['residues']> {
+  const { cluster, record } = await openSide(run, world, 'target');
+  const name = toLastingFolder(record, 'target-writes', run.runId);
+  if ((await cluster.files.list(name)).length === 0) return [];
+  const what = `folder ${name}: it has the cells that were written here before the mark, and not by replication`;
+  return [
+    {
+      cluster: cluster.name,
+      what,
+      command: toCleanCommand(run.runId, { cluster: cluster.name, kind: 'folder', name }),
+    },
+  ];
 }
 
 /** The snapshots that stay on purpose: the failsafes of a restore, and the snapshots that were added to a set. */
