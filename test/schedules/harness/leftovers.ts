@@ -77,6 +77,9 @@ export function listLeftovers(
     if (kind === 'snapshot' && isNamedSnapshot(subject!, residues)) return true;
     const [lateFolder] = /^.*\/late\/\w+\/[^/]+/.exec(subject!) ?? [];
     if (kind === 'file' && lateFolder && residues.some((line) => line.includes(`kept in ${lateFolder} `))) return true;
+    const [exportFolder] = /^.*\/target-writes\/\w+/.exec(subject!) ?? [];
+    if (kind === 'file' && exportFolder && residues.some((line) => line.includes(`folder ${exportFolder}:`)))
+      return true;
     if (cluster === 'old')
       return (
         (kind === 'fence' || /^\{"temporal-hbase.moved":"[^"]+"\}$/.test(after.get(key) ?? '')) &&
