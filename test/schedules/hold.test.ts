@@ -58,7 +58,7 @@ test.each(['readonly', 'disable', 'command', 'hold'])(
 );
 
 test('a slow compare in the rehearsal raises the forecast', async () => {
-  const compareInsideFence = (input, real) => run.clock.sleep(3_000).then(() => real(input));
+  const compareInsideFence = (input, real) => run.clock.sleep(5_000).then(() => real(input));
   const run = await start({ fence: 'hold' }, { sabotage: { compareInsideFence } });
   const {
     cutovers: [attempt],

@@ -80,7 +80,10 @@ test('no write without WAL and no write on the target is lost without a word', {
   await operator.approve();
   await operator.until('the attempt', ({ phase }) => phase === 'cutting-over');
   await source.run(`fill_without_wal '${LATE}', (600..619).to_a`, `fill_half_without_wal '${FLUSHED}', (60..63).to_a`);
-  const failed = await operator.until('the end of the attempt', ({ cutovers }) => cutovers[0]?.outcome !== undefined);
+  const failed = await operator.until(
+    'the end of the attempt',
+    ({ phase, cutovers }) => cutovers[0]?.outcome !== undefined && phase === 'awaiting-approval',
+  );
   expect(failed.cutovers[0]).toMatchObject({ outcome: 'unfenced', failure: { code: 'verify.mismatch' } });
   expect(listBlocked(failed, 'verification').toSorted()).toEqual([FLUSHED, LATE]);
   for (const table of [FLUSHED, LATE]) await operator.run('retry', table, '--repair');

@@ -318,7 +318,7 @@ class Career {
       if (advice === undefined || (phase === 'way-back' && table !== undefined)) continue;
       if (tries > 2 * advised.length) throw new Error(`The advice goes in a circle: ${key}: ${message} → ${fix}`);
       const refusal = await (advice === 'send resume'
-        ? this.#send('resume')
+        ? this.#send('resume', code === 'target-writes' ? { code } : undefined)
         : this.#send('retryTable', { table, repair: advice.includes('repair') }));
       if (refusal !== undefined && !RESTING.includes(phase)) continue;
       this.world.story.push(`${phase}: ${key}: ${message} → ${advice}: ${refusal ?? 'accepted'}`);

@@ -94,7 +94,7 @@ function act(options: PersonOptions, memory: Memory, status: MigrationStatus): v
   // Also into a pause, a rejection or quiet hours, where the status says that it cannot cut over.
   if (status.canCutOver || status.blockers.some(({ code }) => code === 'approval')) decide(options, memory, status);
   helpTables(options, memory, status);
-  const held = ['watch', 'disk', 'held', 'rejected', 'approval-expired'];
+  const held = ['watch', 'disk', 'held', 'rejected', 'approval-expired', 'target-writes'];
   for (const { code } of status.blockers.filter((blocker) => held.includes(blocker.code))) {
     options.usedUp.forget();
     handle.signal('resume', { code });
