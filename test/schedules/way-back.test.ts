@@ -142,6 +142,9 @@ test('the approval of the cutover does not count for the rollback', async () => 
   await expect(run.send('approveCutover', { digest })).rejects.toThrow('out of date');
 });
 
+const CONFLICT = { table: 'shop:orders', message: expect.stringMatching(/^conflict: /) };
+const WRITTEN = { table: 'shop:orders', code: 'target-writes' };
+
 test.each([
   ['a write to the opened source', (run: SteeredRun) => run.old.mutate('shop:orders', put('77')), 'opened'],
   ['a bulk load into the fenced source', (run: SteeredRun) => run.old.bulkLoad('shop:orders', [put('77')]), 'enabled'],
@@ -159,7 +162,8 @@ test.each([
   const { blockers } = await run.until(
     ({ phase, tables }) => phase === 'awaiting-approval' && tables.some((row) => row.phase === 'mismatch'),
   );
-  expect(blockers).toMatchObject([{ table: 'shop:orders', message: expect.stringMatching(/^conflict: /) }]);
+  expect(blockers).toMatchObject(when === 'opened' ? [CONFLICT, WRITTEN] : [CONFLICT]);
+  if (when === 'opened') await run.send('resume', { code: 'target-writes' });
   await run.send('retryTable', { table: 'shop:orders' });
   await run.clock.runFor(120_000);
   expect(await run.until(({ phase }) => phase === 'awaiting-approval')).toMatchObject({ canCutOver: false });
@@ -175,7 +179,7 @@ test('a write to the source, whose fence someone has lifted, keeps the gate of a
   run.old.mutate('shop:orders', put('77'));
   await run.send('rollBack');
   const { blockers } = await run.until(({ phase }) => phase === 'awaiting-approval');
-  expect(blockers).toMatchObject([{ table: 'shop:orders', message: expect.stringMatching(/^conflict: /) }]);
+  expect(blockers).toMatchObject([WRITTEN, CONFLICT]);
 });
 
 test.each([
@@ -319,6 +323,7 @@ test('a watch that begins while a retry adds its peer does not report that peer 
   await run.until(({ tables }) => tables.length > 0 && tables.every(({ phase }) => phase === 'restored'), 1_200_000);
   run.new.mutate('shop:items', put('ff01'));
   await run.until(({ tables }) => tables.some(({ phase }) => phase === 'mismatch'), 1_200_000);
+  await run.send('resume', { code: 'target-writes' });
   await run.send('retryTable', { table: 'shop:items' });
   await run.until(() => run.countSteps('addPeer') === 2);
   // The watch begins again after each thing that it reports.

@@ -68,8 +68,8 @@ export async function rollBack(run: SteeredRun) {
 
 export async function truncate({ cluster, state }: SteeredRun['new'], table: string) {
   const families = [...state.tables.get(table)!.families.values()];
-  const { attributes, readOnly } = state.tables.get(table)!;
-  await cluster.disableTable(table);
+  const { attributes, readOnly, enabled } = state.tables.get(table)!;
+  if (enabled) await cluster.disableTable(table);
   await cluster.deleteTable(table);
   await cluster.createTable({ table, families, splitKeys: [], attributes });
   Object.assign(state.tables.get(table)!, { readOnly });
