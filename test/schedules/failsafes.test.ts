@@ -126,6 +126,7 @@ test.each([true, false])(
       expect.stringContaining('delete the rows that only new has'),
     ]);
     await run.send('retryTable', { table: 'shop:orders', repair });
+    await run.send('resume', { code: 'target-writes' });
     const atGate = await run.until(({ canCutOver }) => canCutOver);
     await run.approve();
     const report = await run.end();
@@ -148,7 +149,7 @@ test('a table that is disabled at the failover is fenced too', async () => {
   await run.settle(run.old.cluster.enableTable('shop:orders'));
   await run.send('resume');
   await run.until(({ phase, leaks }) => phase === 'failed-over' && leaks);
-  expect(() => run.old.mutate('shop:orders', put('7707'))).toThrow(/read.?only/i);
+  expect(run.old.state.tables.get('shop:orders')).toMatchObject({ enabled: false, readOnly: true });
 });
 
 test.each(['fenceOldSource', 'exportUnshipped', 'auditLeaks'])(

@@ -22,6 +22,7 @@ import { isFencing, isProven, listLeftOnSource, listNewTables, stuckTables, wave
 import { toShownStatus } from '../status/shown-status.ts';
 import { markPatch } from '../../retired-patches.ts';
 import { READERS } from '../../../contract/migration/moved-tables.ts';
+import { TARGET_WRITES } from '../../../contract/migration/target-writes.ts';
 
 export const MESSAGE_RULES: Record<MessageName, MessageRule> = {
   approveCutover: defineRule<Approval>({
@@ -255,10 +256,12 @@ function refuseRetry(requests: OperatorRequests, table: string): string | undefi
     : `${table} is ${row.phase}: there is nothing to try again`;
 }
 
-/** A repair only fixes differing rows. Any other problem of a table needs a new copy. */
+/** A repair only fixes differing rows. Writes on the target wait for `resume`, and any other problem needs a new copy. */
 function refuseRepair({ tracker }: OperatorRequests, { table, repair }: RetryTable): string | undefined {
   if (repair !== true) return undefined;
-  const other = tracker.status.blockers.find((blocker) => blocker.table === table && blocker.code !== 'verification');
+  const other = tracker.status.blockers.find(
+    (blocker) => blocker.table === table && !['verification', TARGET_WRITES].includes(blocker.code),
+  );
   if (other !== undefined) return `${table} cannot be repaired, only copied again: ${other.message}`;
   const phase = tracker.getTable(table)?.phase;
   return phase === 'mismatch' ? undefined : `${table} is ${phase}: only a table whose rows differ can be repaired`;
