@@ -38,7 +38,7 @@ export class Clients {
 
   /** Whether a crash of the target may lose a write by HBase's own rules. */
   get hasUnsyncedTargetWrites(): boolean {
-    const isSynced = ({ durability }: Act) => durability === 'SYNC_WAL' || durability === 'FSYNC_WAL';
+    const isSynced = ({ name, durability }: Act) => name !== 'mixed batch' && /^F?SYNC_WAL$/.test(durability);
     return this.subject.life.acts.some((act) => (act.side === 'target' || act.name === 'reader') && !isSynced(act));
   }
 
