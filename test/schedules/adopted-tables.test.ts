@@ -45,6 +45,7 @@ test('a standby is adopted only by name, is repaired, and cuts over once it has 
   run.old.mutate(TABLE, put('ee'));
   await run.clock.runFor(5_000);
   run.new.mutate(TABLE, { ...put('ee'), value: 'bb' });
+  await run.clock.runFor(5_000);
   startAgain(run, { ...ADOPT, adopt: ['shop:orders'] });
   await expect(run.end()).rejects.toThrow(/target.has-data: shop:items .* --adopt shop:orders,shop:items/s);
 

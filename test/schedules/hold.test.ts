@@ -58,7 +58,12 @@ test.each(['readonly', 'disable', 'command', 'hold'])(
 );
 
 test('a slow compare in the rehearsal raises the forecast', async () => {
-  const compareInsideFence = (input, real) => run.clock.sleep(5_000).then(() => real(input));
+  // One longer silence would miss the step's heartbeat.
+  const wait = () => run.clock.sleep(2_500);
+  const compareInsideFence = (input, real) =>
+    wait()
+      .then(() => real(input))
+      .finally(wait);
   const run = await start({ fence: 'hold' }, { sabotage: { compareInsideFence } });
   const {
     cutovers: [attempt],

@@ -3,6 +3,8 @@ import { readMove } from '../../activities/facts/moved-table.ts';
 import { bringSourceBack, CUTOVER, failOver, loseSource, replicate, startAgain } from './harness/moves.ts';
 import { isFenced, type SteeredRun } from './harness/steered-run.ts';
 
+const PURGE_HOLD = 'hbase.hstore.time.to.purge.deletes';
+
 const readMoveOn = ({ state }) => readMove({ table: 'shop:orders', ...state.tables.get('shop:orders') });
 
 async function cleanRun(run: SteeredRun, runId: string, more = {}) {
@@ -22,13 +24,17 @@ test.each([
   run.setReachable(lost, false);
   await expect(cleanRun(run, runId!)).rejects.toThrow(`--lost ${lost}`);
   await expect(cleanRun(run, runId!, { lost: 'neither' })).rejects.toThrow('must be one of the two clusters');
+  // Clients may use the only copy that is left, so its regions must not reopen for a setting.
+  const named = lost === 'old' ? [PURGE_HOLD] : [];
+  const residues = named.flatMap((name) => Array(2).fill({ cluster: left, command: expect.stringContaining(name) }));
   expect(await cleanRun(run, runId!, { lost, dropTargetTables: true })).toMatchObject({
     leaks: [],
-    residues: [{ cluster: lost }],
+    residues: [{ cluster: lost }, ...residues],
   });
   const { tables, peers, fileSystem } = run[left].state;
   expect([...tables.keys(), ...peers.keys()].toSorted()).toEqual(['shop:items', 'shop:orders', 'theirs']);
-  expect([tables.get('shop:orders')!.attributes, isFenced(run[left], 'shop:orders')]).toEqual([{}, false]);
+  expect(Object.keys(tables.get('shop:orders')!.attributes)).toEqual(named);
+  expect(isFenced(run[left], 'shop:orders')).toBe(false);
   expect([...fileSystem.nodes.keys()].filter((path) => path.includes('.temporal-hbase'))).toEqual([]);
 
   run.setReachable(lost, true);
