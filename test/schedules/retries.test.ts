@@ -21,7 +21,7 @@ describe('a table that is copied again', () => {
     };
     const run = await startSteeredRun({ sabotage: { [step]: dropAndStall } });
     await run.until(({ canCutOver }) => canCutOver);
-    run.new.mutate(table, put('7705'));
+    run.new.mutate(table, { ...put('7705'), skipWal: true });
     await run.approve();
     await run.until(isMismatch);
     await run.send('retryTable', { table });

@@ -46,7 +46,7 @@ async function afterFailedAttempt(stage: Stage): Promise<WorkflowHandle> {
     const isFence = cluster === 'old' && verb === 'alterTable' && String(args[0]).startsWith('shop:');
     if (isFence && !isSpoilt) {
       isSpoilt = true;
-      target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee' });
+      target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee', skipWal: true });
     }
     return { kind: 'none' };
   };
@@ -88,7 +88,7 @@ async function inTheWay(stage: Stage, cutover: Parameters<typeof requestFor>[1] 
     if (verb === 'takeSnapshot' && args[1] === 'shop:b' && !target.state.tables.has('shop:b')) {
       target.state.namespaces.add('shop');
       void target.cluster.createTable({ table: 'shop:b', families: [{ name: 'other' }], splitKeys: [] });
-      target.mutate('shop:b', { row: '01', family: 'other', qualifier: '61', type: 'put', value: 'aa' });
+      target.mutate('shop:b', { row: '01', family: 'other', qualifier: '61', type: 'put', value: 'aa', skipWal: true });
     }
     return { kind: 'none' };
   };

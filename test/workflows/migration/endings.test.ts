@@ -81,7 +81,7 @@ test('a failure inside the fence lifts the fence, and the run asks for approval 
     const handle = await start(requestFor(['shop:a']));
     // A row that nobody shipped: the compare inside the fence has to find it.
     await until(handle, ({ canCutOver }) => canCutOver);
-    target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee' });
+    target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee', skipWal: true });
     await approve(handle);
     const status = await until(
       handle,
@@ -155,7 +155,7 @@ test('a table that fails is quarantined until a person retries it or leaves it o
       if (target.state.tables.has(table)) return;
       target.state.namespaces.add('shop');
       void target.cluster.createTable({ table, families: [{ name: 'other' }], splitKeys: [] });
-      target.mutate(table, { row: '01', family: 'other', qualifier: '61', type: 'put', value: 'aa' });
+      target.mutate(table, { row: '01', family: 'other', qualifier: '61', type: 'put', value: 'aa', skipWal: true });
     };
     faults.decide = ({ verb, args }) => {
       if (verb === 'takeSnapshot' && args[1] !== 'shop:a' && !hasDropped) block(String(args[1]));

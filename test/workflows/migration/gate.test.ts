@@ -177,7 +177,7 @@ test('gate: a table whose rows differ is repaired by `retry --repair`, and not c
     faults.decide = ({ cluster, verb }) => {
       // Somebody writes to the target just before the first compare.
       if (verb === 'digestRange' && !asked.includes(verb))
-        target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee' });
+        target.mutate('shop:a', { row: '77', family: 'd', qualifier: '61', type: 'put', value: 'ee', skipWal: true });
       asked.push(cluster === 'new' ? verb : `${cluster} ${verb}`, verb);
       return { kind: 'none' };
     };
