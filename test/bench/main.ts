@@ -22,6 +22,8 @@ import { formatScaleBench } from './scale/scale-figures.ts';
 import { formatStoragesBench, runStoragesBench, STORAGE_PARTS } from './backup/storages-bench.ts';
 import { runThirtyBench, THIRTY_PARTS } from './thirty/thirty-bench.ts';
 import { formatThirtyBench } from './thirty/thirty-figures.ts';
+import { runWholeBench } from './whole/whole-bench.ts';
+import { formatWholeBench } from './whole/whole-figures.ts';
 
 const DEFAULT_CUTOVERS = 10;
 
@@ -156,6 +158,13 @@ const BENCHES = {
         note,
         keep: (result) => keep({ result, table: formatProofBench(result) }),
       }),
+  },
+  whole: {
+    parts: ['1kb'],
+    run: async ({ percent, note, keep }: Asked): Promise<void> => {
+      const result = await runWholeBench({ percent, note });
+      keep({ result, table: formatWholeBench(result) });
+    },
   },
   history: {
     parts: HISTORY_PARTS,

@@ -53,7 +53,7 @@ export interface SnapshotByHand {
 }
 
 /** One shell for all of them. */
-async function shell(cluster: SandboxCluster, lines: string[]): Promise<void> {
+export async function shell(cluster: SandboxCluster, lines: string[]): Promise<void> {
   await hbase(cluster, ['shell', '-n'], { input: `${lines.join('\n')}\n` });
 }
 

@@ -45,14 +45,9 @@ export async function createCopiedTable(
   { shape, megabytes }: { shape: Shape; megabytes: number },
 ): Promise<CopiedTable> {
   const table = `proof_${shape}_${megabytes}`;
-  const { family, ...cells } = SHAPES[shape];
-  const rows = Math.round((megabytes * 1e6) / cells.bytesPerRow);
+  const rows = toRows(shape, megabytes);
   const copiedRows = Math.round(rows * (1 - NEWER_SHARE));
-  const filling = { tables: [table], regions: REGIONS, ...cells, timestampMs: Date.now() - 60_000 };
-  const borders = Array.from({ length: REGIONS - 1 }, (_, at) => Math.floor((256 * (at + 1)) / REGIONS).toString(16));
-  const options = `SPLITS => ${JSON.stringify(borders)}, 'SPLIT_ENABLED' => 'false', CONFIGURATION => { ${SETTINGS} }`;
-  await runShell(source, `create '${table}', { NAME => 'a'${family} }, { ${options} }`);
-  const copiedBytes = await fill(source, { ...filling, first: 0, rows: copiedRows });
+  const { filling, bytes: copiedBytes } = await createFilledTable(source, { table, shape, rows: copiedRows });
   await runShell(source, `snapshot '${table}', '${table}'`);
   await exportByHand(source, { snapshots: [{ table, name: table }], from: source.rootDir, to: target.rootDir });
   await runShell(target, `clone_snapshot '${table}', '${table}'`);
@@ -66,6 +61,22 @@ export async function createCopiedTable(
     compactOnTarget: (regions) => compact(target, { table, regions }),
     [Symbol.asyncDispose]: async () => void (await Promise.all([source, target].map((one) => runShell(one, ...drop)))),
   };
+}
+
+export const toRows = (shape: Shape, megabytes: number): number =>
+  Math.round((megabytes * 1e6) / SHAPES[shape].bytesPerRow);
+
+/** @returns how it was filled, and the bytes of its keys and values. */
+export async function createFilledTable(
+  cluster: SandboxCluster,
+  { table, shape, rows }: { table: string; shape: Shape; rows: number },
+): Promise<{ filling: Filling & { timestampMs: number }; bytes: number }> {
+  const { family, ...cells } = SHAPES[shape];
+  const filling = { tables: [table], regions: REGIONS, ...cells, first: 0, rows, timestampMs: Date.now() - 60_000 };
+  const borders = Array.from({ length: REGIONS - 1 }, (_, at) => Math.floor((256 * (at + 1)) / REGIONS).toString(16));
+  const options = `SPLITS => ${JSON.stringify(borders)}, 'SPLIT_ENABLED' => 'false', CONFIGURATION => { ${SETTINGS} }`;
+  await runShell(cluster, `create '${table}', { NAME => 'a'${family} }, { ${options} }`);
+  return { filling, bytes: await fill(cluster, filling) };
 }
 
 async function fill(cluster: SandboxCluster, filling: Filling): Promise<number> {

@@ -1,8 +1,6 @@
-import path from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { newId } from '../../../client/temporal/new-id.ts';
-import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { startSandbox, startWorkerProcess, type SandboxDescription } from '../../../sandbox/index.ts';
 import type { CompareReport } from '../../../workflows/contract/comparing/compare-tables.ts';
 import { DEFAULT_TASK_QUEUE } from '../../../workflows/contract/workflow-types.ts';
@@ -28,9 +26,8 @@ import {
   toProofBenchResult,
   toRatios,
 } from './proof-figures.ts';
+import { verifyByHand } from './verify-by-hand.ts';
 
-const VERIFY = 'org.apache.hadoop.hbase.mapreduce.replication.VerifyReplication';
-const TIMEOUT_MS = 60 * 60_000;
 const SIZES_MB = { smaller: 1_000, larger: 5_000 };
 const SMALL = { regions: 1, rows: 200, bytesPerRow: 100 };
 const TWENTY = 20;
@@ -153,7 +150,7 @@ async function measureSizes<Measured>(
 /** Otherwise the tool that goes first pays for the compilers of the servers and of YARN. */
 async function warmUp(bench: ProofBench, copied: CopiedTable, input: Omit<CompareInput, 'tables'>): Promise<void> {
   bench.note(`${copied.table}: warming the servers`);
-  await verify(bench, copied);
+  await verifyByHand(bench.sandbox, copied);
   await compare(bench, { tables: [copied.table], ...input });
 }
 
@@ -165,7 +162,7 @@ async function measureInTurns(
 ): Promise<Record<'ours' | 'theirs', Cost[]>> {
   const tools = {
     ours: { name: 'compare', work: () => compare(bench, { tables: [copied.table], ...turns.input }) },
-    theirs: { name: 'VerifyReplication', work: () => verify(bench, copied) },
+    theirs: { name: 'VerifyReplication', work: () => verifyByHand(bench.sandbox, copied) },
   };
   const costs: Record<'ours' | 'theirs', Cost[]> = { ours: [], theirs: [] };
   for (let run = 0; run < bench.runs; run += 1) {
@@ -187,7 +184,7 @@ async function measureSmall(bench: ProofBench): Promise<number> {
   const compareMs = await timed(() => compare(bench, { tables: ['small:*'] }));
   let verifyMs = 0;
   for (const table of tables.slice(0, BY_HAND))
-    verifyMs += await timed(() => verify(bench, { table, rows: SMALL.rows }));
+    verifyMs += await timed(() => verifyByHand(bench.sandbox, { table, rows: SMALL.rows }));
   const scale = TWENTY / BY_HAND;
   bench.note(`twenty tables: compare ${seconds(compareMs)}, VerifyReplication ${seconds(verifyMs)} × ${scale}`);
   return compareMs / (verifyMs * scale);
@@ -210,16 +207,6 @@ async function compare({ client, note }: ProofBench, what: CompareInput): Promis
   if (report.result !== 'equal' || !isAsAsked) throw new Error(`unexpected result: ${JSON.stringify(report)}`);
   if (others.length === 0)
     note(`compareTables: ${await readSteps(client, workflowId)} ${JSON.stringify(first?.files ?? {})}`);
-}
-
-/** What an operator types. Without the caching it asks for each row alone. */
-async function verify({ sandbox }: ProofBench, { table, rows }: { table: string; rows: number }): Promise<void> {
-  const { old, new: target } = sandbox.clusters;
-  const argv = [path.join(old.binDir, 'hbase'), VERIFY, '-Dhbase.mapreduce.scan.cachedrows=500'];
-  const said = await runProgramOrFail(['bash', '-c', '"$@" 2>&1', 'verify', ...argv, target.clusterKey, table], {
-    timeoutMs: TIMEOUT_MS,
-  });
-  if (!said.includes(`GOODROWS=${rows}\n`)) throw new Error(`VerifyReplication of ${table}: ${said.slice(-3_000)}`);
 }
 
 function seconds(ms: number): string {
