@@ -48,8 +48,9 @@ async function wasCleanedUp(
   if (lateLoadsInto === undefined) return false;
   const { record, cluster } = await openSide(run, { deps });
   if ((await record.readKept(DRAINED)) === undefined) return false;
-  const left = new Set((await cluster.listPeers()).map(({ id }) => id));
-  return peerIds.some((id) => !left.has(id));
+  // The removal of a peer begins by disabling it.
+  const shipping = new Set((await cluster.listPeers()).flatMap(({ id, enabled }) => (enabled ? [id] : [])));
+  return peerIds.some((id) => !shipping.has(id));
 }
 
 async function noteDrained({ run }: StepInput<'proveDrained'>, deps: StepDeps): Promise<void> {
