@@ -17,18 +17,23 @@ async function migrateWith(writes) {
   return { run, report: await run.end() };
 }
 
-test("a write without WAL after an application's fence is exported and named, and the run completes", async () => {
-  const { run, report } = await migrateWith([put('7701'), { ...put('7702'), skipWal: true }]);
-  expect(report).toMatchObject({
-    phase: 'done',
-    lateWrites: [{ kind: 'unlogged', table: ORDERS, what: expect.stringMatching(/^1 row was written without WAL/) }],
-  });
-  const [, folder] = /the folder (\S+)/.exec(report.lateWrites[0].kept);
-  const { files } = run.old.cluster;
-  const [{ name }] = await run.settle(files.list(folder));
-  const line = JSON.parse(await run.settle(files.read(`${folder}/${name}`)));
-  expect(line).toMatchObject({ table: ORDERS, row: '7702', source: [{ value: 'aa' }], target: [] });
-});
+test.each([true, 'mixed'])(
+  "a write without WAL after an application's fence is exported and named: %s",
+  async (skipWal) => {
+    const { run, report } = await migrateWith([put('7701'), { ...put('7702'), skipWal }]);
+    expect(report).toMatchObject({
+      phase: 'done',
+      lateWrites: [
+        { kind: 'unlogged', table: ORDERS, what: expect.stringMatching(/^1 row was written after.* without WAL/) },
+      ],
+    });
+    const [, folder] = /the folder (\S+)/.exec(report.lateWrites[0].kept);
+    const { files } = run.old.cluster;
+    const [{ name }] = await run.settle(files.list(folder));
+    const line = JSON.parse(await run.settle(files.read(`${folder}/${name}`)));
+    expect(line).toMatchObject({ table: ORDERS, row: '7702', source: [{ value: 'aa' }], target: [] });
+  },
+);
 
 test('logged writes after that fence are shipped, and so are not named', async () => {
   const { report } = await migrateWith([put('7701')]);

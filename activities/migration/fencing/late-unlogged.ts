@@ -67,10 +67,12 @@ async function exportAll(search: Search, fenced: IdReadings): Promise<LateWrites
   await readTouched({ ...reader, wals, tables, sinceMs: Number.MAX_SAFE_INTEGER, withIds: true, take });
   const found: LateWrites[] = [];
   for (const planned of (await readPlan(run, world.deps)).tables) {
-    const { table } = planned;
+    const { table, leftOut = [] } = planned;
     const [ledger, reading] = [ledgers.get(table), last[table]];
     if (ledger === undefined || reading === undefined) continue;
-    const { byIds, whole } = settleLedger(ledger, reading, !(await findSkipsWal(source, table, false)));
+    // Any late batch may hide such a write, and there should be few. But families that stay behind are rightly written.
+    const trustsEntries = leftOut.length > 0 && !(await findSkipsWal(source, table, false));
+    const { byIds, whole } = settleLedger(ledger, reading, trustsEntries);
     const rows = new Set<string>();
     const reasons = whole.map((region) => `the region ${region} is new`);
     for (const { region, ranges } of byIds)
@@ -98,7 +100,7 @@ async function exportTable(
       kind: 'unlogged',
       cluster: run.source,
       table,
-      what: `${plural(count, 'row was', 'rows were')} written without WAL after the last compare`,
+      what: `${plural(count, 'row was', 'rows were')} written after the last compare, perhaps without WAL, and ${run.target} has other cells`,
       kept: `the folder ${folder} on ${run.source}`,
       command: `apply these files on ${run.target} with docs/examples/apply-unshipped.rb, as docs/way-back.md shows`,
     },
