@@ -1,5 +1,5 @@
 /**
- * Judges rows that clients write more often than replication ships, so that two reads never show them equal (H120).
+ * Judges rows that clients write more often than replication ships, so that two reads never show them equal (H108).
  *
  * Each column is judged by itself, and once. One that rests is equal as soon as both sides show the same. For one that
  * keeps changing, a sample is kept of what one side shows. When the other side has got that far, it is read as of the

@@ -70,7 +70,7 @@ export function keepLaterPass(
   return place.record.keepFirst(place.name, async () => toPass(comparison, place, { ranges, untilMs }));
 }
 
-/** Neither the jobs' time range nor that of the agents would include such a cell (HB300). */
+/** Neither the jobs' time range nor that of the agents would include such a cell (HB271). */
 async function mayHaveMaxTimestamp({ source, target, table, targetTable }: Comparison): Promise<boolean> {
   const found = await Promise.all([source.mayHaveMaxTimestamp(table.table), target.mayHaveMaxTimestamp(targetTable)]);
   return found.includes(true);

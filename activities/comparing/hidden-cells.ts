@@ -1,4 +1,4 @@
-/** HBase leaves out of a scan what its user may not see, and reports no error. Two such scans prove nothing (H122). */
+/** HBase leaves out of a scan what its user may not see, and reports no error. Two such scans prove nothing (H110). */
 import type { ComparedTable } from '../../workflows/contract/comparing/compare-tables.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { ClusterName, FamilyName, TableName } from '../../workflows/contract/names.ts';

@@ -12,7 +12,7 @@ export interface Move extends TableMove {
   as?: TableName | undefined;
   /**
    * When the table was last enabled before it got the label. It tells the run's own disable from that of a restore
-   * (H113). Absent on HBase 1.x, and in labels of releases before 1.0.0.
+   * (H104). Absent on HBase 1.x, and in labels of releases before 1.0.0.
    */
   stateMs?: number | undefined;
 }
@@ -43,7 +43,7 @@ export function isFencedAsMoved(found: TableDescription): boolean {
   return found.readOnly && readMove(found) !== undefined;
 }
 
-/** Whether the table is disabled only because it has moved (H110). Whoever needs its cells takes it for an enabled one. */
+/** Whether the table is disabled only because it has moved (H101). Whoever needs its cells takes it for an enabled one. */
 export function isDisabledAsMoved(found: TableDescription): boolean {
   return !found.enabled && isFencedAsMoved(found);
 }

@@ -173,7 +173,7 @@ export function isCreatedAgain(was: TableLineage, now: TableLineage): boolean {
  * the replication scope explains the rewrite.
  */
 function wasDisabled(was: TableLineage, now: TableLineage): boolean {
-  // The table was not disabled until it moved, and a later restore of an older state would have removed its label (H113).
+  // The table was not disabled until it moved, and a later restore of an older state would have removed its label (H104).
   if (now.movedStateMs !== undefined && now.movedStateMs === (was.movedStateMs ?? was.stateMs)) return false;
   return was.stateMs === undefined || now.stateMs === undefined
     ? was.schema !== now.schema || was.descriptor === now.descriptor

@@ -92,7 +92,7 @@ export const WHOLE_FAMILY = Number.MAX_SAFE_INTEGER;
 /** Which cells are read. Without any bound: every visible version of every cell. */
 export interface CellBounds {
   /**
-   * For each family, a time before which cells are ignored. So are those with the timestamp `Long.MAX_VALUE` (HB300).
+   * For each family, a time before which cells are ignored. So are those with the timestamp `Long.MAX_VALUE` (HB271).
    * The value `WHOLE_FAMILY` ignores all cells of the family.
    */
   ignoreBeforeMs?: Record<FamilyName, number>;

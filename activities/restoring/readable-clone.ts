@@ -1,6 +1,6 @@
 /**
  * No region server serves a table that was disabled because it has moved, and enabling it would serve old rows to a
- * forgotten client (H110). So a step that needs its cells reads a clone in the run's own namespace.
+ * forgotten client (H101). So a step that needs its cells reads a clone in the run's own namespace.
  */
 import type { TableName } from '../../workflows/contract/names.ts';
 import type { RunRef, Side } from '../../workflows/contract/run.ts';

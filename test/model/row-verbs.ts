@@ -42,7 +42,7 @@ type RowVerbs = Pick<
   | 'listTouchedRows'
 >;
 
-/** `Long.MAX_VALUE`, as nearly as a number has it. No time range includes it (HB300). */
+/** `Long.MAX_VALUE`, as nearly as a number has it. No time range includes it (HB271). */
 export const MAX_TIMESTAMP = 2 ** 63;
 
 /** All that is asked of `hbase:meta` (HB100). */

@@ -1,4 +1,4 @@
-/** What becomes of a table that its clients have left (H110, H111). */
+/** What becomes of a table that its clients have left (H101, H102). */
 import { expect, test } from 'vitest';
 import { digestOf } from '../../activities/digest.ts';
 import { findChange, readLineage } from '../../activities/facts/table-lineage.ts';
@@ -349,7 +349,7 @@ test('a migration back continues from the disabled tables', async () => {
   expect([hasRow(run.old, '77'), run.countSteps('takeSnapshot')]).toEqual([true, 2]);
 });
 
-test('a backup chain does not take the disable for a restore, but sees a restore before it (H113)', async () => {
+test('a backup chain does not take the disable for a restore, but sees a restore before it (H104)', async () => {
   const run = await startSteeredRun({ input: { cutover: NO_WINDOW } });
   const read = () => run.settle(readLineage(run.old.cluster, { tables: TABLES, rootDir: run.old.state.rootDir }));
   await run.until(({ canCutOver }) => canCutOver);

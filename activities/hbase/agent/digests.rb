@@ -70,7 +70,7 @@ module TemporalHBase
       end
     end
 
-    # No time range returns such a cell, but this one opens only the files that may have one (HB300). The scan ends at the first
+    # No time range returns such a cell, but this one opens only the files that may have one (HB271). The scan ends at the first
     # row of such a file, which the server counts as filtered.
     def max_timestamp?(request)
       filters = Java::OrgApacheHadoopHbaseFilter

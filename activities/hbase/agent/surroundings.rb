@@ -44,7 +44,7 @@ module TemporalHBase
       { 'quotas' => quotas(tables), 'groups' => groups(tables), 'grants' => grants(tables) }
     end
 
-    # What a scan of this user leaves out without any error (HB302).
+    # What a scan of this user leaves out without any error (HB273).
     def find_hidden_cells(request)
       { 'labeled' => hides_labeled_cells?, 'families' => @permissions.list_unreadable(request.fetch('tables')) }
     end
@@ -214,7 +214,7 @@ module TemporalHBase
       end
     end
 
-    # Only the label `system` shows every cell, and `hbase:labels` shows the other labels only to a user who has it (HB302).
+    # Only the label `system` shows every cell, and `hbase:labels` shows the other labels only to a user who has it (HB273).
     def hides_labeled_cells?
       client = Java::OrgApacheHadoopHbaseSecurityVisibility::VisibilityClient
       return false unless client.isCellVisibilityEnabled(@cluster.connection)

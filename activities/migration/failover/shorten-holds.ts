@@ -14,7 +14,7 @@ const LIMIT_MS = 20_000;
 const BEGUN = 'purge holds of the failover';
 
 /**
- * Gives a standby's tables a short time to purge deletes, before the clients are switched to them (H115). Nothing of
+ * Gives a standby's tables a short time to purge deletes, before the clients are switched to them (H106). Nothing of
  * this may hold up a failover. It is tried once, since the clients may be there at a second attempt, and the report
  * names each table that has kept its long time.
  */

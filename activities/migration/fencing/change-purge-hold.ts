@@ -1,6 +1,6 @@
 /**
  * An open region keeps the time to purge deletes with which it has opened (HB234). So a table gets a short one before
- * its clients arrive, while a reopening stalls no one (H115).
+ * its clients arrive, while a reopening stalls no one (H106).
  */
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { TableDescription } from '../../hbase/cluster.ts';

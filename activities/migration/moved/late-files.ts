@@ -1,6 +1,6 @@
 /**
  * READONLY does not stop a bulk load (HB27), and no peer ships one. The WALs show such loads only while the run keeps
- * them. But a READONLY table neither flushes nor compacts, so from then on each new file is a load (HB280, H111).
+ * them. But a READONLY table neither flushes nor compacts, so from then on each new file is a load (HB268, H102).
  */
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { LoadedFile } from '../../hbase/replication-verbs.ts';

@@ -18,7 +18,7 @@ export interface MovedTable {
 
 /**
  * Lists the source's tables that carry this run's label. A rollback, `unfence` and a later migration all remove that
- * label, so a workflow that is reset to its clean-up never finds a table that clients use again (H110).
+ * label, so a workflow that is reset to its clean-up never finds a table that clients use again (H101).
  */
 export async function listMoved(run: RunRef, { cluster, record }: RunSide, { deps }: StepWorld): Promise<MovedTable[]> {
   if (!(await record.exists())) return [];

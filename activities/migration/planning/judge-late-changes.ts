@@ -1,4 +1,4 @@
-/** What the target lacks of the permissions, quotas and labels that the source has after the mark (H116). All functions are pure. */
+/** What the target lacks of the permissions, quotas and labels that the source has after the mark (H107). All functions are pure. */
 import type { Finding } from '../../../workflows/contract/findings.ts';
 import type { CleanReport } from '../../../workflows/contract/notes.ts';
 import { formatSome } from '../../../workflows/contract/quantities.ts';

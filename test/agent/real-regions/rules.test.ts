@@ -114,7 +114,7 @@ describe('a retried compare', () => {
 });
 
 describe('sequence IDs', () => {
-  test('finds an overwritten value in a clone whose links get one sequence ID from the name of the table (HB301)', async () => {
+  test('finds an overwritten value in a clone whose links get one sequence ID from the name of the table (HB272)', async () => {
     table = 'c_SeqId_1_a';
     await regions.source('create', table, ['d BLOCKSIZE=300'], []);
     const smaller = [...toPadding().slice(0, 40), cell(ROW, 5, { value: 'old' })];

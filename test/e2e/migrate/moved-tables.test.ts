@@ -120,7 +120,7 @@ test.concurrent(
     await operator.run('switched');
     await operator.until('the way back', isOfferedFrom('new'));
     await onNew.run(`fill '${orders}', 'd', 21..22`);
-    // The file comes while no region is open, so no WAL of the rollback shows it (H114).
+    // The file comes while no region is open, so no WAL of the rollback shows it (H105).
     await onOld.run(`enable '${loaded}'`, `load_rows '${loaded}', 21..21, 'late'`, `disable '${loaded}'`);
 
     await operator.run('rollback');

@@ -2,7 +2,7 @@ import type { ClusterName, TableName } from '../names.ts';
 
 /**
  * Acknowledged writes that reached only the cluster which the clients have left, and that were found after the mark.
- * The run never applies them, since clients may have changed the same cells meanwhile (H112).
+ * The run never applies them, since clients may have changed the same cells meanwhile (H103).
  */
 export interface LateWrites {
   /**

@@ -1,4 +1,4 @@
-/** What becomes of the tables that the clients have left: they are disabled, so that no client gets old rows (H110). */
+/** What becomes of the tables that the clients have left: they are disabled, so that no client gets old rows (H101). */
 import type { TableName } from '../names.ts';
 import type { RunRef } from '../run.ts';
 import type { LateWrites } from './late-writes.ts';

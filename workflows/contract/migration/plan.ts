@@ -209,7 +209,7 @@ export interface MigrationPlan {
    */
   wayBack?: PlannedWayBack;
   /**
-   * True if the run disables the tables that its clients have left (H110). Absent if the workflow began before 1.0.0,
+   * True if the run disables the tables that its clients have left (H101). Absent if the workflow began before 1.0.0,
    * since its operator has planned with readable tables.
    */
   disablesMoved?: true | undefined;

@@ -8,7 +8,7 @@ import org.apache.hadoop.hbase.CellUtil;
 import org.apache.hadoop.hbase.util.Bytes;
 
 /**
- * Leaves out the cells that are about to expire. A time range of the scan would also leave out the largest timestamp (HB300). With
+ * Leaves out the cells that are about to expire. A time range of the scan would also leave out the largest timestamp (HB271). With
  * MIN_VERSIONS, the newest versions of a column never expire, and are compared at any age.
  */
 final class ExpiringCells {

@@ -66,7 +66,7 @@ public final class RangeDigests extends TaskMapper {
     // A site may have set far fewer rows.
     scan.setCaching(10_000);
     long until = conf.getLong(PREFIX + "until", Long.MAX_VALUE);
-    // On HBase 1, even the widest time range leaves out the largest timestamp (HB300).
+    // On HBase 1, even the widest time range leaves out the largest timestamp (HB271).
     if (until != Long.MAX_VALUE) scan.setTimeRange(0, until);
     // "family from": older cells are not compared.
     for (String bound : conf.getStrings(PREFIX + "from", new String[0])) {

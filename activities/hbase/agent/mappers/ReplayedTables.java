@@ -34,7 +34,7 @@ public final class ReplayedTables {
     }
   }
 
-  /** Of all markers, only that of a compaction is replayed. It removes the store files that it names (HB290). */
+  /** Of all markers, only that of a compaction is replayed. It removes the store files that it names (HB270). */
   private static boolean isReplayed(WalEntries entry) throws IOException {
     if (!entry.isMarker) return true;
     for (Cell marker : entry.cells) if (entry.describe(marker, "getCompaction") != null) return true;

@@ -247,7 +247,7 @@ function findFlaw(region: SnapshotRegion, family: FamilyName, files: readonly St
   const stale = files.find((file) => replaced.has(file.name) || (!file.half && replaced.has(toOwnName(file))));
   if (stale) return `the file ${stale.name} is listed beside the result of its compaction`;
   // A server searches a link's whole name for a sequence ID, and that name begins with the name of a table. Which of two
-  // matches it takes depends on the version (HB301).
+  // matches it takes depends on the version (HB272).
   const misread = files.find(({ name }) => /SeqId_.*=/.test(name));
   if (misread) return `a server takes a part of the name of the link ${misread.name} for a sequence ID`;
   const resized = files.find(({ half, bytes, facts }) => half === undefined && bytes !== facts.bytes);

@@ -8,7 +8,7 @@ export interface ProvenFiles {
   regions: Record<string, string[]>;
   /**
    * The table was READONLY, so it had no edits that a region could recover. It may have been disabled since, and closed
-   * its regions before the window began (H114).
+   * its regions before the window began (H105).
    */
   wasFenced?: true;
 }

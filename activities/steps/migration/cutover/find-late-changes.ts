@@ -18,7 +18,7 @@ import {
 type LateChanges = StepOutput<'findLateChanges'>;
 
 /**
- * Looks once more, after the mark, at what the gate has checked last (H116). New permissions are carried, if the request
+ * Looks once more, after the mark, at what the gate has checked last (H107). New permissions are carried, if the request
  * says so. All else is only named: an operator may lock or throttle the source on purpose once its clients have left.
  */
 export const findLateChanges = defineActivity({

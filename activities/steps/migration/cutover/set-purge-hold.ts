@@ -9,7 +9,7 @@ import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /**
  * Shortens the time for which the target's tables keep delete markers before a fence, or makes it long again after an
- * attempt that has not cut over (H115).
+ * attempt that has not cut over (H106).
  */
 export const setPurgeHold = defineActivity({
   name: 'setPurgeHold',

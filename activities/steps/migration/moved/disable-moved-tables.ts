@@ -3,7 +3,7 @@ import { CLIENTS_LEFT, hasOwnFamilies, listMoved, mayDisable } from '../../../mi
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /**
- * A READONLY table still answers readers with old rows, and takes bulk loads (H110). The step writes no note, since the
+ * A READONLY table still answers readers with old rows, and takes bulk loads (H101). The step writes no note, since the
  * run record already lists the tables as fenced, and `unfence` also enables a table.
  */
 export const disableMovedTables = defineActivity({

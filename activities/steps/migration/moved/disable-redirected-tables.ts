@@ -6,7 +6,7 @@ import { defineActivity, openSide } from '../../../step/define-step.ts';
 
 /**
  * Runs before the coprocessors of a redirect are removed, so that there is no moment in which the old tables answer a
- * forgotten client, or take its bulk load (H110). A redirect moves whole tables, so no family stays behind.
+ * forgotten client, or take its bulk load (H101). A redirect moves whole tables, so no family stays behind.
  */
 export const disableRedirectedTables = defineActivity({
   name: 'disableRedirectedTables',

@@ -34,8 +34,8 @@ interface Look {
 }
 
 /**
- * The last look for bulk loads. It comes after the disable, since only a disabled table refuses them (H111). The run
- * does not load the files, because clients use the target by now (H112).
+ * The last look for bulk loads. It comes after the disable, since only a disabled table refuses them (H102). The run
+ * does not load the files, because clients use the target by now (H103).
  */
 export const keepLateLoads = defineActivity({
   name: 'keepLateLoads',
@@ -121,7 +121,7 @@ function toLoadCommand(
   return batches.length === 1 ? load('0') : `(set -e; for n in $(seq 0 ${batches.length - 1}); do ${load('$n')}; done)`;
 }
 
-/** The class has had three names (HB281). */
+/** The class has had three names (HB269). */
 function toLoader(version: string): string {
   if (isBefore(version, '2.0.0')) return 'org.apache.hadoop.hbase.mapreduce.LoadIncrementalHFiles';
   return `org.apache.hadoop.hbase.tool.${isBefore(version, '2.2.0') ? 'LoadIncrementalHFiles' : 'BulkLoadHFilesTool'}`;

@@ -9,7 +9,7 @@ const QUIET_MS = 10_000;
 /** Each return adds events to the history, so a change in the list of tables is reported at most this often. */
 const NEWS_EVERY_MS = 120_000;
 
-/** A switch command can end before its clients have moved, for example until their DNS entries expire (H110). */
+/** A switch command can end before its clients have moved, for example until their DNS entries expire (H101). */
 export const waitForReaders = defineActivity({
   name: 'waitForReaders',
   on: ({ run }) => run.source,

@@ -1,4 +1,4 @@
-/** Disables the tables that the clients have left, so that they answer nobody with old data (H110). */
+/** Disables the tables that the clients have left, so that they answer nobody with old data (H101). */
 import { wantsRedirect } from '../../../contract/migration/hold.ts';
 import { READERS, STAYS_DISABLED } from '../../../contract/migration/moved-tables.ts';
 import type { ClusterName, TableName } from '../../../contract/names.ts';

@@ -9,7 +9,7 @@ import { listLeftOnSource } from '../status/readiness.ts';
 
 /**
  * Looks for the tables, permissions, quotas and labels that came after the last check before the fence, or before a
- * failover (H116). The clients have moved, so what the target lacks goes into the report, and does not stop the run.
+ * failover (H107). The clients have moved, so what the target lacks goes into the report, and does not stop the run.
  */
 export async function reportLateChanges(run: Run): Promise<void> {
   // WARNING: this name is in recorded histories; never rename it.

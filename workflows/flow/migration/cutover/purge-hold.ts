@@ -1,6 +1,6 @@
 /**
  * The target keeps its delete markers while replication writes to it (H14), and its clients must get a table that drops
- * them like any other. The change reopens regions, so it is made between the approval and the fence (H115).
+ * them like any other. The change reopens regions, so it is made between the approval and the fence (H106).
  */
 import { CancellationScope, patched } from '@temporalio/workflow';
 import { isRenamed } from '../../../contract/migration/plan.ts';

@@ -22,7 +22,7 @@ const DRAINING = 'prove again that every write has arrived';
 
 /**
  * Drains the peers once more. `settleAll` then completes each note of the run record: first `remove_peer`, then the
- * scopes, snapshots, staging folders and the marker table. The source stays fenced and is disabled, and the report says so (H9, H110).
+ * scopes, snapshots, staging folders and the marker table. The source stays fenced and is disabled, and the report says so (H9, H101).
  *
  * @throws ApplicationFailure `run.leaks` if the audit finds leftovers of this run. The run record then stays for
  * `clean`.
