@@ -4,6 +4,7 @@ import { isDryRun } from '../../dry-run.ts';
 import { waitsForPlanFacts } from '../monitor/outdated-plan.ts';
 import { checkClustersNow } from '../monitor/watch.ts';
 import { getLiveWave, type Run } from '../run.ts';
+import { isProven } from '../status/readiness.ts';
 import { listToShorten } from './purge-hold.ts';
 
 /**
@@ -12,7 +13,7 @@ import { listToShorten } from './purge-hold.ts';
  * coprocessor jar has gone missing since the plan, opening the region can abort its server (HB174). The usual check
  * after an approval would come too late to prevent that.
  *
- * @returns false if the plan is outdated.
+ * @returns false if the plan is outdated, or the check has closed the gate.
  */
 export async function checkBeforePreparing(run: Run): Promise<boolean> {
   const { fence, rollbackWindowMs } = run.plan.request.cutover;
@@ -24,5 +25,7 @@ export async function checkBeforePreparing(run: Run): Promise<boolean> {
   // WARNING: this name is in recorded histories; never rename it.
   if (!opensRegions || !(isDryRun() || patched('checks-before-preparing'))) return true;
   await checkClustersNow(run);
+  // The approval lapses anyway, so the target's regions would reopen twice in vain.
+  if (!isProven(run.tracker.status) && listToShorten(run).length > 0) return false;
   return !waitsForPlanFacts(run);
 }
