@@ -163,7 +163,10 @@ test('bulk loads are carried without a new copy, and one with a deleted file blo
     await approve(handle);
     const report = await handle.result();
     expect(report).toMatchObject({ phase: 'done' });
-    for (const table of ['shop:a', 'shop:b']) expect(await readAll(target, table)).toBe(await readAll(source, table));
+    for (const table of ['shop:a', 'shop:b']) {
+      await source.cluster.enableTable(table);
+      expect(await readAll(target, table)).toBe(await readAll(source, table));
+    }
     expect([copied, ...listOurs(source), ...listOurs(target, report)]).toEqual([['shop:b']]);
   });
 });
