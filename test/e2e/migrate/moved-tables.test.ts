@@ -123,9 +123,12 @@ test.concurrent(
     // The file comes while no region is open, so no WAL of the rollback shows it (H105).
     await onOld.run(`enable '${loaded}'`, `load_rows '${loaded}', 21..21, 'late'`, `disable '${loaded}'`);
 
+    const askedMs = Date.now();
     await operator.run('rollback');
     const judged = await operator.until('the conflict', hasBlocker('verification', loaded));
-    expect(judged.tables.find(({ table }) => table === orders)!.verification!.scope).toBe('window');
+    // The proof of the first move was extended, and no whole compare has replaced it.
+    const { startedAt, provenUntilMs } = judged.tables.find(({ table }) => table === orders)!.verification!;
+    expect([Date.parse(startedAt) < askedMs, provenUntilMs! > askedMs]).toEqual([true, true]);
     await operator.until('the wait for a person', ({ phase }) => phase === 'awaiting-approval');
     await operator.run('retry', loaded, '--repair');
     await operator.approve();
