@@ -37,7 +37,7 @@ def put_unnamed(name, numbers, time, flushes = true)
   flush_regions name if flushes
 end
 
-def delete_rows(name, numbers, time)
+def flush_deletes(name, numbers, time)
   send_batch(name, row_keys(numbers).map { |row| PLAIN::Delete.new(row, time) })
   flush_regions name
 end

@@ -114,8 +114,8 @@ test('equal files do not pass for equal rows where a server reads them different
   const filled = `create T, ${SMALL_BLOCKS}; fill T, 'd', 1..100, 'v', 3; flush_regions T`;
   const planted = {
     // The server skips a marker, depending on the blocks of its file (HB248).
-    decoded_marker: `${filled}; put_unnamed T, 1..100, 9; put_unnamed T, 1..100, 10; clone_table T, C; delete_rows T, 1..100, 5; (1..100).each_slice(20) { |rows| delete_rows C, rows, 5 }`,
-    common_marker: `${filled}; delete_rows T, 1..100, 5; clone_table T, C; put_unnamed T, 1..100, 20; put_unnamed T, 1..100, 21; put_unnamed C, 1..100, 20, false; put_unnamed C, 1..100, 21`,
+    decoded_marker: `${filled}; put_unnamed T, 1..100, 9; put_unnamed T, 1..100, 10; clone_table T, C; flush_deletes T, 1..100, 5; (1..100).each_slice(20) { |rows| flush_deletes C, rows, 5 }`,
+    common_marker: `${filled}; flush_deletes T, 1..100, 5; clone_table T, C; put_unnamed T, 1..100, 20; put_unnamed T, 1..100, 21; put_unnamed C, 1..100, 20, false; put_unnamed C, 1..100, 21`,
     // The links of the clone all get the sequence ID 1, so the smaller file counts as the newer one (HB272).
     c_SeqId_1_a: `create T, ${SMALL_BLOCKS}; fill T, 'd', 20..29, 'old', 5; flush_regions T; fill T, 'd', 1..100, 'new', 5; flush_regions T; clone_table T, C`,
   };
