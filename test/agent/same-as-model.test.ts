@@ -1,4 +1,5 @@
 /** The tests of the proof judge a model of `WalRows.java`. Here the shipped Java gets each question that the model has got. */
+import { hash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { callAlone } from '../../activities/hbase/batch-verbs.ts';
@@ -41,15 +42,19 @@ async function recordReadings(story, play) {
 }
 
 /** The script calls its one table `t`, and the model takes no sample. */
-function toQuestion({ sums, ...page }) {
+function toQuestion({ sums, counted, only, ...page }) {
+  const withUuid = (cells) => cells && { ...cells, sourceId: cells.sourceId && toUuid(cells.sourceId) };
   return {
-    page: { ...page, tables: ['t'] },
+    page: { ...page, tables: ['t'], counted: withUuid(counted), only: withUuid(only) },
     sums: sums && { ...sums, tables: sums.tables.map((one) => ({ ...one, table: 't' })) },
     order: sums?.order && { ...sums.order, sampleOneIn: 0 },
   };
 }
 
-function toWritten({ table, region, atMs, openedMs, cells }) {
+/** HBase's cluster IDs are UUIDs, and the model's are names. */
+const toUuid = (clusterId) => hash('md5', clusterId).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+
+function toWritten({ table, region, atMs, openedMs, cells, consumedBy }) {
   if (table !== TABLE) return [];
   return [
     ...(atMs === openedMs ? [{ type: 'open', region, atMs }] : []),
@@ -58,6 +63,7 @@ function toWritten({ table, region, atMs, openedMs, cells }) {
       ...cell,
       type: TYPES[type],
       timeMs: timestampMs,
+      clusters: consumedBy.map(toUuid),
       region,
       atMs,
     })),
@@ -72,6 +78,7 @@ function describePages(pages, { toRow, isByRow }) {
     rows: pages.flatMap(({ rows }) => rows.map(toRow)).toSorted(),
     futureRows: Object.fromEntries(futureRows.map(([row, timeMs]) => [toRow(row), timeMs])),
     expiringRows: pages.flatMap((page) => page.expiringRows ?? []).map(([row, ...times]) => [toRow(row), ...times]),
+    replicated: pages.flatMap((page) => Object.entries(page.replicated ?? {})).toSorted(),
     cells: Object.fromEntries(sums.map(([key, cells]) => [isByRow ? toRow(key) : key, cells])),
   };
 }

@@ -24,7 +24,8 @@ def write(conf, path, wal)
     writing.next_at(entry['atMs'])
     writing.region = entry['region'] || Writing::REGION
     next writing.region_event('t', 'REGION_OPEN') if entry['type'] == 'open'
-    writing.append('t', Line::EDIT.new.add(to_cell(entry)))
+    clusters = (entry['clusters'] || []).map { |id| java.util.UUID.fromString(id) }
+    writing.append('t', Line::EDIT.new.add(to_cell(entry)), clusters)
   end
   writing.close
   file = path.toUri.getPath

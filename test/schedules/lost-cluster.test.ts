@@ -26,7 +26,9 @@ test.each([
   await expect(cleanRun(run, runId!, { lost: 'neither' })).rejects.toThrow('must be one of the two clusters');
   // Clients may use the only copy that is left, so its regions must not reopen for a setting.
   const named = lost === 'old' ? [PURGE_HOLD] : [];
-  const residues = named.flatMap((name) => Array(2).fill({ cluster: left, command: expect.stringContaining(name) }));
+  const residues = named.flatMap((name) =>
+    Array.from({ length: 2 }, () => ({ cluster: left, command: expect.stringContaining(name) })),
+  );
   expect(await cleanRun(run, runId!, { lost, dropTargetTables: true })).toMatchObject({
     leaks: [],
     residues: [{ cluster: lost }, ...residues],

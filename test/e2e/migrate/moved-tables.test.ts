@@ -128,7 +128,7 @@ test.concurrent(
     const judged = await operator.until('the conflict', hasBlocker('verification', loaded));
     // The proof of the first move was extended, and no whole compare has replaced it.
     const { startedAt, provenUntilMs } = judged.tables.find(({ table }) => table === orders)!.verification!;
-    expect([Date.parse(startedAt) < askedMs, provenUntilMs! > askedMs]).toEqual([true, true]);
+    expect([Date.parse(startedAt) < askedMs, provenUntilMs > askedMs]).toEqual([true, true]);
     await operator.until('the wait for a person', ({ phase }) => phase === 'awaiting-approval');
     await operator.run('retry', loaded, '--repair');
     await operator.approve();
