@@ -53,6 +53,8 @@ test('a writer loses nothing through a cutover, a rollback and a second cutover'
   await operator.run('rollback');
   await operator.until('the gate', ({ canCutOver }) => canCutOver);
   await onOld.run(`put '${table}', 'stray', 'a:q', 'on old'`);
+  await operator.until('the stray write', ({ blockers }) => blockers.some(({ code }) => code === 'target-writes'));
+  await operator.run('resume', '--what', 'target-writes');
   await operator.approve();
   const conflict = await operator.until('the conflict', ({ tables }) => tables[0]!.phase === 'mismatch');
   expect(conflict.blockers).toMatchObject([{ table, message: expect.stringContaining('conflict: 1 row differs') }]);
@@ -73,6 +75,7 @@ test('a writer loses nothing through a cutover, a rollback and a second cutover'
   expect(report.residues.map(({ cluster, command }) => `${cluster}: ${command}`).toSorted()).toEqual([
     expect.stringMatching(/^new: alter .* REPLICATION_SCOPE => 0}$/),
     expect.stringMatching(/^old: alter .* 'table_att_unset'/),
+    expect.stringMatching(/^old: temporal-hbase clean \w+ --kept old\/folder\/.*\/target-writes\//),
     expect.stringMatching(/^old: temporal-hbase clean \w+ --kept old\/snapshot\/thb_\w+_failsafe_repair-/),
     `old: temporal-hbase unfence old ${table}`,
   ]);
