@@ -47,8 +47,11 @@ export const LIVE_RULES: RecheckRules = {
   busy: { maxChecks: 6, timeLimitMs: 15_000 },
 };
 
-/** The rules of a live compare that repairs. One slow batch must not leave the busy rows unrepaired. */
-export const LIVE_REPAIR_RULES: RecheckRules = { ...LIVE_RULES, busy: { maxChecks: 6, timeLimitMs: 120_000 } };
+/**
+ * The rules of a live compare that repairs. A slow batch, or a write to the row, starts its count of checks again. That
+ * must not leave a busy row unrepaired, for the next round to find.
+ */
+export const LIVE_REPAIR_RULES: RecheckRules = { ...LIVE_RULES, busy: { maxChecks: 20, timeLimitMs: 120_000 } };
 
 /**
  * The rules for a compare after the drain. No row is in flight then, but the target may acknowledge replicated edits
