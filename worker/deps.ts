@@ -19,7 +19,7 @@ import { createRunRecords } from '../activities/run-record/run-records.ts';
 import { createConnectionPool } from '../activities/ssh/connection-pool.ts';
 import { createGateway, type Gateway } from '../activities/ssh/gateway.ts';
 import { listScheduledWork } from './list-scheduled-work.ts';
-import { listScheduledSets, readSetSchedules } from './read-set-schedules.ts';
+import { listScheduledSets, readScheduledInput, readSetSchedules } from './read-set-schedules.ts';
 import type { ClusterName } from '../workflows/contract/names.ts';
 import { createRuntimeMetrics } from './metrics.ts';
 import { runNamedCommand } from './named-command.ts';
@@ -70,6 +70,7 @@ export function createDeps(inventory: Inventory): ConnectedDeps {
     readSurvival: (name) => readSurvival(requireCluster(inventory, name)),
     metrics: createRuntimeMetrics(),
     readSchedules: (set) => readSetSchedules(getClient(), set),
+    readScheduledInput: (of) => readScheduledInput(getClient(), of),
     listScheduledSets: () => listScheduledSets(getClient()),
     listScheduledWork: () => listScheduledWork(getClient()),
     readWaitAttribute,

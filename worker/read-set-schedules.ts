@@ -9,6 +9,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import {
   type EndedRun,
   PART_NAMES,
+  type ScheduledInput,
   type ScheduledPart,
   type SchedulePart,
   toScheduleId,
@@ -40,6 +41,15 @@ export async function listScheduledSets(client: Client): Promise<ScheduledSet[]>
       sets.push({ set: scheduleId.slice(prefix.length), cluster, tables, root });
   }
   return sets;
+}
+
+export async function readScheduledInput(
+  client: Client,
+  { part, set }: { part: SchedulePart; set: string },
+): Promise<ScheduledInput | undefined> {
+  const description = await describeSchedule(client, toScheduleId(part, set));
+  const [input = {}] = description?.action.args ?? [];
+  return description && { input: input as ScheduledInput['input'], isPaused: description.state.paused };
 }
 
 async function readPart(

@@ -16,7 +16,22 @@ export async function readUnused(
   name: ClusterName,
   tables: readonly TableDescription[],
 ): Promise<UnusedTable[]> {
-  return [...(await readWhereabouts(deps, name, tables))].flatMap(([table, found]) => toUnused(table, found));
+  return findUnused(tables, await readWhereabouts(deps, name, tables));
+}
+
+/** Someone may have lifted the fence of a moved table by hand, and have moved the clients back. */
+export function findUnused(
+  tables: readonly TableDescription[],
+  whereabouts: ReadonlyMap<TableName, Whereabouts>,
+): UnusedTable[] {
+  const writable = new Set(tables.filter(takesWrites).map(({ table }) => table));
+  return [...whereabouts]
+    .flatMap(([table, found]) => toUnused(table, found))
+    .map((one) => (one.state === 'moved' && writable.has(one.table) ? { ...one, mayBeUsed: true } : one));
+}
+
+function takesWrites({ enabled, readOnly, holds = [] }: TableDescription): boolean {
+  return enabled && !readOnly && holds.length === 0;
 }
 
 /** Tables that do not exist are not returned. */

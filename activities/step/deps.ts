@@ -1,4 +1,4 @@
-import type { ScheduledPart } from '../../workflows/contract/backup/schedule-parts.ts';
+import type { ScheduledInput, ScheduledPart, SchedulePart } from '../../workflows/contract/backup/schedule-parts.ts';
 import type { ScheduledSet } from '../../workflows/contract/scheduled-sets.ts';
 import type { ClusterName, RunId } from '../../workflows/contract/names.ts';
 import type { HBaseCluster } from '../hbase/cluster.ts';
@@ -28,6 +28,8 @@ export interface StepDeps {
   writePrivateFile(cluster: ClusterName, name: string, content: string): Promise<string>;
   /** What Temporal knows of the schedules of a set of backups; absent outside of a worker. */
   readSchedules?(set: string): Promise<ScheduledPart[]>;
+  /** Absent outside of a worker. */
+  readScheduledInput?(of: { part: SchedulePart; set: string }): Promise<ScheduledInput | undefined>;
   /** The sets that Temporal has a schedule of backups for; absent outside of a worker. */
   listScheduledSets?(): Promise<ScheduledSet[]>;
   /** Every schedule that starts one of our workflows; absent outside of a worker. */

@@ -50,7 +50,7 @@ export function readFilePlaces(file: string, nowMs: number): Places {
 
 function readPlace({ cluster, root, rpo, proven }: PlaceQuestion & ObjectiveFlags): StatusPlace {
   if (cluster === undefined || root === undefined) {
-    throw new Failure('request.invalid', 'Name a backups file, or --cluster and --root.');
+    throw new Failure('request.invalid', 'Name a backups file, a scheduled set with --set, or --cluster and --root.');
   }
   const objective: BackupObjective = {
     ...(rpo === undefined ? {} : { rpoMs: toMs('--rpo', rpo) }),

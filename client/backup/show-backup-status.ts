@@ -5,6 +5,7 @@ import { requireWorker } from '../temporal/require-worker.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
 import { formatFailure } from '../terminal/format-failure.ts';
 import { type PlaceQuestion, readPlaces } from './read-places.ts';
+import { readSetPlace } from './read-set-place.ts';
 import { readBackupPage, readSetStatuses } from './read-set-statuses.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
 import { renderBackupPage } from '../render/backup/backup-page.ts';
@@ -38,7 +39,7 @@ export async function showBackupStatus(call: CommandCall<StatusFlags>): Promise<
 
 async function showStatus(call: CommandCall<StatusFlags>): Promise<number> {
   const { flags, context, output } = call;
-  const { places, taskQueue } = readPlaces(call);
+  const { places, taskQueue } = readPlaces(await withSetPlace(call));
   await using connected = await context.connect(flags);
   await requireWorker(connected);
   const found = await readSetStatuses(connected, { places, only: flags.set, nowMs: context.nowMs() });
@@ -54,6 +55,10 @@ async function showStatus(call: CommandCall<StatusFlags>): Promise<number> {
   }
   const level = worstLevel(sets);
   return flags.nagios === true ? NAGIOS_EXIT[level] : Math.min(NAGIOS_EXIT[level], 1);
+}
+
+async function withSetPlace(call: CommandCall<StatusFlags>): Promise<CommandCall<StatusFlags>> {
+  return call.arguments.length > 0 ? call : { ...call, flags: { ...call.flags, ...(await readSetPlace(call)) } };
 }
 
 /** The file's schedules may use another task queue than this command, so that queue is checked for workers too. */

@@ -26,10 +26,10 @@ export function drawOperation(view: OperationView & { pending: PendingStep[] }):
 
 /** Formats the full status of an operation for a terminal. */
 export function formatOperation({ status, nowMs, now }: OperationView): string[] {
-  const { workflowId, operation, cluster, target, root, set, backupId, runId } = status;
+  const { workflowId, operation, cluster, target, root, set, backupId, to, runId } = status;
   return [
     `${workflowId}: ${describePhase(status, nowMs)}`,
-    `  ${operation} of ${cluster}${target === undefined ? '' : ` to ${target}`}${suffix('root', root)}${suffix('set', set)}${suffix('backup', backupId)}${suffix('run', runId)}`,
+    `  ${operation} of ${cluster}${target === undefined ? '' : ` to ${target}`}${suffix('root', root)}${suffix('set', set)}${suffix('backup', backupId)}${suffix('instant', to)}${suffix('run', runId)}`,
     ...formatTableRows(status.tables, nowMs).map((line) => `  ${line}`),
     ...now.map((line) => `  now: ${line}`),
     ...status.notices.slice(-3).map(formatNotice),

@@ -1,6 +1,7 @@
 /** Puts together the status of an ended run for which Temporal has stored none, from its result and its history. */
 import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
 import type { ComparePlan, CompareReport, CompareStatus } from '../../workflows/contract/comparing/compare-tables.ts';
+import type { RestorePlan } from '../../workflows/contract/backup/plans.ts';
 import type { SnapshotReport } from '../../workflows/contract/local-snapshots/plans.ts';
 import type { MigrationPlan } from '../../workflows/contract/migration/plan.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
@@ -47,7 +48,7 @@ async function readFacts(client: Client, events: readonly HistoryEvent[]) {
   const input = events[0]?.workflowExecutionStartedEventAttributes?.input ?? {};
   return {
     request: await readFirst<Record<string, unknown> | null>(client.options.loadedDataConverter, input),
-    plan: await readStepResult<unknown>(client, events, { name: /^plan/, at: 0 }),
+    plan: await readPlan(client, events),
     audit: await readStepResult<AuditResult>(client, events, { name: /^auditLeaks$/, at: -1 }),
     lastKnown: await readLastKnown(client, events),
   };
@@ -76,9 +77,16 @@ function toCommon({ described: { workflowId, status, startTime, closeTime = star
   };
 }
 
+/** A restore that runs a tick first gets its plan from the second call. */
+async function readPlan(client: Client, events: Parameters<typeof readStepResult>[1]): Promise<unknown> {
+  const read = (at: number) => readStepResult<object>(client, events, { name: /^plan/, at });
+  const first = await read(0);
+  return first !== undefined && 'tickFirst' in first ? read(1) : first;
+}
+
 function toOperationStatus(operation: OperationKind, facts: Facts): OperationStatus {
   const common = toCommon(facts);
-  const plan = facts.plan as (OperationPlan & { backupId?: string }) | undefined;
+  const plan = facts.plan as (OperationPlan & Partial<Pick<RestorePlan, 'backupId' | 'instant'>>) | undefined;
   // The sizes of local snapshots are only in the result.
   const { snapshots } = (operation === 'snapshot' ? (facts.result ?? {}) : {}) as Partial<SnapshotReport>;
   const sized: { table: string; sizeBytes?: number; bytes?: number }[] = snapshots ?? plan?.tables ?? [];
@@ -95,6 +103,7 @@ function toOperationStatus(operation: OperationKind, facts: Facts): OperationSta
     root: plan?.root?.name,
     set: getName(facts, 'set'),
     backupId: plan?.backupId,
+    ...(plan?.instant && { to: new Date(plan.instant.toMs).toISOString() }),
     tables,
     findings: plan?.findings ?? [],
     residues: facts.audit?.residues ?? [],

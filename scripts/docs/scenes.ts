@@ -133,12 +133,9 @@ async function restoreToInstant(stage: Stage): Promise<void> {
   await sleep(2_000);
   const { firstMs } = await deleteRows(sandbox.clusters.old, { table: 'shop:items', prefix: '3' });
   const before = new Date(Math.floor(firstMs / 1_000) * 1_000 - 1_000).toISOString().replace('.000', '');
-  // A WAL archive covers the writes only up to two seconds before its latest run.
-  await sleep(2_000);
-  await runSchedule(stage, 'archive', 'point in time');
   await show(
     'point in time',
-    `backup restore ${ROOT} --set shop --tables shop:items --to ${before} --into-namespace before --wait`,
+    `backup restore --set shop --tables shop:items --to ${before} --into-namespace before --wait`,
   );
   await show('difference', 'compare --source old --target old --tables before:items --target-table shop:items', 16);
   await run('backup schedule delete shop');
@@ -228,22 +225,13 @@ async function readExample(page: string, language: string): Promise<string> {
  * skips a run that overlaps the previous one.
  */
 export async function runSchedule(
-  { client, show, run }: Pick<Stage, 'client' | 'show' | 'run'>,
+  { client, run }: Pick<Stage, 'client' | 'run'>,
   part: 'archive' | 'backup',
-  block?: string,
 ): Promise<void> {
   const handle = client.schedule.getHandle(`hbase-${part}/shop`);
-  const waitForRuns = (least: number): Promise<number> => {
-    const readRuns = async () => {
-      const { runningActions, numActionsTaken } = (await handle.describe()).info;
-      return runningActions.length === 0 && numActionsTaken >= least ? numActionsTaken : undefined;
-    };
-    return waitUntil(readRuns, { ...WAIT, what: `${handle.scheduleId} to be idle` });
-  };
-  const runs = await waitForRuns(0);
-  const args = `backup schedule run shop --only ${part}`;
-  await (block === undefined ? run(args) : show(block, args));
-  await waitForRuns(runs + 1);
+  const readIdle = async () => (await handle.describe()).info.runningActions.length === 0 || undefined;
+  await waitUntil(readIdle, { ...WAIT, what: `${handle.scheduleId} to be idle` });
+  await run(`backup schedule run shop --only ${part} --wait`);
 }
 
 export function waitForStatus(client: Client, id: string, isWanted: (status: MigrationStatus) => boolean) {

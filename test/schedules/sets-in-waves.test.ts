@@ -174,18 +174,13 @@ test('a stale copy that clients write to is backed up and restored like any tabl
   await expectProtected(estate, { new: ['shop:a', 'shop:b'] });
 });
 
-test('a restore asks before it passes over a newer, partial backup', async () => {
+test('a restore takes a table that a newer backup has failed for from an older one', async () => {
   const estate = await openEstate("'shop:a', 'shop:b'");
   await estate.settle(estate.old.cluster.disableTable('shop:b'));
   await estate.settle(estate.old.cluster.deleteTable('shop:b'));
   estate.write('old', 'shop:a');
   await expect(estate.fire('nightly')).rejects.toThrow('lacks');
-  const request = { cluster: 'new', root, set: 'nightly' };
-  const { message } = (await estate.run('restoreTables', request).catch((error: unknown) => error)) as Error;
-  expect(message).toMatch(/warn restore.newer-backup.*partial\) has shop:a\./);
-  await estate.run('restoreTables', { cluster: 'new', root, backup: /--backup (\S+)\)/.exec(message)?.[1] });
+  await estate.run('restoreTables', { cluster: 'new', root, set: 'nightly' });
   expect(estate.read('new', 'shop:a')).toEqual(estate.read('old', 'shop:a'));
-  await estate.run('restoreTables', { ...request, tables: ['shop:b'] });
-  await estate.run('restoreTables', { ...request, as: { suffix: '_older' }, acceptWarnings: ['restore.newer-backup'] });
-  expect(estate.read('new', 'shop:a_older')).toHaveLength(1);
+  expect(estate.read('new', 'shop:b')).toHaveLength(1);
 });

@@ -19,6 +19,7 @@ test('docs/alerts.md explains every trouble code', () => {
     uncopied: true,
     slow: true,
     'table-moved': true,
+    'table-unfenced': true,
     'table-lost': true,
     'set-empty': true,
     'wal-gap': true,

@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import type { StepDeps } from '../../activities/step/deps.ts';
 import { createActivities } from '../../worker/activities.ts';
 import type { Inventory } from '../../activities/inventory/inventory.ts';
-import { readSetSchedules } from '../../worker/read-set-schedules.ts';
+import { readScheduledInput, readSetSchedules } from '../../worker/read-set-schedules.ts';
 import { readWaitAttribute } from '../../worker/read-wait-attribute.ts';
 import { listScheduledWork } from '../../worker/list-scheduled-work.ts';
 import { createRuntimeMetrics } from '../../worker/metrics.ts';
@@ -87,6 +87,7 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
       // All worlds share one server, where a base that an earlier test has started may still have its ID.
       mintId: () => randomUUID().replaceAll('-', '').slice(0, 10),
       readSchedules: (set) => readSetSchedules(getClient(), set),
+      readScheduledInput: (of) => readScheduledInput(getClient(), of),
       readWaitAttribute,
       listScheduledWork: () => listScheduledWork(getClient()),
       metrics: createRuntimeMetrics(),

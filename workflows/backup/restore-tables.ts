@@ -2,7 +2,9 @@ import type { PlanOperationInput } from '../contract/operation.ts';
 import type { PlannedRestore, RestorePlan } from '../contract/backup/plans.ts';
 import type { RestoredTable, RestoreReport } from '../contract/backup/restore.ts';
 import { listOmissions } from '../contract/omissions.ts';
+import { formatSome } from '../contract/quantities.ts';
 import { openImport, recordRestore, replayToInstant, toImportSettings } from '../flow/backup/bring-in-backup.ts';
+import { tickFirst } from '../flow/backup/tick-first.ts';
 import { restoreSomeRows } from '../flow/backup/restore-some-rows.ts';
 import {
   COMPARE_RESTORED,
@@ -24,7 +26,7 @@ import type { ReplayedWals } from '../contract/backup/archive.ts';
 import type { TableName } from '../contract/names.ts';
 
 /**
- * Restores tables from a backup. It checks every file, copies the snapshots of all tables into the cluster, and only
+ * Restores each table from its newest backup, or all from a named one. It checks every file, copies the snapshots of all tables into the cluster, and only
  * then creates or replaces the tables. Replacing an existing table needs `overwrite`, and a failsafe snapshot keeps its
  * old content. It restores all tables or none: a failure undoes the tables that were already restored.
  * With `to`, archived WALs are replayed onto the backup up to that point in time. With a key range, a prefix or
@@ -42,7 +44,7 @@ export const RESTORE: OperationSpec<RestorePlan, RestoreReport> = {
   work: (operation) => (operation.plan.rows ? restoreSomeRows(operation, operation.plan.rows) : restore(operation)),
   review: async (operation, report) => {
     await retireWals(operation, operation.plan.tables);
-    return compareAfterwards(operation, report);
+    return requireAll(operation.plan, await compareAfterwards(operation, report));
   },
 };
 
@@ -51,11 +53,22 @@ export const RESTORE: OperationSpec<RestorePlan, RestoreReport> = {
  * repaired the table by hand in the meantime.
  */
 async function planFresh(input: PlanOperationInput): Promise<RestorePlan> {
-  const plan = await step('planRestore', input, { summary: 'choose the backup, look at cluster and root' });
+  const plan = await planWithTick(input);
   const replaced = plan.tables.filter(({ before }) => before === 'exists').map(({ table }) => table);
   if (replaced.length > 0 && input.dryRun !== true) requireFresh(`overwrite ${replaced.join(', ')}`);
   if (plan.rows && input.dryRun !== true) requireFresh(`restore rows of ${plan.rows.table}`);
   return plan;
+}
+
+async function planWithTick(input: PlanOperationInput): Promise<RestorePlan> {
+  const summary = 'choose the backup, look at cluster and root';
+  let planned = await step('planRestore', { ...input, mayTick: true }, { summary });
+  // Without `mayTick` the step plans or refuses, so there is at most one tick.
+  while ('tickFirst' in planned) {
+    await tickFirst(planned.tickFirst);
+    planned = await step('planRestore', input, { summary });
+  }
+  return planned;
 }
 
 async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport> {
@@ -78,7 +91,7 @@ async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport
     root: root.name,
     cluster: request.cluster,
     tables: restored,
-    ...(replayed === undefined ? {} : { replayed }),
+    ...(replayed && { to: live.status.to, replayed }),
     bytes: restored.reduce((sum, { bytes }) => sum + bytes, 0),
     omissions: listOmissions(live.status),
     durationMs: Date.now() - startedMs,
@@ -120,6 +133,17 @@ async function compareAfterwards(operation: Operation<RestorePlan>, report: Rest
   return { ...report, tables };
 }
 
+/** A script must not take a restore for whole that lacks a table of the set. */
+function requireAll({ lacking = [], cluster }: RestorePlan, report: RestoreReport): RestoreReport {
+  if (lacking.length === 0) return report;
+  const names = formatSome(
+    lacking.map(({ table }) => table),
+    20,
+  );
+  const message = `No backup can bring ${names}. The other tables are restored on ${cluster.name}, and clients may use them.`;
+  throw failWith('restore.incomplete', message, report);
+}
+
 function toPublished({ plan }: Operation<RestorePlan>, error: unknown): Error {
   const { code, message } = toCause(error);
   const names = plan.tables.map(({ table }) => table).join(', ');
@@ -139,7 +163,9 @@ async function bringByScratch(operation: Operation<RestorePlan>): Promise<Replay
   const { instant, request } = plan;
   const scratch = { tables: listScratchTables(plan.tables), atOnce: request.copy.parallelTables, settings: undefined };
   await forEachTable(operation, CLONE_TO_SCRATCH, scratch);
-  const replayedInto = plan.tables.flatMap(({ from, instant: by }) => (by ? { from, scratch: by.scratch } : []));
+  const replayedInto = plan.tables.flatMap(({ from, backupId, instant: by }) =>
+    by ? { from, scratch: by.scratch, backupId } : [],
+  );
   const replayed = instant && (await replayToInstant(operation, instant, replayedInto));
   await forEachTable(operation, READY_SCRATCH, scratch);
   return replayed;

@@ -117,6 +117,7 @@ export type TroubleCode =
   | 'root-nearly-full'
   | 'uncopied'
   | 'table-moved'
+  | 'table-unfenced'
   | 'table-lost'
   | 'set-empty'
   | 'wal-gap'

@@ -180,6 +180,10 @@ export const FAILURES = {
   ),
   'backup.failed': row([false, 'operator', 16], 'Fix the cause shown for each table, then back up again.'),
   'backup.partial': row([false, 'operator', 16], 'Fix the cause shown for each missing table, then back up again.'),
+  'restore.incomplete': row(
+    [false, 'operator', 16],
+    'Look for the missing tables in other sets, and in roots with copies: `temporal-hbase backup status` shows them.',
+  ),
   'backup.damaged': row(
     [false, 'operator', 16],
     'Restore from another backup: `temporal-hbase backup list` shows which ones are undamaged.',

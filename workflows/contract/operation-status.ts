@@ -21,6 +21,8 @@ export interface OperationStatus {
   root?: string;
   set?: string;
   backupId?: string;
+  /** ISO; the instant to which a restore brings its tables. */
+  to?: string;
   phase: OperationPhase;
   /** ISO; when this phase began. */
   since: string;

@@ -15,8 +15,8 @@ export interface UnusedTable {
   to?: ClusterName | undefined;
   at?: string | undefined;
   /**
-   * True if the table is a migration's copy, and the source cluster could not say whether the migration has cut over.
-   * Clients may then be using the copy, so it is backed up anyway.
+   * True if clients may use the table all the same, so that it is backed up. It has moved but takes writes, or it is a
+   * migration's copy, and the source cluster could not say whether the migration has cut over.
    */
   mayBeUsed?: boolean | undefined;
 }
@@ -27,8 +27,12 @@ export function formatUnused(tables: readonly UnusedTable[]): string {
   return [...groups].map(([state, group]) => `${formatSome(group.map(({ table }) => table))} (${state})`).join('; ');
 }
 
-function describeState({ state, to = 'another cluster' }: UnusedTable): string {
-  return { moved: `moved to ${to}`, stale: 'stale copy', arriving: 'copy of a running migration' }[state];
+function describeState({ state, to = 'another cluster', mayBeUsed }: UnusedTable): string {
+  return {
+    moved: `moved to ${to}${mayBeUsed ? ', but not fenced' : ''}`,
+    stale: 'stale copy',
+    arriving: 'copy of a running migration',
+  }[state];
 }
 
 /** The finding `table.unused` of backups, exports and local snapshots. */

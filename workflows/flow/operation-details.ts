@@ -14,10 +14,11 @@ export function toOperationDetails(status: OperationStatus): string {
   );
 }
 
-function headline({ operation, phase, since, cluster, target, root, set, backupId }: OperationStatus): string {
+function headline({ operation, phase, since, cluster, target, root, set, backupId, to }: OperationStatus): string {
   const about = [
     set === undefined ? '' : `set ${toMarkdownText(set)}`,
     backupId === undefined ? '' : toMarkdownCode(backupId),
+    to === undefined ? '' : `instant ${to}`,
   ];
   const more = about.filter((part) => part !== '').map((part) => ` · ${part}`);
   const place = `${toMarkdownText(cluster)}${target === undefined ? '' : ` to ${toMarkdownText(target)}`}${root === undefined ? '' : `, root ${toMarkdownText(root)}`}`;

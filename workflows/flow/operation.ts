@@ -161,7 +161,12 @@ export async function settle({ plan, ref, live }: Operation<OperationPlan>, outc
 }
 
 /** With these failures, the run has still produced its result for some tables. */
-const PARTIAL: ReadonlySet<string> = new Set<FailureCode>(['backup.partial', 'snapshot.partial', 'copy.incomplete']);
+const PARTIAL: ReadonlySet<string> = new Set<FailureCode>([
+  'backup.partial',
+  'restore.incomplete',
+  'snapshot.partial',
+  'copy.incomplete',
+]);
 
 function countRun({ operation, set = '' }: OperationStatus, outcome: string): void {
   recordMetric(METRICS.runs, 1, { operation, set, outcome });

@@ -2,6 +2,7 @@ import { type ClusterName, isExclusion, matchesTable, type TableName } from '../
 import type { BackupId, BackupOutline, Catalogue } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { compareNames } from './seal.ts';
+import { findDoubt, listHeld } from './set-tables.ts';
 
 /** The criteria for choosing a backup. All that are given must match. */
 export interface BackupWish {
@@ -15,11 +16,6 @@ export interface BackupWish {
   tags?: Record<string, string>;
   /** Table names and patterns, each of which must match a table of the backup. */
   tables?: string[];
-  /**
-   * A point in time to restore to, in ms since the epoch. The backup must end before it, so that WALs can be replayed
-   * onto the backup up to that time.
-   */
-  toMs?: number;
 }
 
 export interface BackupChoice {
@@ -32,24 +28,30 @@ export interface BackupChoice {
   unfit?: string;
 }
 
-export type ChosenBackup = { chosen: BackupOutline } | { why: string; choices: BackupChoice[] };
+interface NoBackup {
+  why: string;
+  choices: BackupChoice[];
+}
+
+export type ChosenBackup = { chosen: BackupOutline } | NoBackup;
 
 /** The maximum number of choices that a failure lists. */
 const NAMED_CHOICES = 10;
 
 /**
- * Picks a backup by ID, or else the newest complete and undamaged one, ordered by `endMs`. For a point in time, it
- * picks the newest that certainly has no later edit: `endMs` + `skewMs` ≤ `toMs` (H42).
+ * Picks a backup by ID, or else the newest one that has all requested tables undamaged, ordered by `endMs`.
  * If none matches, `choices` lists all backups, newest first, each with the reason against it.
  */
-export function chooseBackup({ backups, damaged }: Catalogue, asked: BackupWish): ChosenBackup {
-  const wish = { ...asked, clusterId: chooseSource(backups, asked) };
+export function chooseBackup(catalogue: Catalogue, asked: BackupWish): ChosenBackup {
+  const wish = { ...asked, clusterId: chooseSource(catalogue.backups, asked) };
+  const chosen = catalogue.backups.toSorted(compareEnds).findLast((state) => findObstacle(state, wish) === undefined);
+  return chosen ? { chosen } : listChoices(catalogue, wish);
+}
+
+function listChoices({ backups, damaged }: Catalogue, wish: BackupWish): NoBackup {
   const newestFirst = backups.toSorted(compareEnds).toReversed();
-  const chosen = newestFirst.find((state) => findObstacle(state, wish) === undefined);
-  if (chosen) return { chosen };
-  const why = explain(newestFirst, wish, damaged);
   const general = wish.backup === undefined ? wish : withoutId(wish);
-  return { why, choices: newestFirst.map((state) => toChoice(state, general)) };
+  return { why: explain(newestFirst, wish, damaged), choices: newestFirst.map((state) => toChoice(state, general)) };
 }
 
 /**
@@ -59,8 +61,12 @@ export function chooseBackup({ backups, damaged }: Catalogue, asked: BackupWish)
  */
 export function chooseSource(backups: readonly BackupOutline[], wish: BackupWish): string | undefined {
   const { clusterId, ...anywhere } = wish;
-  const fitting = backups.filter((state) => findOther(state, anywhere) === undefined);
-  const sources = new Set(fitting.map(({ record }) => record.cluster.clusterId));
+  const fitting = backups.filter((state) => isOfWish(state, anywhere));
+  const sources = new Set(
+    [...Map.groupBy(fitting, ({ record }) => record.cluster.clusterId)]
+      .filter(([, own]) => findUnmatched(own, wish) === undefined)
+      .map(([id]) => id),
+  );
   return clusterId === undefined || sources.has(clusterId) || sources.size > 1 ? clusterId : [...sources][0];
 }
 
@@ -72,15 +78,21 @@ export function chooseSource(backups: readonly BackupOutline[], wish: BackupWish
 export function requireBackup(catalogue: Catalogue, wish: BackupWish): BackupOutline {
   const answer = chooseBackup(catalogue, wish);
   if ('chosen' in answer) return answer.chosen;
+  throw toNoBackup(catalogue, { ...wish, clusterId: chooseSource(catalogue.backups, wish) });
+}
+
+/** @param wish has the `clusterId` that `chooseSource` has returned. */
+export function toNoBackup(catalogue: Catalogue, wish: BackupWish): Failure {
+  const answer = listChoices(catalogue, wish);
   const isDamaged = isNamedDamaged(catalogue, wish);
   const problems = answer.choices.slice(0, NAMED_CHOICES).map(({ id, set, cluster, finishedAt, unfit }) => ({
     field: id,
     message: `set ${set} of ${cluster}, finished ${finishedAt}: ${unfit ?? 'can be used'}`,
   }));
-  throw new Failure(isDamaged ? 'backup.damaged' : 'backup.unknown', offer(answer), {}, { problems });
+  return new Failure(isDamaged ? 'backup.damaged' : 'backup.unknown', offer(answer), {}, { problems });
 }
 
-function compareEnds({ record: a }: BackupOutline, { record: b }: BackupOutline): number {
+export function compareEnds({ record: a }: BackupOutline, { record: b }: BackupOutline): number {
   return a.endMs - b.endMs || compareNames(a.finishedAt, b.finishedAt) || compareNames(a.id, b.id);
 }
 
@@ -92,18 +104,17 @@ function withoutId({ backup: _backup, ...rest }: BackupWish): BackupWish {
 function findObstacle(state: BackupOutline, wish: BackupWish): string | undefined {
   const { record } = state;
   if (wish.backup !== undefined && record.id !== wish.backup) return 'not the backup that was named';
-  return findUnsound(state, wish) ?? findOther(state, wish) ?? findTooNew(state, wish);
+  return findUnsound(state, wish) ?? findOther(state, wish) ?? findLacking(state, wish);
 }
 
 function findUnsound(state: BackupOutline, wish: BackupWish): string | undefined {
-  const { expiringSince, damaged, partial, lastDrill, record } = state;
+  const { expiringSince, partial, record } = state;
   if (expiringSince !== undefined) return `expiring since ${expiringSince}`;
-  if (damaged.length > 0 && wish.evenDamaged !== true) {
-    return `damaged: ${damaged[0]}${damaged.length > 1 ? ` and ${damaged.length - 1} more` : ''}`;
-  }
-  if (wish.backup !== undefined) return undefined;
-  if (lastDrill?.result === 'different')
-    return `doubtful: its last drill found ${lastDrill.differences[0] ?? 'a difference'}`;
+  if (wish.evenDamaged === true) return undefined;
+  const judged = wish.backup === undefined ? state : { ...state, lastDrill: undefined };
+  const asked = listHeld(record).filter((table) => isAsked(table, wish));
+  const [doubt] = asked.flatMap((table) => findDoubt(judged, table) ?? []);
+  if (doubt !== undefined || wish.backup !== undefined) return doubt;
   const lacking = partial ? record.failed.filter(({ table }) => isAsked(table, wish)) : [];
   return lacking.length > 0 ? `partial: without ${lacking.map(({ table }) => table).join(', ')}` : undefined;
 }
@@ -114,32 +125,32 @@ function isAsked(table: TableName, { tables = [] }: BackupWish): boolean {
   return wanted.length === 0 || wanted.some((pattern) => matchesTable(pattern, table) || matchesTable(table, pattern));
 }
 
-function findOther(
-  { record }: BackupOutline,
-  { backup, clusterId, set, tags = {}, tables = [] }: BackupWish,
-): string | undefined {
+/** Whether the backup is of the wish's cluster and set, and has its tags. */
+export function isOfWish(state: BackupOutline, wish: BackupWish): boolean {
+  return findOther(state, wish) === undefined;
+}
+
+function findOther({ record }: BackupOutline, { backup, clusterId, set, tags = {} }: BackupWish): string | undefined {
   if (backup === undefined && clusterId !== undefined && record.cluster.clusterId !== clusterId)
     return `of another cluster, ${record.cluster.name}: to take it, name its ID`;
   if (set !== undefined && record.set !== set) return `of set ${record.set}`;
   const tag = Object.entries(tags).find(([key, value]) => record.tags[key] !== value);
-  if (tag) return `without tag ${tag.join('=')}`;
-  const pattern = tables.find(
-    (wanted) => !isExclusion(wanted) && !record.tables.some(({ table }) => matchesTable(wanted, table)),
-  );
-  return pattern === undefined ? undefined : `without a table ${pattern}`;
+  return tag && `without tag ${tag.join('=')}`;
 }
 
-function findTooNew({ record }: BackupOutline, { toMs }: BackupWish): string | undefined {
-  const endsMs = record.endMs + record.skewMs;
-  if (toMs === undefined || endsMs <= toMs) return undefined;
-  return `too new: it may hold edits up to ${new Date(endsMs).toISOString()}`;
+function findLacking(state: BackupOutline, wish: BackupWish): string | undefined {
+  const pattern = findUnmatched([state], wish);
+  return pattern && `without a table ${pattern}`;
+}
+
+function findUnmatched(backups: readonly BackupOutline[], { tables = [] }: BackupWish): string | undefined {
+  const isHeld = (pattern: string): boolean =>
+    backups.some(({ record }) => record.tables.some(({ table }) => matchesTable(pattern, table)));
+  return tables.find((pattern) => !isExclusion(pattern) && !isHeld(pattern));
 }
 
 function explain(backups: BackupOutline[], wish: BackupWish, damaged: Catalogue['damaged']): string {
-  if (wish.backup === undefined) {
-    const instant = wish.toMs === undefined ? '' : ` with an end at or before ${new Date(wish.toMs).toISOString()}`;
-    return `There is no complete, undamaged backup${describe(wish)}${instant}`;
-  }
+  if (wish.backup === undefined) return `There is no complete, undamaged backup${describe(wish)}`;
   const torn = damaged.find(({ id }) => id === wish.backup);
   const named = backups.find(({ record }) => record.id === wish.backup);
   const obstacle = named ? findObstacle(named, wish) : torn && `damaged: ${torn.path}: ${torn.why}`;
@@ -165,7 +176,7 @@ function isNamedDamaged({ backups, damaged }: Catalogue, { backup }: BackupWish)
   return state ? state.damaged.length > 0 : damaged.some(({ id }) => id === backup);
 }
 
-function offer({ why, choices }: Exclude<ChosenBackup, { chosen: BackupOutline }>): string {
+function offer({ why, choices }: NoBackup): string {
   const newest = choices.find(({ unfit }) => unfit === undefined);
   if (newest) return `${why}. The newest undamaged backup is ${newest.id} (set ${newest.set}).`;
   return choices.length === 0 ? `${why}: the root has none.` : `${why}.`;

@@ -2,17 +2,20 @@ import type { BackupOutline, BackupRecord, Catalogue } from '../../../workflows/
 import type { RootCatalogue } from './create-catalogue.ts';
 
 /**
- * Chooses a backup from the outlines, and reads its full record. The cached outline may be of a record that has since
+ * Chooses backups from the outlines, and reads their full records, in the same order. A cached outline may be of a record that has since
  * been lost or damaged. In that case `choose` is called again, and sees the damage.
  */
-export async function readChosen<Choice extends Pick<BackupOutline, 'record'>>(
+export async function readChosen<Choice extends { from: [BackupOutline, ...BackupOutline[]] }>(
   catalogue: RootCatalogue,
   choose: (outlines: Catalogue) => Choice | Promise<Choice>,
-): Promise<Omit<Choice, 'record'> & { record: BackupRecord }> {
+): Promise<Choice & { records: [BackupRecord, ...BackupRecord[]] }> {
   for (let outlines = await catalogue.readOutlines(); ;) {
-    const chosen = await choose(outlines);
-    const found = await catalogue.readRecord(chosen.record.id);
-    if (found !== undefined && 'value' in found) return { ...chosen, record: found.value };
-    outlines = await catalogue.readOutlines([chosen.record.id]);
+    const choice = await choose(outlines);
+    const ids = choice.from.map(({ record }) => record.id);
+    const found = await Promise.all(ids.map((id) => catalogue.readRecord(id)));
+    const records = found.flatMap((one) => (one !== undefined && 'value' in one ? one.value : []));
+    const [first, ...more] = records;
+    if (first !== undefined && records.length === ids.length) return { ...choice, records: [first, ...more] };
+    outlines = await catalogue.readOutlines(ids);
   }
 }

@@ -36,9 +36,31 @@ export function judgeCoverage(known: CoverageFacts): SetCoverage {
   const { set, cluster, tables, unused } = known;
   const isEmpty = tables.length > 0 && unused.filter(({ mayBeUsed }) => mayBeUsed !== true).length === tables.length;
   const leftBehind = judgeLeftBehind(known);
-  const errors = [...judgeMoved(known, isEmpty), ...(leftBehind.length > 0 ? leftBehind : judgeStale(known))];
+  const errors = [
+    ...judgeMoved(known, isEmpty),
+    ...judgeUnfenced(known),
+    ...(leftBehind.length > 0 ? leftBehind : judgeStale(known)),
+  ];
   const problems = isEmpty && errors.length === 0 ? judgeEmpty(known) : errors;
-  return { set, cluster, unused: unused.map(({ table }) => table), isEmpty, problems };
+  return {
+    set,
+    cluster,
+    unused: unused.filter(({ mayBeUsed }) => mayBeUsed !== true).map(({ table }) => table),
+    isEmpty,
+    problems,
+  };
+}
+
+/** A moved table that takes writes is backed up, but a person must say which of the two tables is in use. */
+function judgeUnfenced({ cluster, unused }: CoverageFacts): Trouble[] {
+  const open = unused.filter(({ state, mayBeUsed }) => state === 'moved' && mayBeUsed === true);
+  const [first] = open;
+  if (first === undefined) return [];
+  const message =
+    `clients may use both tables: ${formatUnused(open)}. The set backs them up on ${cluster}. ` +
+    `If the clients use ${cluster} again: temporal-hbase unfence ${cluster} ${toShellWord(first.table)}. ` +
+    `If not, run in its HBase shell: alter '${first.table}', READONLY => 'true'`;
+  return [{ code: 'table-unfenced', level: 'warn', message }];
 }
 
 function judgeMoved(known: CoverageFacts, isEmpty: boolean): Trouble[] {

@@ -18,8 +18,12 @@ export async function checkWhereabouts(known: Restoring, deps: StepDeps): Promis
   const read = new Set(record.cluster.clusterId === facts.clusterId ? tables : []);
   const written = new Set(known.tables.map(({ as }) => as));
   const unused = await readUnusedByName(deps, request.cluster, [...new Set([...read, ...written])]);
+  const unusedNow = unused.filter(({ table }) => read.has(table));
   return [
-    ...judgeChoice({ ...known, tables, unusedNow: unused.filter(({ table }) => read.has(table)) }),
+    ...[...Map.groupBy(known.tables, (one) => one.record)].flatMap(([from, own]) => {
+      const names = own.map(({ backedUp }) => backedUp.table);
+      return judgeChoice({ ...known, record: from, tables: names, restored: tables, unusedNow });
+    }),
     ...judgeUnusedTargets(
       unused.filter(({ table }) => written.has(table)),
       request.cluster,

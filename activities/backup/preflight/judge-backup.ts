@@ -182,7 +182,7 @@ function judgeUnused({ request: { cluster }, tables, unused }: BackupFacts): Bac
 
 function judgeTable(found: TableDescription, { request, facts, unused }: BackupFacts): BackupFinding[] {
   const { table, readOnly, enabled } = found;
-  const move = unused.find((one) => one.table === table && one.state === 'moved');
+  const move = unused.find((one) => one.table === table && one.state === 'moved' && one.mayBeUsed !== true);
   const about = { cluster: request.cluster, table };
   return [
     ...(move

@@ -6,7 +6,7 @@
 import { type BackupFinding, backupFinding } from '../../../workflows/contract/backup/finding-codes.ts';
 import type { BackupOutline, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../workflows/contract/backup/requests.ts';
-import type { TableName } from '../../../workflows/contract/names.ts';
+import type { ClusterName, TableName } from '../../../workflows/contract/names.ts';
 import { formatSome } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
 import { takesTable } from '../../../workflows/contract/scheduled-sets.ts';
@@ -18,8 +18,10 @@ import { listCurrent, listUnused } from '../catalogue/held-tables.ts';
 export interface ChoiceFacts {
   request: Pick<RestoreRequest, 'cluster' | 'backup' | 'set' | 'tags' | 'tables' | 'toMs'>;
   record: RecordOutline;
-  /** The tables that are restored, by their names in the backup. */
+  /** The tables that are restored from this backup, by their names in it. */
   tables: readonly TableName[];
+  /** Those that are restored from any backup. */
+  restored: readonly TableName[];
   /** All backups of the root. */
   backups: readonly BackupOutline[];
   /**
@@ -37,9 +39,15 @@ export function judgeChoice(known: ChoiceFacts): BackupFinding[] {
   return [
     ...judgeOutdated(copies, { cluster: request.cluster, source: record.id, level: 'warn' }),
     ...judgeSkipped(known),
+    ...judgeStandby(known),
     ...(request.toMs === undefined ? judgeMoved(left, known) : []),
     ...(request.toMs === undefined && request.backup === undefined ? judgePassedOver(left, known) : []),
   ];
+}
+
+export function describeDueTick(cluster: ClusterName, archivedTo: string): BackupFinding {
+  const message = `The restore first archives the writes after ${archivedTo}. This plan shows a restore to that time.`;
+  return backupFinding('restore.tick-first', { cluster, message });
 }
 
 /**
@@ -64,11 +72,21 @@ function judgeMoved(left: ReadonlyMap<TableName, UnusedTable>, { request, record
   );
 }
 
-function judgeSkipped({ request, record }: ChoiceFacts): BackupFinding[] {
-  const held = new Set(record.tables.map(({ table }) => table));
+function judgeStandby({ request, record, tables }: ChoiceFacts): BackupFinding[] {
+  const standbys = (record.standbys ?? []).filter(({ table }) => tables.includes(table));
+  const groups = Map.groupBy(standbys, ({ source, arrivedUntil }) => `${source} after ${arrivedUntil}`);
+  return [...(request.toMs === undefined ? groups : [])].map(([later, group]) =>
+    backupFinding('restore.standby', {
+      cluster: request.cluster,
+      message: `${record.id} has ${formatSome(group.map(({ table }) => table))} from a standby, so it may lack the writes on ${later}.`,
+    }),
+  );
+}
+
+function judgeSkipped({ request, record, restored }: ChoiceFacts): BackupFinding[] {
   const isAsked = (table: TableName): boolean => request.tables.length === 0 || takesTable(request, table);
-  const skipped = listUnused(record).filter(({ table }) => !held.has(table) && isAsked(table));
-  const failed = record.failed.map(({ table }) => table).filter(isAsked);
+  const skipped = listUnused(record).filter(({ table }) => !restored.includes(table) && isAsked(table));
+  const failed = request.backup === undefined ? [] : record.failed.map(({ table }) => table).filter(isAsked);
   return [
     ...findingIf(failed.length > 0, () =>
       backupFinding('restore.partial', {

@@ -41,7 +41,7 @@ export interface BringInFacts extends ArrivalFacts {
 
 export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   request: RestoreRequest;
-  /** The last drill of this backup. */
+  /** The last drill of the backup that the request names. */
   lastDrill?: DrillResult | undefined;
   namespaces: string[];
   /** Phoenix tables on the cluster that would be unknown to Phoenix once its catalogue is replaced by the backup's. */
@@ -51,6 +51,8 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   /** Set only for compressed WALs: the root in which they are expanded, with the needed and the free space. */
   expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & {
+    /** The backup that has this table. `record` of the whole restore is the newest of them. */
+    record: BackupRecord;
     found: TableDescription | undefined;
     /**
      * If true, the backup is first restored as a temporary (scratch) table. The final table is then made from a
@@ -68,8 +70,9 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
 export function judgeRestore(known: RestoreFacts): BackupFinding[] {
   const { tables, cluster, facts, request } = known;
   const place = { cluster, facts, overwrite: request.overwrite, source: 'backup' } as const;
-  const saved = known.record.surroundings;
-  const arriving = tables.map(({ as, backedUp, found }) => ({ from: backedUp.table, as, isNew: !found, saved }));
+  const arriving = tables.map(({ as, backedUp, found, record: { surroundings: saved } }) => {
+    return { from: backedUp.table, as, isNew: !found, saved };
+  });
   return [
     ...judgeBringIn({ ...known, tables: tables.map(({ backedUp, as }) => ({ ...backedUp, as })) }, 'warn'),
     ...judgeSource(known),
@@ -105,8 +108,8 @@ export function judgeRowSource(known: RestoreFacts): BackupFinding[] {
 }
 
 function judgeTtl(
-  { as, backedUp }: RestoreFacts['tables'][number],
-  { cluster, request, record, nowMs }: RestoreFacts,
+  { as, backedUp, record }: RestoreFacts['tables'][number],
+  { cluster, request, nowMs }: RestoreFacts,
 ): BackupFinding[] {
   return judgeExpired(backedUp.families, { cluster, table: as, ageMs: nowMs - (request.toMs ?? record.startMs) });
 }

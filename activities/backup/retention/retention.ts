@@ -1,9 +1,12 @@
 import { BASE_TAGS } from '../../../workflows/contract/backup/archive.ts';
-import type { BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
+import type { BackupId, BackupOutline, RecordOutline } from '../../../workflows/contract/backup/record.ts';
 import type { Retention, RetentionDecision } from '../../../workflows/contract/backup/requests.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
+import type { TableName } from '../../../workflows/contract/names.ts';
+import { formatSome } from '../../../workflows/contract/quantities.ts';
+import { groupBySet, listHeld, listSetTables, listSound } from '../catalogue/set-tables.ts';
 import { createCalendar, type Periods } from './calendar.ts';
-import { compareAge, startOf } from './backup-order.ts';
+import { startOf } from '../catalogue/backup-order.ts';
 
 export interface RetentionOptions {
   policy: Retention;
@@ -13,19 +16,22 @@ export interface RetentionOptions {
   neededBases?: ReadonlySet<BackupId>;
   /** The backups that the storage refuses to delete, each with the ISO time at which its lock ends. */
   locks?: ReadonlyMap<BackupId, string>;
+  /** All tables of a retired cluster have left their sets, and `withinMs` counts from now. */
+  isRetired?: (cluster: RecordOutline['cluster']) => boolean;
 }
 
 /**
- * Decides for every backup whether it is kept, and why. Each set of each cluster is judged separately. Pure.
+ * Decides for every backup whether it is kept, and why. Each table of each set of each cluster is judged by the backups
+ * that have it (H112). So a backup of a few tables, or one in which a table failed, displaces none of the others. Pure.
  *
  * A backup is kept if:
- * - any retention rule keeps it, or a person has protected it;
+ * - any retention rule keeps it for one of its tables, or a person has protected it;
  * - it is damaged, or its last drill found differences, so that a person must decide;
  * - the point-in-time window needs it, or the storage locks it;
- * - it is the last complete or the last proven backup of its set.
+ * - it is the last complete or the last proven backup of a table.
  *
- * The rules keep complete backups. A partial backup, in which some tables failed, is kept only for a period without a
- * complete backup, and never displaces one.
+ * A table that has left its set ages out: the later backups of the set count as its periods too, and it has no last
+ * complete or last proven backup.
  *
  * A backup whose expiry has already begun is expired, unless a person has protected it since. It does not count for any
  * rule, since its files may be gone.
@@ -34,22 +40,42 @@ export interface RetentionOptions {
  * extra backups do not count for any rule either. One is kept if the point-in-time window needs it, or as the last
  * complete or last proven backup.
  *
- * The rule `withinMs` keeps all backups of a recent period. That period counts back from now, or from the newest
- * complete backup if that is older. So if backups have stopped, or a clock is ahead, the last weeks of backups stay.
+ * The rule `withinMs` keeps all backups of a recent period. That period counts back from now, or from the table's
+ * newest backup if that is older. So if backups have stopped, or a clock is ahead, the last weeks of backups stay.
  *
  * @throws Failure `request.invalid` for a policy that keeps nothing, or has an unknown time zone.
  */
 export function decideRetention(states: readonly BackupOutline[], options: RetentionOptions): RetentionDecision[] {
   const periodsOf = loadCalendar(options.policy);
-  const keptBy = new Map<BackupId, string[]>();
-  const sets = Map.groupBy(states, ({ record }) => `${record.cluster.clusterId}\n${record.set}`);
-  for (const set of sets.values()) {
-    const newestFirst = set.toSorted((a, b) => compareAge(b, a)).filter(isCandidate);
-    for (const { rule, kept } of findKept(newestFirst, { ...options, periodsOf })) {
-      for (const { record } of kept) keptBy.getOrInsert(record.id, []).push(rule);
-    }
+  const calendar = new Map(states.map((state) => [state, periodsOf(startOf(state))]));
+  const rules = new Map(groupBySet(states).flatMap((set) => [...nameRules(set, { ...options, calendar })]));
+  return states.map((state) => toDecision(state, decide(state, { rules: rules.get(state) ?? [], options })));
+}
+
+export function toDecision({ record }: BackupOutline, verdict: Verdict): RetentionDecision {
+  return { id: record.id, cluster: record.cluster.name, set: record.set, ...verdict };
+}
+
+type Verdict = Pick<RetentionDecision, 'action' | 'reason'>;
+type DatedOptions = RetentionOptions & { calendar: ReadonlyMap<BackupOutline, Periods> };
+
+/** The rules that keep each backup of a set. A rule that keeps a backup for only some of its tables names them. */
+function nameRules(set: readonly BackupOutline[], options: DatedOptions): Map<BackupOutline, string[]> {
+  const records = set.map(({ record }) => record);
+  const isRetired = records.some((record) => options.isRetired?.(record.cluster));
+  const inSet = isRetired ? new Set<TableName>() : listSetTables(records);
+  const newestFirst = set.filter(isCandidate).toReversed();
+  const keptFor = new Map<BackupOutline, Map<string, TableName[]>>();
+  for (const [table, own] of listSound(newestFirst)) {
+    const history = { own, counting: inSet.has(table) ? own : newestFirst, isInSet: inSet.has(table), isRetired };
+    for (const { rule, kept } of findKept(history, options))
+      for (const state of kept) keptFor.getOrInsert(state, new Map()).getOrInsert(rule, []).push(table);
   }
-  return states.map((state) => decide(state, { rules: keptBy.get(state.record.id) ?? [], options }));
+  const describe = ({ record }: BackupOutline, [rule, tables]: [string, TableName[]]): string => {
+    const isForAll = listHeld(record).every((table) => tables.includes(table));
+    return isForAll ? rule : `${rule} of ${formatSome(tables)}`;
+  };
+  return new Map([...keptFor].map(([state, rules]) => [state, [...rules].map((rule) => describe(state, rule))]));
 }
 
 /** Backups that are expiring, damaged or failed a drill do not count for any rule. */
@@ -62,13 +88,10 @@ function toDoubt({ damaged, lastDrill }: BackupOutline): string | undefined {
   return lastDrill?.result === 'different' ? 'its last drill found differences: a person decides' : undefined;
 }
 
-function decide(
-  state: BackupOutline,
-  { rules, options }: { rules: string[]; options: RetentionOptions },
-): RetentionDecision {
+function decide(state: BackupOutline, { rules, options }: { rules: string[]; options: RetentionOptions }): Verdict {
   const { record, keptFor, partial, expiringSince } = state;
   const { id } = record;
-  if (expiringSince !== undefined) return decideBegun({ id, keptFor, expiringSince });
+  if (expiringSince !== undefined) return decideBegun({ keptFor, expiringSince });
   const doubt = toDoubt(state);
   const reasons = [
     ...(keptFor === undefined ? [] : [`kept: ${keptFor}`]),
@@ -77,17 +100,15 @@ function decide(
     ...(options.locks?.has(id) ? [`locked until ${options.locks.get(id)}`] : []),
     ...rules,
   ];
-  if (reasons.length > 0) return { id, action: 'keep', reason: reasons.join(', ') };
-  return { id, action: 'expire', reason: partial ? 'partial, and no rule keeps it' : 'no rule keeps it' };
+  if (reasons.length > 0) return { action: 'keep', reason: reasons.join(', ') };
+  return { action: 'expire', reason: partial ? 'partial, and no rule keeps it' : 'no rule keeps it' };
 }
 
-function decideBegun(begun: { id: BackupId; keptFor: string | undefined; expiringSince: string }): RetentionDecision {
-  const { id, keptFor, expiringSince } = begun;
-  if (keptFor === undefined) {
-    return { id, action: 'expire', reason: `its expiry began at ${expiringSince} and is completed now` };
-  }
+function decideBegun({ keptFor, expiringSince }: { keptFor: string | undefined; expiringSince: string }): Verdict {
+  if (keptFor === undefined)
+    return { action: 'expire', reason: `its expiry began at ${expiringSince} and is completed now` };
   const since = `its expiry had begun at ${expiringSince}: verify that its files are there`;
-  return { id, action: 'keep', reason: `kept: ${keptFor} (${since})` };
+  return { action: 'keep', reason: `kept: ${keptFor} (${since})` };
 }
 
 interface KeptByRule {
@@ -96,58 +117,44 @@ interface KeptByRule {
   kept: BackupOutline[];
 }
 
-function findKept(
-  newestFirst: BackupOutline[],
-  { policy, nowMs, periodsOf }: RetentionOptions & { periodsOf: (ms: number) => Periods },
-): KeptByRule[] {
-  const counted = newestFirst.filter(({ record }) => record.tags['base'] !== BASE_TAGS.base);
-  const calendar = new Map(counted.map((state) => [state, periodsOf(startOf(state))]));
-  const byPeriod = (rule: 'daily' | 'weekly' | 'monthly' | 'yearly', period: keyof Periods): KeptByRule => ({
-    rule: `${rule} ${policy[rule]}`,
-    kept: keepPeriods(counted, { count: policy[rule], keyOf: (state) => calendar.get(state)?.[period] ?? '' }),
-  });
-  const lastComplete = newestFirst.filter(isComplete).slice(0, 1);
-  const oldestMs = Math.min(nowMs, ...lastComplete.map(startOf)) - policy.withinMs;
+/** Both lists are newest first. */
+interface TableHistory {
+  /** The backups that have the table. */
+  own: readonly BackupOutline[];
+  /** The backups whose periods the rules count. */
+  counting: readonly BackupOutline[];
+  isInSet: boolean;
+  isRetired: boolean;
+}
+
+function findKept(history: TableHistory, { policy, nowMs, calendar }: DatedOptions): KeptByRule[] {
+  const own = history.own.filter(isCounted);
+  const counting = history.counting.filter(isCounted);
+  const keepNewest = (rule: keyof Retention, count: number, keyOf: (state: BackupOutline) => unknown): KeptByRule => {
+    const periods = new Set([...new Set(counting.map(keyOf))].slice(0, count));
+    // `delete` is true only for the first backup of a period, which is its newest.
+    return { rule: `${rule} ${count}`, kept: own.filter((state) => periods.delete(keyOf(state))) };
+  };
+  const newest = history.isRetired ? [] : history.counting.slice(0, 1);
+  const oldestMs = Math.min(nowMs, ...newest.map(startOf)) - policy.withinMs;
+  const lasting = history.isInSet ? history.own : [];
   return [
-    {
-      rule: `last ${policy.last}`,
-      kept: keepPeriods(counted, { count: policy.last, keyOf: ({ record }) => record.id }),
-    },
-    byPeriod('daily', 'day'),
-    byPeriod('weekly', 'week'),
-    byPeriod('monthly', 'month'),
-    byPeriod('yearly', 'year'),
+    keepNewest('last', policy.last, (state) => state),
+    keepNewest('daily', policy.daily, (state) => calendar.get(state)?.day),
+    keepNewest('weekly', policy.weekly, (state) => calendar.get(state)?.week),
+    keepNewest('monthly', policy.monthly, (state) => calendar.get(state)?.month),
+    keepNewest('yearly', policy.yearly, (state) => calendar.get(state)?.year),
     {
       rule: `within ${formatDays(policy.withinMs)}`,
-      kept: policy.withinMs === 0 ? [] : counted.filter((state) => startOf(state) >= oldestMs),
+      kept: policy.withinMs === 0 ? [] : own.filter((state) => startOf(state) >= oldestMs),
     },
-    { rule: 'last complete', kept: lastComplete },
-    { rule: 'last proven', kept: newestFirst.filter(({ provenAt }) => provenAt !== undefined).slice(0, 1) },
+    { rule: 'last complete', kept: lasting.slice(0, 1) },
+    { rule: 'last proven', kept: lasting.filter(({ provenAt }) => provenAt !== undefined).slice(0, 1) },
   ];
 }
 
-/**
- * Applies a rule such as `daily 7`. It keeps two groups of backups:
- * - Take the last `count` periods that have a complete backup. Keep the newest complete backup of each.
- * - Take the last `count` periods that have any backup. If one has only partial backups, keep its newest.
- *
- * So if one table fails every night, the partial backups neither push out the complete ones nor fill the root.
- */
-function keepPeriods(
-  newestFirst: BackupOutline[],
-  { count, keyOf }: { count: number; keyOf: (state: BackupOutline) => string },
-): BackupOutline[] {
-  if (count === 0) return [];
-  const newestOf = (backups: BackupOutline[]) =>
-    [...Map.groupBy(backups, keyOf)].slice(0, count).flatMap(([key, [newest]]) => (newest ? [{ key, newest }] : []));
-  const complete = newestFirst.filter(isComplete);
-  const periodsWithComplete = new Set(complete.map(keyOf));
-  const others = newestOf(newestFirst).filter(({ key }) => !periodsWithComplete.has(key));
-  return [...newestOf(complete), ...others].map(({ newest }) => newest);
-}
-
-function isComplete({ partial }: BackupOutline): boolean {
-  return !partial;
+function isCounted({ record }: BackupOutline): boolean {
+  return record.tags['base'] !== BASE_TAGS.base;
 }
 
 function loadCalendar({ last, daily, weekly, monthly, yearly, withinMs, timezone }: Retention) {

@@ -7,6 +7,7 @@ import type {
 } from '../../../workflows/contract/backup/records/archive-summary.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import { plural, toIso } from '../../../workflows/contract/quantities.ts';
+import { findDoubt } from '../catalogue/set-tables.ts';
 
 /**
  * The facts that decide which points in time can be restored. Times are by the servers' clocks. Never modify such an
@@ -275,20 +276,14 @@ export function hasWrites(
   return firstMs !== undefined && lastMs !== undefined && lastMs >= fromMs && firstMs <= toMs;
 }
 
-/**
- * A base must be undamaged, not expiring, and not have failed its last drill. A partial backup serves for the tables it
- * has.
- */
-function isBase(
-  { record, damaged, expiringSince, lastDrill }: BackupOutline,
-  { table, clusterId }: { table: TableName; clusterId: string },
-): boolean {
+/** A base must not be expiring. A partial or damaged backup serves for the tables that it has whole. */
+function isBase(state: BackupOutline, { table, clusterId }: { table: TableName; clusterId: string }): boolean {
+  const { record, expiringSince } = state;
   return (
     record.cluster.clusterId === clusterId &&
-    damaged.length === 0 &&
     expiringSince === undefined &&
-    lastDrill?.result !== 'different' &&
-    record.tables.some((one) => one.table === table)
+    record.tables.some((one) => one.table === table) &&
+    findDoubt(state, table) === undefined
   );
 }
 

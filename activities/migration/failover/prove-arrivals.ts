@@ -11,7 +11,7 @@ import { isShippedInOrder } from '../draining/judge-drained.ts';
 import { measureDrain } from '../draining/measure-drain.ts';
 import { listMissingSentinels, putSentinels, type Sentinels } from '../draining/sentinels.ts';
 import type { RunWatch } from '../run-watch/watch-checks.ts';
-import { keepArrival, readArrivals } from './arrivals.ts';
+import { ALL_PEERS, keepArrival, readArrivals } from '../../run-record/arrivals.ts';
 
 const EVERY_MS = 15_000;
 /** Rolls are rare, since each creates a file on every server, and many small WALs force flushes. */
@@ -42,7 +42,7 @@ export async function keepProvingArrivals(watch: RunWatch, pause: (ms: number) =
     try {
       const pair = { source: await deps.cluster(run.source), target: await openSide(run, world, 'target'), ctx, watch };
       const proven = await proveByProbes(pair, { peerIds, planned: arrival?.markerTable });
-      watch.arrivedUntilMs = await readOldestArrivalMs(pair.target, peerIds);
+      watch.arrivedUntilMs = await keepOldestArrival(pair.target, peerIds);
       const others = peerIds.filter((id) => id !== proven);
       if (others.length === 0 || ctx.nowMs() - rolledMs < ROLL_EVERY_MS) continue;
       rolledMs = ctx.nowMs();
@@ -55,10 +55,13 @@ export async function keepProvingArrivals(watch: RunWatch, pause: (ms: number) =
   }
 }
 
-async function readOldestArrivalMs(target: RunSide, peerIds: readonly PeerId[]): Promise<number | undefined> {
+async function keepOldestArrival(target: RunSide, peerIds: readonly PeerId[]): Promise<number | undefined> {
   const arrivals = await readArrivals(target);
   const timesMs = peerIds.flatMap((id) => arrivals.get(id) ?? []);
-  return timesMs.length > 0 && timesMs.length === peerIds.length ? Math.min(...timesMs) : undefined;
+  if (timesMs.length === 0 || timesMs.length < peerIds.length) return undefined;
+  const untilMs = Math.min(...timesMs);
+  if (untilMs !== arrivals.get(ALL_PEERS)) await keepArrival(target, { peerId: ALL_PEERS, untilMs });
+  return untilMs;
 }
 
 /**

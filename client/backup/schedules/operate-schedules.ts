@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ScheduleHandle } from '@temporalio/client';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { retryRead } from '../../temporal/retry-read.ts';
@@ -98,12 +99,16 @@ async function changeWithArchive(
   return [];
 }
 
+const START_LIMIT_MS = 30_000;
+const START_POLL_MS = 100;
+
 /**
  * Triggers one schedule now, even if it is paused.
  *
+ * @returns the ID of the workflow that it has started
  * @throws Failure `run.claimed` if one of its runs is still running, since the server would silently skip the new one.
  */
-export async function triggerSchedule(client: Client, { id, description }: LiveSchedule): Promise<void> {
+export async function triggerSchedule(client: Client, { id, description }: LiveSchedule): Promise<string> {
   const [running] = description.info.runningActions;
   if (running !== undefined) {
     throw new Failure(
@@ -111,5 +116,14 @@ export async function triggerSchedule(client: Client, { id, description }: LiveS
       `${running.workflow.workflowId} is still running; "${id}" starts only one run at a time`,
     );
   }
-  await client.schedule.getHandle(id).trigger('SKIP');
+  const handle = client.schedule.getHandle(id);
+  await handle.trigger('SKIP');
+  // The server starts the run a moment after it has answered.
+  for (const untilMs = Date.now() + START_LIMIT_MS; Date.now() < untilMs; await sleep(START_POLL_MS)) {
+    const { info } = await retryRead({ what: `the schedule "${id}"` }, () => handle.describe());
+    const started = info.numActionsTaken > description.info.numActionsTaken ? info.recentActions.at(-1) : undefined;
+    if (started !== undefined) return started.action.workflow.workflowId;
+  }
+  const message = `"${id}" was triggered, but has started no run within ${START_LIMIT_MS / 1_000} s`;
+  throw new Failure('step.not-converged', message);
 }

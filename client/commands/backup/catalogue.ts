@@ -2,11 +2,13 @@ import type { FlagParametersForType } from '@stricli/core';
 import { userInfo } from 'node:os';
 import type { BackupClient } from '../../backup/backup-client.ts';
 import { openBackups } from '../../backup/open-backups.ts';
+import type { readSetPlace } from '../../backup/read-set-place.ts';
 import { withWorker } from '../../runs/with-worker.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
 import { formatBackup, formatCatalogue } from '../../render/backup/catalogue.ts';
-import { neededText, ONE_SET } from '../../terminal/flags.ts';
+import { neededText, ONE_SET, text } from '../../terminal/flags.ts';
+import { Failure } from '../../../workflows/contract/failure.ts';
 import { plural } from '../../../workflows/contract/quantities.ts';
 
 export interface PlaceFlags {
@@ -26,20 +28,27 @@ export function withClient<T>(call: CommandCall<object>, work: (client: BackupCl
   return withWorker(call, async (connected) => work(await openBackups(connected, call.output)));
 }
 
-export const backupListCommand = defineCommand<PlaceFlags & { set?: string }>({
+/** Imported on demand, since it loads Temporal's SDK, which `--help` does not need. */
+export const readPlaceOfSet: typeof readSetPlace = async (...args) =>
+  (await import('../../backup/read-set-place.ts')).readSetPlace(...args);
+
+export const backupListCommand = defineCommand<Partial<PlaceFlags> & { set?: string }>({
   brief: 'List the backups of a root, oldest first; reads only the root',
   examples: [
     'temporal-hbase backup list --cluster old --root backups',
-    'temporal-hbase backup list --cluster old --root backups --set nightly --json',
+    'temporal-hbase backup list --set nightly --json',
   ],
   flags: {
-    ...PLACE_FLAGS,
+    cluster: text('Cluster whose gateway reads the root (default: that of the scheduled set)', 'cluster'),
+    root: text('Storage root of the clusters file (default: that of the scheduled set)', 'root'),
     set: ONE_SET,
   },
   exits: { [UNSOUND]: 'a file of the catalogue is damaged' },
   async run(call) {
-    const { cluster, root, set } = call.flags;
-    const wanted = { cluster, root, set };
+    const { cluster, root } = await readPlaceOfSet(call);
+    if (cluster === undefined || root === undefined)
+      throw new Failure('request.invalid', 'Give --cluster and --root, or a scheduled set with --set.');
+    const wanted = { cluster, root, set: call.flags.set };
     const catalogue = await withClient(call, (client) => client.listBackups(wanted));
     call.output.document(catalogue);
     for (const line of formatCatalogue(catalogue)) call.output.line(line);

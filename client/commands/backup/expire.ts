@@ -20,7 +20,7 @@ interface KeepFlags {
   timezone?: string;
 }
 
-type ExpireFlags = OperationFlags & KeepFlags & { dryRun?: boolean; yes?: boolean };
+type ExpireFlags = OperationFlags & KeepFlags & { takenOf?: string; dryRun?: boolean; yes?: boolean };
 
 const KEEP_FLAGS: FlagParametersForType<KeepFlags, AppContext> = {
   keepLast: count('Keep the newest N backups (default: none)'),
@@ -38,14 +38,16 @@ const UNSAFE = 16;
 export const backupExpireCommand = defineCommand<ExpireFlags>({
   brief: 'Delete backups that no rule keeps, and the files that are no longer needed',
   description:
-    'A backup stays when any rule keeps it. The last complete backup of a set, the last proven one, and every backup that ' +
-    'someone protects with `backup keep` always stay. Try --dry-run first.',
+    'The rules apply to each table of each set of the cluster, and a backup stays when any rule keeps it. The last backup of a ' +
+    'table, its last proven one, and every backup that someone protects with `backup keep` always stay. Try --dry-run first.',
   examples: [
     'temporal-hbase backup expire --cluster old --root backups --keep-last 7 --keep-daily 14 --dry-run',
     'temporal-hbase backup expire --cluster old --root backups --set nightly --keep-last 7 --keep-monthly 12 --wait',
   ],
   flags: {
     ...OPERATION_FLAGS,
+    set: text('Only backups of this set (default: that of --input, else every set of the cluster)', 'set'),
+    takenOf: text('Expire the backups of this cluster instead, such as a retired one (default: --cluster)', 'name'),
     ...KEEP_FLAGS,
     dryRun: flag('Only list what would be deleted'),
     yes: flag('Do not ask'),
@@ -55,7 +57,7 @@ export const backupExpireCommand = defineCommand<ExpireFlags>({
     [UNSAFE]: 'something in the root prevents every deletion; the output names it',
   },
   async run(call) {
-    const more = { keep: toKeep(call.flags), dryRun: call.flags.dryRun };
+    const more = { keep: toKeep(call.flags), takenOf: call.flags.takenOf, dryRun: call.flags.dryRun };
     const request = await readOperation('expireBackups', call, more);
     if (request.dryRun === true) return preview(call, request);
     if (call.flags.plan !== true && !(await isAgreed(call, request))) return 1;
@@ -100,7 +102,7 @@ function toKeep(flags: KeepFlags): object {
 
 /** Lists each backup, oldest first, with whether it is kept and why, and then the space that was or would be freed. */
 export function formatExpiry({ decisions, dryRun, expired, freed, putBack, stops }: ExpiryReport): string[] {
-  const rows = decisions.map(({ id, action, reason }) => [action, id, reason]);
+  const rows = decisions.map(({ id, cluster = '', set = '', action, reason }) => [action, id, cluster, set, reason]);
   const others = expired.filter((id) => decisions.every((decision) => decision.id !== id));
   const what = `${plural(expired.length, 'backup')}, ${plural(freed.files, 'file')}, ${formatBytes(freed.bytes)}`;
   return [

@@ -9,7 +9,7 @@ import type { AppContext } from '../../terminal/context.ts';
 import { type CommandCall, defineCommand } from '../../terminal/define-command.ts';
 import { flag, text, splitList } from '../../terminal/flags.ts';
 import { readRequest } from '../../terminal/read-request.ts';
-import { withClient } from './catalogue.ts';
+import { readPlaceOfSet, withClient } from './catalogue.ts';
 
 export interface OperationFlags extends StartFlags {
   root?: string;
@@ -18,7 +18,8 @@ export interface OperationFlags extends StartFlags {
 
 export const OPERATION_FLAGS: FlagParametersForType<OperationFlags, AppContext> = {
   ...START_FLAGS,
-  root: text('Storage root of the clusters file (default: that of --input)', 'root'),
+  cluster: text('Cluster of the clusters file (default: that of --input, or of the scheduled set)', 'cluster'),
+  root: text('Storage root of the clusters file (default: that of --input, or of the scheduled set)', 'root'),
   set: text('Set of backups (default: that of --input, else none)', 'set'),
 };
 
@@ -35,9 +36,13 @@ export async function start(type: BackupOperation, call: CommandCall<OperationFl
  */
 export async function readOperation<T extends BackupOperation>(
   type: T,
-  { flags: { input: file, cluster, root, set }, output }: CommandCall<OperationFlags>,
+  call: CommandCall<OperationFlags>,
   more: Request,
 ): Promise<Operations[T]['input']> {
+  const { flags, output } = call;
+  const { input: file, set } = flags;
+  const isOfSet = file === undefined && set !== undefined;
+  const { cluster, root } = isOfSet ? await readPlaceOfSet(call, type === 'testRestore' ? 'drill' : 'backup') : flags;
   const request = await readRequest(type, { file, options: { cluster, root, set, ...more } });
   for (const warning of adviseOnMonths(request)) output.note(`warning: ${warning}`);
   return request as Operations[T]['input'];
@@ -91,14 +96,14 @@ interface RestoreFlags extends OperationFlags {
 export const backupRestoreCommand = defineCommand<RestoreFlags>({
   brief: 'Restore tables from a backup, with the same or another name, or some rows into the live table',
   examples: [
-    'temporal-hbase backup restore --cluster new --root backups --set nightly --into-namespace restored --wait',
+    'temporal-hbase backup restore --set nightly --into-namespace restored --wait',
     'temporal-hbase backup restore --cluster old --root backups --backup 20261121T071500Z-k3x9 --tables orders --overwrite',
     'temporal-hbase backup restore --cluster old --root backups --set nightly --tables orders --row-prefix user42 --plan',
   ],
   flags: {
     ...OPERATION_FLAGS,
-    backup: text('Backup ID (default: the newest undamaged backup of the set)', 'backup-id'),
-    tables: text('Names and patterns (default: every table of the backup)', 'orders,shop:*'),
+    backup: text('Backup ID (default: the newest undamaged backup of each table)', 'backup-id'),
+    tables: text('Names and patterns (default: every table of the set or backup)', 'orders,shop:*'),
     intoNamespace: text('Restore the tables into this namespace (default: their own)', 'namespace'),
     suffix: text('Add this to the end of each table name (default: nothing)', 'suffix'),
     to: text('Point in time to restore, with a time zone (default: the time of the backup)', '2026-11-21T07:15:00Z'),
@@ -123,7 +128,7 @@ export const backupRestoreCommand = defineCommand<RestoreFlags>({
     ),
     acceptWarnings: text('Codes of warnings to accept, comma-separated (default: none)', 'codes'),
   },
-  exits: { 1: 'nothing was started: the answer was no' },
+  exits: { 1: 'nothing was started: the answer was no', 16: 'no backup fits, or a table of the set is not restored' },
   async run(call) {
     const {
       backup,
@@ -180,8 +185,9 @@ function isReplacingAgreed(
     }
     const replaced = tables.filter(({ before }) => before === 'exists').map(({ table }) => table);
     if (replaced.length === 0) return undefined;
+    const sources = new Set(tables.map((table) => table.backupId ?? backupId));
     call.output.note(`replaces on ${request.cluster}, after a snapshot of each: ${replaced.join(', ')}`);
-    return `Replace ${plural(replaced.length, 'table by that', 'tables by those')} of ${backupId}?`;
+    return `Replace ${plural(replaced.length, 'table by that', 'tables by those')} of ${[...sources].join(', ')}?`;
   });
 }
 

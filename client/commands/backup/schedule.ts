@@ -6,7 +6,7 @@ import { requireWorker } from '../../temporal/require-worker.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { defineCommand } from '../../terminal/define-command.ts';
 import { PART_NAMES, type SchedulePart } from '../../../workflows/contract/backup/schedule-parts.ts';
-import { flag, text } from '../../terminal/flags.ts';
+import { flag, text, WAIT } from '../../terminal/flags.ts';
 import type { ApplyFlags } from '../../backup/schedules/apply-file.ts';
 
 /** Loaded only when a command runs, since it imports Temporal's SDK. */
@@ -111,10 +111,13 @@ const resumeCommand = defineCommand<ReasonFlags>({
   },
 });
 
-const runCommand = defineCommand<SelectionFlags>({
+const runCommand = defineCommand<SelectionFlags & { wait?: boolean }>({
   brief: 'Run a backup of a set now, or its expiry or drill with --only',
-  examples: ['temporal-hbase backup schedule run nightly', 'temporal-hbase backup schedule run nightly --only drill'],
-  flags: ONLY,
+  examples: [
+    'temporal-hbase backup schedule run nightly --wait',
+    'temporal-hbase backup schedule run nightly --only drill',
+  ],
+  flags: { ...ONLY, wait: WAIT },
   arguments: [SET],
   async run({ flags, arguments: [set = ''], context, output }) {
     await using connected = await context.connect(flags);
@@ -123,11 +126,20 @@ const runCommand = defineCommand<SelectionFlags>({
     const [schedule] = await selectSchedules(client, { set, part: flags.only ?? 'backup' });
     if (schedule === undefined) return;
     await requireWorker({ ...connected, target: { ...target, taskQueue: schedule.shape.taskQueue } });
-    await triggerSchedule(client, schedule);
+    const workflowId = await triggerSchedule(client, schedule);
     const uiLink = toScheduleLink(target, schedule.id);
-    output.document({ triggered: schedule.id, uiLink });
     output.line(`triggered ${schedule.id}`);
+    output.note(`  run: ${workflowId}`);
     output.note(`  web: ${uiLink}`);
+    const triggered = { triggered: schedule.id, workflowId, uiLink };
+    if (flags.wait !== true) return output.document(triggered);
+    const { watchOperation } = await import('../../runs/watch-operation.ts');
+    // A watch has no status to follow.
+    const report =
+      flags.only === 'watch'
+        ? await client.workflow.getHandle(workflowId).result()
+        : await watchOperation({ connected, workflowId, context, output });
+    output.document({ ...triggered, report });
   },
 });
 

@@ -1,6 +1,7 @@
 import { HEALTH_WORDS, worstLevel } from '../../../workflows/contract/findings.ts';
 import type { ArchiveStatus, CopiesStatus, SetStatus } from '../../../workflows/contract/backup/set-status.ts';
-import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
+import { formatBytes, formatDuration, plural } from '../../../workflows/contract/quantities.ts';
+import { listRestorable } from './restorable-tables.ts';
 
 /** The words of Nagios for each state. */
 const NAGIOS_WORDS = { ...HEALTH_WORDS, error: 'CRITICAL' };
@@ -12,6 +13,7 @@ export function formatSetStatus(status: SetStatus): string[] {
     `Set ${set} of ${cluster}: ${HEALTH_WORDS[level]}`,
     ...listFacts(status).map(([name, value]) => `\t${name}: ${value}`),
     ...(nextRunAt === undefined ? [] : [`\tnext run: ${nextRunAt}`]),
+    ...listRestorable(status).map(([tables, times]) => `\t${tables}: ${times}`),
     ...problems.map(({ level: how, message }) => `\t${HEALTH_WORDS[how]}: ${message}`),
   ];
 }
@@ -45,9 +47,9 @@ function formatCopies({ copies, storages, offSite, roots }: CopiesStatus): strin
 }
 
 function formatArchive({ wals, bytes, gaps, lastTickAt, windowMs }: ArchiveStatus): string {
-  const chain = gaps === 0 ? 'no gap' : `${gaps} ${gaps === 1 ? 'gap' : 'gaps'}`;
+  const chain = gaps === 0 ? '' : `, with ${plural(gaps, 'gap')}`;
   const tick = lastTickAt === undefined ? 'never archived' : `last archived ${lastTickAt}`;
-  return `${wals}, ${formatBytes(bytes)}; ${chain} in the window of ${formatDuration(windowMs)}; ${tick}`;
+  return `${wals}, ${formatBytes(bytes)}${chain}; kept for ${formatDuration(windowMs)}; ${tick}`;
 }
 
 /** One line with performance data, for Nagios and compatible monitors. */

@@ -25,6 +25,8 @@ export interface Workers {
   /** For how long a call stalls, if it does. */
   getStallMs?: (call: Call) => number | undefined;
   onStep: ((activityType: string) => void) | undefined;
+  /** The clusters file of the current worker. */
+  inventory?: StepDeps['inventory'];
   /** Broken rules of steps, whatever came of them. */
   broken: Set<string>;
   /** What came to pass. */
@@ -81,7 +83,8 @@ export function createWorkers(options: WorkersOptions): Workers {
         workers.onCall?.(call);
       },
     };
-    const run = createRun(options, link, build.steps);
+    const { run, inventory } = createRun(options, link, build.steps);
+    workers.inventory = inventory;
     const runAndTell: SimWorker['run'] = (activityType, input, ctx) => {
       workers.onStep?.(activityType);
       const result = run(activityType, input, ctx);
@@ -143,7 +146,7 @@ function decideFault(random: Random, faultChance: number): Fault {
   return { kind: 'late', ms: random.between(50, 4_000) };
 }
 
-function createRun(options: WorkersOptions, link: Link, code: StepCode): SimWorker['run'] {
+function createRun(options: WorkersOptions, link: Link, code: StepCode) {
   const { listScheduledSets } = options;
   const deps = { ...code.createModelDeps({ ...options, link }), ...(listScheduledSets && { listScheduledSets }) };
   deps.inventory.alerts.set(ALERT_TARGET, { name: ALERT_TARGET });
@@ -151,11 +154,12 @@ function createRun(options: WorkersOptions, link: Link, code: StepCode): SimWork
   // `createContext` runs synchronously at the start of each step.
   const host: StepHost = { createContext: () => next!, toThrown: code.temporalHost.toThrown };
   const steps: RegisteredSteps = createLinkedSteps({ code, deps, host, sabotage: options.sabotage });
-  return (activityType, input, ctx) => {
+  const run: SimWorker['run'] = (activityType, input, ctx) => {
     const step = steps.get(activityType);
     if (!step) return Promise.reject(new UnknownStepError(`no activity ${activityType} is registered`));
     next = ctx;
     options.onStep?.(activityType, input);
     return runAsStep(activityType, () => step(input));
   };
+  return { run, inventory: deps.inventory };
 }

@@ -48,11 +48,11 @@ path.not-readable path.not-writable path.owner-refused peer.changed peer.lags pe
 peer.slow peer.too-old peer.unknown-receiver peer.unknown-sender phoenix.catalogue phoenix.incomplete phoenix.statistics preflight.failed quota.carried
 redirect.clients redirect.open redirect.unsupported
 rename.planned rename.refused request.expired request.invalid request.too-large
-restore.codec restore.differs restore.disproved restore.exists restore.in-use restore.instant restore.loses-writes
+restore.codec restore.differs restore.disproved restore.exists restore.in-use restore.incomplete restore.instant restore.loses-writes
 restore.mixed-times restore.moved restore.newer-backup restore.older-line restore.other-cluster restore.other-name
-restore.outdated-copy restore.partial
+restore.other-tables restore.outdated-copy restore.partial
 restore.phoenix-forgotten restore.phoenix-line
-restore.read-only-root restore.rows-differ restore.schema-unknown restore.skipped restore.ttl restore.unused-table
+restore.read-only-root restore.rows-differ restore.schema-unknown restore.several-backups restore.skipped restore.standby restore.tick-first restore.ttl restore.unused-table
 restore.write-order rollback.no-live-table rollback.window
 root-copy.failed root.busy root.full root.inside-hbase root.lease-lost root.nearly-full
 root.other-cluster root.overlaps root.unsafe root.unusable root.unwritable rootdir.destination rootdir.different

@@ -183,6 +183,8 @@ export interface ReplayInput {
   /** For each table: its name in the WALs, and the scratch table that gets its replayed writes. */
   tables: { from: TableName; scratch: TableName }[];
   toMs: number;
+  /** Set in a run's further replays, each onto an older backup, so that their jobs and folders get other names. */
+  isFurther?: true;
 }
 
 export interface ReplayedWals {

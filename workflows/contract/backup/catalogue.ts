@@ -2,7 +2,7 @@ import type { TroubleCode } from '../alerts.ts';
 import type { Finding } from '../findings.ts';
 import type { ClusterName, RunId, TableName } from '../names.ts';
 import type { StepResult } from '../run.ts';
-import type { BackupSummary, DamagedBackup } from './record.ts';
+import type { BackupId, BackupSummary, DamagedBackup } from './record.ts';
 
 /** The inputs and results of the steps that read the catalogue of a root. */
 
@@ -29,6 +29,32 @@ export interface CatalogueSummary {
   places: StoragePlace[];
   /** One entry for each set whose tables a migration has affected. */
   coverage: SetCoverage[];
+  sets: SetTables[];
+}
+
+export interface SetTables {
+  set: string;
+  cluster: ClusterName;
+  tables: TableBackups[];
+}
+
+/** The backups of one set from which a table can be restored. */
+export interface TableBackups {
+  table: TableName;
+  /** The table was dropped, or the set no longer asks for it. Its backups age out. */
+  hasLeft?: true;
+  backups: number;
+  oldest?: BackupPoint | undefined;
+  newest?: BackupPoint | undefined;
+  /** The backup with the table's newest drill that found no difference, and the time of that drill. */
+  proven?: BackupPoint;
+}
+
+export interface BackupPoint {
+  id: BackupId;
+  /** When the backup ended. For a standby, the time up to which the writes of `source` had arrived. */
+  at: string;
+  source?: ClusterName;
 }
 
 /** Whether a set still protects its tables while they move between clusters. */

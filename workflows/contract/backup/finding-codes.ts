@@ -139,7 +139,7 @@ export const BACKUP_CODES = {
   ),
   'restore.newer-backup': row(
     'warn; info if that backup is damaged or doubtful, or may be of another table with the same name',
-    'A newer backup has some of the tables, and was passed over: it is partial, lacks another table, or is of another cluster',
+    'A newer backup has some of the tables, and was passed over: it is damaged, or of another cluster',
     'Name the newer backup by its ID, or accept the older rows',
   ),
   'restore.skipped': row(
@@ -149,8 +149,28 @@ export const BACKUP_CODES = {
   ),
   'restore.partial': row(
     'info',
-    'The backup has failed for some of the tables that are asked for',
+    'Some of the tables that are asked for cannot be restored from the named backup, or from any of the set',
     'Restore them from another backup: `temporal-hbase backup list` shows them',
+  ),
+  'restore.several-backups': row(
+    'info; warn with Phoenix, whose tables and indexes must be of one time',
+    'The tables come from several backups, since the newest lacks some of them',
+    'For tables of one time, name one backup with "backup" (--backup)',
+  ),
+  'restore.other-tables': row(
+    'info',
+    'Older backups of the set have further tables, for example one that was dropped',
+    'To restore them, name them with "tables" (--tables)',
+  ),
+  'restore.tick-first': row(
+    'info',
+    'The instant is after the last run of the archive, so the restore starts another one first',
+    'Nothing',
+  ),
+  'restore.standby': row(
+    'info',
+    'The backup is of a standby, so it lacks the writes that had not arrived there',
+    'If the source has a backup of its own, check whether that is newer',
   ),
   'restore.read-only-root': row(
     'info',

@@ -1,5 +1,6 @@
 import { formatDuration, toIso } from '../quantities.ts';
-import type { ArchiveOverview } from './archive.ts';
+import { type ArchiveOverview, BASE_TAGS } from './archive.ts';
+import type { BackupSummary } from './record.ts';
 import type { ArchiveStatus, Trouble } from './set-status.ts';
 import type { BackupObjective } from './requests/watch-backups.ts';
 
@@ -8,7 +9,9 @@ interface ArchiveQuestion {
   objective: BackupObjective;
   nowMs: number;
   /** Tables that clients do not use on this cluster. They get no more writes, so they need no new base backup. */
-  unused?: readonly string[] | undefined;
+  unused: readonly string[];
+  /** The set's backups. */
+  backups: readonly BackupSummary[];
 }
 
 /**
@@ -19,10 +22,11 @@ const MISSED_TICKS = 3;
 const TICK_MS = 600_000;
 
 /** Judges a set's WAL archive: whether the restore window has gaps, and whether WALs are still being archived. */
-export function judgeArchive({ archive, objective, nowMs, unused = [] }: ArchiveQuestion): {
+export function judgeArchive(question: ArchiveQuestion): {
   status: ArchiveStatus;
   troubles: Trouble[];
 } {
+  const { archive, nowMs, unused, backups } = question;
   const { spans, windowMs, lastTickAt, wals, bytes, tables } = archive;
   const gaps = findGaps(archive, nowMs);
   const coveredToMs = spans.at(-1)?.toMs;
@@ -40,25 +44,41 @@ export function judgeArchive({ archive, objective, nowMs, unused = [] }: Archive
     })),
   };
   const troubles = [
-    ...gaps,
-    ...judgeTick({ archive, objective, nowMs }),
+    ...gaps.filter((gap) => !isAnswered(gap, backups)).map(toTrouble),
+    ...judgeTick(question),
     ...judgeTables({ ...archive, tables: tables.filter(({ table }) => !unused.includes(table)) }),
     ...toDamage(archive),
   ];
   return { status, troubles };
 }
 
+interface Gap {
+  fromMs: number;
+  toMs: number;
+  why: string;
+}
+
+/** The gaps in the window. One that comes before every restorable instant has removed none, and does not count. */
+function findGaps({ spans, windowMs, tables }: ArchiveOverview, nowMs: number): Gap[] {
+  const firstMs = Math.min(...tables.flatMap(({ intervals }) => intervals.at(0)?.fromMs ?? []));
+  return spans
+    .slice(0, -1)
+    .map(({ toMs, endsBy }, index) => ({ fromMs: toMs, toMs: spans[index + 1]?.fromMs ?? toMs, why: endsBy }))
+    .filter(({ toMs }) => toMs >= Math.max(firstMs, nowMs - windowMs));
+}
+
 /**
- * Reports the gaps between the archived time ranges. The `subject` of each problem is the gap's start time, which never
- * changes, so that later checks recognise the same gap.
+ * Nothing can fill a gap, so its problem ends with the next backup. The base that the archive starts by itself does not
+ * count, since it may come before anyone was told.
  */
-function findGaps({ spans, windowMs }: ArchiveOverview, nowMs: number): Trouble[] {
-  return spans.slice(0, -1).flatMap(({ toMs, endsBy }, index): Trouble[] => {
-    const nextMs = spans[index + 1]?.fromMs ?? toMs;
-    if (nextMs < nowMs - windowMs) return [];
-    const message = `a gap in the WALs: no instant between ${toIso(toMs)} and ${toIso(nextMs)} can be restored; ${endsBy}`;
-    return [{ code: 'wal-gap', subject: toIso(toMs), level: 'error', message }];
-  });
+function isAnswered(gap: Gap, backups: readonly BackupSummary[]): boolean {
+  return backups.some(({ startMs, tags }) => startMs >= gap.toMs && tags['base'] !== BASE_TAGS.base);
+}
+
+/** The `subject` is the gap's start, which never changes, so that later checks recognise the same gap. */
+function toTrouble({ fromMs, toMs, why }: Gap): Trouble {
+  const message = `a gap in the WALs: no instant between ${toIso(fromMs)} and ${toIso(toMs)} can be restored; ${why}. This problem ends with the next backup of the set`;
+  return { code: 'wal-gap', subject: toIso(fromMs), level: 'error', message };
 }
 
 function judgeTick({ archive: { lastTickAt }, objective: { archiveEveryMs }, nowMs }: ArchiveQuestion): Trouble[] {

@@ -5,7 +5,14 @@ import type { CopiesStatus, SetQuestion, Trouble } from './set-status.ts';
 /**
  * Counts where a set's data is stored, for the rule "three copies, two storages, one off-site". Reports late copies.
  */
-export function judgeCopies({ set, cluster, catalogue, objective, nowMs }: SetQuestion): {
+export function judgeCopies({
+  set,
+  cluster,
+  catalogue,
+  objective,
+  nowMs,
+  hasBackups,
+}: SetQuestion & { hasBackups: boolean }): {
   status: CopiesStatus;
   troubles: Trouble[];
 } {
@@ -16,7 +23,7 @@ export function judgeCopies({ set, cluster, catalogue, objective, nowMs }: SetQu
     return { root, place, unread, backups: own?.backups ?? 0, newest };
   });
   const standing = roots.filter(({ newest }) => newest !== undefined);
-  const all = [...places, ...standing.flatMap(({ place }) => place ?? [])];
+  const all = [...(hasBackups ? places : places.slice(0, 1)), ...standing.flatMap(({ place }) => place ?? [])];
   const status: CopiesStatus = {
     copies: all.length,
     storages: new Set(all.map(({ storage }) => storage)).size,

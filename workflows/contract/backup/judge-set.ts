@@ -1,8 +1,9 @@
 import { toShellWord } from '../shell-words.ts';
 import { formatDuration, plural } from '../quantities.ts';
-import type { CatalogueSummary } from './catalogue.ts';
+import type { CatalogueSummary, TableBackups } from './catalogue.ts';
 import { judgeCopies } from './judge-copies.ts';
 import { judgeArchive } from './judge-archive.ts';
+import { findOldest, judgeAges, judgeProofs } from './judge-tables.ts';
 import type { BackupSummary } from './record.ts';
 import type { ScheduledPart } from './schedule-parts.ts';
 import type { BackupObjective } from './requests/watch-backups.ts';
@@ -19,20 +20,23 @@ export function judgeSet(question: SetQuestion): SetStatus {
   const { set, cluster, catalogue, objective, schedules = [], nowMs } = question;
   const own = catalogue.backups.filter((backup) => backup.set === set && backup.cluster === cluster);
   const backups = own.toSorted((a, b) => a.endMs - b.endMs);
-  const complete = backups.findLast(isRestorable);
-  const proven = findProof(backups, nowMs);
+  const tables = catalogue.sets.find((one) => one.set === set && one.cluster === cluster)?.tables ?? [];
   const drilled = backups.filter(({ lastDrill }) => lastDrill !== undefined).toSorted(byDrill);
   const newestDrill = drilled.at(-1)?.lastDrill;
   const coverage = catalogue.coverage.find((one) => one.set === set && one.cluster === cluster);
-  const archive =
-    question.archive && judgeArchive({ ...question, archive: question.archive, unused: coverage?.unused });
-  const copies = judgeCopies(question);
+  const { unused = [] } = coverage ?? {};
+  const current = tables.filter(({ hasLeft }) => !hasLeft);
+  const judged = { tables: current, objective, nowMs };
+  const archive = question.archive && judgeArchive({ ...question, archive: question.archive, unused, backups });
+  const copies = judgeCopies({ ...question, hasBackups: tables.some((one) => one.backups > 0) });
   const nextRunAt = schedules.find(({ part }) => part === 'backup')?.nextRunAt;
   const problems = [
-    ...judgeComplete({ complete, newest: backups.at(-1), objective, nowMs }),
+    ...judgeAges(judged),
+    ...backups.slice(-1).flatMap(judgeNewest),
     ...(coverage?.problems ?? []),
     ...judgeDuration({ backups, schedules, nowMs }),
-    ...judgeProof({ proven, drilled: drilled.at(-1), objective }),
+    ...drilled.slice(-1).flatMap(judgeLastDrill),
+    ...judgeProofs(judged),
     ...judgeDoubts(backups, drilled.at(-1)),
     ...copies.troubles,
     ...(archive?.troubles ?? judgeNoArchive(objective)),
@@ -49,8 +53,8 @@ export function judgeSet(question: SetQuestion): SetStatus {
     level: worstLevel(problems),
     problems,
     backups: backups.length,
-    ...(complete ? { lastComplete: { ...pick(complete), ageMs: nowMs - Date.parse(complete.finishedAt) } } : {}),
-    ...(proven ? { lastProven: proven } : {}),
+    tables,
+    ...findLast(current, { backups, nowMs }),
     ...(newestDrill ? { restoreMs: newestDrill.restoreMs } : {}),
     objective,
     nextRunAt,
@@ -64,16 +68,18 @@ export function isComplete({ failed, damaged }: Pick<BackupSummary, 'failed' | '
   return failed === 0 && damaged === 0;
 }
 
-/** Whether a restore may pick the backup automatically: it is complete, and its last drill found no difference. */
-function isRestorable(backup: BackupSummary): boolean {
-  return isComplete(backup) && backup.lastDrill?.result !== 'different';
-}
-
-function findProof(backups: readonly BackupSummary[], nowMs: number): SetStatus['lastProven'] {
-  const sound = backups.filter(({ damaged }) => damaged === 0);
-  const found = sound.toSorted((a, b) => ((a.provenAt ?? '') < (b.provenAt ?? '') ? -1 : 1)).at(-1);
-  if (found?.provenAt === undefined) return undefined;
-  return { id: found.id, provenAt: found.provenAt, ageMs: nowMs - Date.parse(found.provenAt) };
+/** Every table has a backup at least as new as `lastComplete`, and none has an older proof than `lastProven`. */
+function findLast(
+  tables: readonly TableBackups[],
+  { backups, nowMs }: { backups: readonly BackupSummary[]; nowMs: number },
+): Pick<SetStatus, 'lastComplete' | 'lastProven'> {
+  const newest = tables.every((one) => one.newest) ? findOldest(tables, 'newest') : undefined;
+  const complete = backups.find(({ id }) => id === newest?.id);
+  const proven = findOldest(tables, 'proven');
+  return {
+    ...(newest && complete && { lastComplete: { ...pick(complete), ageMs: nowMs - Date.parse(newest.at) } }),
+    ...(proven && { lastProven: { id: proven.id, provenAt: proven.at, ageMs: nowMs - Date.parse(proven.at) } }),
+  };
 }
 
 function byDrill(a: BackupSummary, b: BackupSummary): number {
@@ -83,23 +89,6 @@ function byDrill(a: BackupSummary, b: BackupSummary): number {
 function pick(backup: BackupSummary) {
   const { id, finishedAt, bytes, newBytes } = backup;
   return { id, finishedAt, durationMs: toDurationMs(backup), bytes, newBytes };
-}
-
-interface CompleteQuestion {
-  complete: BackupSummary | undefined;
-  newest: BackupSummary | undefined;
-  objective: BackupObjective;
-  nowMs: number;
-}
-
-function judgeComplete({ complete, newest, objective, nowMs }: CompleteQuestion): Trouble[] {
-  const sound = newest === undefined ? [] : judgeNewest(newest);
-  if (!complete) return [toTrouble('no-backup', 'error', 'there is no complete backup'), ...sound];
-  const ageMs = nowMs - Date.parse(complete.finishedAt);
-  const { rpoMs } = objective;
-  if (rpoMs === undefined || ageMs <= rpoMs) return sound;
-  const ages = `${formatDuration(ageMs)} old, the objective is ${formatDuration(rpoMs)}`;
-  return [toTrouble('overdue', 'error', `overdue: the last complete backup is ${ages}`), ...sound];
 }
 
 function judgeNewest({ id, failed, damaged }: BackupSummary): Trouble[] {
@@ -149,22 +138,9 @@ function toDurationMs({ startedAt, finishedAt }: BackupSummary): number {
   return Date.parse(finishedAt) - Date.parse(startedAt);
 }
 
-interface ProofQuestion {
-  proven: SetStatus['lastProven'];
-  drilled: BackupSummary | undefined;
-  objective: BackupObjective;
-}
-
-function judgeProof({ proven, drilled, objective }: ProofQuestion): Trouble[] {
-  const { provenMs } = objective;
-  const differs =
-    drilled?.lastDrill?.result === 'different'
-      ? [toDoubt('drill-differs', drilled.id, `the last drill, of ${drilled.id}, found a difference`)]
-      : [];
-  if (!proven) return [...differs, toTrouble('unproven', 'warn', 'no backup is proven by a drill')];
-  if (provenMs === undefined || proven.ageMs <= provenMs) return differs;
-  const ages = `${formatDuration(proven.ageMs)} old, the objective is ${formatDuration(provenMs)}`;
-  return [...differs, toTrouble('unproven', 'warn', `the last drill that proved a restore is ${ages}`)];
+function judgeLastDrill({ id, lastDrill }: BackupSummary): Trouble[] {
+  if (lastDrill?.result !== 'different') return [];
+  return [toDoubt('drill-differs', id, `the last drill, of ${id}, found a difference`)];
 }
 
 /**
@@ -195,7 +171,7 @@ const SEEN_IN_ROOT = new Set(['backup.partial', 'archive.gap', 'cancelled']);
 
 /**
  * Reports paused schedules and failed runs. A drill that found a difference also fails its run. That failure is left
- * out, since `judgeProof` already reports the difference.
+ * out, since `judgeLastDrill` already reports the difference.
  */
 function judgeSchedules(schedules: readonly ScheduledPart[], drilled: 'equal' | 'different' | undefined): Trouble[] {
   return schedules

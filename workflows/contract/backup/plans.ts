@@ -1,6 +1,6 @@
 import type { ClusterName, FamilyName, SnapshotName, TableName } from '../names.ts';
 import type { FailedTable, OperationPlan, RootRef, SchemaChange, TablePublication } from '../operation.ts';
-import type { BackupId } from './record.ts';
+import type { BackupId, BackupRecord } from './record.ts';
 import type {
   AdoptionRequest,
   BackupRequest,
@@ -29,6 +29,7 @@ export interface RecordedPlan extends RootPlan {
   adopted?: AdoptedFrom;
   /** Requested tables that clients do not use on this cluster, such as a table that has moved or a stale copy. */
   unused?: UnusedTable[];
+  standbys?: NonNullable<BackupRecord['standbys']>;
 }
 
 export interface AdoptedFrom {
@@ -69,6 +70,7 @@ export interface PlannedBackupTable {
 export interface RestorePlan extends RootPlan {
   operation: 'restore';
   request: RestoreRequest;
+  /** The newest of the backups from which the tables come. */
   backupId: BackupId;
   /** The cluster that was backed up. */
   backedUp: ClusterName;
@@ -78,7 +80,14 @@ export interface RestorePlan extends RootPlan {
   instant?: PlannedInstant;
   /** Set for a restore of some rows. `tables`, which lists the tables that are replaced whole, is then empty. */
   rows?: PlannedRows;
+  /** Tables of the set that no backup can bring. The run restores the others, and then fails. */
+  lacking?: LackingTable[];
   findings: Finding[];
+}
+
+export interface LackingTable {
+  table: TableName;
+  why: string;
 }
 
 /** The cells to restore into a live table. Keys are in hex, `stopRow` is exclusive, and '' means unbounded. */
@@ -128,6 +137,8 @@ export interface PlannedBringIn {
   table: TableName;
   /** Name of the table in the backup. */
   from: TableName;
+  /** Set if the table comes from an older backup than the plan's. */
+  backupId?: BackupId;
   /** Snapshot in the backup root. */
   exported: SnapshotName;
   /** The name that this run gives the snapshot on the cluster. */

@@ -11,6 +11,9 @@ export type { DrillRequest } from './requests/test-restore.ts';
 /** What retention decides about one backup, with the rule that decided. */
 export interface RetentionDecision {
   id: BackupId;
+  /** The cluster that was backed up. It and `set` are absent in a result of 0.6.0 or earlier. */
+  cluster?: string;
+  set?: string;
   action: 'keep' | 'expire';
   /** e.g. `last 7`, `weekly 8`, `last proven`, `kept: audit 2026`, `no rule holds it`. */
   reason: string;

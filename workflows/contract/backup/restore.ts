@@ -4,9 +4,22 @@ import type { WithFailsafe } from '../failsafe.ts';
 import type { CopyInput } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { ReplayedWals } from './archive.ts';
-import type { RootRef, SchemaChange } from '../operation.ts';
+import type { PlanOperationInput, RootRef, SchemaChange } from '../operation.ts';
 import type { PlannedInstant, PlannedRestore, PlannedRows, PlannedTrial, RestorePlan } from './plans.ts';
 import type { BackupId } from './record.ts';
+
+export interface PlanRestoreInput extends PlanOperationInput {
+  /** The workflow can run a tick of the archive, and then ask again. */
+  mayTick?: true;
+}
+
+/** Instead of a plan: the instant is after the archive's last tick, so that another one must run first. */
+export interface DueTick {
+  set: string;
+  /** The input of `archiveWals`. */
+  request: object;
+  toMs: number;
+}
 
 export interface CheckBackupInput {
   run: RunRef;
@@ -94,7 +107,8 @@ export interface RestoreReport extends WithOmissions {
   root: string;
   cluster: ClusterName;
   tables: RestoredTable[];
-  /** The replayed WALs. Set only for a point-in-time restore. */
+  /** The instant, as an ISO time, and the replayed WALs. Set only for a point-in-time restore. */
+  to?: string;
   replayed?: ReplayedWals;
   bytes: number;
   durationMs: number;
@@ -103,6 +117,8 @@ export interface RestoreReport extends WithOmissions {
 export interface RestoredTable {
   table: TableName;
   from: TableName;
+  /** Set if the table came from an older backup than the report's. */
+  backupId?: BackupId;
   bytes: number;
   /** Bytes that were copied; files that the cluster already had are not counted. */
   copiedBytes: number;

@@ -23,6 +23,12 @@ export function toScheduleId(part: SchedulePart, set: string): string {
   return `${SCHEDULE_PARTS[part].prefix}/${set}`;
 }
 
+/** The request with which a schedule starts its runs. */
+export interface ScheduledInput {
+  input: Record<string, unknown>;
+  isPaused: boolean;
+}
+
 /** One schedule of a set, and how its newest run ended, as Temporal knows it. */
 export interface ScheduledPart {
   part: SchedulePart;

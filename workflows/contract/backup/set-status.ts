@@ -1,6 +1,6 @@
 import type { ArchiveOverview } from './archive.ts';
 import type { ScheduledPart } from './schedule-parts.ts';
-import type { CatalogueSummary } from './catalogue.ts';
+import type { CatalogueSummary, TableBackups } from './catalogue.ts';
 import type { SetHealth, TroubleCode } from '../alerts.ts';
 import type { Finding } from '../findings.ts';
 import type { ClusterName } from '../names.ts';
@@ -18,6 +18,7 @@ export interface SetStatus extends SetHealth {
   /** Why the set is not `ok`, worst first. */
   problems: Trouble[];
   backups: number;
+  tables: TableBackups[];
   objective: BackupObjective;
   /** State of the archived WALs; absent if the set has none. */
   archive?: ArchiveStatus;
@@ -26,7 +27,7 @@ export interface SetStatus extends SetHealth {
 
 /** The rule "3-2-1" asks for three copies on two storages, one of them off-site. */
 export interface CopiesStatus {
-  /** The number of copies: one for the live tables, one for the backups, and one for each root with copies of them. */
+  /** The number of copies: one for the live tables, one for the backups if a table has any, and one for each root with copies of them. */
   copies: number;
   storages: number;
   /** The number of off-site copies. Absent if the clusters file gives no `site` for them. */

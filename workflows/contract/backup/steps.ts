@@ -50,6 +50,8 @@ import type {
   CheckCellsInput,
   CheckedCells,
   CompareFilesInput,
+  DueTick,
+  PlanRestoreInput,
   ImportFromRootInput,
   RecordRestoreInput,
   RestoreRowsInput,
@@ -118,7 +120,7 @@ export interface BackupSteps {
 
   // --- restores and drills
   /** Chooses the backup, names every table, and checks the cluster. Reports all problems at once. */
-  planRestore(input: PlanOperationInput): Promise<RestorePlan>;
+  planRestore(input: PlanRestoreInput): Promise<RestorePlan | { tickFirst: DueTick }>;
   /** Plans a test restore. If the request names no backup, it chooses the one that has gone longest without a test. */
   planDrill(input: PlanOperationInput): Promise<DrillPlan>;
   /**

@@ -6,9 +6,12 @@ import type {
   PlannedRestore,
   RestorePlan,
 } from '../../contract/backup/plans.ts';
+import { groupByBackup } from '../../contract/backup/by-backup.ts';
+import type { BackupId } from '../../contract/backup/record.ts';
 import type { RestoreRequest } from '../../contract/backup/requests.ts';
 import type { CopyResult } from '../../contract/copy.ts';
 import type { TableName } from '../../contract/names.ts';
+import { toIso } from '../../contract/quantities.ts';
 import { decideRun, type Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
 import type { TableRun } from '../table-task.ts';
@@ -37,7 +40,8 @@ export async function openImport(
   purpose: string,
 ): Promise<void> {
   const { root, backupId, request, findings, tables } = plan;
-  live.update({ backupId, set: request.set, findings });
+  const instant = 'instant' in plan ? plan.instant : undefined;
+  live.update({ backupId, set: request.set, findings, ...(instant && { to: toIso(instant.toMs) }) });
   live.setTables(tables);
   live.enter('waiting-for-root');
   await step(
@@ -46,20 +50,19 @@ export async function openImport(
     { summary: `lease ${root.name}, so that no backup in it expires` },
   );
   live.enter('working');
-  const wanted = tables.map(({ from }) => from);
-  await step(
-    'checkBackup',
-    { run: ref, root, backupId, tables: wanted, instant: 'instant' in plan ? plan.instant : undefined },
-    { summary: `look at every file of ${backupId}` },
-  );
+  for (const [id, own] of groupByBackup<PlannedBringIn>(plan, tables)) {
+    const wanted = { backupId: id, tables: own.map(({ from }) => from), instant };
+    await step('checkBackup', { run: ref, root, ...wanted }, { summary: `look at every file of ${id}` });
+  }
 }
 
 /** Copies a table's snapshot into the cluster's root directory. No table or client sees it yet. */
 export async function importTable(
-  { ref, live, settings: { root, backupId, rootDir, copy } }: TableRun<ImportSettings>,
+  { ref, live, settings: { root, backupId: newest, rootDir, copy } }: TableRun<ImportSettings>,
   {
     table,
     from,
+    backupId = newest,
     snapshot,
     exported,
     sizeBytes,
@@ -93,16 +96,23 @@ export async function importTable(
 }
 
 /** For a restore to a point in time, replays the archived WALs into temporary tables that no client uses (H40). */
-export function replayToInstant(
-  { plan: { root, backupId }, ref }: Operation<RestorePlan>,
+export async function replayToInstant(
+  { plan, ref }: Operation<RestorePlan>,
   instant: PlannedInstant,
-  tables: { from: TableName; scratch: TableName }[],
+  tables: { from: TableName; scratch: TableName; backupId?: BackupId | undefined }[],
 ): Promise<ReplayedWals> {
-  return step(
-    'replayWals',
-    { run: ref, root, backupId, ...instant, tables },
-    { summary: `replay what was written up to ${new Date(instant.toMs).toISOString()}` },
-  );
+  const total: ReplayedWals = { wals: 0, bytes: 0, entries: 0, edits: 0, editsByTable: {} };
+  for (const [backupId, own] of groupByBackup(plan, tables)) {
+    const further = backupId !== plan.backupId && ({ isFurther: true } as const);
+    const replayed = await step(
+      'replayWals',
+      { run: ref, root: plan.root, backupId, ...instant, tables: own, ...further },
+      { summary: `replay what was written up to ${toIso(instant.toMs)}` },
+    );
+    for (const key of ['wals', 'bytes', 'entries', 'edits'] as const) total[key] += replayed[key];
+    Object.assign(total.editsByTable, replayed.editsByTable);
+  }
+  return total;
 }
 
 /** Records the restore, which commits it. After this step, a failure no longer undoes the restored tables. */

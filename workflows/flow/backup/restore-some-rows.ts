@@ -42,7 +42,7 @@ export async function restoreSomeRows(started: Operation<RestorePlan>, rows: Pla
     root: plan.root.name,
     cluster: plan.request.cluster,
     tables: [{ table, from, bytes, ...copy, rows: counts, ...(failsafe && { failsafe: failsafe.snapshot }) }],
-    ...(replayed && { replayed }),
+    ...(replayed && { to: live.status.to, replayed }),
     bytes,
     omissions: listOmissions(live.status),
     durationMs: Date.now() - startedMs,

@@ -29,13 +29,14 @@ export const COMPARE_RESTORED: RestoreTask<CompareResult & Pick<RestoredTable, '
 };
 
 async function importOne(run: Restoring, planned: PlannedRestore): Promise<RestoredTable> {
-  const { table, from, sizeBytes: bytes, before, failsafe } = planned;
+  const { table, from, backupId, sizeBytes: bytes, before, failsafe } = planned;
   const { copiedBytes } = await importTable(run, planned);
   const compared = await compareIfAsked(run, planned);
   const checkedCells = await tryClone(run, planned);
   return {
     table,
     from,
+    ...(backupId !== undefined && { backupId }),
     bytes,
     copiedBytes,
     ...compared,
@@ -75,10 +76,10 @@ async function compareIfAsked(run: Restoring, planned: PlannedRestore): Promise<
  * because their writes go into new files.
  */
 async function compareImported(
-  { settings: { backupId, root }, ref, live }: Restoring,
+  { settings: { backupId: newest, root }, ref, live }: Restoring,
   planned: PlannedRestore,
 ): Promise<CompareResult> {
-  const { table, hasDigests } = planned;
+  const { table, hasDigests, backupId = newest } = planned;
   if (!hasDigests) return { compared: 'not-compared', why: 'the backup has no digests' };
   live.setTable(table, { phase: 'comparing' });
   const what = { run: ref, root, backupId, table: planned };
@@ -88,7 +89,7 @@ async function compareImported(
 
 async function publish({ settings, ref, live }: Restoring, table: PlannedRestore): Promise<void> {
   const verb = table.before === 'absent' ? 'clone' : 'restore in place';
-  const summary = `${verb} ${table.table} from ${settings.backupId}`;
+  const summary = `${verb} ${table.table} from ${table.backupId ?? settings.backupId}`;
   await step('publishRestore', { run: ref, table }, { summary });
   await rewriteMobFiles(ref, table);
   live.setTable(table.table, { phase: 'done' });

@@ -4,10 +4,11 @@ import type { BackupId, BackupOutline } from '../../../../workflows/contract/bac
 import { BACKUP } from '../../../../workflows/contract/backup/requests/back-up-tables.ts';
 import type { BackupRequest } from '../../../../workflows/contract/backup/requests.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
-import type { FailedTable } from '../../../../workflows/contract/operation.ts';
 import { chooseTables, withoutAwaited } from '../../../backup/preflight/choose-tables.ts';
 import { shareMappers } from '../../../copying/share-mappers.ts';
-import { readUnused } from '../../../facts/unused-tables.ts';
+import { findUnused } from '../../../facts/unused-tables.ts';
+import { readWhereabouts } from '../../../facts/whereabouts.ts';
+import { readStandbys } from '../../../backup/preflight/read-standbys.ts';
 import { hasMovedHere } from '../../../backup/preflight/has-moved-here.ts';
 import { findPhoenixLeftOut } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
@@ -34,7 +35,7 @@ async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Pro
   const { deps } = world;
   const { root, cluster, place, runId, createdAt, nominalAt } = asked;
   if (asked.request.tags['base'] === BASE_TAGS.base) await waitPastBreak(cluster, world.ctx);
-  const { tables, skipped, unused, missing } = await readTables(asked, deps);
+  const { tables, skipped, unused, standbys, missing } = await readTables(asked, deps);
   const state = await readRootState(cluster, root, place);
   const readBackups = async (): Promise<BackupOutline[]> =>
     (await (await openCatalogue(deps, { cluster: place.name, rootUri: root.uri })).readOutlines()).backups;
@@ -60,6 +61,7 @@ async function plan(asked: AskedOperation<BackupRequest>, world: StepWorld): Pro
     ...(nominalAt === undefined ? {} : { nominalAt, request: { ...request, cause: 'schedule' } }),
     tables: shareMappers(planned, asked),
     unused,
+    ...(standbys.length > 0 && { standbys }),
     missing: withoutAwaited(missing, { backups, clusterId: place.clusterId }),
     ...(deps.inventory.storageRoots.get(root.name)?.protect && { isProtected: true }),
     findings: [...findings, ...judgeGrowth(planned)],
@@ -89,7 +91,7 @@ function findKnowing(
 async function readTables(
   { request, cluster, nominalAt }: AskedOperation<BackupRequest>,
   deps: StepWorld['deps'],
-): Promise<Pick<BackupFacts, 'tables' | 'skipped' | 'unused'> & { missing: FailedTable[] }> {
+): Promise<Pick<BackupFacts, 'tables' | 'skipped' | 'unused'> & Required<Pick<BackupPlan, 'missing' | 'standbys'>>> {
   const existing = await cluster.listTables();
   const { tables, missing, problems } = resolveTables(request.tables, { existing, cluster: request.cluster });
   const isScheduled = request.cause === 'schedule' || nominalAt !== undefined;
@@ -99,8 +101,10 @@ async function readTables(
     .filter((_, index) => found[index] === undefined)
     .map((table) => ({ table, message: `${table} was dropped on ${request.cluster} while the plan was made` }));
   const described = found.filter((description) => description !== undefined);
-  const unused = await readUnused(deps, request.cluster, described);
+  const whereabouts = await readWhereabouts(deps, request.cluster, described);
+  const unused = findUnused(described, whereabouts);
   return {
+    standbys: await readStandbys(whereabouts, { deps, cluster: request.cluster }),
     tables: chooseTables(described, { request, isScheduled, unused }),
     unused,
     skipped: await findPhoenixLeftOut(cluster, { patterns: request.tables, existing, tables }),

@@ -1,6 +1,13 @@
-import type { BackupFiles, BackedUpTable, BackupRecord } from '../../../../workflows/contract/backup/record.ts';
+import type {
+  BackupFiles,
+  BackedUpTable,
+  BackupOutline,
+  BackupRecord,
+} from '../../../../workflows/contract/backup/record.ts';
 import type { ExportedTable, SealBackupInput, SealedBackup } from '../../../../workflows/contract/backup/back-up.ts';
 import type { RootCatalogue } from '../../../backup/catalogue/create-catalogue.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
+import { listLeft } from '../../../backup/catalogue/set-tables.ts';
 import { digestFileList, sealRecord, toFollowed } from '../../../backup/catalogue/seal.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -54,8 +61,23 @@ async function seal(input: SealBackupInput, world: StepWorld): Promise<SealedBac
   // cluster.
   const found = plan.adopted ? undefined : await cluster.readSurroundings(names);
   const around = { labels: found?.labels, surroundings: found && toSavedSurroundings(found, names) };
-  const record = toRecord(input, { tables, ...around, follows: toFollowed(backups), nowMs: world.deps.nowMs() });
+  const left = plan.adopted ? [] : await readLeft(input, { cluster, tables, backups });
+  const follows = toFollowed(backups);
+  const record = toRecord(input, { tables, ...around, left, follows, nowMs: world.deps.nowMs() });
   return toAnswer(await writeOrFind(catalogue, input, record));
+}
+
+async function readLeft(
+  { plan, failed }: SealBackupInput,
+  { cluster, tables, backups }: { cluster: HBaseCluster; tables: BackedUpTable[]; backups: BackupOutline[] },
+): Promise<TableName[]> {
+  const { workflowId, nominalAt, unused, request } = plan;
+  const { set, cause, tags } = request;
+  const earlier = backups
+    .map(({ record }) => record)
+    .filter((record) => record.set === set && record.cluster.clusterId === plan.cluster.clusterId);
+  const existing = await cluster.listTables();
+  return listLeft({ set, cause, tags, workflowId, nominalAt, unused, tables, failed }, { earlier, existing });
 }
 
 /**
@@ -129,9 +151,10 @@ function toRecord(
     tables,
     labels,
     surroundings,
+    left,
     follows,
     nowMs,
-  }: Pick<BackupRecord, 'tables' | 'labels' | 'surroundings' | 'follows'> & { nowMs: number },
+  }: Pick<BackupRecord, 'tables' | 'labels' | 'surroundings' | 'follows'> & { left: TableName[]; nowMs: number },
 ): BackupRecord {
   const { plan, exported, failed } = input;
   const { request, adopted } = plan;
@@ -156,6 +179,8 @@ function toRecord(
     tables,
     failed,
     ...(plan.unused && { unused: plan.unused }),
+    ...(left.length > 0 && { left }),
+    ...(plan.standbys && { standbys: plan.standbys }),
     bytes: sum(({ bytes }) => bytes),
     newBytes: sum(({ newBytes }) => newBytes),
     files: sum(({ files }) => files),

@@ -4,6 +4,7 @@ import { withRoot } from '../../../backup/roots/with-root.ts';
 import { readArchives } from '../../../backup/catalogue/wal-archive.ts';
 import { readCopies } from '../../../backup/copies/read-copies.ts';
 import { readCoverage } from '../../../backup/coverage/read-coverage.ts';
+import { summariseTables } from '../../../backup/catalogue/summarise-tables.ts';
 import { toSummary } from '../../../backup/catalogue/to-summary.ts';
 
 /** Reads only the root, so backups can still be listed after Temporal or the source cluster is lost. */
@@ -26,6 +27,7 @@ export const readCatalogue = defineActivity({
         holders,
         coverage: await readCoverage({ ...place, set, backups }, world),
         backups: wanted.map(toSummary),
+        sets: summariseTables(wanted),
         damaged: [...damaged, ...archives.damaged],
       };
     }),

@@ -10,7 +10,7 @@ import { readNeededBases } from '../../../backup/wals/read-chain.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 
 /**
- * The retention rule for originals that have been copied: only the newest complete backup stays. As under any rule, so
+ * The retention rule for originals that have been copied: only the newest backup of each table stays. As under any rule, so
  * do the last proven backup, those marked with `backup keep`, and those that point-in-time restores need.
  */
 const NEWEST = { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0, withinMs: 0, timezone: 'UTC' };
@@ -53,7 +53,9 @@ async function expire(place: CopyPlace, world: StepWorld): Promise<{ moved: Back
   const about = { at: new Date(nowMs).toISOString(), by: request.by ?? run.workflowId, workflowId: run.workflowId };
   const locks = await readLocks({ files: cluster.files, rootUri: plan.root.uri, backups }, deps);
   const moved: BackupId[] = [];
-  for (const { record } of await findMovable({ place, backups, neededBases, nowMs, locks, open })) {
+  // The request's rules were written for its own cluster. Another one may have a set of the same name (H112).
+  const own = backups.filter(({ record }) => record.cluster.clusterId === plan.cluster.clusterId);
+  for (const { record } of await findMovable({ place, backups: own, neededBases, nowMs, locks, open })) {
     // Check the copy's files again before its original expires: the copy may have lost files since it was made.
     const copied = { record, root: { rootUri: root.uri, catalogue: copy }, cluster };
     if ((await auditBackup(copied, world)).damaged.length > 0) continue;

@@ -3,6 +3,7 @@ import type { BackedUpTable, BackupOutline, Catalogue } from '../../../../workfl
 import type { DrillRequest } from '../../../../workflows/contract/backup/requests.ts';
 import { DRILL } from '../../../../workflows/contract/backup/requests/test-restore.ts';
 import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { groupBySet, listHeld, listSetTables } from '../../../backup/catalogue/set-tables.ts';
 import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
@@ -14,7 +15,7 @@ import { judgeBringIn } from '../../../backup/preflight/judge-restore.ts';
 import { type AskedOperation, type OwnPlan, planAsked } from '../../../backup/preflight/plan-asked.ts';
 import { findScratchPlace } from '../../../comparing/scratch-place.ts';
 import { openUsableRoot } from '../../../backup/roots/usable-root.ts';
-import { compareAge } from '../../../backup/retention/backup-order.ts';
+import { compareAge } from '../../../backup/catalogue/backup-order.ts';
 
 export const planDrill = defineActivity({
   name: 'planDrill',
@@ -27,7 +28,8 @@ async function plan(
 ): Promise<OwnPlan<DrillPlan>> {
   const catalogue = await openUsableRoot({ cluster, root, deps });
   await findScratchPlace(cluster, root);
-  const { record } = await readChosen(catalogue, (outlines) => choose(outlines, request));
+  const { records } = await readChosen(catalogue, (outlines) => ({ from: [choose(outlines, request)] }));
+  const [record] = records;
   const clusters = [...deps.inventory.clusters.values()];
   const findings = judgeBringIn({
     cluster: request.cluster,
@@ -102,18 +104,44 @@ function findShare(sizes: readonly number[]): number {
 }
 
 /**
- * Picks the backup that has gone longest without a drill, counted from its creation if it never had one. It considers
- * only backups that a restore would pick: complete, undamaged and not expiring. A drill that found differences also
- * counts as the backup's last drill, so that one bad backup does not block the drills of all others. Pure.
+ * Picks a backup with the tables that have gone longest without a drill, and with as many of them as possible (H112).
+ * Among those, it picks the backup that has gone longest without one, counted from its creation if it never had one. It
+ * considers only backups that are undamaged and not expiring. A drill that found differences also counts as the last
+ * drill, so that one bad backup does not block the drills of all others. Pure.
  */
 export function chooseForDrill(
   backups: readonly BackupOutline[],
   { set }: { set?: string | undefined },
 ): BackupOutline | undefined {
-  return backups
-    .filter(({ record }) => set === undefined || record.set === set)
-    .filter(({ partial, damaged, expiringSince }) => !partial && damaged.length === 0 && expiringSince === undefined)
-    .toSorted((a, b) => getLastCheckedMs(a) - getLastCheckedMs(b) || compareAge(a, b))[0];
+  const ranked = groupBySet(backups.filter(({ record }) => (set ?? record.set) === record.set)).flatMap(rank);
+  return ranked.toSorted(
+    (a, b) =>
+      a.drilledMs - b.drilledMs ||
+      b.tables - a.tables ||
+      getLastCheckedMs(a.state) - getLastCheckedMs(b.state) ||
+      compareAge(a.state, b.state),
+  )[0]?.state;
+}
+
+interface RankedBackup {
+  state: BackupOutline;
+  /** The oldest last drill among its tables, or 0 if one has had none. `tables` counts those that have this time. */
+  drilledMs: number;
+  tables: number;
+}
+
+function rank(ofSet: readonly BackupOutline[]): RankedBackup[] {
+  const drills = new Map([...listSetTables(ofSet.map(({ record }) => record))].map((table) => [table, 0]));
+  for (const state of ofSet.filter(({ lastDrill, provenAt }) => (lastDrill ?? provenAt) !== undefined))
+    for (const table of listHeld(state.record).filter((one) => drills.has(one)))
+      drills.set(table, Math.max(drills.get(table) ?? 0, getLastCheckedMs(state)));
+  return ofSet
+    .filter(({ damaged, expiringSince }) => damaged.length === 0 && expiringSince === undefined)
+    .map((state) => {
+      const timesMs = listHeld(state.record).flatMap((table) => drills.get(table) ?? []);
+      const drilledMs = Math.min(Number.MAX_SAFE_INTEGER, ...timesMs);
+      return { state, drilledMs, tables: timesMs.filter((ms) => ms === drilledMs).length };
+    });
 }
 
 function getLastCheckedMs({ record, provenAt, lastDrill }: BackupOutline): number {

@@ -17,6 +17,7 @@ import { withRoot } from '../../../backup/roots/with-root.ts';
 import { readArchives } from '../../../backup/catalogue/wal-archive.ts';
 import { readCopies } from '../../../backup/copies/read-copies.ts';
 import { readCoverage } from '../../../backup/coverage/read-coverage.ts';
+import { summariseTables } from '../../../backup/catalogue/summarise-tables.ts';
 import { toSummary } from '../../../backup/catalogue/to-summary.ts';
 
 /** A retryable error is reported as a problem only after this many attempts, so that a network blip raises no alert. */
@@ -76,6 +77,7 @@ function readSetInRoot({ set, ...place }: WatchedSet, world: StepWorld): Promise
     const coverage = await readCoverage({ ...place, set, backups }, world);
     const summary = {
       backups: backups.map(toSummary),
+      sets: summariseTables(backups.filter(({ record }) => record.set === set)),
       damaged: [...damaged, ...unreadable],
       holders,
       coverage,

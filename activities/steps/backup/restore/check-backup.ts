@@ -43,6 +43,9 @@ async function check(
   const audit = await auditBackup({ record, root: { rootUri: root.uri, catalogue }, cluster }, world);
   if (audit.damaged.length === 0) return audit;
   const at = new Date(deps.nowMs()).toISOString();
-  const found = { kind: 'audit', at, by: run.workflowId, workflowId: run.workflowId, damaged: audit.damaged } as const;
+  // This audit replaces the earlier ones, so it repeats what those have found in the tables that it has not checked.
+  const ofOthers = state.damaged.filter((line) => !tables.some((table) => line.startsWith(`${table}: `)));
+  const damaged = [...audit.damaged, ...ofOthers];
+  const found = { kind: 'audit', at, by: run.workflowId, workflowId: run.workflowId, damaged } as const;
   throw await toDamaged(catalogue, { backupId, tables, found, root });
 }

@@ -1,10 +1,16 @@
 import type { PlannedRestore, PlannedTrial, RestorePlan } from '../../../../workflows/contract/backup/plans.ts';
-import type { BackedUpTable, BackupOutline, Catalogue } from '../../../../workflows/contract/backup/record.ts';
+import type { BackedUpTable, BackupRecord, Catalogue } from '../../../../workflows/contract/backup/record.ts';
 import type { RestoreRequest } from '../../../../workflows/contract/backup/requests.ts';
+import type { PlanRestoreInput } from '../../../../workflows/contract/backup/restore.ts';
+import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { RESTORE } from '../../../../workflows/contract/backup/requests/restore-tables.ts';
 import type { RootRef } from '../../../../workflows/contract/operation.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
-import { requireBackup } from '../../../backup/catalogue/choose-backup.ts';
+import { isPhoenixCatalogue, type TableName } from '../../../../workflows/contract/names.ts';
+import { chooseForTables, type TableChoice } from '../../../backup/catalogue/choose-for-tables.ts';
+import { listHeld } from '../../../backup/catalogue/set-tables.ts';
+import { describeDueTick } from '../../../backup/preflight/judge-choice.ts';
+import { judgeTableChoice } from '../../../backup/preflight/judge-table-choice.ts';
 import { readChosen } from '../../../backup/catalogue/read-chosen.ts';
 import { shareMappers } from '../../../copying/share-mappers.ts';
 import { addPeers } from '../../../facts/add-peers.ts';
@@ -15,7 +21,8 @@ import { readSchemaDoubts } from '../../../facts/table-classes.ts';
 import { takesOnePath } from '../../../backup/wals/verify-wals.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
-import { type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
+import { BeyondArchive, type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
+import { findDueTick } from '../../../backup/wals/find-due-tick.ts';
 import { chooseScopes } from '../../../restoring/restored-scopes.ts';
 import { MOVED_ATTRIBUTE, scratchNamespace, STALE_ATTRIBUTE } from '../../../names/own-names.ts';
 import { mintScratchName, mintSnapshotName } from '../../../names/mint-names.ts';
@@ -35,13 +42,35 @@ import { planMobRewrite } from '../../../restoring/mob-files.ts';
 import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
 import { toStateUri } from '../../../run-record/state-folder.ts';
 
+type Choice = TableChoice & Partial<ChosenInstant>;
 type WantedTable = Omit<RestoreFacts['tables'][number], 'found' | 'byScratch'>;
+
+const planGiven = planAsked<RestorePlan>({ operation: 'restore', parse: RESTORE.parse, plan });
 
 /** Returns the plan, or fails with all problems at once. It writes only a probe file in the root, and removes it. */
 export const planRestore = defineActivity({
   name: 'planRestore',
-  run: planAsked<RestorePlan>({ operation: 'restore', parse: RESTORE.parse, plan }),
+  run: async (input, world) => {
+    try {
+      return await planGiven(input, world);
+    } catch (error) {
+      if (!(error instanceof BeyondArchive) || input.mayTick !== true) throw error;
+      const tickFirst = await findDueTick(error, world);
+      if (tickFirst === undefined) throw error;
+      return input.dryRun ? previewBeforeTick(input, { beyond: error.beyond, world }) : { tickFirst };
+    }
+  },
 });
+
+/** A dry run may not tick, so it shows the restore to the end of the archive. */
+async function previewBeforeTick(
+  input: PlanRestoreInput,
+  { beyond, world }: { beyond: BeyondArchive['beyond']; world: StepWorld },
+): Promise<RestorePlan> {
+  const to = toIso(beyond.coveredToMs);
+  const planned = await planGiven({ ...input, request: { ...(input.request as object), to } }, world);
+  return { ...planned, findings: [describeDueTick(planned.cluster.name, to), ...planned.findings] };
+}
 
 async function plan(
   { request, root: asked, cluster, facts: own, runId, dryRun, hasMapperLimit }: AskedOperation<RestoreRequest>,
@@ -54,28 +83,26 @@ async function plan(
     deps,
     writesData: request.toMs !== undefined,
   });
-  const { record, lastDrill, instant, readSchemas, backups } = await readChosen(catalogue, async (outlines) => ({
+  const choice = await readChosen(catalogue, async (outlines) => ({
     ...(await choose({ request, root, cluster, clusterId: own.clusterId, catalogue: outlines }, deps)),
     backups: outlines.backups,
   }));
-  const schemas = await readSchemas?.(record);
-  const { tables: named, problems } = nameRestored(record, request);
-  if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
+  const { instant, backups, lacking } = choice;
+  const [record] = choice.records;
+  const lastDrill = request.backup === undefined ? undefined : choice.from[0].lastDrill;
   const facts = await addPeers(cluster, own);
-  const isOwnBackup = record.cluster.clusterId === facts.clusterId;
-  const tables = named.map((table) =>
-    withSchema(table, { request, facts, isOwnBackup, atInstant: schemas?.get(table.backedUp.table) }),
-  );
+  const tables = await readWanted(choice, { request, facts });
   const known = await readKnown({ request, root, record, lastDrill, facts, tables, cluster }, deps);
   const stagedBytes = takesOnePath(facts.version) ? instant?.bytes : instant?.expandedBytes;
   const expansion = await readExpansion(cluster, root.isReadOnly ? toStateUri(facts) : root.uri, stagedBytes);
   const judged = { ...known, expansion, nowMs: deps.nowMs() };
-  const ofPlaces = await checkWhereabouts({ ...known, backups }, deps);
+  const ofPlaces = [...(await checkWhereabouts({ ...known, backups }, deps)), ...judgeTableChoice(choice, known)];
   const chosen = {
     root,
     backupId: record.id,
     backedUp: record.cluster.name,
     instant: instant && { ...instant, namespace: scratchNamespace(runId) },
+    ...(lacking.length > 0 && { lacking }),
   };
   if (request.rows) {
     const rows = { known: judged, wanted: request.rows, ofPlaces, cluster, root, runId, dryRun };
@@ -83,7 +110,10 @@ async function plan(
   }
   const findings = [...judgeRestore(judged), ...ofPlaces, ...judgeReadOnly(root, cluster.name)];
   requireAcceptable(findings, { refusal: `The restore on ${request.cluster} cannot start yet`, ...request });
-  const planned = known.tables.map((table) => toPlanned({ request, runId, facts }, table));
+  const planned = known.tables.map((table) => ({
+    ...toPlanned({ request, runId, facts }, table),
+    ...(table.record !== record && { backupId: table.record.id }),
+  }));
   return {
     ...chosen,
     tables: shareMappers(planned, { request, facts, hasMapperLimit }),
@@ -92,13 +122,32 @@ async function plan(
   };
 }
 
+/** Takes each table from the record of its backup, and gives it its new name and schema. */
+async function readWanted(
+  { chosen, records, readSchemas }: Choice & { records: BackupRecord[] },
+  { request, facts }: Pick<RestoreFacts, 'request' | 'facts'>,
+): Promise<WantedTable[]> {
+  const held = records.flatMap((record) =>
+    record.tables.flatMap((one) => (chosen.get(one.table)?.record.id === record.id ? { ...one, record } : [])),
+  );
+  const source = { id: records.map(({ id }) => id).join(', '), tables: held };
+  const { tables, problems } = nameRestored(source, request);
+  if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
+  const schemas = new Map<BackupRecord, Map<TableName, SchemaAtInstant> | undefined>();
+  for (const record of records) schemas.set(record, await readSchemas?.(record));
+  return tables.map(({ as, backedUp: { record, ...backedUp } }) => {
+    const atInstant = schemas.get(record)?.get(backedUp.table);
+    return withSchema({ as, backedUp, record }, { request, facts, atInstant });
+  });
+}
+
 async function readExpansion(cluster: HBaseCluster, uri: string, bytes = 0): Promise<RestoreFacts['expansion']> {
   if (bytes === 0) return undefined;
   return { uri, bytes, freeBytes: await cluster.files.readFreeBytes(uri) };
 }
 
 /**
- * Chooses the backup. A point-in-time restore needs a backup from which the archived WALs reach the requested time; if
+ * Chooses the backups. A point-in-time restore needs a backup from which the archived WALs reach the requested time; if
  * there is none, the failure lists the restorable intervals.
  */
 async function choose(
@@ -110,9 +159,9 @@ async function choose(
     catalogue,
   }: ResolvedRequest<RestoreRequest> & { cluster: HBaseCluster; clusterId: string; catalogue: Catalogue },
   deps: StepWorld['deps'],
-): Promise<Pick<BackupOutline, 'record' | 'lastDrill'> & Partial<ChosenInstant>> {
+): Promise<Choice> {
   const { toMs } = request;
-  if (toMs === undefined) return requireBackup(catalogue, { ...request, clusterId });
+  if (toMs === undefined) return chooseForTables(catalogue, { ...request, clusterId });
   const { files } = cluster;
   const known = { request: { ...request, toMs }, clusterId, files, rootUri: root.uri, catalogue, nowMs: deps.nowMs() };
   return chooseInstant(known);
@@ -120,13 +169,8 @@ async function choose(
 
 /** Gives `backedUp` the schema that the restored table will have, so that every later check sees that schema. */
 function withSchema(
-  { as, backedUp }: NamedTable<BackedUpTable>,
-  {
-    request,
-    facts,
-    atInstant,
-    isOwnBackup,
-  }: Pick<RestoreFacts, 'request' | 'facts'> & { isOwnBackup: boolean; atInstant: SchemaAtInstant | undefined },
+  { as, backedUp, record }: Pick<WantedTable, 'as' | 'backedUp' | 'record'>,
+  { request, facts, atInstant }: Pick<RestoreFacts, 'request' | 'facts'> & { atInstant: SchemaAtInstant | undefined },
 ): WantedTable {
   let schema: RecordedSchema = atInstant?.schema ?? backedUp;
   // A restore of some rows uses this schema only for its scratch table. The scratch table gets no TTL, since the live
@@ -134,7 +178,7 @@ function withSchema(
   if (request.withoutTtl || request.rows) schema = withoutTtl(schema);
   schema = withCoprocessors(schema, request.rows ? 'none' : request.coprocessors, facts);
   // On its original cluster, a table keeps the store file tracker that its owner chose.
-  const tracker = isOwnBackup ? undefined : fitTracker(backedUp, facts);
+  const tracker = record.cluster.clusterId === facts.clusterId ? undefined : fitTracker(backedUp, facts);
   const asked = toSchemaChange(backedUp, schema);
   const unfenced = toUnlabelled(backedUp);
   if (unfenced)
@@ -149,7 +193,7 @@ function withSchema(
     const scope = backedUp.families.find(({ name }) => name === family.name)?.attributes['REPLICATION_SCOPE'] ?? '0';
     return { ...family, attributes: { ...family.attributes, REPLICATION_SCOPE: scope } };
   });
-  return { as, backedUp: { ...backedUp, ...schema, families }, schemaChange, schemaDoubt: atInstant?.doubt };
+  return { as, record, backedUp: { ...backedUp, ...schema, families }, schemaChange, schemaDoubt: atInstant?.doubt };
 }
 
 /**
@@ -187,7 +231,7 @@ async function readKnown(
     namespaces,
     forgotten: await findForgotten(cluster, {
       replaced: names.filter((name) => existing.includes(name)),
-      known: known.record.tables.map(({ table }) => table),
+      known: listHeld(tables.find(({ as }) => isPhoenixCatalogue(as))?.record ?? known.record),
     }),
     doubts: await readSchemaDoubts(cluster, schemas, names),
     surroundings: await cluster.readSurroundings(names),

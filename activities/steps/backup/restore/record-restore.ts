@@ -1,3 +1,4 @@
+import { groupByBackup } from '../../../../workflows/contract/backup/by-backup.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 
@@ -19,7 +20,6 @@ export const recordRestore = defineActivity({
     if (plan.root.isReadOnly) return { changed: true };
     const catalogue = await openCatalogue(deps, { cluster: run.source, rootUri: plan.root.uri });
     const { workflowId } = run;
-    const tables = plan.tables.map(({ table }) => table);
     const to = plan.instant && new Date(plan.instant.toMs).toISOString();
     const { by = workflowId, overwrite, compare, acceptWarnings } = plan.request;
     const unusual = compare === 'before' ? [] : [`compare ${compare}`];
@@ -30,8 +30,10 @@ export const recordRestore = defineActivity({
       ...acceptWarnings,
     ];
     const consent = accepted.length === 0 ? {} : { accepted };
-    const about = { at, by, workflowId, cluster: run.source, tables, to, ...consent };
-    await catalogue.appendEvent(plan.backupId, { kind: 'restore', ...about });
+    for (const [backupId, own] of groupByBackup(plan, plan.tables)) {
+      const about = { at, by, workflowId, cluster: run.source, tables: own.map(({ table }) => table), to, ...consent };
+      await catalogue.appendEvent(backupId, { kind: 'restore', ...about });
+    }
     return { changed: true };
   },
 });

@@ -126,7 +126,7 @@ async function toParts(found: FoundWal[], staging: Staging): Promise<ReplayPart[
   const isStaged = ({ startedMs, gzip }: FoundWal): boolean =>
     takesFolder || gzip !== undefined || startedMs < fromMs || startedMs > input.toMs;
   const place = found.some(isStaged) ? await openStaging(staging) : '';
-  const shares = Map.groupBy(found, (_, at) => `${place}/part-${Math.floor(at / WALS_OF_A_JOB) + 1}`);
+  const shares = Map.groupBy(found, (_, at) => `${place}/part-${toPartName(input, Math.floor(at / WALS_OF_A_JOB))}`);
   return [...shares].map(([folder, share]) => {
     const wals = share.map((wal, at): WalToReplay => {
       const uri = archive.paths.wal(wal);
@@ -147,13 +147,18 @@ async function toFullUri(cluster: HBaseCluster, path: string): Promise<string> {
   return path.startsWith('/') ? `${(await cluster.readFacts()).defaultFs.replace(/\/$/, '')}${path}` : path;
 }
 
+function toPartName({ backupId, isFurther }: ReplayInput, number: number): string {
+  return `${isFurther ? `${backupId}-` : ''}${number + 1}`;
+}
+
 function toJob(
-  { run, tables, toMs }: ReplayInput,
+  input: ReplayInput,
   { part, fromMs, number }: { part: ReplayPart; fromMs: number; number: number },
 ): JobSpec {
+  const { run, tables, toMs } = input;
   const bytes = sumBytes(part.wals);
   return {
-    key: `${run.runId}/replayWals/parts/${number + 1}`,
+    key: `${run.runId}/replayWals/parts/${toPartName(input, number)}`,
     timeLimitMs: toCopyLimitMs(bytes),
     kind: 'tool',
     className: WAL_PLAYER,

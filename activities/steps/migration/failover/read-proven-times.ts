@@ -3,7 +3,7 @@ import type { FailoverTable } from '../../../../workflows/contract/migration/fai
 import { toIso } from '../../../../workflows/contract/quantities.ts';
 import { digestOf } from '../../../digest.ts';
 import { findChangedSinceProof } from '../../../migration/proof/outside-wals/replaced-tables.ts';
-import { readArrivals } from '../../../migration/failover/arrivals.ts';
+import { readArrivals } from '../../../run-record/arrivals.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { formatKnownNames } from '../../../inventory/known-names.ts';
 

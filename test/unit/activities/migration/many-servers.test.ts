@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { prepareRound } from '../../../../activities/migration/proof/compare-fenced-rows.ts';
 import { listMissingSentinels, putSentinels } from '../../../../activities/migration/draining/sentinels.ts';
-import { readArrivals } from '../../../../activities/migration/failover/arrivals.ts';
+import { readArrivals } from '../../../../activities/run-record/arrivals.ts';
 import { watchRun } from '../steps/watch-run.ts';
 import { tableSpec } from '../../../model/model-fixture.ts';
 import { createStepsFixture, MARKER, PEER_ID, replaceVerbs } from '../steps/steps-fixture.ts';

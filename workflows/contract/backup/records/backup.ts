@@ -94,6 +94,13 @@ export const backupRecord = z.looseObject({
    * the backup skipped it. Absent up to release 0.4.0.
    */
   unused: z.array(unusedTable).optional(),
+  /** Tables of the set's earlier backups that were dropped, or have left the set. Absent up to 0.6.0. */
+  left: names.optional(),
+  /**
+   * The tables that were a standby. Each has the writes that its source had acknowledged before `arrivedUntil`, and
+   * may lack later ones. Absent up to 0.6.0.
+   */
+  standbys: z.array(z.looseObject({ table: z.string(), source: z.string(), arrivedUntil: time })).optional(),
   bytes: size,
   /** The bytes that this backup copied. The rest was already in the root. */
   newBytes: size,

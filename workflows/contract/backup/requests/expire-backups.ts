@@ -2,12 +2,17 @@ import { z } from 'zod';
 import { durationSchema } from '../../requests/duration.ts';
 import { cluster, flag } from '../../requests/fields.ts';
 import { defineRequest, type RequestOf } from '../../requests/parse-request.ts';
-import { by } from '../../requests/operation-fields.ts';
+import { by, oneLine } from '../../requests/operation-fields.ts';
 import { widenings } from '../../requests/widening-nulls.ts';
 import { KEEP_WIDENINGS, keepSchema, root, setName, toRetention } from './fields.ts';
 
 const requestSchema = z.strictObject({
-  cluster: cluster('cluster whose gateway does it,'),
+  cluster: cluster('cluster whose backups expire, and whose gateway does it,'),
+  takenOf: oneLine('a name')
+    .optional()
+    .describe(
+      'Expire the backups of this cluster instead. If the clusters file no longer has it, its last backups expire too (default: "cluster").',
+    ),
   root: root.describe('Name of the storage root in the clusters file that holds the backups.'),
   set: setName.optional().describe('Only backups of this set (default: every set, each by itself).'),
   copiesOf: root
@@ -41,6 +46,7 @@ export const EXPIRY = defineRequest({
   listWidenings: () => [
     ...widenings(true, {
       set: 'delete backups of every set',
+      takenOf: 'delete the backups of another cluster than intended',
       copiesOf: 'also delete backups that are not copies',
       dryRun: 'really delete the backups',
     }),

@@ -29,27 +29,6 @@ describe('chooseBackup', () => {
   ])('given %s, chooses the newest usable backup that matches', (_what, wish, id) => {
     expect(idOf(chooseBackup(catalogue, wish))).toBe(id);
   });
-
-  test.each([
-    [3_010, toId(3)],
-    [3_009, toId(2)],
-    [1_010, toId(1)],
-  ])('for the instant %i, chooses the newest backup whose end plus clock skew is not later', (toMs, id) => {
-    expect(idOf(chooseBackup(catalogue, { toMs }))).toBe(id);
-  });
-
-  test('for an instant before all backups, lists each backup with the reason against it, newest first', () => {
-    const answer = chooseBackup(catalogue, { toMs: 1_009 });
-    expect(answer).toMatchObject({ why: expect.stringContaining('1970-01-01T00:00:01.009Z') });
-    expect('choices' in answer && answer.choices.map(({ id, unfit }) => [id, unfit?.split(':')[0]])).toEqual([
-      [toId(6), 'expiring since 2026-11-21T08'],
-      [toId(5), 'damaged'],
-      [toId(4), 'partial'],
-      [toId(3), 'too new'],
-      [toId(2), 'too new'],
-      [toId(1), 'too new'],
-    ]);
-  });
 });
 
 describe('a root that several clusters share', () => {
@@ -80,9 +59,8 @@ describe('a backup whose last drill found a difference', () => {
   const lastDrill = { ...drill, result: 'different' as const, differences: ['shop:orders: 1 cell'] };
   const doubtful = of(stateOf(toId(1), { endMs: 1_000 }), stateOf(toId(2), { endMs: 2_000, state: { lastDrill } }));
 
-  test('is skipped when the newest backup is chosen, with or without an instant', () => {
+  test('is skipped when the newest backup is chosen', () => {
     expect(idOf(chooseBackup(doubtful, {}))).toBe(toId(1));
-    expect(idOf(chooseBackup(doubtful, { toMs: 9_000 }))).toBe(toId(1));
     expect(() => requireBackup(of(doubtful.backups[1]!), {})).toThrow(/no complete, undamaged backup/);
   });
 

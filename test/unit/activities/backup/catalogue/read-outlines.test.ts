@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createCatalogue } from '../../../../../activities/backup/catalogue/create-catalogue.ts';
-import { requireBackup } from '../../../../../activities/backup/catalogue/choose-backup.ts';
+import { chooseForTables } from '../../../../../activities/backup/catalogue/choose-for-tables.ts';
 import { readChosen } from '../../../../../activities/backup/catalogue/read-chosen.ts';
 import { createMemoryFiles } from '../../../../support/memory-files.ts';
 import { toId, writeBackup } from './catalogue-fixture.ts';
@@ -64,7 +64,7 @@ test('a cached record is discarded if one character of its file changes, or if t
 
 test('a restore reads only the chosen record in full, and skips one that was damaged after caching', async () => {
   const { catalogue, reads, contents } = await open(200);
-  const choose = async (wish = {}) => (await readChosen(catalogue(), (all) => requireBackup(all, wish))).record;
+  const choose = async (wish = {}) => (await readChosen(catalogue(), (all) => chooseForTables(all, wish))).records[0];
   expect(await choose()).toEqual(JSON.parse(contents.get(toRecordPath(200))));
   expect(reads).toEqual([toRecordPath(200)]);
   contents.set(toRecordPath(200), '{');

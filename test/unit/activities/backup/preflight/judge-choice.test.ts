@@ -7,7 +7,7 @@ test('judgeChoice: names the requested tables whose backup has failed', () => {
   const record = { ...buildRecord({ startedAt: '2026-01-01T00:00:00Z' }), failed };
   const judge = (tables: string[]) => {
     const request = { cluster: 'old', backup: record.id, tags: {}, tables, toMs: undefined };
-    return judgeChoice({ request, record, tables: [], backups: [], unusedNow: [] });
+    return judgeChoice({ request, record, tables: [], restored: [], backups: [], unusedNow: [] });
   };
   expect(judge(['shop:*'])).toMatchObject([{ code: 'restore.partial', message: expect.stringContaining('shop:lost') }]);
   expect(judge(['other:*'])).toEqual([]);

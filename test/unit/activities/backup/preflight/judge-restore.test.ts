@@ -72,6 +72,7 @@ function judge({ request = {}, facts = {}, table = {}, as = 'shop:a', exists = f
     tables: [
       {
         backedUp,
+        record,
         as,
         found: exists ? tableDescription(as) : undefined,
         schemaDoubt: more.schemaDoubt,

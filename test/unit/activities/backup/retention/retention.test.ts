@@ -3,7 +3,7 @@ import { createCalendar } from '../../../../../activities/backup/retention/calen
 import { decideRetention, type RetentionOptions } from '../../../../../activities/backup/retention/retention.ts';
 import type { BackupState } from '../../../../../workflows/contract/backup/record.ts';
 import type { Retention } from '../../../../../workflows/contract/backup/requests.ts';
-import { buildState, disproved, policyOf, proven } from '../roots/build-backup.ts';
+import { buildState, disproved, policyOf, proven, toTables } from '../roots/build-backup.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.parse('2026-11-21T12:00:00Z');
@@ -45,11 +45,13 @@ describe('decideRetention', () => {
 
   test('gives a reason for every decision, and returns the decisions in the order of the backups', () => {
     const states = at('2026-11-19T00:00:00Z', '2026-11-20T00:00:00Z', '2026-11-21T00:00:00Z');
-    expect(decide(states, { last: 1, daily: 2 })).toEqual([
-      { id: states[0]!.record.id, action: 'expire', reason: 'no rule keeps it' },
-      { id: states[1]!.record.id, action: 'keep', reason: 'daily 2' },
-      { id: states[2]!.record.id, action: 'keep', reason: 'last 1, daily 2, last complete' },
-    ]);
+    expect(decide(states, { last: 1, daily: 2 })).toEqual(
+      [
+        { id: states[0]!.record.id, action: 'expire', reason: 'no rule keeps it' },
+        { id: states[1]!.record.id, action: 'keep', reason: 'daily 2' },
+        { id: states[2]!.record.id, action: 'keep', reason: 'last 1, daily 2, last complete' },
+      ].map((decision) => ({ ...decision, cluster: 'old', set: 'shop' })),
+    );
   });
 
   test('daily: keeps the newest backup of each day, and does not count days without a backup', () => {
@@ -129,14 +131,17 @@ describe('decideRetention', () => {
 });
 
 describe('decideRetention, partial backups', () => {
-  test('expires a partial backup if its day has a complete backup, even an older one', () => {
+  test('keeps the newest backup of each table in a day, so a partial one goes only if a complete one follows it', () => {
     const states = [
+      buildState('2026-11-20T00:00:00Z', { partial: true }),
       buildState('2026-11-20T01:00:00Z'),
       buildState('2026-11-20T02:00:00Z', { partial: true }),
-      buildState('2026-11-21T01:00:00Z'),
     ];
-    expect(startsOf(states, { daily: 7 })).toEqual(['2026-11-20T01:00:00Z', '2026-11-21T01:00:00Z']);
-    expect(decide(states, { daily: 7 })[1]!.reason).toBe('partial, and no rule keeps it');
+    expect(decide(states, { daily: 7 }).map(({ reason }) => reason)).toEqual([
+      'partial, and no rule keeps it',
+      'daily 7 of shop:carts, last complete of shop:carts',
+      'daily 7, last complete',
+    ]);
   });
 
   test('keeps partial backups of days without a complete backup, but they displace no complete backup', () => {
@@ -153,6 +158,45 @@ describe('decideRetention, partial backups', () => {
   });
 });
 
+describe('decideRetention, the tables of a set', () => {
+  const having = (start: string, names: string[], record = {}) =>
+    buildState(start, { record: { tables: toTables(...names), ...record } });
+
+  test('backups of one table by hand displace no backup of the others', () => {
+    const [first, ...later] = days(4);
+    const states = [having(first, ['a', 'b']), ...later.map((start) => having(start, ['a'], { cause: 'manual' }))];
+    expect(startsOf(states, { last: 1 })).toEqual([first, later.at(-1)]);
+  });
+
+  test('a table that has left the set ages out by the periods of the set', () => {
+    const starts = days(5);
+    const states = starts.map((start, index) => having(start, index < 2 ? ['a'] : ['b']));
+    expect(startsOf(states, { daily: 4 })).toEqual(starts.slice(1));
+    expect(startsOf(states, { daily: 3 })).toEqual(starts.slice(2));
+  });
+
+  test('two schedules that were made by hand may share a set, and that of `apply` replaces them', () => {
+    const fired = (start: string, id: string, names: string[]) =>
+      having(start, names, { nominalAt: start, workflowId: `${id}-${start.replace('.000', '')}` });
+    const starts = days(4);
+    const byHand = [
+      fired(starts[0], 'weekly', ['a']),
+      fired(starts[1], 'daily', ['b', 'c']),
+      fired(starts[2], 'daily', ['b']),
+    ];
+    expect(startsOf(byHand, { last: 1 })).toEqual([starts[0], starts[2]]);
+    expect(startsOf([...byHand, fired(starts[3], 'hbase-backup/shop', ['b'])], { last: 1 })).toEqual([starts[3]]);
+  });
+
+  test('a table stays in the set while its pattern matches nothing, as after a lost grant', () => {
+    const starts = days(2);
+    const failed = [{ table: 'shop:*', code: 'hbase.not-found', message: '' }];
+    expect(startsOf([having(starts[0], ['shop:a', 'b']), having(starts[1], ['b'], { failed })], { last: 1 })).toEqual(
+      starts,
+    );
+  });
+});
+
 describe('decideRetention, backups that are protected from expiry', () => {
   const old = '2020-01-01T00:00:00Z';
   const older = '2019-01-01T00:00:00Z';
@@ -164,7 +208,7 @@ describe('decideRetention, backups that are protected from expiry', () => {
 
   test('keeps the last complete backup, however many partial backups follow it', () => {
     const states = [buildState(old), ...days(3).map((start) => buildState(start, { partial: true }))];
-    expect(keptOf(states, { withinMs: DAY_MS })[old]).toBe('within 1d, last complete');
+    expect(keptOf(states, { withinMs: DAY_MS })[old]).toBe('within 1d of shop:carts, last complete of shop:carts');
   });
 
   test('keeps a backup that a user has marked to keep, and shows the reason of the user', () => {

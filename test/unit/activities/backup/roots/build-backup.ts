@@ -22,7 +22,7 @@ export function buildRecord(given: Partial<BackupRecord> & { startedAt: string }
     startMs,
     endMs: startMs + 1_000,
     skewMs: 0,
-    tables: [],
+    tables: toTables('shop:orders', ...(given.failed?.length ? [] : ['shop:carts'])),
     failed: [],
     bytes: 0,
     newBytes: 0,
@@ -37,6 +37,10 @@ export function buildRecord(given: Partial<BackupRecord> & { startedAt: string }
 export function buildTable({ table, snapshot, files }: Pick<BackedUpTable, 'table' | 'snapshot' | 'files'>) {
   const rest = { families: [], attributes: {}, schemaDigest: '', regions: [], bytes: files, newBytes: 0 };
   return { table, snapshot, files, ...rest, filesDigest: '' } satisfies BackedUpTable;
+}
+
+export function toTables(...names: string[]): BackedUpTable[] {
+  return names.map((table) => buildTable({ table, snapshot: table, files: 0 }));
 }
 
 const FAILED = [{ table: 'shop:carts', code: 'job.failed', message: 'the mapper ended' }];

@@ -65,7 +65,7 @@ describe('findIntervals', () => {
     ['a base backup that is expiring', { backups: [baseOf(1, [120, 150], { expiringSince: 'x' })] }, []],
     [
       'a base backup in which a drill found a difference',
-      { backups: [baseOf(1, [120, 150], { lastDrill: { result: 'different' } as never })] },
+      { backups: [baseOf(1, [120, 150], { lastDrill: { result: 'different', differences: [] } as never })] },
       [],
     ],
     ['a gap', { ticks: anew() }, [[160, 200]]],

@@ -53,7 +53,12 @@ export function connectFakeSchedules({ pollers = 1, running = [], notReady = 0 }
       write('unpause', id);
       Object.assign(read(id).state, { paused: false, note });
     },
-    trigger: async (overlap: string) => write(`trigger ${overlap}`, id),
+    trigger: async (overlap: string) => {
+      write(`trigger ${overlap}`, id);
+      const { info } = read(id);
+      const recentActions = [{ action: { workflow: { workflowId: `${id}-now` } } }];
+      schedules.set(id, { ...read(id), info: { ...info, numActionsTaken: info.numActionsTaken + 1, recentActions } });
+    },
     delete: async () => {
       write('delete', id);
       schedules.delete(id);
@@ -115,6 +120,7 @@ function toDescription(options: ScheduleOptions, running: string[]): ScheduleDes
     state: { paused: false, ...state },
     info: {
       recentActions: [],
+      numActionsTaken: 0,
       nextActionTimes: [new Date('2026-11-22T02:00:00Z')],
       numActionsMissedCatchupWindow: 0,
       numActionsSkippedOverlap: 0,

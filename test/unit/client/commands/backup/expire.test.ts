@@ -8,8 +8,8 @@ const REPORT: ExpiryReport = {
   root: 'backups',
   dryRun: true,
   decisions: [
-    { id: '20261101T000000Z-b', action: 'expire', reason: 'no rule keeps it' },
-    { id: '20261120T000000Z-c', action: 'keep', reason: 'last 7, last complete' },
+    { id: '20261101T000000Z-b', cluster: 'old', set: 'shop', action: 'expire', reason: 'no rule keeps it' },
+    { id: '20261120T000000Z-c', cluster: 'old', set: 'shop', action: 'keep', reason: 'last 7, last complete' },
   ],
   expired: ['20261001T000000Z-a', '20261101T000000Z-b'],
   freed: { manifests: 2, files: 5, bytes: 3 * 2 ** 30 },
@@ -24,8 +24,8 @@ test('expire --dry-run: shows each decision with its reason and what would be fr
   const fake = connectFake({ answers: { expireBackups: REPORT } });
   const { stdout, exitCode } = await runCli([...EXPIRE, '--keep-last', '7', '--dry-run'], fake);
   expect(stdout.split('\n')).toEqual([
-    'expire  20261101T000000Z-b  no rule keeps it',
-    'keep    20261120T000000Z-c  last 7, last complete',
+    'expire  20261101T000000Z-b  old  shop  no rule keeps it',
+    'keep    20261120T000000Z-c  old  shop  last 7, last complete',
     'expire  20261001T000000Z-a  its expiry had already begun',
     'would free 2 backups, 5 files, 3.0 GiB; nothing was changed',
     '',

@@ -39,8 +39,15 @@ const ENTRY: AuditEntry = {
   by: 'ann',
   detail: '1 tables',
 };
+const POINT = { id: BACKUP.id, at: BACKUP.finishedAt };
+const TABLE = { table: 'orders', backups: 1, oldest: POINT, newest: POINT };
 const answers = {
-  listBackups: { ...EMPTY_CATALOGUE, backups: [BACKUP], archives: ['other'] },
+  listBackups: {
+    ...EMPTY_CATALOGUE,
+    backups: [BACKUP],
+    sets: [{ set: 'nightly', cluster: 'old', tables: [TABLE] }],
+    archives: ['other'],
+  },
   auditBackups: { entries: [ENTRY], unread: [] },
 };
 const STATUS = ['backup', 'status', '--cluster', 'old', '--root', 'backups'];

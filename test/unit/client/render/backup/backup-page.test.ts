@@ -74,7 +74,7 @@ test('page: shows the level, ages and objectives, restore time, WAL archive, byt
   expect(page).toContain('■ ERROR');
   expect(page).toMatch(/<td>last complete<\/td><td>.*, 1 h 0 min ago, objective 1 d 2 h<\/td>/);
   expect(page).toContain('<td>restore time</td><td>1 min 30 s, measured by the last drill</td>');
-  expect(page).toContain('12, 1.0 KiB; 1 gap in the window of 7 d 0 h; last archived');
+  expect(page).toContain('12, 1.0 KiB, with 1 gap; kept for 7 d 0 h; last archived');
   expect(page).toContain('<td>next run</td><td>2026-11-22T02:00:00Z</td>');
   expect(page).toContain(new Date(NOW).toISOString());
 });

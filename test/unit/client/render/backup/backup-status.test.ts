@@ -5,43 +5,49 @@ import { formatNagios, formatSetStatus } from '../../../../../client/render/back
 import type { CatalogueSummary } from '../../../../../workflows/contract/backup/catalogue.ts';
 import type { ArchiveOverview } from '../../../../../workflows/contract/backup/archive.ts';
 import type { EndedRun, ScheduledPart } from '../../../../../workflows/contract/backup/schedule-parts.ts';
-import type { BackupSummary } from '../../../../../workflows/contract/backup/record.ts';
+import { summariseTables } from '../../../../../activities/backup/catalogue/summarise-tables.ts';
+import { toSummary } from '../../../../../activities/backup/catalogue/to-summary.ts';
+import { buildState, toTables } from '../../../activities/backup/roots/build-backup.ts';
 import { EMPTY_CATALOGUE } from '../../catalogue-fixture.ts';
 
 const HOUR = 3_600_000;
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const ago = (hours: number): string => new Date(NOW - hours * HOUR).toISOString();
 
-function backup(hours: number, change: Partial<BackupSummary> = {}): BackupSummary {
-  return {
+function backup(hours: number, change = {}) {
+  const { tables = ['carts', 'orders'], failed = [], set = 'nightly', cluster = 'old', ...rest } = change;
+  const { startedAt = ago(hours + 0.1), cause = 'schedule', tags = {}, standbys, damaged = [], ...state } = rest;
+  const record = {
     id: `b${hours}`,
-    set: 'nightly',
-    cause: 'schedule',
-    cluster: 'old',
-    startedAt: ago(hours + 0.1),
+    set,
+    cause,
+    tags,
+    standbys,
+    cluster: { name: cluster, clusterId: cluster },
     finishedAt: ago(hours),
-    startMs: NOW - (hours + 0.1) * HOUR,
     endMs: NOW - hours * HOUR,
-    tables: 2,
-    failed: 0,
-    bytes: 1_000,
-    newBytes: 10,
-    tags: {},
-    damaged: 0,
-    ...change,
+    tables: toTables(...tables.filter((table) => !failed.includes(table))),
+    failed: failed.map((table) => ({ table })),
   };
+  return buildState(startedAt, { ...state, damaged, record });
 }
+
+const toCatalogue = (backups) => ({
+  ...EMPTY_CATALOGUE,
+  backups: backups.map(toSummary),
+  sets: summariseTables(backups),
+});
 
 const PROVEN = {
   provenAt: ago(30),
   lastDrill: { result: 'equal', finishedAt: ago(30), restoreMs: 4_000 },
-} satisfies Partial<BackupSummary>;
+};
 
-function judge(backups: BackupSummary[], objective = { rpoMs: 26 * HOUR, provenMs: 14 * 24 * HOUR }) {
+function judge(backups, objective = { rpoMs: 26 * HOUR, provenMs: 14 * 24 * HOUR }) {
   return judgeSet({
     set: 'nightly',
     cluster: 'old',
-    catalogue: { ...EMPTY_CATALOGUE, backups },
+    catalogue: toCatalogue(backups),
     objective,
     nowMs: NOW,
   });
@@ -72,7 +78,7 @@ describe('judgeSet', () => {
       judgeSet({
         set: 'nightly',
         cluster: 'old',
-        catalogue: { ...EMPTY_CATALOGUE, backups: usual },
+        catalogue: toCatalogue(usual),
         objective: {},
         schedules: [{ part: 'backup', paused: false, note: '', runningSince: ago(hours) }],
         nowMs: NOW,
@@ -94,7 +100,7 @@ describe('judgeSet', () => {
       judgeSet({
         set: 'nightly',
         cluster,
-        catalogue: { ...EMPTY_CATALOGUE, backups },
+        catalogue: toCatalogue(backups),
         objective: { rpoMs: HOUR * 26 },
         nowMs: NOW,
       }),
@@ -111,35 +117,84 @@ describe('judgeSet', () => {
   });
 
   test('a partial or damaged newest backup does not count as complete, and is reported', () => {
-    const partial = judge([backup(24, PROVEN), backup(2, { failed: 1 })]);
+    const partial = judge([backup(24, PROVEN), backup(2, { failed: ['carts'] })]);
     expect([partial.level, partial.lastComplete?.id]).toEqual(['warn', 'b24']);
-    expect(judge([backup(24, PROVEN), backup(2, { damaged: 3 })]).level).toBe('error');
+    expect(judge([backup(24, PROVEN), backup(2, { damaged: ['carts: f'] })]).level).toBe('error');
   });
 
   test('a missing or old proof is a warning, and a drill that found a difference is an error', () => {
     expect(messagesOf(judge([backup(2)]))).toEqual(['warn no backup is proven by a drill']);
     expect(judge([backup(2), backup(24, { provenAt: ago(400) })]).level).toBe('warn');
-    const lastDrill = { result: 'different', finishedAt: ago(1), restoreMs: 1 } as const;
+    const lastDrill = { result: 'different', finishedAt: ago(1), restoreMs: 1, differences: [] } as const;
     expect(judge([backup(24, PROVEN), backup(2, { lastDrill })]).level).toBe('error');
   });
 
   test('a damaged or disproved backup is reported, and counts as neither last complete nor last proven', () => {
-    const lastDrill = { result: 'different', finishedAt: ago(40), restoreMs: 1 } as const;
+    const lastDrill = { result: 'different', finishedAt: ago(40), restoreMs: 1, differences: [] } as const;
     const disproved = judge([backup(24, PROVEN), backup(2, { lastDrill })]);
     expect([disproved.lastComplete?.id, disproved.lastProven?.id]).toEqual(['b24', 'b24']);
     expect(messagesOf(disproved)).toEqual(['warn the last drill of b2 found a difference']);
-    const damaged = judge([backup(30), backup(24, { ...PROVEN, damaged: 1 }), backup(2)]);
+    const damaged = judge([backup(30), backup(24, { ...PROVEN, damaged: ['f'] }), backup(2)]);
     expect(damaged.lastProven).toBeUndefined();
     expect(messagesOf(damaged)).toContain('warn b24 is damaged');
   });
 
   test('a catalogue entry that cannot be read is an error', () => {
     const catalogue = {
-      ...EMPTY_CATALOGUE,
-      backups: [backup(2, PROVEN)],
+      ...toCatalogue([backup(2, PROVEN)]),
       damaged: [{ id: 'x', path: 'p', why: 'no JSON' }],
     };
     expect(judgeSet({ set: 'nightly', cluster: 'old', catalogue, objective: {}, nowMs: NOW }).level).toBe('error');
+  });
+});
+
+describe('judgeSet, for each table', () => {
+  const byHand = { cause: 'manual', tables: ['orders'] };
+
+  test('a backup of one table hides neither the age nor the proof of the others', () => {
+    const status = judge([backup(30, { provenAt: ago(400) }), backup(2, { ...byHand, ...PROVEN })]);
+    expect(messagesOf(status)).toEqual([
+      'error overdue: the last complete backup of carts is 1 d 6 h old, the objective is 1 d 2 h',
+      'warn the last drill that proved a restore of carts is 16 d 16 h old, the objective is 14 d 0 h',
+    ]);
+    expect([status.lastComplete.id, status.lastProven.id]).toEqual(['b30', 'b30']);
+  });
+
+  test('a table whose every backup has failed is an error at once', () => {
+    const status = judge([backup(2, { ...PROVEN, failed: ['carts'] })]);
+    expect(messagesOf(status)[0]).toBe('error there is no complete backup of carts');
+  });
+
+  test('a table that has left the set raises no alarm, and a new one has time for its first drill', () => {
+    const status = judge([backup(400), backup(30, PROVEN), backup(2, { tables: ['orders', 'items'] })]);
+    expect(messagesOf(status)).toEqual([]);
+    expect(formatSetStatus(status)).toContain(
+      '\tcarts: 2 backups from 2026-11-04T20:00:00Z to 2026-11-20T06:00:00Z, no longer in the set',
+    );
+  });
+
+  test('a backup of a standby is as old as the writes that had arrived', () => {
+    const standbys = [{ table: 'orders', source: 'live', arrivedUntil: ago(40) }];
+    expect(messagesOf(judge([backup(2, { ...PROVEN, standbys })]))).toEqual([
+      expect.stringMatching(/^error overdue: the last complete backup of orders is 1 d 16 h old.* arrived from live$/),
+    ]);
+  });
+
+  test('a root without a backup is no copy', () => {
+    expect([judge([]).copies.copies, judge([backup(2)]).copies.copies]).toEqual([1, 2]);
+  });
+
+  test('eighty tables with the same times take one line', () => {
+    const tables = Array.from({ length: 80 }, (_, at) => `t${at + 10}`);
+    const intervals = [{ fromMs: NOW - 25 * HOUR + 1, toMs: NOW - 1, bases: [], endsBy: '' }];
+    const archive = { ...ARCHIVE, tables: tables.map((table) => ({ table, intervals })) };
+    const catalogue = toCatalogue([backup(26, { tables }), backup(2, { tables, ...PROVEN })]);
+    const lines = formatSetStatus(
+      judgeSet({ set: 'nightly', cluster: 'old', catalogue, archive, objective: {}, nowMs: NOW }),
+    );
+    expect(lines.filter((line) => line.startsWith('\tt'))).toEqual([
+      '\tt10, t11, t12, t13 and 76 more: 2 backups from 2026-11-20T10:00:00Z to 2026-11-21T10:00:00Z; any instant from 2026-11-20T11:00:01Z to 2026-11-21T11:59:59Z',
+    ]);
   });
 });
 
@@ -157,7 +212,7 @@ const ARCHIVE: ArchiveOverview = {
   holders: [],
   damaged: [],
 };
-const FINE: CatalogueSummary = { ...EMPTY_CATALOGUE, backups: [backup(2, PROVEN)] };
+const FINE: CatalogueSummary = toCatalogue([backup(2, PROVEN)]);
 
 describe('judgeSet with archived WALs', () => {
   const judgeWith = (change: Partial<ArchiveOverview>, objective = {}) =>
@@ -174,23 +229,40 @@ describe('judgeSet with archived WALs', () => {
     const status = judgeWith({});
     expect(status.level).toBe('ok');
     expect(status.archive).toMatchObject({ gaps: 0, wals: 3, coveredToMs: NOW - 0.2 * HOUR });
-    expect(formatSetStatus(status)).toContainEqual(
-      expect.stringMatching(/archived WALs: 3, 30 B; no gap in the window/),
-    );
+    expect(formatSetStatus(status)).toContainEqual(expect.stringMatching(/archived WALs: 3, 30 B; kept for 2 d/));
   });
 
-  test('a gap is an error while it reaches into the window, and is identified by its start', () => {
-    const spans = (hours: number) => [
-      { fromMs: 0, toMs: NOW - (hours + 1) * HOUR, endsBy: 'a peer was removed' },
-      { fromMs: NOW - hours * HOUR, toMs: NOW, endsBy: '' },
-    ];
-    const tables = [
-      { table: 'orders', intervals: [{ fromMs: NOW - HOUR, toMs: NOW, bases: ['b'], endsBy: 'it is archived' }] },
-    ];
-    const status = judgeWith({ spans: spans(30), tables });
-    expect(status.problems).toMatchObject([{ code: 'wal-gap', subject: ago(31), level: 'error' }]);
+  const around = (hours: number) => [
+    { fromMs: 0, toMs: NOW - (hours + 0.5) * HOUR, endsBy: 'a peer was removed' },
+    { fromMs: NOW - hours * HOUR, toMs: NOW - 0.2 * HOUR, endsBy: '' },
+  ];
+
+  test('a gap is an error until the next backup, but the base that the archive makes does not end it', () => {
+    const archive = { ...ARCHIVE, spans: around(1) };
+    const judgeAfter = (...later) =>
+      judgeSet({
+        set: 'nightly',
+        cluster: 'old',
+        catalogue: toCatalogue([backup(2, PROVEN), ...later]),
+        objective: {},
+        archive,
+        nowMs: NOW,
+      });
+    const status = judgeAfter(backup(0.7, { tags: { base: 'after-break' } }));
+    expect(status.problems).toMatchObject([{ code: 'wal-gap', subject: ago(1.5), level: 'error' }]);
     expect(status.problems[0]?.message).toContain('a peer was removed');
-    expect(judgeWith({ spans: spans(50), tables }).level).toBe('ok');
+    expect(judgeAfter(backup(0.5))).toMatchObject({ level: 'ok', archive: { gaps: 1 } });
+  });
+
+  test('a gap before the window, or before the first restorable instant, does not count', () => {
+    expect(judgeWith({ spans: around(50) }).archive.gaps).toBe(0);
+    const tables = [
+      { table: 'orders', intervals: [{ fromMs: NOW - 0.5 * HOUR, toMs: NOW, bases: ['b'], endsBy: '' }] },
+    ];
+    expect(judgeWith({ spans: around(1), tables })).toMatchObject({ level: 'ok', archive: { gaps: 0 } });
+  });
+
+  test('a table that ends before the archive is a warning, unless it was dropped', () => {
     const dropped = { table: 'old', intervals: [{ fromMs: 0, toMs: 1, bases: ['b'], endsBy: 'dropped' }] };
     expect(judgeWith({ tables: [...ARCHIVE.tables, { ...dropped, ended: true }] }).level).toBe('ok');
     expect(judgeWith({ tables: [...ARCHIVE.tables, dropped] }).level).toBe('warn');
@@ -243,8 +315,8 @@ describe('judgeSet with schedules', () => {
   test("a failure that the root's catalogue shows too is reported only once", () => {
     expect(judgeWith([part({ lastRun: ended({ code: 'backup.partial' }) })]).level).toBe('ok');
     expect(judgeWith([part({ lastRun: ended({ outcome: 'completed' }) })]).level).toBe('ok');
-    const lastDrill = { result: 'different', finishedAt: ago(1), restoreMs: 1 } as const;
-    const differs = { ...FINE, backups: [backup(26, PROVEN), backup(2, { ...PROVEN, lastDrill })] };
+    const lastDrill = { result: 'different', finishedAt: ago(1), restoreMs: 1, differences: [] } as const;
+    const differs = toCatalogue([backup(26, PROVEN), backup(2, { ...PROVEN, lastDrill })]);
     const drill = part({ part: 'drill', lastRun: ended({ code: 'backup.damaged' }) });
     expect(judgeWith([drill], differs).problems.map(({ code }) => code)).toEqual(['drill-differs']);
     expect(judgeWith([drill]).problems.map(({ code }) => code)).toEqual(['run-failed']);

@@ -15,7 +15,7 @@ function judge(copies: CopySummary[], copiedMs?: number) {
   const here = { storage: 'hdfs://old', site: 'berlin' };
   const catalogue = { backups: [], damaged: [], copies, places: [here, here] } as unknown as CatalogueSummary;
   const nowMs = Date.parse(NEWEST.finishedAt) + 5 * HOUR_MS;
-  return judgeCopies({ set: 'shop', cluster: 'old', catalogue, objective: { copiedMs }, nowMs });
+  return judgeCopies({ set: 'shop', cluster: 'old', catalogue, objective: { copiedMs }, nowMs, hasBackups: true });
 }
 
 test.each<[string, CopySummary[], object]>([

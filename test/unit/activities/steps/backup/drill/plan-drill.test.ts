@@ -22,15 +22,18 @@ test('chooseForDrill: a backup whose drill found differences does not block the 
   expect(choose(states)).toBe(DAYS[1]);
 });
 
-test('chooseForDrill: never chooses a partial, damaged or expiring backup, or one of another set', () => {
+test('chooseForDrill: never chooses a damaged or expiring backup, or one of another set', () => {
   const unfit = [
-    buildState(DAYS[0], { partial: true }),
     buildState(DAYS[0], { damaged: ['x'] }),
     buildState(DAYS[0], { expiringSince: DAYS[1] }),
     buildState(DAYS[0], { record: { set: 'other' } }),
   ];
   expect(choose(unfit, 'shop')).toBeUndefined();
   expect(choose([...unfit, buildState(DAYS[2])], 'shop')).toBe(DAYS[2]);
+});
+
+test('chooseForDrill: takes a partial backup if a table fails every night', () => {
+  expect(choose([buildState(DAYS[0], { partial: true })], 'shop')).toBe(DAYS[0]);
 });
 
 test('chooseForDrill: successive drills reach every backup, whatever the order of the catalogue', async () => {

@@ -1,5 +1,5 @@
 import type { BackupOutline } from '../../../workflows/contract/backup/record.ts';
-import { compareNames } from '../catalogue/seal.ts';
+import { compareNames } from './seal.ts';
 
 /** The start of a backup by the worker's clock, in ms since the epoch. Its ID sorts by the same time. */
 export function startOf({ record }: BackupOutline): number {
