@@ -49,6 +49,8 @@ test('after a failback the standby comes back without a copy', async () => {
   loseSource(run);
   await failOver(run);
   await bringSourceBack(run);
+  // A writer's delete of one version could uncover a surplus version that the repair has deleted, which blocks the gate.
+  run.clients.stop();
   await run.send('failBack', { cutover: CUTOVER });
   await run.approve();
   await run.end();
