@@ -58,7 +58,7 @@ async function showStatus(call: CommandCall<StatusFlags>): Promise<number> {
 }
 
 async function withSetPlace(call: CommandCall<StatusFlags>): Promise<CommandCall<StatusFlags>> {
-  return call.arguments.length > 0 ? call : { ...call, flags: { ...call.flags, ...(await readSetPlace(call)) } };
+  return call.arguments[0] !== undefined ? call : { ...call, flags: { ...call.flags, ...(await readSetPlace(call)) } };
 }
 
 /** The file's schedules may use another task queue than this command, so that queue is checked for workers too. */

@@ -79,9 +79,11 @@ function toCommon({ described: { workflowId, status, startTime, closeTime = star
 
 /** A restore that runs a tick first gets its plan from the second call. */
 async function readPlan(client: Client, events: Parameters<typeof readStepResult>[1]): Promise<unknown> {
-  const read = (at: number) => readStepResult<object>(client, events, { name: /^plan/, at });
+  const read = (at: 0 | -1) => readStepResult<object>(client, events, { name: /^plan/, at });
   const first = await read(0);
-  return first !== undefined && 'tickFirst' in first ? read(1) : first;
+  if (first === undefined || !('tickFirst' in first)) return first;
+  const last = await read(-1);
+  return last !== undefined && 'tickFirst' in last ? undefined : last;
 }
 
 function toOperationStatus(operation: OperationKind, facts: Facts): OperationStatus {

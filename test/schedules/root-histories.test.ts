@@ -154,5 +154,5 @@ test('each table keeps the backups that its rules promise, and its newest one re
     expect(await findBroken(history.story), `seed ${seed}`).toEqual([]);
   }
   if (process.env['SEED']) return;
-  expect([...told].toSorted()).toEqual(['a partial backup', 'a restore from several backups', 'a table has aged out']);
+  expect(told).toEqual(new Set(['a partial backup', 'a restore from several backups', 'a table has aged out']));
 });

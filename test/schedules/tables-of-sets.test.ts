@@ -9,7 +9,7 @@ const SET = { ...PLACE, set: 'nightly' };
 const BESIDE = { ...SET, as: { suffix: '_back' } };
 const DAY_MS = 86_400_000;
 
-const listRestored = ({ old }) => [...old.state.tables.keys()].filter((table) => table.endsWith('_back')).toSorted();
+const listRestored = ({ old }) => [...old.state.tables.keys()].filter((table) => table.endsWith('_back'));
 
 test('a restore of a set takes each table from its newest backup, and says so', async () => {
   const estate = await openEstate("'shop:*'");

@@ -26,9 +26,10 @@ import type { ReplayedWals } from '../contract/backup/archive.ts';
 import type { TableName } from '../contract/names.ts';
 
 /**
- * Restores each table from its newest backup, or all from a named one. It checks every file, copies the snapshots of all tables into the cluster, and only
- * then creates or replaces the tables. Replacing an existing table needs `overwrite`, and a failsafe snapshot keeps its
- * old content. It restores all tables or none: a failure undoes the tables that were already restored.
+ * Restores each table from its newest backup, or all from a named one. It checks every file, copies the snapshots of
+ * all tables into the cluster, and only then creates or replaces the tables. Replacing an existing table needs
+ * `overwrite`, and a failsafe snapshot keeps its old content. A failure undoes the tables that were already restored.
+ * If no backup can bring a table of the set, the others are restored, and the run fails as `restore.incomplete`.
  * With `to`, archived WALs are replayed onto the backup up to that point in time. With a key range, a prefix or
  * families, only those cells are restored, into a table that stays online.
  * Input: one JSON object, e.g. `{"cluster": "old", "root": "backups", "set": "shop", "as": {"suffix": "_restored"}}`.

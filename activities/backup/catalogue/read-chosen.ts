@@ -2,8 +2,8 @@ import type { BackupOutline, BackupRecord, Catalogue } from '../../../workflows/
 import type { RootCatalogue } from './create-catalogue.ts';
 
 /**
- * Chooses backups from the outlines, and reads their full records, in the same order. A cached outline may be of a record that has since
- * been lost or damaged. In that case `choose` is called again, and sees the damage.
+ * Chooses backups from the outlines, and reads their full records, in the same order. A cached outline may be of a
+ * record that has since been lost or damaged. In that case `choose` is called again, and sees the damage.
  */
 export async function readChosen<Choice extends { from: [BackupOutline, ...BackupOutline[]] }>(
   catalogue: RootCatalogue,

@@ -71,11 +71,12 @@ function nameRules(set: readonly BackupOutline[], options: DatedOptions): Map<Ba
     for (const { rule, kept } of findKept(history, options))
       for (const state of kept) keptFor.getOrInsert(state, new Map()).getOrInsert(rule, []).push(table);
   }
-  const describe = ({ record }: BackupOutline, [rule, tables]: [string, TableName[]]): string => {
-    const isForAll = listHeld(record).every((table) => tables.includes(table));
-    return isForAll ? rule : `${rule} of ${formatSome(tables)}`;
-  };
-  return new Map([...keptFor].map(([state, rules]) => [state, [...rules].map((rule) => describe(state, rule))]));
+  return new Map([...keptFor].map(([state, rules]) => [state, [...rules].map((rule) => formatRule(state, rule))]));
+}
+
+function formatRule({ record }: BackupOutline, [rule, tables]: [string, TableName[]]): string {
+  const isForAll = listHeld(record).every((table) => tables.includes(table));
+  return isForAll ? rule : `${rule} of ${formatSome(tables)}`;
 }
 
 /** Backups that are expiring, damaged or failed a drill do not count for any rule. */

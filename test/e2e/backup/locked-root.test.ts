@@ -24,7 +24,9 @@ function asOwner(...words: string[]): Promise<string> {
 async function expectWaiting(bench: Bench, id: string): Promise<void> {
   const { expired, decisions } = await runWorkflow<ExpiryReport>(bench, 'expireBackups', EXPIRY);
   expect(expired).toEqual([]);
-  expect(decisions).toContainEqual({ id, action: 'keep', reason: expect.stringContaining('locked until') });
+  expect(decisions).toContainEqual(
+    expect.objectContaining({ id, action: 'keep', reason: expect.stringContaining('locked until') }),
+  );
 }
 
 test('a root with files of another user allows backups and drills, and expiry waits for their return', async () => {

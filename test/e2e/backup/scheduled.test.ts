@@ -185,6 +185,7 @@ test('a schedule makes increments under a writer, expiry keeps needed files, and
   await runWorkflow(bench, 'keepBackup', { ...OWN, backup: third.backupId, by: 'test', reason: 'audit' });
   const expiry = await runWorkflow<ExpiryReport>(bench, 'expireBackups', {
     ...OWN,
+    takenOf: 'old',
     set: namespace,
     keep: { last: 1 },
     grace: '1s',
@@ -226,7 +227,8 @@ test('a schedule makes increments under a writer, expiry keeps needed files, and
     dryRun: true,
   });
   expect(stops.join('\n')).toContain(torn);
-  expect(await restore(bench, 'offered')).toMatchObject({ backupId: first.backupId });
+  const offered = await restore(bench, 'offered');
+  expect(offered.tables.find(({ from }) => from === LIVE)).toMatchObject({ backupId: first.backupId });
 
   await schedule(bench, ['delete', namespace, '--yes']);
   expect(await bench.findNewLeaks()).toEqual([]);

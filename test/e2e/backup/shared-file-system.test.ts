@@ -44,7 +44,12 @@ test('a root on a file system that all gateways share supports increments, a res
   expect(await digestWhole(opened.cluster('new'), `${namespace}local:static`)).toEqual(
     await digestWhole(source, STATIC),
   );
-  const expiry = await runWorkflow<ExpiryReport>(bench, 'expireBackups', { ...place, keep: { last: 1 }, grace: '0s' });
+  const expiry = await runWorkflow<ExpiryReport>(bench, 'expireBackups', {
+    ...place,
+    takenOf: 'old',
+    keep: { last: 1 },
+    grace: '0s',
+  });
   expect(expiry).toMatchObject({ expired: [first.backupId], freed: { manifests: 1 } });
   const { root } = place;
   const audit = await runWorkflow<BackupAudit>(bench, 'verifyBackup', {

@@ -26,7 +26,7 @@ test('a set is restored whole after a backup of one table, also to an instant af
     ...[a, b].flatMap((one) => [`create '${one}', 'd'`, `fill '${one}', 'd', 1..5`]),
   );
   const file = path.join(stateDir, `${set}.yaml`);
-  const fields = `cluster: old, tables: ['${set}:*'], root: ${BACKUP_ROOT}, schedule: ${NEVER}, allowOtherCluster: true`;
+  const fields = `cluster: old, tables: ['${a}', '${b}'], root: ${BACKUP_ROOT}, schedule: ${NEVER}, allowOtherCluster: true`;
   await writeFile(file, `sets:\n  ${set}: { ${fields}, pointInTime: { window: 7d, every: 1d } }\n`);
   await backup('schedule', 'apply', file, '--yes');
   const tick = JSON.parse(await backup('schedule', 'run', set, '--only=archive', '--wait', '--json'));
@@ -42,6 +42,7 @@ test('a set is restored whole after a backup of one table, also to an instant af
     expect.stringContaining('last 1, last complete'),
   ]);
   expect(await decisions('--cluster=new')).toMatchObject([{ reason: expect.stringContaining('another cluster') }, {}]);
+  await backup('schedule', 'run', set, '--only=archive', '--wait');
   await backup('restore', '--set', set, '--suffix=_whole', '--wait');
   expect(await readBoth('_whole')).toEqual(await readBoth(''));
 
@@ -50,12 +51,10 @@ test('a set is restored whole after a backup of one table, also to an instant af
   const to = new Date(await untilLater(Date.now())).toISOString();
   await untilLater(Date.parse(to));
   await onOld.run(`deleteall '${a}', 'r001'`, `deleteall '${b}', 'r010'`);
-  const toInstant = ['restore', '--set', set, '--tables', `${a},${b}`, '--suffix=_then', '--to', to];
-  expect(JSON.parse(await backup(...toInstant, '--wait', '--json'))).toMatchObject({ to });
+  const restore = (...more) => backup('restore', '--set', set, '--to', to, '--suffix=_then', ...more);
+  expect(await restore('--plan')).toContain('restore.tick-first');
+  expect(JSON.parse(await restore('--wait', '--json'))).toMatchObject({ to });
   expect(await readBoth('_then')).toEqual(wanted);
-  expect(await backup(...toInstant.with(-3, '--suffix=_now').with(-1, new Date().toISOString()), '--plan')).toContain(
-    'restore.tick-first',
-  );
   const { stdout } = await runCli(bench, ['backup', 'status', '--set', set]);
   expect(stdout).toMatch(new RegExp(`\\t${b}: 1 backup of \\S+; any instant from \\S+ to \\S+\\n`));
 

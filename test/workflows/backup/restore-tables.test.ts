@@ -174,7 +174,8 @@ describe.concurrent('restoreTables refuses', () => {
       expect(listLeft(site.source)).toEqual([]);
       expect((await show(site, damaged)).damaged).toHaveLength(1);
       const next = await restore(site, { as: { suffix: '_x' } });
-      expect(next.backupId).toBe(sound);
+      const sources = next.tables.map(({ from, backupId = next.backupId }) => [from, backupId]);
+      expect(Object.fromEntries(sources)).toEqual({ 'shop:a': sound, 'shop:b': damaged });
     });
   });
 });

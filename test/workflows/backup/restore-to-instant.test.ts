@@ -106,9 +106,13 @@ describe.concurrent('restoreTables to an instant', () => {
       const afterMs = Date.now();
       await untilReportedAfter(site, afterMs + IN_FLIGHT_MS);
       await tick(site);
-      const across = await readFailure(await site.launch('restoreTables', toRequest(afterMs)));
+      const across = await readFailure(
+        await site.launch('restoreTables', toRequest(afterMs, { tables: ['shop:a', 'shop:b'] })),
+      );
       expect([across.type, across.message]).toEqual(['restore.instant', expect.stringContaining('bulk-loaded')]);
-      expect((await restore(site, afterMs, { tables: ['shop:a'] })).tables).toHaveLength(1);
+      const ofSet = await readFailure(await site.launch('restoreTables', toRequest(afterMs)));
+      expect([ofSet.type, ofSet.message]).toEqual(['restore.incomplete', expect.stringContaining('bring shop:b.')]);
+      expect(await read(site.source, 'shop:a_then', '40')).toBe('cc');
     });
   });
 

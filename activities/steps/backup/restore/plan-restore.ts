@@ -8,6 +8,7 @@ import type { RootRef } from '../../../../workflows/contract/operation.ts';
 import { toInvalidMessage } from '../../../../workflows/contract/requests/problems.ts';
 import { isPhoenixCatalogue, type TableName } from '../../../../workflows/contract/names.ts';
 import { chooseForTables, type TableChoice } from '../../../backup/catalogue/choose-for-tables.ts';
+import { compareNames } from '../../../backup/catalogue/seal.ts';
 import { listHeld } from '../../../backup/catalogue/set-tables.ts';
 import { describeDueTick } from '../../../backup/preflight/judge-choice.ts';
 import { judgeTableChoice } from '../../../backup/preflight/judge-table-choice.ts';
@@ -130,7 +131,10 @@ async function readWanted(
   const held = records.flatMap((record) =>
     record.tables.flatMap((one) => (chosen.get(one.table)?.record.id === record.id ? { ...one, record } : [])),
   );
-  const source = { id: records.map(({ id }) => id).join(', '), tables: held };
+  const source = {
+    id: records.map(({ id }) => id).join(', '),
+    tables: held.toSorted((a, b) => compareNames(a.table, b.table)),
+  };
   const { tables, problems } = nameRestored(source, request);
   if (problems.length > 0) throw toRequestFailure(problems, toInvalidMessage(problems, 'restore request'));
   const schemas = new Map<BackupRecord, Map<TableName, SchemaAtInstant> | undefined>();
