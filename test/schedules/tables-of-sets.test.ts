@@ -22,6 +22,15 @@ test('a restore of a set takes each table from its newest backup, and says so', 
   expect(entries.filter(({ action }) => action === 'restore')).toHaveLength(2);
 });
 
+test('a pattern replaces a table from an older backup of another set only after an acceptance', async () => {
+  const estate = await openEstate("'shop:*'");
+  await estate.run('backUpTables', { ...PLACE, set: 'other', tables: ['shop:a'] });
+  const request = { ...PLACE, tables: ['shop:*'], overwrite: true };
+  await expect(estate.run('restoreTables', request)).rejects.toThrow('warn restore.several-backups');
+  const { tables } = await estate.run('restoreTables', { ...request, acceptWarnings: ['restore.several-backups'] });
+  expect(tables.map(({ table }) => table)).toEqual(['shop:a', 'shop:b']);
+});
+
 test('a restore to an instant replays onto another backup for a table that the newest lacks', async () => {
   const estate = await openEstate("'shop:*'");
   await estate.tick('nightly');

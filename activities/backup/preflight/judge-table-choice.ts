@@ -22,6 +22,8 @@ export function judgeTableChoice(
     ([{ id, finishedAt }, own]) =>
       `${formatSome(own.map(({ backedUp }) => backedUp.table))} from ${id}, finished ${finishedAt}`,
   );
+  // A pattern without a set also finds sets that have had no backup for months.
+  const isReplacedFromOtherSet = tables.some(({ found, record }) => found && record.set !== from[0].record.set);
   const reasons = lacking.map(({ table, why }) => `${table} (${why})`);
   return [
     ...findingIf(lacking.length > 0, () =>
@@ -33,7 +35,7 @@ export function judgeTableChoice(
     // A replay brings all tables to one time.
     ...findingIf(origins.length > 1 && request.toMs === undefined, () =>
       backupFinding('restore.several-backups', {
-        level: tables.some(({ backedUp }) => isOfPhoenix(backedUp)) ? 'warn' : 'info',
+        level: isReplacedFromOtherSet || tables.some(({ backedUp }) => isOfPhoenix(backedUp)) ? 'warn' : 'info',
         cluster,
         message: `The tables are of different times: ${origins.join('; ')}.`,
       }),

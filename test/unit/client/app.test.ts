@@ -45,7 +45,7 @@ test.each([
   ['migrate --fence hope', '--fence "hope" must be one of readonly, disable, command, hold'],
   ['migrate --source a --source b', '--source must be given once, not as "a" and "b"'],
   ['migrate --source --target', '--source needs a value, before --target'],
-  ['backup list --cluster old', '--root is needed, with a value'],
+  ['backup show --cluster old 20261121T071500Z-k3x9', '--root is needed, with a value'],
   ['backup expire --keep-last x', '--keep-last "x" must be a whole number'],
   ['tune w --mappers 0', '--mappers "0" must be a whole number from 1 to 1000'],
   ['sandbox up --region-servers 0', '--region-servers "0" must be a whole number from 1 to 99'],

@@ -153,7 +153,7 @@ export const BACKUP_CODES = {
     'Restore them from another backup: `temporal-hbase backup list` shows them',
   ),
   'restore.several-backups': row(
-    'info; warn with Phoenix, whose tables and indexes must be of one time',
+    'info; warn with Phoenix, or if a table is replaced from an older backup of another set',
     'The tables come from several backups, since the newest lacks some of them',
     'For tables of one time, name one backup with "backup" (--backup)',
   ),

@@ -56,7 +56,7 @@ describe.each(['migrate', 'plan'])('%s', (command) => {
 describe('backup', () => {
   test.each([
     ['now', ['--tables', 'a b'], 'tables.0'],
-    ['restore', ['--set', 'nightly', '--to', 'yesterday'], 'to'],
+    ['restore', ['--to', 'yesterday'], 'to'],
     ['expire', ['--keep-within', '30', '--dry-run'], 'keep.within'],
     ['export', ['--tables', 'orders'], 'chain'],
   ])('%s with an invalid request exits with 2 and names the field, offline', async (command, options, field) => {

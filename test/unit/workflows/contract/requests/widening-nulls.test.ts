@@ -94,7 +94,7 @@ test.each(CASES)('%s, %s: null is refused only where it would widen the request'
 });
 
 const IN_EXAMPLES: Partial<Record<RequestType, string[]>> = {
-  expireBackups: ['set', 'copiesOf', 'dryRun', 'keep.last', ...rules('keep')],
+  expireBackups: ['set', 'takenOf', 'copiesOf', 'dryRun', 'keep.last', ...rules('keep')],
   archiveWals: ['window'],
   keepBackup: ['reason'],
   cleanRun: ['dryRun', 'kept'],
