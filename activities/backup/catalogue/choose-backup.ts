@@ -78,13 +78,15 @@ export function chooseSource(backups: readonly BackupOutline[], wish: BackupWish
 export function requireBackup(catalogue: Catalogue, wish: BackupWish): BackupOutline {
   const answer = chooseBackup(catalogue, wish);
   if ('chosen' in answer) return answer.chosen;
-  throw toNoBackup(catalogue, { ...wish, clusterId: chooseSource(catalogue.backups, wish) });
+  throw toFailure(answer, isNamedDamaged(catalogue, wish));
 }
 
 /** @param wish has the `clusterId` that `chooseSource` has returned. */
 export function toNoBackup(catalogue: Catalogue, wish: BackupWish): Failure {
-  const answer = listChoices(catalogue, wish);
-  const isDamaged = isNamedDamaged(catalogue, wish);
+  return toFailure(listChoices(catalogue, wish), isNamedDamaged(catalogue, wish));
+}
+
+function toFailure(answer: NoBackup, isDamaged: boolean): Failure {
   const problems = answer.choices.slice(0, NAMED_CHOICES).map(({ id, set, cluster, finishedAt, unfit }) => ({
     field: id,
     message: `set ${set} of ${cluster}, finished ${finishedAt}: ${unfit ?? 'can be used'}`,

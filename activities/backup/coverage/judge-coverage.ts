@@ -34,7 +34,8 @@ export interface CoverageFacts {
 /** Pure. */
 export function judgeCoverage(known: CoverageFacts): SetCoverage {
   const { set, cluster, tables, unused } = known;
-  const isEmpty = tables.length > 0 && unused.filter(({ mayBeUsed }) => mayBeUsed !== true).length === tables.length;
+  const skipped = unused.filter(({ mayBeUsed }) => mayBeUsed !== true).map(({ table }) => table);
+  const isEmpty = tables.length > 0 && skipped.length === tables.length;
   const leftBehind = judgeLeftBehind(known);
   const errors = [
     ...judgeMoved(known, isEmpty),
@@ -42,13 +43,7 @@ export function judgeCoverage(known: CoverageFacts): SetCoverage {
     ...(leftBehind.length > 0 ? leftBehind : judgeStale(known)),
   ];
   const problems = isEmpty && errors.length === 0 ? judgeEmpty(known) : errors;
-  return {
-    set,
-    cluster,
-    unused: unused.filter(({ mayBeUsed }) => mayBeUsed !== true).map(({ table }) => table),
-    isEmpty,
-    problems,
-  };
+  return { set, cluster, unused: skipped, isEmpty, problems };
 }
 
 /** A moved table that takes writes is backed up, but a person must say which of the two tables is in use. */

@@ -31,8 +31,8 @@ function formatBackups({ backups, oldest, newest, hasLeft }: TableBackups): stri
 /** Rounds inwards, so that each printed time can be given to `--to`. */
 function formatIntervals(all: ArchiveStatus['tables'][number]['intervals']): string[] {
   const ranges = all.flatMap(({ fromMs, toMs }) => {
-    const [from, to] = [Math.ceil(fromMs / 1_000) * 1_000, toMs];
-    return from > to ? [] : `from ${toSecond(toIso(from))} to ${toSecond(toIso(to))}`;
+    const firstMs = Math.ceil(fromMs / 1_000) * 1_000;
+    return firstMs > toMs ? [] : `from ${toSecond(toIso(firstMs))} to ${toSecond(toIso(toMs))}`;
   });
   if (ranges.length === 0) return [];
   const earlier = ranges.length - NAMED_INTERVALS;

@@ -40,7 +40,7 @@ export function judgeAges({ tables, objective: { rpoMs = Infinity }, nowMs }: Ta
   return troubles;
 }
 
-/** A table that has come since the last drill has the time of the objective for its first one. */
+/** A new table counts as unproven only when its oldest backup is older than the objective. */
 export function judgeProofs({ tables, objective: { provenMs = Infinity }, nowMs }: TablesQuestion): Trouble[] {
   const about = { code: 'unproven', level: 'warn' } as const;
   const oldest = findOldest(tables, 'proven');

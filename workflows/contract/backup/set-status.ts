@@ -27,7 +27,7 @@ export interface SetStatus extends SetHealth {
 
 /** The rule "3-2-1" asks for three copies on two storages, one of them off-site. */
 export interface CopiesStatus {
-  /** The number of copies: one for the live tables, one for the backups if a table has any, and one for each root with copies of them. */
+  /** The live tables count as one copy, and so does each root that has a backup of the set. */
   copies: number;
   storages: number;
   /** The number of off-site copies. Absent if the clusters file gives no `site` for them. */
