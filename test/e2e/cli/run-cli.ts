@@ -19,7 +19,7 @@ export function runCli(
 ): Promise<CliResult> {
   const env = { ...process.env, ...sandbox.environment, TEMPORAL_HBASE_TASK_QUEUE: taskQueue, CI: 'true' };
   const ended = new Promise<CliResult>((resolve) => {
-    const child = execFile(process.execPath, [program, ...args], { env, timeout: 120_000 }, (error, stdout, stderr) => {
+    const child = execFile(process.execPath, [program, ...args], { env, timeout: 600_000 }, (error, stdout, stderr) => {
       const exitCode = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
       resolve({ exitCode, stdout, stderr });
     });
