@@ -46,6 +46,8 @@ import { countRows } from '../activities/steps/backup/restore/count-rows.ts';
 import { restoreRows } from '../activities/steps/backup/restore/restore-rows.ts';
 import { compareFiles } from '../activities/steps/backup/restore/compare-files.ts';
 import { emptyTrash } from '../activities/steps/backup/expiry/empty-trash.ts';
+import { copyFromRoot } from '../activities/steps/backup/restore/copy-from-root.ts';
+import { copyToRoot } from '../activities/steps/backup/back-up/copy-to-root.ts';
 import { exportToRoot } from '../activities/steps/backup/back-up/export-to-root.ts';
 import { leaseRoot } from '../activities/steps/backup/run/lease-root.ts';
 import { importFromRoot } from '../activities/steps/backup/restore/import-from-root.ts';
@@ -275,6 +277,7 @@ const STEPS = {
   openRun,
   leaseRoot,
   readSourceClocks,
+  copyToRoot,
   exportToRoot,
   digestFiles,
   compareFiles,
@@ -294,6 +297,7 @@ const STEPS = {
   planRestore,
   planDrill,
   checkBackup,
+  copyFromRoot,
   importFromRoot,
   publishRestore,
   rewriteMobFiles,

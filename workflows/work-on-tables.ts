@@ -7,12 +7,13 @@ import {
   sleep,
   workflowInfo,
 } from '@temporalio/workflow';
-import { BACK_UP_TABLE } from './backup/back-up-tables.ts';
+import { SNAPSHOT_FOR_BACKUP } from './backup/back-up-tables.ts';
 import { COMPARE_DRILLED, RESTORE_FOR_DRILL } from './backup/test-restore.ts';
 import type { BatchResult, TableBatch } from './contract/children.ts';
 import type { TableName } from './contract/names.ts';
 import type { OperationStatus } from './contract/operation-status.ts';
 import { STATUS_QUERY } from './contract/workflow-types.ts';
+import { BACK_UP_TABLE } from './flow/backup/export-each-table.ts';
 import { COMPARE_RESTORED, IMPORT_TABLE, PUBLISH_TABLE } from './flow/backup/restore-table.ts';
 import { createChildBoard } from './flow/child-board.ts';
 import { setHeldStepBoard } from './flow/held-steps.ts';
@@ -28,6 +29,7 @@ import { PUBLISH_SNAPSHOT } from './local-snapshots/restore-snapshot.ts';
 import { SNAPSHOT_TABLE } from './local-snapshots/snapshot-tables.ts';
 
 const TASKS: readonly TableTask<unknown, { table: TableName }, unknown>[] = [
+  SNAPSHOT_FOR_BACKUP,
   BACK_UP_TABLE,
   IMPORT_TABLE,
   CLONE_TO_SCRATCH,

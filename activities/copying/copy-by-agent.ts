@@ -6,6 +6,7 @@ import type { SnapshotFile } from '../hbase/backup-verbs.ts';
 import { inParallel } from '../in-parallel.ts';
 import { getStorageKind } from '../inventory/storage-uri.ts';
 import { readExportFacts } from './export-job.ts';
+import { hasFileOptions } from './file-options.ts';
 import { type Export, runExport } from './run-export.ts';
 
 const MAX_BYTES = 128 * 1024 ** 2;
@@ -17,8 +18,6 @@ const MAX_FILES = 500;
 const MAX_THROTTLED_SECONDS = 2;
 /** The agent has eight threads for long requests, and several tables are copied at the same time. */
 const MAX_PARALLEL_FILES = 4;
-/** These options only say where and how a job runs. */
-const SCHEDULING_OPTION = /^-D(mapreduce|mapred|yarn)\./;
 
 /**
  * Exports a snapshot of the cluster into the root of a running HBase: by the agent if it is small, and otherwise by a
@@ -56,10 +55,8 @@ export async function exportByAgentOrJob(wanted: Export): Promise<CopyResult> {
 async function listFilesForAgent({ input, world, place }: Export): Promise<SnapshotFile[] | undefined> {
   // The client of a bucket needs more heap than the agent can spare (HB107).
   const usesBucket = [place.fromRoot, place.toRoot].some((root) => getStorageKind(root) === 'objects');
-  // Only jobs get the `mapReduce` options, and an option such as `-Ddfs.replication` changes how files are written.
-  const options = world.deps.inventory.clusters.get(place.cluster)?.mapReduce.options ?? [];
-  const hasFileOptions = options.some((option) => !SCHEDULING_OPTION.test(option));
-  if (usesBucket || hasFileOptions || input.totalBytes > toMaxBytes(input)) return undefined;
+  if (usesBucket || hasFileOptions(world.deps.inventory, place.cluster) || input.totalBytes > toMaxBytes(input))
+    return undefined;
 
   // An earlier attempt may have started a job, which would write the same files.
   const keys = await (await world.deps.jobs(place.cluster)).list(input.run.runId);

@@ -33,8 +33,6 @@ export interface ExportPlace {
   /** HDFS folder from which the files are copied; `toRoot` is where they go. */
   fromRoot: string;
   toRoot: string;
-  /** The snapshot's name in `fromRoot`, if the export renames it. ExportSnapshot has `-target` in every HBase line. */
-  exported?: SnapshotName;
 }
 
 export interface ExportFacts {
@@ -73,7 +71,7 @@ export function toExportJob(input: CopyInput, place: ExportPlace, facts: ExportF
   };
 }
 
-export function toExportKey(input: CopyInput, { step }: ExportPlace): string {
+function toExportKey(input: CopyInput, { step }: ExportPlace): string {
   return `${input.run.runId}/${step}/${input.snapshot}/${toJobGeneration(input)}`;
 }
 
@@ -93,11 +91,11 @@ export function toJobGeneration({ generation, change = 0 }: CopyInput): string {
  */
 export function toExportArgs(
   { snapshot, mappers, bandwidthMb }: CopyInput,
-  { fromRoot, toRoot, exported }: Pick<ExportPlace, 'fromRoot' | 'toRoot' | 'exported'>,
+  { fromRoot, toRoot }: Pick<ExportPlace, 'fromRoot' | 'toRoot'>,
 ) {
   return [
     '-snapshot',
-    ...(exported === undefined ? [snapshot] : [exported, '-target', snapshot]),
+    snapshot,
     '-copy-from',
     fromRoot,
     '-copy-to',

@@ -25,12 +25,8 @@ export interface Copy {
   toRoot: string;
   /** Meaning of an exit code, when the tool has one. */
   explain?: Copier['explain'];
-  /** Derives a more specific failure than `job.failed` from the job's log, if possible. */
-  findCause?: ((logTail: string) => Promise<Failure | undefined>) | undefined;
   /** Is called before the job is started for the first time. */
   prepare?: () => Promise<void>;
-  /** Is called repeatedly while the job runs. */
-  meanwhile?: () => Promise<void>;
 }
 
 /**
@@ -44,19 +40,15 @@ export async function runCopy(copy: Copy): Promise<CopyResult> {
     return toResult(await jobs.poll(job.key), { checksum, durationMs: 0, changed: false });
   if (copy.prepare && (await jobs.poll(job.key)).phase === 'absent') await copy.prepare();
   const { table, totalBytes } = input;
-  const { phase, meanwhile } = copy;
+  const { phase } = copy;
   const requireReachable = (): Promise<unknown> => readCopiedFiles(copy);
-  const finished = await runJob({ world, cluster, job, phase, table, totalBytes, requireReachable, meanwhile });
+  const finished = await runJob({ world, cluster, job, phase, table, totalBytes, requireReachable });
   const counted = findBadCounters(finished);
   const found = await readCopiedFiles(copy);
   if (counted === undefined && isWhole(found)) {
     return toResult(finished, { checksum, durationMs: world.ctx.nowMs() - startedMs, changed: true });
   }
-  const cause = await copy.findCause?.(finished.logTail);
-  throw (
-    cause ??
-    toFailure(copy, finished, counted ?? describeLost(copy, found) ?? `ended with exit code ${finished.exitCode}`)
-  );
+  throw toFailure(copy, finished, counted ?? describeLost(copy, found) ?? `ended with exit code ${finished.exitCode}`);
 }
 
 /** The files are checked because the tool can exit with 0 although some are missing. */

@@ -11,7 +11,7 @@ import { readCopiedBytes, toStoreFileJob } from './store-file-copies.ts';
  */
 const EXPORTS_REFERENCES = ['2.5.14', '2.6.3'];
 
-export interface Export extends Pick<Copy, 'input' | 'world' | 'phase' | 'findCause' | 'meanwhile'> {
+export interface Export extends Pick<Copy, 'input' | 'world' | 'phase'> {
   place: ExportPlace;
 }
 
@@ -23,7 +23,7 @@ export async function runExport(wanted: Export): Promise<CopyResult> {
   const copy = { ...wanted, cluster: place.cluster, toRoot: place.toRoot, job };
   if (toFixState(facts.here.version, EXPORTS_REFERENCES) === 'fixed') return runCopy(copy);
   const copied = await runCopy({ ...copy, prepare: () => copyReferred(wanted, facts) });
-  return { ...copied, copiedBytes: copied.copiedBytes + (await readCopiedBytes({ ...wanted, purpose: 'referred' })) };
+  return { ...copied, copiedBytes: copied.copiedBytes + (await readCopiedBytes(wanted)) };
 }
 
 /**
@@ -33,18 +33,16 @@ export async function runExport(wanted: Export): Promise<CopyResult> {
  */
 async function copyReferred(wanted: Export, facts: ExportFacts): Promise<void> {
   const { input, world, place, phase } = wanted;
-  const { fromRoot, toRoot, exported } = place;
+  const { fromRoot, toRoot } = place;
   const { snapshot, table } = input;
   const cluster = await world.deps.cluster(place.cluster);
-  const files = await cluster.listSnapshotFiles({ name: exported ?? snapshot, rootUri: fromRoot, look: 'none' });
+  const files = await cluster.listSnapshotFiles({ name: snapshot, rootUri: fromRoot, look: 'none' });
   const paths = (files ?? []).filter(({ isReferred }) => isReferred).map(({ path }) => path);
   if (paths.length === 0) return;
-  if (facts.isLiveRoot) await cluster.placeManifest({ name: snapshot, exported, fromRoot, toRoot, owner: facts.owner });
-  const job = await toStoreFileJob({ ...wanted, purpose: 'referred' }, paths, facts.owner);
+  if (facts.isLiveRoot) await cluster.placeManifest({ name: snapshot, fromRoot, toRoot, owner: facts.owner });
+  const job = await toStoreFileJob(wanted, paths, facts.owner);
   const finished = await runJob({ world, cluster: place.cluster, job, table, phase: `${phase} of split files` });
   if (finished.exitCode === 0) return;
   const what = `${phase} of ${table} on ${place.cluster}: the job that copies the files of split regions`;
-  throw (
-    (await wanted.findCause?.(finished.logTail)) ?? toExitFailure(what, finished, { cluster: place.cluster, table })
-  );
+  throw toExitFailure(what, finished, { cluster: place.cluster, table });
 }

@@ -26,16 +26,10 @@ export interface BackupVerbs {
   listRoot(rootUri: string, filesAtOnce?: number): Promise<RootListing>;
 
   /**
-   * Hashes files. Each path names a file's place in the root's archive folder. In a cluster's own root, the file is
-   * also found if it is not in the archive. A file gets no digest if it is missing, or if its blocks are lost or
-   * corrupt.
+   * Hashes files of the cluster. Each path names a file's place in the archive folder, but the file is also found
+   * elsewhere. A file gets no digest if it is missing, or if its blocks are lost or corrupt.
    */
-  digestFiles(files: { rootUri?: string; paths: string[] }): Promise<FileDigest[]>;
-  /**
-   * Returns the paths whose HDFS checksum is the same in the given root and in the cluster's own root. It reads no
-   * data.
-   */
-  findSameChecksums(files: { rootUri: string; paths: string[] }): Promise<string[]>;
+  digestFiles(files: { paths: string[] }): Promise<FileDigest[]>;
   /** Reads one byte of each file, and returns the files that the object store has moved to an archive storage class. */
   findUnreadable(files: { rootUri: string; paths: string[] }): Promise<z.output<typeof unreadableFile>[]>;
 
@@ -74,12 +68,14 @@ export interface BackupVerbs {
   /** Lists every WAL in the peer's live, dead and recovered queues (H44). Any read error throws. */
   listHeldWals(id: PeerId): Promise<HeldQueue[]>;
   /**
-   * Copies one file atomically. If the destination already exists, it is read instead. A WAL is found even if it moves
-   * meanwhile. If `bytes` is given, any other length fails the call. If only one of the two names ends in `.gz`, the
-   * file is compressed or decompressed; `bytes` and the result then describe the uncompressed file.
+   * Copies one file atomically. If the destination already exists, it is read instead. If `bytes` is given, any other
+   * length fails the call.
    */
   copyFile(copy: FileToCopy): Promise<FileCopy>;
-  /** Copies a closed WAL like `copyFile`, and returns a summary of its entries. */
+  /**
+   * Copies the entries of some tables from a closed WAL like `copyFile`, and returns a summary of them. The WAL is found
+   * even if it moves meanwhile. If the destination ends in `.gz`, it is compressed.
+   */
   copyWal(copy: WalToCopy): Promise<WalCopy>;
   /**
    * Returns one page of the distinct rows that a WAL's entries put or delete, whatever the timestamps of their cells.
@@ -108,6 +104,7 @@ export interface FileToCopy {
 export interface WalToCopy extends FileToCopy {
   /** A folder on the destination's file system, in which the copy stays until it is complete. */
   draftsUri: string;
+  tables: readonly TableName[];
 }
 
 export interface WalRowsPage {
@@ -308,6 +305,8 @@ export const walCopy = fileCopy.extend({
        */
       openedEmpty: texts.optional(),
       closedAtMs: z.array(count).optional(),
+      /** By the encoded name of the region. Absent if the IDs have too many gaps to list. */
+      ids: z.record(text, loggedIds).optional(),
     }),
   ),
 });
@@ -316,7 +315,7 @@ export type WalCopy = z.output<typeof walCopy>;
 export interface SnapshotPlace {
   name: SnapshotName;
   /** The full URI of a backup root or staging folder. The default is this cluster's own root. */
-  rootUri?: string;
+  rootUri?: string | undefined;
   /**
    * Selects the snapshot under `.hbase-snapshot/.tmp`, which is still being written or was left by an interrupted
    * export.
@@ -327,9 +326,9 @@ export interface SnapshotPlace {
 /**
  * How far a snapshot's files are checked on the file system.
  * - `none`: not at all, so no file is reported as missing.
- * - `archive`: only in the root's archive folder, to which an export writes.
  * - `lengths` (the default): wherever HBase would find the file.
  * - `blocks`: like `lengths`, and also whether the file is `lost`.
+ * - `archive`: like `blocks`, but only in the root's archive folder, to which an export writes.
  */
 export type FileCheckDepth = 'none' | 'archive' | 'lengths' | 'blocks';
 

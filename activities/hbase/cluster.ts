@@ -1,6 +1,7 @@
 import type { ClusterName } from '../../workflows/contract/names.ts';
 import type { BackupVerbs } from './backup-verbs.ts';
 import type { BatchVerbs } from './batch-verbs.ts';
+import type { CopierVerbs } from './copier-verbs.ts';
 import type { FactVerbs } from './fact-verbs.ts';
 import type { FenceVerbs } from './fence-verbs.ts';
 import type { FileStore, HdfsVerbs } from './file-store.ts';
@@ -61,6 +62,7 @@ export interface HBaseCluster
     SurroundingVerbs,
     FenceVerbs,
     BackupVerbs,
+    CopierVerbs,
     BatchVerbs,
     HdfsVerbs {
   readonly name: ClusterName;

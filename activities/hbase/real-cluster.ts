@@ -14,6 +14,7 @@ import { type FenceVerbs, redirectProbe } from './fence-verbs.ts';
 import type { ReplicationVerbs } from './replication-verbs.ts';
 import { parseColumnDigests, parseRowDigests, type RowVerbs } from './row-verbs.ts';
 import { type Neighbours, reachNameservices } from './nameservices.ts';
+import { createGatewayCopier } from './gateway-copier.ts';
 import { OtherGateways } from './other-gateways.ts';
 import { listRoot, listSnapshotFiles, listSnapshotStores, readSnapshotFiles } from './paged-listings.ts';
 import { getSchemaDigest } from './schema-digest.ts';
@@ -39,9 +40,10 @@ export function createRealCluster(
   { neighbours, readClusterKey, ...options }: RealClusterOptions = {},
 ): HBaseCluster {
   const agent = new AgentClient(gateway, options);
-  const reaching = neighbours === undefined ? agent : withNeighbours(agent, neighbours);
+  const reach = (own: AgentClient): Agent => (neighbours === undefined ? own : withNeighbours(own, neighbours));
+  const reaching = reach(agent);
   const call = createCall(reaching);
-  const others = new OtherGateways(gateway, options);
+  const others = new OtherGateways(gateway, options, (own) => createCall(reach(own)));
   return {
     name: gateway.cluster.name,
     ...createFactVerbs(call, { ...gateway.cluster, readClusterKey }),
@@ -55,6 +57,8 @@ export function createRealCluster(
     ...createSurroundingVerbs(call),
     ...createFenceVerbs(call),
     ...createBackupVerbs(call, others),
+    runCopier: createGatewayCopier(call),
+    listOtherCopiers: async () => others.list(),
     ...createHdfsVerbs(call),
     ...createBatchVerbs(reaching, others),
     files: createFileStore(call),
@@ -315,7 +319,6 @@ function createBackupVerbs(call: Call, others: OtherGateways): BackupVerbs {
     describeSnapshot: (place) => describeSnapshot(call, place),
     listRoot: (rootUri, filesAtOnce) => listRoot(call, rootUri, filesAtOnce),
     digestFiles: (files) => call('digestFiles', files),
-    findSameChecksums: (files) => call('findSameChecksums', files),
     findUnreadable: (files) => call('findUnreadable', files),
     openSnapshotReading: (reading) => call('openSnapshotReading', reading),
     digestSnapshot: (page) => call('digestSnapshot', page),

@@ -52,6 +52,6 @@ export const rowsByIds = z.union([
     hasMatch: z.boolean(),
   }),
   /** The files cannot name the rows. */
-  z.object({ whyNot: text }),
+  z.object({ whyNot: text, hasMatch: z.boolean().optional() }),
 ]);
 export type RowsByIds = z.output<typeof rowsByIds>;

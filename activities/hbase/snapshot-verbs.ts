@@ -30,8 +30,8 @@ export interface SnapshotVerbs {
    */
   alterSnapshot(name: SnapshotName, change: SchemaChange): Promise<void>;
   /**
-   * Copies only a snapshot's manifest into the root of a running HBase, unless the manifest is already there. HBase's
-   * cleaner then keeps the snapshot's files.
+   * Copies only a snapshot's manifest into another root, unless the manifest is already there. In the root of a
+   * running HBase, the cleaner then keeps the snapshot's files.
    */
   placeManifest(manifest: ManifestToPlace): Promise<void>;
   /**
@@ -59,8 +59,9 @@ export interface SnapshotFiles {
 }
 
 export interface ManifestToPlace {
-  /** It must be a name that a run has made. */
+  /** It must be a name that a run has made, unless `isBackupRoot` is set. */
   name: SnapshotName;
+  isBackupRoot?: true;
   /** The snapshot's name in `fromRoot`, if that differs from `name`. */
   exported?: SnapshotName | undefined;
   fromRoot: string;

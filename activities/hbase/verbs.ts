@@ -147,7 +147,7 @@ export const VERBS = {
   listRoot: bulk(rootPage),
   listManifests: bulk(z.array(rootManifest)),
   digestFiles: bulk(z.array(fileDigest)),
-  findSameChecksums: bulk(texts),
+  runCopier: { ...bulk(text), kind: 'bulk_change' },
   findUnreadable: bulk(z.array(unreadableFile)),
 
   identifyCluster: read(keyIdentity),

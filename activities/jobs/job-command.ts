@@ -64,7 +64,7 @@ export function toJobCommand(
  * tools' jobs.
  */
 export function isCountedTool({ className }: ToolJob): boolean {
-  return /^org\.apache\.hadoop\.hbase\.mapreduce\.(?:CopyTable|Export|Import|WALPlayer)$/.test(className);
+  return /^org\.apache\.hadoop\.hbase\.mapreduce\.(?:CopyTable|Export|Import)$/.test(className);
 }
 
 export function isAgentJob(job: JobSpec): job is AgentJob {

@@ -93,8 +93,9 @@ export interface MapperWork {
     | 'FileDigests'
     | 'WalCopies'
     | 'proof.WalSummaries'
-    | 'CheckedCopies'
+    | 'replay.WalChain'
     | 'StoreFileCopies'
+    | 'copier.CopierLane'
     | 'files.StoreRangeDigests';
   /** The mapper's own settings, by names without a prefix. */
   own: Record<string, string>;
@@ -111,6 +112,8 @@ export interface MapperWork {
   mappers?: number;
   /** How many tasks a mapper does, one after another. Default: 1. */
   tasksPerMapper?: number;
+  /** A class that gets the mappers' output, in this many tasks. A new launch then repeats all tasks. */
+  reducer?: { className: 'replay.RowsInOrder'; count: number };
 }
 
 export interface MapperTask {

@@ -223,12 +223,7 @@ function loadAsset(name: string, suffix: string): Script {
 
 /** Includes `login.rb`, so that the script logs in the same way as the agent. */
 function loadToolScript(entry: 'runner' | 'one_tool'): Script {
-  const parts = [
-    '../hbase/agent/login.rb',
-    '../hbase/agent/shipped_jars.rb',
-    './assets/tools.rb',
-    `./assets/${entry}.rb`,
-  ];
+  const parts = ['../hbase/agent/login.rb', './assets/tools.rb', `./assets/${entry}.rb`];
   return toScript({ name: entry, suffix: 'rb', content: parts.map(readAsset).join('\n') });
 }
 

@@ -16,16 +16,17 @@ interface MapperJob {
   uris?: (string | undefined)[];
   /** How many mappers run at the same time if MapReduce runs on the gateway, without YARN. */
   localMappers?: number | undefined;
+  settings?: Record<string, string>;
 }
 
 export function toMapperJob(
   runId: RunId,
   work: MapperWork,
-  { key, name, timeLimitMs, uris, localMappers }: MapperJob,
+  { key, name, timeLimitMs, uris, localMappers, settings: own }: MapperJob,
 ): JobSpec {
   const tokens = uris && { 'mapreduce.job.hdfs-servers': uris.join(',') };
   const local = localMappers !== undefined && { 'mapreduce.local.map.tasks.maximum': String(localMappers) };
-  const settings = { 'mapreduce.job.name': `temporal-hbase-${runId}-${name}`, ...tokens, ...local };
+  const settings = { 'mapreduce.job.name': `temporal-hbase-${runId}-${name}`, ...tokens, ...local, ...own };
   return { key: `${runId}/${key}`, timeLimitMs, kind: 'mapper', work, settings };
 }
 

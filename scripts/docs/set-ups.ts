@@ -153,7 +153,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
     { title: 'Encrypted families, and an encryption zone with a KMS', files: shared('migrate/encrypted-tables') },
   ],
   Storages: [
-    { title: 'Backups on HDFS', files: shared('core/restore-to-instant', 'backup/checksums', ...BACKUPS) },
+    {
+      title: 'Backups on HDFS',
+      files: shared('core/restore-to-instant', 'backup/damaged-files', 'backup/archived-order', ...BACKUPS),
+    },
     { title: 'Backups on a shared file system', files: shared('backup/shared-file-system') },
     { title: 'Backups on S3 (MinIO)', files: [...shared('backup/in-bucket'), ...s3(...BACKUPS)] },
     {

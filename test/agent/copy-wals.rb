@@ -6,20 +6,6 @@ load script
 load File.expand_path('../stand-ins.rb', __FILE__)
 load File.expand_path('../write-wals.rb', __FILE__)
 
-# By HBase's own reader, one entry after the other.
-def each_entry(conf, path)
-  factory = Java::OrgApacheHadoopHbaseWal::WALFactory
-  open = factory.respond_to?(:createStreamReader) ? :createStreamReader : :createReader
-  reader = factory.send(open, path.getFileSystem(conf), path, conf)
-  while (entry = reader.next)
-    yield entry.getKey, entry.getEdit
-  end
-rescue Java::JavaIo::EOFException
-  nil
-ensure
-  reader.close if reader
-end
-
 # A marker of one kind, or nil.
 def marker(edit, cell, getter)
   Line::EDIT.java_class.to_java.getMethod(getter, Line::HB::Cell.java_class).invoke(nil, cell)
@@ -76,11 +62,13 @@ whole = read_bytes.call('long.1')
 { 'torn.1' => 1_500_000, 'header.1' => 9, 'empty.1' => 0 }.each { |name, bytes| write_bytes.call(name, whole[0, bytes]) }
 
 copy = lambda do |from, name|
-  archive.copy_wal(Asked['from', path.call(from).to_s, 'toUri', path.call("root/#{name}").to_s, 'draftsUri', path.call('drafts').to_s])
+  asked = Asked['from', path.call(from).to_s, 'toUri', path.call("root/#{name}").to_s, 'draftsUri', path.call('drafts').to_s]
+  archive.copy_wal(asked.update('tables' => %w[shop:a b shop:c shop:t0 shop:t1 shop:t2]))
 end
 %w[every.1 none.1 long.1 torn.1 header.1 empty.1].each do |name|
   told = [copy.call(name, name), copy.call(name, name)]
-  puts TemporalHBase::Json.dump('name' => name, 'first' => told[0], 'again' => told[1], 'slowly' => read_slowly(conf, path.call(name)))
+  puts TemporalHBase::Json.dump('name' => name, 'first' => told[0], 'again' => told[1], 'slowly' => read_slowly(conf, path.call(name)),
+                                'copied' => read_slowly(conf, path.call("root/#{name}")))
 end
 
 # One that is still written to is read on from where it ended, wherever it was cut off.

@@ -18,6 +18,8 @@ interface Told {
   /** When the copy was there. */
   again: WalCopy;
   slowly: Pick<WalCopy, 'entries' | 'tables'>;
+  /** What HBase's reader finds in the copy. */
+  copied: Told['slowly'];
 }
 
 /** Each line has a reader and classes of its own. */
@@ -33,9 +35,9 @@ test.each(['1.7.1', '2.4.17', '2.6.1'] as const)(
       const printed = await runProgramOrFail(argv, { timeoutMs: 240_000 });
       const told = [...printed.matchAll(/^\{"name".*$/gm)].map(([text]): Told => JSON.parse(text));
       expect(told.map(({ name }) => name)).toEqual(['every.1', 'none.1', 'long.1', 'torn.1', 'header.1', 'empty.1']);
-      for (const { name, first, again, slowly } of told) {
+      for (const { name, first, again, slowly, copied } of told) {
         const copy = await readFile(path.join(folder, 'root', name));
-        expect(copy).toEqual(await readFile(path.join(folder, name)));
+        expect(copied).toEqual(slowly);
         const sha256 = createHash('sha256').update(copy).digest('hex');
         expect(walCopy.parse(first)).toMatchObject({ bytes: copy.length, sha256, created: true, ...slowly });
         expect(again).toEqual({ ...first, created: false });

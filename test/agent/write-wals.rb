@@ -90,3 +90,17 @@ class Writing
     JavaUtilities.get_proxy_class(names[0]).newBuilder.setNamespace(Line.bytes(namespace)).setQualifier(Line.bytes(qualifier)).build
   end
 end
+
+# By HBase's own reader, one entry after the other.
+def each_entry(conf, path)
+  factory = Java::OrgApacheHadoopHbaseWal::WALFactory
+  open = factory.respond_to?(:createStreamReader) ? :createStreamReader : :createReader
+  reader = factory.send(open, path.getFileSystem(conf), path, conf)
+  while (entry = reader.next)
+    yield entry.getKey, entry.getEdit
+  end
+rescue Java::JavaIo::EOFException
+  nil
+ensure
+  reader.close if reader
+end

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { formatAdviseBench, measureAdvise } from './advise-bench.ts';
-import { BACKUP_PARTS, runBackupBench } from './backup/backup-bench.ts';
-import { formatBackupBench } from './backup/backup-figures.ts';
+import { runBackupBench } from './backup/backup-bench.ts';
+import { BACKUP_PARTS, formatBackupBench } from './backup/backup-figures.ts';
 import { PARTS, runBench } from './bench.ts';
 import { BUSY_PARTS, runBusyBench } from './busy/busy-bench.ts';
 import { formatBusyBench } from './busy/busy-figures.ts';
@@ -107,8 +107,9 @@ const BENCHES = {
   },
   backup: {
     parts: BACKUP_PARTS,
-    run: ({ isAsked, note, keep }: Asked): Promise<void> =>
+    run: ({ isAsked, runs = 3, note, keep }: Asked): Promise<void> =>
       runBackupBench({
+        runs,
         parts: BACKUP_PARTS.filter(isAsked),
         note,
         keep: (result) => keep({ result, table: formatBackupBench(result) }),

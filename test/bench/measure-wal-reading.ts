@@ -71,7 +71,13 @@ async function measure({ cluster, wals }: Reading, note: Bench['note']): Promise
 /** What an archive of WALs does. */
 async function copyAll({ cluster, wals }: Reading, suffix = ''): Promise<void> {
   for (const { name, path = '', bytes } of wals)
-    await cluster.copyWal({ from: path, toUri: `${COPIES}/${name}${suffix}`, draftsUri: COPIES, bytes });
+    await cluster.copyWal({
+      from: path,
+      toUri: `${COPIES}/${name}${suffix}`,
+      draftsUri: COPIES,
+      bytes,
+      tables: [TABLE],
+    });
 }
 
 async function readRows({ cluster, wals }: Reading, table: string): Promise<void> {

@@ -191,9 +191,22 @@ def store_files(name, pattern = '*')
 end
 
 def store_files_of(name, pattern)
-  conf = plain_connection.getConfiguration
-  files = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/#{pattern}")
-  files.getFileSystem(conf).globStatus(files).map { |file| file.getPath }
+  list_files "#{plain_connection.getConfiguration.get('hbase.rootdir')}/data/#{name.sub(':', '/')}/#{pattern}"
+end
+
+def list_files(pattern)
+  files = org.apache.hadoop.fs.Path.new(pattern)
+  files.getFileSystem(plain_connection.getConfiguration).globStatus(files).map { |file| file.getPath }
+end
+
+# Rewrites the one file that has this text, so that its length, its time and the storage's own checksums show nothing.
+def change_bytes(pattern, text, other)
+  files = org.apache.hadoop.fs.Path.new(pattern).getFileSystem(plain_connection.getConfiguration)
+  contents = list_files(pattern).map { |path| [path, String.from_java_bytes(files.open(path).readAllBytes)] }
+  path, bytes = contents.find { |_path, content| content.include?(text) }
+  modified_ms = files.getFileStatus(path).getModificationTime
+  files.create(path).tap { |out| out.write(bytes.sub(text, other).to_java_bytes) }.close
+  files.setTimes(path, modified_ms, -1)
 end
 
 # How the files of the family d are written, but for links to those of a snapshot.
@@ -242,6 +255,11 @@ def remove_archived_files(name)
   conf = plain_connection.getConfiguration
   folder = org.apache.hadoop.fs.Path.new("#{conf.get('hbase.rootdir')}/archive/data/#{name.sub(':', '/')}")
   raise "#{folder} was not removed" unless folder.getFileSystem(conf).delete(folder, true)
+end
+
+def count_rows(name)
+  scan = org.apache.hadoop.hbase.client.Scan.new.setFilter(org.apache.hadoop.hbase.filter.KeyOnlyFilter.new)
+  plain_connection.getTable(table_name(name)).getScanner(scan).count
 end
 
 # The number of cells and their digest, for a table that is too large to print.

@@ -55,7 +55,7 @@ export function listSnapshotFiles(
     missing: look !== 'none' && fileSystem.nodes.get(root + path)?.payload === undefined,
     kind: isReference ? 'reference' : 'hfile',
     ...(isReference && { isReferred: true }),
-    ...(look === 'blocks' && fileSystem.nodes.get(root + path)?.isLost && { lost: true }),
+    ...((look === 'blocks' || look === 'archive') && fileSystem.nodes.get(root + path)?.isLost && { lost: true }),
     ...(look === 'archive' && { modifiedMs: fileSystem.nodes.get(root + path)?.modifiedMs }),
   }));
 }
@@ -114,19 +114,6 @@ export function digestFiles(
     const node = fileSystem.nodes.get(`${root}/${path}`);
     return node && !node.isLost ? { path, bytes: node.bytes, sha256: digestNode(node) } : { path, bytes: 0 };
   });
-}
-
-export function findSameChecksums(
-  world: SnapshotWorld,
-  { rootUri, paths }: { rootUri: string; paths: string[] },
-): string[] {
-  const { state, fileSystems } = world;
-  const { fileSystem, path: root } = fileSystems.locate(state.fileSystem.uri, rootUri);
-  // Each zone has a key of its own, and a bucket has no checksums like those of HDFS.
-  if (state.fileSystem.isEncrypted || fileSystem.isEncrypted || !rootUri.startsWith('hdfs:')) return [];
-  const [own, copies] = [digestFiles(world, { paths }), digestFiles(world, { rootUri, paths })];
-  const same = own.filter(({ sha256 }, i) => sha256 !== undefined && sha256 === copies[i]?.sha256);
-  return same.map(({ path }) => path).filter((path) => !fileSystem.nodes.get(`${root}/${path}`)?.hasOtherBlocks);
 }
 
 export function findUnreadable(

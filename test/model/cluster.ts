@@ -5,12 +5,12 @@ import {
   copyStoreFile,
   describeSnapshot,
   digestFiles,
-  findSameChecksums,
   findUnreadable,
   listRoot,
   listSnapshotFiles,
   placeManifest,
 } from './backup-roots.ts';
+import { runCopier } from './copier.ts';
 import { createHoldVerbs } from './holds.ts';
 import { closeSnapshotReading, digestSnapshot, openSnapshotReading, readSnapshotRows } from './readings.ts';
 import {
@@ -198,7 +198,8 @@ function createBackupVerbs(world: snapshots.SnapshotWorld) {
     describeSnapshot: async (place) => describeSnapshot(world, place),
     listRoot: async (rootUri) => listRoot(world, rootUri),
     digestFiles: async (files) => digestFiles(world, files),
-    findSameChecksums: async (files) => findSameChecksums(world, files),
+    runCopier: (route, files) => runCopier(world, route, files),
+    listOtherCopiers: async () => [],
     findUnreadable: async (files) => findUnreadable(world, files),
     copyStoreFile: async (copy) => copyStoreFile(world, copy),
     placeManifest: async (manifest) => placeManifest(world, manifest),

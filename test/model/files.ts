@@ -11,8 +11,10 @@ export interface FileNode {
   modifiedMs: number;
   /** Its blocks are lost: it has its length, and nobody can read it. */
   isLost?: true;
-  /** Its checksum differs from that of an equal file. */
-  hasOtherBlocks?: boolean;
+  /** A block does not match its own checksum. */
+  isRotten?: true;
+  /** It is in the folder of its table, and not in the archive. */
+  isLive?: true;
   /** A rule of its bucket has moved it to an archive class. */
   isArchived?: true;
   /** What a modelled file holds: a manifest, or the cells of an HFile. */
@@ -40,7 +42,7 @@ export interface ModelFileSystem {
   usedBytes: number;
   /** Nobody may write there, as on a file system that is mounted read-only. */
   readOnlyBelow?: string;
-  /** The quotas of one folder. Only `create` and `probeWrite` heed them. */
+  /** The quotas of one folder. Only `create`, `probeWrite` and the copier heed them. */
   quota?: { folder: string; spaceBytes?: number; names?: number };
   /** Everything is in an encryption zone: no checksum is equal to another file's (HB84). */
   isEncrypted?: boolean;
@@ -157,6 +159,10 @@ export function readUsage(place: Place): FolderUsage {
     names: folders + nodes.length,
     ...(quota?.folder === place.path && { spaceQuotaBytes: quota.spaceBytes, nameQuota: quota.names }),
   };
+}
+
+export function requireRoom(place: Place): void {
+  requireQuota(requireWritable(place), BLOCK_BYTES);
 }
 
 /** Refuses a new file in the words of HDFS (HB195). */

@@ -1,27 +1,39 @@
 import type { MapperWork } from '../../activities/jobs/jobs.ts';
 import type { CellData } from '../../activities/hbase/cluster.ts';
+import { formatOutcomes } from '../../activities/hbase/copier-verbs.ts';
 import { digestFiles } from './backup-roots.ts';
+import { runCopier } from './copier.ts';
 import type { ProcessHandle } from './jobs.ts';
 import type { ProgramWorld } from './programs.ts';
 import { toSketch } from './row-sketch.ts';
 import { readCells, requireReadable } from './row-verbs.ts';
 import { digestOf } from './rows.ts';
+import type { WalEntry } from './state.ts';
 import { decodeRange } from './store-files.ts';
+import { replayChain, replayLater } from './wal-replay.ts';
 
 type Row = [row: string, cells: CellData[]];
 
 /** `publish` leaves a file beside that of the task. */
-type MapperWorld = ProgramWorld & { name: string; publish(name: string, text: string): Promise<unknown> };
+type MapperWorld = ProgramWorld & {
+  name: string;
+  folder: string;
+  later: WalEntry[];
+  publish(name: string, text: string): Promise<unknown>;
+};
 
 /** What a mapper writes for a task, by the words of the task. */
 type ModelMapper = (world: MapperWorld, own: Record<string, string>, words: string[]) => string | Promise<string>;
 
-const MAPPERS: Record<MapperWork['mapper'], ModelMapper> = {
+const MAPPERS: Record<MapperWork['mapper'] | 'CheckedCopies', ModelMapper> = {
   RangeDigests: digestRange,
   FileDigests: digestPaths,
   'files.StoreRangeDigests': digestStoreRange,
   WalCopies: copyOne,
   'proof.WalSummaries': summarizeChain,
+  'copier.CopierLane': copyLane,
+  'replay.WalChain': replayChain,
+  // Only the steps of releases up to 0.6.0 run this one.
   CheckedCopies: copyChecked,
   StoreFileCopies: copyStoreFile,
 };
@@ -30,22 +42,39 @@ const MAPPERS: Record<MapperWork['mapper'], ModelMapper> = {
 export async function runMapper(
   world: ProgramWorld,
   handle: ProcessHandle,
-  { mapper, folder, own, tasks }: MapperWork,
+  { mapper, folder, own, tasks, reducer }: MapperWork,
 ): Promise<number> {
+  const later: WalEntry[] = [];
   for (const { name, words } of tasks) {
     const path = `${folder}/${name}`;
-    if ((await world.cluster.files.read(path)) !== undefined) continue;
+    if (reducer === undefined && (await world.cluster.files.read(path)) !== undefined) continue;
     do await handle.sleep(world.state.random.between(200, 2_000));
     while (world.state.traits.yarnIsFull);
     const publish = (file: string, text: string) => world.cluster.files.create(`${folder}/${file}`, text);
-    await publish(name, await MAPPERS[mapper]({ ...world, name, publish }, own, words));
+    await publish(name, await MAPPERS[mapper]({ ...world, name, folder, later, publish }, own, words));
   }
+  replayLater(world, later);
   return 0;
 }
 
-async function copyOne({ cluster }: ProgramWorld, _own: unknown, words: string[]): Promise<string> {
+async function copyOne({ cluster }: ProgramWorld, own: Record<string, string>, words: string[]): Promise<string> {
   const [from = '', toUri = '', draftsUri = '', bytes] = words;
-  return JSON.stringify(await cluster.copyWal({ from, toUri, draftsUri, bytes: Number(bytes) }));
+  return JSON.stringify(
+    await cluster.copyWal({ from, toUri, draftsUri, bytes: Number(bytes), tables: own['tables']?.split(',') }),
+  );
+}
+
+async function copyLane(world: MapperWorld, own: Record<string, string>, parts: string[]): Promise<string> {
+  const { cluster, folder, publish } = world;
+  for (const part of parts) {
+    if ((await cluster.files.read(`${folder}/${part}.out`)) !== undefined) continue;
+    const lines = (await cluster.files.read(`${folder}/${part}`)).split('\n').slice(0, -1);
+    const files = lines
+      .map((line) => line.split('\t'))
+      .map(([path, bytes, sha256]) => ({ path, bytes: Number(bytes), sha256: sha256 || undefined }));
+    await publish(`${part}.out`, formatOutcomes(await runCopier(world, own as never, files)));
+  }
+  return '';
 }
 
 async function copyChecked({ cluster }: ProgramWorld, _own: unknown, words: string[]): Promise<string> {

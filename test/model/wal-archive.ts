@@ -7,6 +7,7 @@ import type {
   WalCopy,
   WalRows,
   WalRowsPage,
+  WalToCopy,
 } from '../../activities/hbase/backup-verbs.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { digestNode, requireOutsideRoots, type FileNode, type ModelFileSystems } from './files.ts';
@@ -70,20 +71,37 @@ function readWal(state: ClusterState, wal: Wal): FileNode {
   return { content: '', bytes: bytesOf(entries), modifiedMs: wal.closedMs ?? serverNowMs(state), payload: entries };
 }
 
-export async function copyFile(world: SnapshotWorld, { from, toUri, bytes }: FileToCopy): Promise<FileCopy> {
+/** @param tables are those whose entries a WAL keeps. The steps of releases up to 0.6.0 name none. */
+export async function copyFile(
+  world: SnapshotWorld,
+  { from, toUri, bytes, tables }: FileToCopy & { tables?: readonly string[] },
+): Promise<FileCopy> {
   const { state } = world;
   const to = locate(world.fileSystems, state, toUri);
   const known = to.fileSystem.nodes.get(to.path);
-  const node = known ?? toFormOf(toUri, { node: readSource(world, from), from });
+  const node = known ?? toFormOf(toUri, { node: keepTables(readSource(world, from), tables), from });
   await pause(state, [20, 400]);
   const created = known === undefined && !to.fileSystem.nodes.has(to.path);
   if (created) to.fileSystem.nodes.set(to.path, { ...node, modifiedMs: state.clock.nowMs() });
   const told = isGzip(toUri) ? toFormOf(from, { node, from: toUri }) : node;
-  if (bytes !== undefined && bytes !== told.bytes) {
+  if (tables === undefined && bytes !== undefined && bytes !== told.bytes) {
     if (created) to.fileSystem.nodes.delete(to.path);
     throw new Failure('hdfs.failed', `${toUri} has ${told.bytes} bytes, but ${from} has ${bytes}`);
   }
   return { bytes: told.bytes, sha256: digestNode(told), created };
+}
+
+function keepTables(node: FileNode, tables: readonly string[] | undefined): FileNode {
+  if (tables === undefined) return node;
+  const payload = (node.payload as WalEntry[]).filter(({ table }) => tables.includes(table));
+  return { ...node, payload, bytes: bytesOf(payload) };
+}
+
+/** An archived WAL, expanded. */
+export function readPlain({ state, fileSystems }: SnapshotWorld, uri: string): FileNode | undefined {
+  const { fileSystem, path } = fileSystems.locate(state.fileSystem.uri, uri);
+  const node = fileSystem.nodes.get(path);
+  return node && toFormOf('', { node, from: uri });
 }
 
 const isGzip = (uri: string): boolean => uri.endsWith('.gz');
@@ -101,7 +119,7 @@ function locate(fileSystems: ModelFileSystems, state: ClusterState, uri: string)
   return place;
 }
 
-export async function copyWal(world: SnapshotWorld, copy: FileToCopy): Promise<WalCopy> {
+export async function copyWal(world: SnapshotWorld, copy: WalToCopy): Promise<WalCopy> {
   const copied = await copyFile(world, copy);
   const stored = readSource(world, copy.toUri);
   const entries = (stored.payload ?? []) as WalEntry[];
@@ -123,6 +141,8 @@ export async function copyWal(world: SnapshotWorld, copy: FileToCopy): Promise<W
 
 function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][number] {
   const times = entries.map(({ atMs }) => atMs);
+  const ids: Record<string, LoggedIds> = {};
+  for (const entry of entries) addLoggedId(ids, entry);
   const loadTimes = entries.filter(({ bulkLoadFiles }) => bulkLoadFiles > 0).map(({ atMs }) => atMs);
   return {
     table,
@@ -131,8 +151,9 @@ function describeTable(table: string, entries: WalEntry[]): WalCopy['tables'][nu
     lastMs: Math.max(...times),
     bulkLoadFiles: entries.reduce((sum, { bulkLoadFiles }) => sum + bulkLoadFiles, 0),
     ...(loadTimes.length > 0 && { firstLoadMs: Math.min(...loadTimes), lastLoadMs: Math.max(...loadTimes) }),
-    opened: [],
+    opened: entries.filter(({ mark }) => mark === 'open').map(({ region }) => region),
     closed: [],
+    ids,
   };
 }
 

@@ -4,7 +4,7 @@ import type { ProgramWorld } from './programs.ts';
 import type { WalEntry } from './state.ts';
 import { applyShipped } from './writes.ts';
 
-/** WALPlayer over a list of files: stops a file at the first entry after the end, and fails on a file that is missing. */
+/** WALPlayer, as releases up to 0.6.0 run it: stops a file at the first entry after the end, and fails on a file that is missing. */
 export async function playWals({ state, fileSystems }: ProgramWorld, handle: ProcessHandle): Promise<number> {
   const { spec } = handle;
   if (spec.kind !== 'tool') return 255;

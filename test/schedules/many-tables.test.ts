@@ -130,7 +130,7 @@ describe('a run of more than 200 tables', () => {
   test('stops its children when it is cancelled, and then leaves nothing', async () => {
     const story = await withTables();
     const handle = start(story, 'backUpTables', BACKUP);
-    await untilSteps(story, 'exportToRoot', 30);
+    await untilSteps(story, 'takeSnapshot', 30);
     handle.cancel();
     await expect(finish(story, handle)).rejects.toThrow('cancelled');
     expect([await listSnapshots(story), listLeft(story.old), story.simulator.open()]).toEqual([[], [], []]);

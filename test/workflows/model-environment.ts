@@ -33,7 +33,10 @@ export interface ModelEnvironment {
   /** The same server, for steps that are stubs. */
   plain: WorkflowEnvironment;
   /** A world of its own, and a worker that serves it while `use` runs. `slots`: steps at once. `servers`: of each cluster. */
-  withWorld(use: (site: Site) => Promise<void>, options?: { slots?: number; servers?: number }): Promise<void>;
+  withWorld(
+    use: (site: Site) => Promise<void>,
+    options?: { slots?: number; servers?: number; copiesByAgent?: boolean },
+  ): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -61,7 +64,7 @@ export interface Site {
 export async function startModelEnvironment(options: EnvironmentOptions = {}): Promise<ModelEnvironment> {
   const env = await startWorkflowEnvironment(options);
   const workflowBundle = { code: env.bundledCode };
-  const withWorld: ModelEnvironment['withWorld'] = async (use, { slots = 100, servers = 1 } = {}) => {
+  const withWorld: ModelEnvironment['withWorld'] = async (use, { slots = 100, servers = 1, copiesByAgent } = {}) => {
     const clock = createRealClock(10);
     const random = createRandom(1);
     const traits = { rollDelayMs: 200, servers };
@@ -81,7 +84,15 @@ export async function startModelEnvironment(options: EnvironmentOptions = {}): P
       switched.push(name);
       return { exitCode: commands.get(name)?.() ?? 0, outputTail: '' };
     };
-    const modelled = createModelDeps({ world, link, random, runCommand, expiryGraceMs: 300, silentAfterMs: 500 });
+    const modelled = createModelDeps({
+      copiesByAgent,
+      world,
+      link,
+      random,
+      runCommand,
+      expiryGraceMs: 300,
+      silentAfterMs: 500,
+    });
     const deps: StepDeps = {
       ...modelled,
       // All worlds share one server, where a base that an earlier test has started may still have its ID.

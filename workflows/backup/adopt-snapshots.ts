@@ -38,7 +38,7 @@ async function readTable(
   const copied = { changed: false, copiedBytes: 0, skippedFiles: 0, checksum: 'length-only', durationMs: 0 } as const;
   if (!request.digests) return { table, snapshot, copied };
   live.setTable(table, { phase: 'digesting', sizeBytes });
-  const input = { run: ref, table, snapshot, root, backupId, isUnproven: false, isAdopted: true } as const;
+  const input = { run: ref, table, snapshot, root, backupId, isAdopted: true } as const;
   const read = await step('digestFiles', input, { summary: `read the files of ${table}` });
   live.setTable(table, { phase: 'done' });
   return { table, snapshot, copied, read };

@@ -1,15 +1,17 @@
 import type { BackupPlan, PlannedBackupTable } from '../contract/backup/plans.ts';
-import type { BackupReport, ExportedTable, SealBackupInput } from '../contract/backup/back-up.ts';
+import type { BackupReport, SealBackupInput, SourceClocks } from '../contract/backup/back-up.ts';
 import { readNominalTime } from '../flow/nominal-time.ts';
+import { BACK_UP_TABLE } from '../flow/backup/export-each-table.ts';
 import { makeBackup } from '../flow/backup/make-backup.ts';
+import { copyToRoot, toRunPace, usesOneCopier } from '../flow/backup/one-copier.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
-import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
+import { forEachTable, type TableTask } from '../flow/table-task.ts';
 import { formatFailed, splitTried, type TriedTable, tryTable } from '../flow/try-each-table.ts';
 import { failWith } from '../flow/workflow-failure.ts';
 
 /**
- * Backs up tables into a backup root. It takes snapshots, exports the new files, checks every file, and finally writes
+ * Backs up tables into a backup root. It takes snapshots, copies and checks the new files, and finally writes
  * the record that makes them a backup. A table that fails does not stop the others.
  * Input: one JSON object, e.g. `{"cluster": "old", "tables": ["shop:*"], "root": "backups"}`. Without input, it fails
  * at once and shows an example. The query `status` returns `OperationStatus`.
@@ -33,79 +35,53 @@ export const BACKUP: OperationSpec<BackupPlan, BackupReport> = {
 };
 
 function backUp(operation: Operation<BackupPlan>): Promise<BackupReport> {
-  const { plan } = operation;
-  const {
-    root,
-    backupId,
-    cluster,
-    tables,
-    request: { copy, digests },
-  } = plan;
-  const settings = { root, backupId, rootDir: cluster.rootDir, copy, digests };
   return makeBackup(operation, async () => {
     const before = await readClocks(operation);
-    const { done: exported, failed: unexported } = splitTried(
-      await forEachTable(operation, BACK_UP_TABLE, { tables, atOnce: copy.parallelTables, settings }),
-    );
-    const failed = [...(plan.missing ?? []), ...unexported];
+    const { after, exported, ...brought } = await (usesOneCopier() ? copyAll(operation) : exportEach(operation));
+    const failed = [...(operation.plan.missing ?? []), ...brought.failed];
     if (exported.length === 0) throw allFailed(failed);
-    return { clocks: { before, after: await readClocks(operation) }, exported, failed };
+    return { clocks: { before, after: after ?? (await readClocks(operation)) }, exported, failed };
   });
 }
 
-interface BackupSettings
-  extends Pick<BackupPlan, 'root' | 'backupId'>, Pick<BackupPlan['request'], 'copy' | 'digests'> {
-  /** `hbase.rootdir` of the cluster. */
-  rootDir: string;
+interface BroughtTables extends Pick<SealBackupInput, 'exported' | 'failed'> {
+  /** The clocks after the last snapshot, if they were read already. */
+  after?: SourceClocks;
 }
 
-export const BACK_UP_TABLE: TableTask<BackupSettings, PlannedBackupTable, TriedTable<ExportedTable>> = {
-  name: 'back-up',
-  phase: 'copying',
-  work: (run, planned) => tryTable(run.live, planned.table, () => exportTable(run, planned)),
+/** All snapshots come first, so that the tables of a backup are as close in time as they can be. */
+async function copyAll(operation: Operation<BackupPlan>): Promise<BroughtTables> {
+  const { plan, ref, live } = operation;
+  const { root, backupId, request } = plan;
+  const options = { tables: plan.tables, atOnce: request.copy.parallelTables, settings: undefined };
+  const taken = splitTried(await forEachTable(operation, SNAPSHOT_FOR_BACKUP, options));
+  if (taken.done.length === 0) return { exported: [], failed: taken.failed };
+  const after = await readClocks(operation);
+  const tables = taken.done.map(({ table, snapshot, knownBy }) => ({ table, snapshot, knownBy }));
+  const pace = toRunPace(taken.done, request.copy);
+  const { exported, failed } = await copyToRoot(live, { run: ref, root, backupId, tables, ...pace });
+  return { after, exported, failed: [...taken.failed, ...failed] };
+}
+
+export const SNAPSHOT_FOR_BACKUP: TableTask<undefined, PlannedBackupTable, TriedTable<PlannedBackupTable>> = {
+  name: 'snapshot-for-backup',
+  phase: 'snapshot',
+  work: ({ ref, live }, planned) =>
+    tryTable(live, planned.table, async () => {
+      const { table, snapshot } = planned;
+      live.setTable(table, { phase: 'snapshot' });
+      const taken = await step('takeSnapshot', { run: ref, table, snapshot }, { summary: `snapshot ${table}` });
+      live.setTable(table, { phase: 'waiting', sizeBytes: taken.bytes });
+      return planned;
+    }),
 };
 
-async function exportTable(run: TableRun<BackupSettings>, planned: PlannedBackupTable): Promise<ExportedTable> {
-  const { ref, live, settings } = run;
-  const { root, backupId, rootDir, copy, digests } = settings;
-  const { table, snapshot } = planned;
-  live.setTable(table, { phase: 'snapshot' });
-  const taken = await step('takeSnapshot', { run: ref, table, snapshot }, { summary: `snapshot ${table}` });
-  live.setTable(table, { phase: 'copying', sizeBytes: taken.bytes });
-  const copied = await step(
-    'exportToRoot',
-    {
-      run: ref,
-      table,
-      snapshot,
-      generation: 1,
-      mappers: planned.mappers ?? copy.mappers,
-      bandwidthMb: copy.bandwidthMb,
-      totalBytes: taken.bytes,
-      fromRoot: rootDir,
-      toRoot: root.uri,
-      backupId,
-      knownBy: planned.knownBy,
-      digests,
-    },
-    { summary: `export ${table} to ${root.name}` },
-  );
-  live.setTable(table, { copiedBytes: copied.copiedBytes });
-  // If the export compared only the lengths of the files, it has not shown that their content is equal. The files are
-  // then read, even if the request asks for no digests (H43).
-  const isUnproven = copied.checksum === 'length-only';
-  const read = digests || isUnproven ? await digest(run, { planned, isUnproven }) : undefined;
-  live.setTable(table, { phase: 'done' });
-  return { table, snapshot, copied, read };
-}
-
-function digest(
-  { settings: { root, backupId }, ref, live }: TableRun<BackupSettings>,
-  { planned: { table, snapshot, knownBy }, isUnproven }: { planned: PlannedBackupTable; isUnproven: boolean },
-) {
-  live.setTable(table, { phase: 'digesting' });
-  const summary = `read the new files of ${table}`;
-  return step('digestFiles', { run: ref, table, snapshot, root, backupId, knownBy, isUnproven }, { summary });
+async function exportEach(operation: Operation<BackupPlan>): Promise<BroughtTables> {
+  const { root, backupId, cluster, tables, request } = operation.plan;
+  const settings = { root, backupId, rootDir: cluster.rootDir, copy: request.copy, digests: request.digests };
+  const options = { tables, atOnce: request.copy.parallelTables, settings };
+  const { done, failed } = splitTried(await forEachTable(operation, BACK_UP_TABLE, options));
+  return { exported: done, failed };
 }
 
 function readClocks({ ref }: Operation<BackupPlan>) {

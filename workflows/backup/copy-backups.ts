@@ -2,17 +2,17 @@ import { executeChild, ParentClosePolicy, workflowInfo } from '@temporalio/workf
 import type {
   BackupCopyPlan,
   BackupCopyReport,
-  ChosenCopy,
-  ChosenTable,
   BackupTableCopy,
   CopyPlace,
   RootCopies,
 } from '../contract/backup/copies.ts';
 import type { CopyBackupsInput } from '../contract/backup/requests/copy-backups.ts';
 import { isFailureCode } from '../contract/failures.ts';
-import type { RootRef } from '../contract/operation.ts';
+import type { FailedTable, RootRef } from '../contract/operation.ts';
 import { WORKFLOW_TYPES } from '../contract/workflow-types.ts';
 import { plural } from '../contract/quantities.ts';
+import { type Copying, copyTable } from '../flow/backup/export-each-table.ts';
+import { copyToRoot, toRunPace, usesOneCopier } from '../flow/backup/one-copier.ts';
 import { mapBounded } from '../flow/bounded.ts';
 import { decideRun, type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
@@ -122,27 +122,14 @@ async function orNote(done: RootCopies, what: string, work: () => Promise<void>)
   }
 }
 
-interface Copying {
-  place: CopyPlace;
-  backup: ChosenCopy;
-  /**
-   * For each table, the ID of the backup that was copied last. If the next backup shares files with that backup, they
-   * are not read again.
-   */
-  known: ReadonlyMap<string, string>;
-}
-
 /** @returns the number of bytes that were new to the root. */
 async function copyBackup(operation: Operation<BackupCopyPlan>, copying: Copying): Promise<number> {
-  const { live, plan } = operation;
+  const { live } = operation;
   const { place, backup } = copying;
   const { backupId, isRepair } = backup;
   live.update({ backupId });
   live.setTables(backup.tables);
-  const tried = await mapBounded(backup.tables, plan.request.copy.parallelTables, (one) =>
-    tryTable(live, one.table, () => copyTable(operation, copying, one)),
-  );
-  const { done: tables, failed } = splitTried(tried);
+  const { tables, failed } = await copyTables(operation, copying);
   const [first] = failed;
   if (first !== undefined) throw failWith(isFailureCode(first.code) ? first.code : 'internal', formatFailed(failed));
   const summary = `check every file of the copy, then write the record of ${backupId} in ${place.root.name}`;
@@ -155,44 +142,32 @@ async function copyBackup(operation: Operation<BackupCopyPlan>, copying: Copying
   return newBytes;
 }
 
-async function copyTable(
-  { plan, live }: Operation<BackupCopyPlan>,
-  { place: { run, root }, backup: { backupId, isRepair }, known }: Copying,
-  chosen: ChosenTable,
-): Promise<BackupTableCopy> {
-  const { table, snapshot, sizeBytes: totalBytes } = chosen;
-  const { mappers, bandwidthMb } = plan.request.copy;
-  live.setTable(table, { phase: 'copying' });
-  const copied = await step(
-    'exportToRoot',
-    {
-      run,
-      table,
-      snapshot,
-      // The same snapshot may go to several roots. `generation` is part of the key that identifies a copy job, so a
-      // different number gives each root its own job.
-      generation: 1 + plan.intoRoots.findIndex(({ name }) => name === root.name),
-      mappers,
-      bandwidthMb,
-      totalBytes,
-      fromRoot: plan.root.uri,
-      toRoot: root.uri,
-      backupId,
-      copyOf: { from: plan.root, into: root.name, isRepair },
-    },
-    { summary: `copy ${table} of ${backupId} to ${root.name}` },
-  );
-  live.setTable(table, { phase: 'digesting', copiedBytes: copied.copiedBytes });
+async function copyTables(
+  operation: Operation<BackupCopyPlan>,
+  copying: Copying,
+): Promise<{ tables: BackupTableCopy[]; failed: FailedTable[] }> {
+  const { live, plan } = operation;
+  const { place, backup, known } = copying;
+  const { backupId, isRepair } = backup;
+  const { copy } = plan.request;
+  if (!usesOneCopier()) {
+    const { done, failed } = splitTried(
+      await mapBounded(backup.tables, copy.parallelTables, (one) =>
+        tryTable(live, one.table, () => copyTable(operation, copying, one)),
+      ),
+    );
+    return { tables: done, failed };
+  }
   // A repair restores the lost files of an existing copy. It reads all files again, because the known digests were
   // recorded before the loss.
-  const knownBy = isRepair ? undefined : (known.get(table) ?? chosen.knownBy);
-  const read = await step(
-    'digestFiles',
-    { run, table, snapshot, root, backupId, knownBy, isUnproven: false, copyOf: plan.root },
-    { summary: `compare the copy of ${table} with its original` },
-  );
-  live.setTable(table, { phase: 'done' });
-  return { table, copied, read };
+  const tables = backup.tables.map(({ table, snapshot, knownBy }) => ({
+    table,
+    snapshot,
+    knownBy: isRepair ? undefined : (known.get(table) ?? knownBy),
+  }));
+  const input = { run: place.run, root: place.root, backupId, tables, copyOf: { from: plan.root, isRepair } };
+  const { exported, failed } = await copyToRoot(live, { ...input, ...toRunPace(tables, copy) });
+  return { tables: exported, failed };
 }
 
 /**

@@ -4,12 +4,13 @@ import type { RestoredTable, RestoreReport } from '../contract/backup/restore.ts
 import { listOmissions } from '../contract/omissions.ts';
 import { formatSome } from '../contract/quantities.ts';
 import { openImport, recordRestore, replayToInstant, toImportSettings } from '../flow/backup/bring-in-backup.ts';
+import { usesOneCopier } from '../flow/backup/one-copier.ts';
 import { tickFirst } from '../flow/backup/tick-first.ts';
 import { restoreSomeRows } from '../flow/backup/restore-some-rows.ts';
 import {
   COMPARE_RESTORED,
   type CompareResult,
-  IMPORT_TABLE,
+  importAndCheck,
   PUBLISH_TABLE,
   type RestoreSettings,
 } from '../flow/backup/restore-table.ts';
@@ -78,12 +79,11 @@ async function restore(operation: Operation<RestorePlan>): Promise<RestoreReport
   const startedMs = Date.now();
   await openImport(operation, `restore of ${backupId}`);
   reportUnused(live, plan.findings);
-  const all = toTaskOptions(plan);
   // No table that clients use is touched until the snapshots of all tables are imported. By default, they are also
   // compared with the backup first.
-  const restored = await forEachTable(operation, IMPORT_TABLE, all);
+  const restored = await importAndCheck(operation, plan.tables);
   const replayed = await bringByScratch(operation);
-  await forEachTable(operation, PUBLISH_TABLE, all);
+  await forEachTable(operation, PUBLISH_TABLE, toTaskOptions(plan));
   await recordRestore(operation);
   if (request.compare !== 'after') reportUncompared(live, restored);
   return {
@@ -117,8 +117,10 @@ async function compareAfterwards(operation: Operation<RestorePlan>, report: Rest
   if (plan.request.compare !== 'after') return report;
   const found = new Map<TableName, CompareResult>();
   try {
+    const options = toTaskOptions(plan);
     await forEachTable(operation, COMPARE_RESTORED, {
-      ...toTaskOptions(plan),
+      ...options,
+      settings: { ...options.settings, ...(usesOneCopier() && { isImported: true }) },
       onResult: (result) => found.set(result.table, result),
     });
   } catch (error) {

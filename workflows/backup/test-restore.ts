@@ -1,10 +1,10 @@
 import type { DrillPlan, PlannedBringIn, PlannedDrillTable } from '../contract/backup/plans.ts';
 import type { DrillReport } from '../contract/backup/drill.ts';
-import { type ImportSettings, importTable, openImport, toImportSettings } from '../flow/backup/bring-in-backup.ts';
+import { type ImportSettings, importTable, importTables, openImport } from '../flow/backup/bring-in-backup.ts';
 import { type Operation, type OperationSpec, runOperation } from '../flow/operation.ts';
 import { step } from '../flow/step-proxies.ts';
 import { forEachTable, type TableRun, type TableTask } from '../flow/table-task.ts';
-import { failWith } from '../flow/workflow-failure.ts';
+import { failWith, toCause } from '../flow/workflow-failure.ts';
 
 /** A drill uses the default limits of a restore, so that its duration shows how long a real restore would take. */
 const LIMITS = { mappers: 4, bandwidthMb: 0, parallelTables: 4 };
@@ -32,15 +32,29 @@ async function drill(operation: Operation<DrillPlan>): Promise<DrillReport> {
   const { plan } = operation;
   await openImport(operation, `drill of ${plan.backupId}`);
   const startedMs = Date.now();
-  const settings = { ...toImportSettings(plan, LIMITS), namespace: plan.namespace };
+  const imported = await importOrRecord(operation, startedMs);
+  const settings = { ...imported.settings, namespace: plan.namespace };
   const all = { tables: plan.tables, atOnce: LIMITS.parallelTables, settings };
   await forEachTable(operation, RESTORE_FOR_DRILL, all);
   const restoreMs = Date.now() - startedMs;
   const tables = await forEachTable(operation, COMPARE_DRILLED, all);
-  const report = await record(operation, { startedMs, restoreMs, tables });
+  const differences = tables.flatMap((table) => table.differences);
+  const report = await record(operation, { startedMs, restoreMs, tables, differences });
   if (report.result === 'equal') return report;
   const message = `Backup ${plan.backupId} differs from its record: ${report.differences.join('; ')}`;
   throw failWith('backup.damaged', message, report);
+}
+
+/** Damage that the copier finds in the root is the drill's result. */
+async function importOrRecord(operation: Operation<DrillPlan>, startedMs: number): ReturnType<typeof importTables> {
+  try {
+    return await importTables(operation, { tables: operation.plan.tables, copy: LIMITS, checks: 'both' });
+  } catch (error) {
+    const { code, message } = toCause(error);
+    if (code !== 'backup.damaged') throw error;
+    const found = { startedMs, restoreMs: Date.now() - startedMs, tables: [], differences: [message] };
+    throw failWith(code, message, await record(operation, found));
+  }
 }
 
 type DrillSettings = ImportSettings & Pick<DrillPlan, 'namespace'>;
@@ -60,7 +74,7 @@ export const COMPARE_DRILLED: TableTask<DrillSettings, PlannedDrillTable, DrillR
 
 async function restoreScratch(run: TableRun<DrillSettings>, table: PlannedBringIn): Promise<void> {
   const { settings, ref, live } = run;
-  await importTable(run, table);
+  if (!settings.isImported) await importTable(run, table);
   live.setTable(table.table, { phase: 'restoring' });
   const { namespace } = settings;
   await step('publishScratch', { run: ref, namespace, table }, { summary: `clone ${table.from} as ${table.table}` });
@@ -77,7 +91,7 @@ async function compare({ settings, ref, live }: TableRun<DrillSettings>, table: 
   );
   const compared = await step(
     'compareScratch',
-    { run: ref, root, backupId, table, content },
+    { run: ref, root, backupId, table, content, areFilesRead: settings.isImported },
     { summary: `compare ${table.from} with what was recorded` },
   );
   live.setTable(table.table, { phase: 'done' });
@@ -86,9 +100,13 @@ async function compare({ settings, ref, live }: TableRun<DrillSettings>, table: 
 
 async function record(
   { plan, ref }: Operation<DrillPlan>,
-  { startedMs, restoreMs, tables }: { startedMs: number; restoreMs: number; tables: DrillReport['tables'] },
+  {
+    startedMs,
+    restoreMs,
+    tables,
+    differences,
+  }: { startedMs: number } & Pick<DrillReport, 'restoreMs' | 'tables' | 'differences'>,
 ): Promise<DrillReport> {
-  const differences = tables.flatMap((table) => table.differences);
   const bytes = plan.tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const result = {
     result: differences.length === 0 ? ('equal' as const) : ('different' as const),

@@ -17,6 +17,17 @@ export class LiveOperation extends LiveStatus<OperationStatus> {
     this.update({ tables: this.status.tables.map((row) => byName.get(row.table) ?? row) });
   }
 
+  /** Like `setTable` for many tables, in one change. */
+  changeTables(changes: readonly (Partial<OperationTable> & Pick<OperationTable, 'table'>)[]): void {
+    const byName = new Map(changes.map((change) => [change.table, change]));
+    const now = toIso(Date.now());
+    const tables = this.status.tables.map((row) => {
+      const changed = { ...row, ...byName.get(row.table) };
+      return changed.phase === row.phase ? changed : { ...changed, since: now };
+    });
+    this.update({ tables });
+  }
+
   setTables(tables: readonly { table: string; sizeBytes: number }[]): void {
     const since = toIso(Date.now());
     const waiting = { phase: 'waiting', since, copiedBytes: 0 } as const;

@@ -1,11 +1,18 @@
-import type { BackedUpFile, BackupEvent, BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
+import type { BackupEvent, BackupId, BackupOutline } from '../../../workflows/contract/backup/record.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import type { TableName } from '../../../workflows/contract/names.ts';
 import type { RootRef } from '../../../workflows/contract/operation.ts';
+import { toIso } from '../../../workflows/contract/quantities.ts';
+import type { RunRef } from '../../../workflows/contract/run.ts';
 import { chooseBackup } from './choose-backup.ts';
 import type { RootCatalogue } from './create-catalogue.ts';
 
 type Audit = Extract<BackupEvent, { kind: 'audit' }>;
+
+/** The event for damage that a run has found by reading files. */
+export function toContentAudit({ workflowId }: RunRef, damaged: string[], nowMs: number): Audit {
+  return { kind: 'audit', at: toIso(nowMs), by: workflowId, workflowId, about: 'content', damaged };
+}
 
 /**
  * Records the result of an audit in a backup's events. Backups share files, so a damaged file is also recorded for
@@ -82,18 +89,4 @@ async function offerSound(
   return 'chosen' in answer
     ? `The newest undamaged backup with these tables is ${answer.chosen.record.id}.`
     : `No other undamaged backup of set ${set ?? ''} has these tables.`;
-}
-
-/** HDFS's errors for a file whose blocks are missing or corrupt, although its length is still right. */
-const UNREADABLE = /BlockMissingException|ChecksumException/;
-
-/** Finds the unreadable files that a program's output mentions. */
-export async function findUnreadable(
-  said: string,
-  readList: () => Promise<readonly BackedUpFile[]> | readonly BackedUpFile[],
-): Promise<string[]> {
-  const lines = said.split('\n').filter((line) => UNREADABLE.test(line));
-  if (lines.length === 0) return [];
-  const found = (await readList()).filter(({ path }) => lines.some((line) => line.includes(path)));
-  return found.map(({ path }) => `${path} cannot be read`);
 }

@@ -1,4 +1,3 @@
-import type { RunId } from '../../../workflows/contract/names.ts';
 import { encodePathName } from '../../run-record/record-paths.ts';
 
 /**
@@ -25,8 +24,6 @@ export function createWalArchivePaths(rootUri: string, set: string) {
     drafts: `${own}/wals/${name}/.drafts`,
     wal: ({ server, name: wal, gzip }: { server: string; name: string; gzip?: object | boolean | undefined }) =>
       `${own}/wals/${name}/${encodePathName(server)}/${requireWalName(wal)}${gzip ? '.gz' : ''}`,
-    /** One run's copies of WALs, under names that WALPlayer accepts. */
-    staging: (runId: RunId) => `${own}/staging/${runId}`,
     index,
     entry: (wal: { startedMs: number; name: string }) => `${index}/${nameEntry(wal)}`,
     ticks,

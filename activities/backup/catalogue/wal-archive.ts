@@ -16,7 +16,13 @@ import {
 import { createLeases, type Leases } from './leases.ts';
 import { type ArchiveFile, parseArchive, parseHolder, parseLineage, parseTick, parseWal } from './parse-archive.ts';
 import type { ParsedFile } from '../../parse-file.ts';
-import { createWalArchivePaths, GROUP_DIGITS, toArchivesFolder, type WalArchivePaths } from './wal-archive-paths.ts';
+import {
+  createWalArchivePaths,
+  GROUP_DIGITS,
+  toArchivesFolder,
+  toGroupPrefix,
+  type WalArchivePaths,
+} from './wal-archive-paths.ts';
 import type { CatalogueSummary } from '../../../workflows/contract/backup/catalogue.ts';
 import { createCataloguePaths } from './catalogue-paths.ts';
 
@@ -88,6 +94,8 @@ export interface WalArchive {
    * share. A group whose digest has not changed is returned without its files.
    */
   listIndex(known?: Record<string, string>): AsyncIterable<FileGroup[]>;
+  /** The file names of the entries whose WALs began at this time or later. */
+  listEntriesSince(startedMs: number): Promise<string[]>;
   /** Reads index entries by file name. One that was deleted since the listing is left out. */
   readWals(files: readonly { name: string }[]): Promise<{ wals: ArchivedWal[]; damaged: DamagedFile[] }>;
   /** Returns the tick with its name. If the same run has already written a tick, that one is returned. */
@@ -140,6 +148,7 @@ export function createWalArchive({ files, rootUri, set, nowMs }: WalArchiveOptio
     },
     writeWal: (wal) => ensureFile(store, { path: paths.entry(wal), content: JSON.stringify(wal) }),
     listIndex: (known = {}) => listIndex(files, paths, known),
+    listEntriesSince: (startedMs) => listEntriesSince(files, paths, startedMs),
     readWals: (listed) => readWals(store, paths, listed),
     appendTick: (tick) => appendTick(store, paths, tick),
     listTicks: () => listTicks(store, paths),
@@ -254,13 +263,23 @@ async function* listIndex(
   files: FileStore,
   { index }: WalArchivePaths,
   known: Record<string, string>,
+  afterPrefix?: string,
 ): AsyncIterable<FileGroup[]> {
-  let after: string | undefined;
+  let after = afterPrefix;
   do {
     const page = await files.listGroups(index, { prefixLength: GROUP_DIGITS, known, limit: NAMES_IN_A_PAGE, after });
     yield page.groups;
     after = page.last;
   } while (after !== undefined);
+}
+
+async function listEntriesSince(files: FileStore, paths: WalArchivePaths, startedMs: number): Promise<string[]> {
+  if (startedMs === Infinity) return [];
+  const before = String(Number(toGroupPrefix({ startedMs, name: '' })) - 1).padStart(GROUP_DIGITS, '0');
+  const names: string[] = [];
+  for await (const page of listIndex(files, paths, {}, before))
+    for (const { name } of page.flatMap((group) => group.files ?? [])) names.push(name);
+  return names.filter((name) => Number.parseInt(name, 10) >= startedMs);
 }
 
 async function readWals(store: CatalogueStore, { index }: WalArchivePaths, files: readonly { name: string }[]) {

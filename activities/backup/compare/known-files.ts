@@ -10,43 +10,53 @@ export interface KnownFiles {
   byPath: ReadonlyMap<string, BackedUpFile>;
   /** When the record of that backup was written, by the storage's clock. */
   untilMs: number;
+  /** The paths of the files that were found damaged since. */
+  damaged: ReadonlySet<string>;
 }
+
+type RecordedFiles = Omit<KnownFiles, 'untilMs'>;
+
+const NONE: RecordedFiles = { byPath: new Map(), damaged: new Set() };
 
 export async function readKnownFiles(
   catalogue: RootCatalogue,
   { knownBy, table }: { knownBy?: BackupId | undefined; table: TableName },
 ): Promise<KnownFiles> {
-  if (knownBy === undefined) return { byPath: new Map(), untilMs: 0 };
-  const [byPath, sealedMs] = await Promise.all([
+  if (knownBy === undefined) return { ...NONE, untilMs: 0 };
+  const [recorded, sealedMs] = await Promise.all([
     readRecordedFiles(catalogue, knownBy, table),
     catalogue.readSealedMs(knownBy),
   ]);
-  return { byPath, untilMs: sealedMs ?? 0 };
+  return { ...recorded, untilMs: sealedMs ?? 0 };
 }
 
 /**
  * Returns what the earlier backup has recorded of a listed file, if that is still true. A file with a later
  * modification time was rewritten since, and must be proven again (H43). So must a file without a time.
  */
-export function findProvenEarlier({ byPath, untilMs }: KnownFiles, file: SnapshotFile): BackedUpFile | undefined {
+export function findProvenEarlier(
+  { byPath, untilMs, damaged }: KnownFiles,
+  file: SnapshotFile,
+): BackedUpFile | undefined {
+  if (file.missing || file.lost || damaged.has(file.path)) return undefined;
   const earlier = byPath.get(file.path);
   return earlier?.bytes === file.bytes && (file.modifiedMs ?? Infinity) <= untilMs ? earlier : undefined;
 }
 
-async function readRecordedFiles(
-  catalogue: RootCatalogue,
-  id: BackupId,
-  table: TableName,
-): Promise<Map<string, BackedUpFile>> {
+async function readRecordedFiles(catalogue: RootCatalogue, id: BackupId, table: TableName): Promise<RecordedFiles> {
   try {
-    const { record, expiringSince } = await catalogue.readOne(id);
+    const { record, expiringSince, damaged } = await catalogue.readOne(id);
     const recorded = record.tables.find((one) => one.table === table);
     // The files of an expiring backup may already be in the trash. A file at the same path in the root may then be a
     // new copy, which nobody has verified.
-    if (recorded === undefined || expiringSince !== undefined) return new Map();
-    return new Map((await catalogue.readFiles(record, recorded)).files.map((file) => [file.path, file]));
+    if (recorded === undefined || expiringSince !== undefined) return NONE;
+    const { files } = await catalogue.readFiles(record, recorded);
+    const paths = files
+      .map(({ path }) => path)
+      .filter((path) => damaged.some((line) => line.startsWith(`${table}: ${path} `)));
+    return { byPath: new Map(files.map((file) => [file.path, file])), damaged: new Set(paths) };
   } catch (error) {
-    if (error instanceof Failure && ['backup.unknown', 'backup.damaged'].includes(error.code)) return new Map();
+    if (error instanceof Failure && ['backup.unknown', 'backup.damaged'].includes(error.code)) return NONE;
     throw error;
   }
 }

@@ -48,8 +48,6 @@ export interface RestoreFacts extends Omit<BringInFacts, 'tables'> {
   forgotten: TableName[];
   /** The permissions, quotas and groups of the tables, by their new names. */
   surroundings: Surroundings;
-  /** Set only for compressed WALs: the root in which they are expanded, with the needed and the free space. */
-  expansion?: { uri: string; bytes: number; freeBytes: number | null } | undefined;
   tables: (NamedTable<BackedUpTable> & {
     /** The backup that has this table. `record` of the whole restore is the newest of them. */
     record: BackupRecord;
@@ -88,7 +86,6 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
       ...judgeWriteOrder(table, known),
       ...judgeWritable(table, known),
     ]),
-    ...judgeExpansion(known),
     ...judgePhoenixLine(known),
     ...judgeCatalogue(known.forgotten, place),
     ...tables.flatMap(({ backedUp, ...table }) => judgeReturn({ ...backedUp, ...table, from: backedUp.table }, place)),
@@ -103,7 +100,6 @@ export function judgeRowSource(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: known.cluster, facts: known.facts }),
     ...judgeLabels(known),
     ...known.tables.flatMap((table) => judgeWriteOrder(table, known)),
-    ...judgeExpansion(known),
   ];
 }
 
@@ -192,19 +188,6 @@ function judgeMob({ table, families }: BringInFacts['tables'][number], known: Br
       table,
       message: `${table} has MOB files. A restore makes ${cluster} write them again, by a major compaction.`,
       fix: 'Nothing to do.',
-    }),
-  );
-}
-
-/** Checks the space for expanded WALs. A root that fills up during a restore also stops the WAL archive. */
-function judgeExpansion({ cluster, expansion }: RestoreFacts): BackupFinding[] {
-  if (expansion === undefined) return [];
-  const { uri, bytes, freeBytes } = expansion;
-  return findingIf(bytes > (freeBytes ?? Infinity), () =>
-    backupFinding('root.full', {
-      cluster,
-      message: `The WALs are expanded or copied into ${uri}, which needs ${formatBytes(bytes)}; it has ${formatBytes(freeBytes ?? 0)} left.`,
-      fix: 'Free space, or choose a time that is nearer to a backup.',
     }),
   );
 }

@@ -113,17 +113,15 @@ async function measureWals(
   archive: WalArchive,
   chain: ReadChain,
   times: { fromMs: number; toMs: number },
-): Promise<Pick<PlannedInstant, 'wals' | 'bytes' | 'expandedBytes'>> {
+): Promise<Pick<PlannedInstant, 'wals' | 'bytes'>> {
   const total = { wals: 0, bytes: 0 };
-  let expandedBytes = 0;
   for await (const { wals } of readIndexed(archive, chain, (group) => hasWrites(group, times))) {
-    for (const { bytes, gzip } of wals.filter((wal) => hasWrites(wal, times))) {
+    for (const { bytes } of wals.filter((wal) => hasWrites(wal, times))) {
       total.wals += 1;
       total.bytes += bytes;
-      expandedBytes += gzip ? bytes : 0;
     }
   }
-  return { ...total, ...(expandedBytes > 0 && { expandedBytes }) };
+  return total;
 }
 
 /**

@@ -31,8 +31,10 @@ const SILENT_MS = 10_000;
 const KILLED_EXIT = 128;
 const STEP = 'archiveHeldWals';
 
-export interface CopiesWanted {
-  wals: WalToCopy[];
+type JobWal = Omit<WalToCopy, 'tables'>;
+
+export interface CopiesWanted extends Pick<WalToCopy, 'tables'> {
+  wals: JobWal[];
   /** Up to this many bytes are left to the agent. Absent if the cluster has no YARN. */
   aboveBytes: number | undefined;
   /** Called repeatedly while a job runs. */
@@ -48,7 +50,7 @@ export interface CopiesWanted {
  */
 export async function copyByJobs(
   tick: TickWorld,
-  { wals, aboveBytes, meanwhile }: CopiesWanted,
+  { wals, tables, aboveBytes, meanwhile }: CopiesWanted,
 ): Promise<ReadonlyMap<string, WalCopy>> {
   const copies = new Map<string, WalCopy>();
   if (aboveBytes === undefined || wals.length === 0) return copies;
@@ -60,7 +62,7 @@ export async function copyByJobs(
       return isWorthIt && sumBytes(left) > aboveBytes ? left.slice(0, MAX_WALS).map(toPlain) : [];
     });
     if (chosen.length === 0) return copies;
-    const job = { number, wals: chosen, folder: record.digestsPath(`wals-${number}`) };
+    const job = { number, wals: chosen, tables, folder: record.digestsPath(`wals of the set ${number}`) };
     // If the next list exists, an earlier attempt has already seen this job end.
     const isOver = (await record.readKept(toKept(number + 1))) !== undefined;
     const end = isOver ? 'left' : await runToItsEnd(tick, job, meanwhile);
@@ -78,17 +80,17 @@ function toKept(number: number): string {
   return `wals-of-job-${number}`;
 }
 
-interface CopyJob {
+interface CopyJob extends Pick<WalToCopy, 'tables'> {
   number: number;
-  wals: WalToCopy[];
+  wals: JobWal[];
   folder: string;
 }
 
-function toPlain({ from, toUri, draftsUri, bytes = -1 }: WalToCopy): WalToCopy {
+function toPlain({ from, toUri, draftsUri, bytes = -1 }: JobWal): JobWal {
   return { from, toUri, draftsUri, bytes };
 }
 
-function sumBytes(wals: readonly WalToCopy[]): number {
+function sumBytes(wals: readonly JobWal[]): number {
   return wals.reduce((sum, { bytes = 0 }) => sum + Math.max(0, bytes), 0);
 }
 
@@ -97,10 +99,7 @@ function toName(at: number): string {
 }
 
 /** Lists the WALs that the job has copied. Each task writes a result file as its last action. */
-async function listCopied(
-  { cluster }: TickWorld,
-  { wals, folder }: CopyJob,
-): Promise<{ name: string; wal: WalToCopy }[]> {
+async function listCopied({ cluster }: TickWorld, { wals, folder }: CopyJob): Promise<{ name: string; wal: JobWal }[]> {
   const names = new Set((await cluster.files.list(folder)).map(({ name }) => name));
   return wals.map((wal, at) => ({ name: toName(at), wal })).filter(({ name }) => names.has(name));
 }
@@ -184,11 +183,11 @@ function toSpec(tick: TickWorld, job: CopyJob): JobSpec {
     name: toName(at),
     words: [from, toUri, draftsUri, String(bytes)],
   }));
-  const work = { mapper: 'WalCopies', folder, own: {}, tasks } as const;
+  const work = { mapper: 'WalCopies', folder, own: { tables: job.tables.join(',') }, tasks } as const;
   // The job gets an HDFS token for each of these URIs. The backup root comes first, since it may be on another cluster.
   const uris = [plan.root.uri, wals[0]?.from];
   const timeLimitMs = toCopyLimitMs(sumBytes(wals));
-  return toMapperJob(run.runId, work, { key: `${STEP}/all/${job.number}`, name: 'archive', timeLimitMs, uris });
+  return toMapperJob(run.runId, work, { key: `${STEP}/of-set/${job.number}`, name: 'archive', timeLimitMs, uris });
 }
 
 export function isWalCopy(key: JobKey): boolean {

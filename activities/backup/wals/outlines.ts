@@ -18,12 +18,13 @@ export function toStamp({ bytes, modifiedMs }: FileEntry): string {
 }
 
 export function outlineTick({ name, tick }: NamedTick, stamp: string): TickOutline {
-  const { at, windowMs, tables, continues, coveredFromMs, coveredToMs, gap, breaks, lineage, lineageMs } = tick;
+  const { at, windowMs, tables, isFiltered, continues, coveredFromMs, coveredToMs, gap, breaks, lineage, lineageMs } =
+    tick;
   return {
     name,
     stamp,
     groups: [...new Set(tick.archived.map(toGroupPrefix))],
-    tick: { at, windowMs, tables, continues, coveredFromMs, coveredToMs, gap, breaks, lineage, lineageMs },
+    tick: { at, windowMs, tables, isFiltered, continues, coveredFromMs, coveredToMs, gap, breaks, lineage, lineageMs },
   };
 }
 

@@ -1,6 +1,6 @@
 import { FORGOTTEN_HOLDER_MS, type ArchiveRunPlan } from '../../../workflows/contract/backup/archive.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
-import type { ArchiveHolder, WalArchive } from '../catalogue/wal-archive.ts';
+import type { ArchiveHolder, NamedTick, WalArchive } from '../catalogue/wal-archive.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster } from '../../hbase/cluster.ts';
 import { removePeer } from '../../replication/remove-peer.ts';
@@ -34,6 +34,18 @@ export async function openLeased(input: TickWorld['input'], world: StepWorld): P
   const [cluster, archive] = await Promise.all([deps.cluster(input.plan.cluster.name), openPlanned(deps, input.plan)]);
   await archive.leases.requireHeld(input.run.runId, 'exclusive');
   return { input, world, cluster, archive };
+}
+
+/**
+ * Finds the previous tick. Damaged ticks are skipped, since they already count as a gap. Returns undefined if an
+ * earlier attempt of this run wrote the newest tick, since a tick cannot be its own predecessor.
+ */
+export async function findBefore({ archive, input }: TickWorld): Promise<NamedTick | undefined> {
+  for (const file of (await archive.listTicks()).toReversed()) {
+    const [found] = (await archive.readTicks([file])).ticks;
+    if (found !== undefined) return found.name.endsWith(`~${input.run.runId}`) ? undefined : found;
+  }
+  return undefined;
 }
 
 /** The archive's holders (disabled peers that keep WALs) that are not released, oldest first. */

@@ -118,10 +118,25 @@ function derive(facts: ChainFacts): Derived {
   const known = derived.get(facts);
   if (known) return known;
   const all = [...facts.ticks.flatMap(({ tick }) => tick.breaks), ...facts.groups.flatMap(({ loads }) => loads)];
-  const inOrder = all.toSorted((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+  const inOrder = all.toSorted(compareBreaks);
   const made = { spans: findSpans(facts), breaks: Map.groupBy(inOrder, ({ table }) => table), reaches: new Map() };
   derived.set(facts, made);
   return made;
+}
+
+function compareBreaks(a: ChainBreak, b: ChainBreak): number {
+  return a.fromMs - b.fromMs || a.toMs - b.toMs;
+}
+
+/** The times for which the archive has left out the table's entries, since it was not in the set (H114). */
+function listAbsences({ ticks }: ChainFacts, table: TableName): ChainBreak[] {
+  return ticks.flatMap(({ tick }, at): ChainBreak[] => {
+    const { isFiltered, coveredFromMs, coveredToMs } = tick;
+    if (!isFiltered || coveredFromMs === coveredToMs || (ticks[at - 1]?.tick ?? tick).tables.includes(table)) return [];
+    return [
+      { table, kind: 'altered', fromMs: coveredFromMs + 1, toMs: coveredToMs, why: 'the table was not in the set' },
+    ];
+  });
 }
 
 /**
@@ -142,7 +157,7 @@ function listReaches(facts: ChainFacts, table: TableName): BaseReach[] {
 
 function measureReaches(facts: ChainFacts, table: TableName): BaseReach[] {
   const { spans, breaks: byTable } = derive(facts);
-  const breaks = byTable.get(table) ?? [];
+  const breaks = [...(byTable.get(table) ?? []), ...listAbsences(facts, table)].toSorted(compareBreaks);
   const { clusterId, horizonMs } = facts;
   const bases = facts.backups.filter(
     (state) => toWalsFromMs(state.record) >= horizonMs && isBase(state, { table, clusterId }),

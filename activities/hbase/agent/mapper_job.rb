@@ -15,6 +15,14 @@ module TemporalHBase
     }
     # A job's only mapper then runs in the JVM of YARN's application master (HB256).
     IN_MASTER = { 'mapreduce.job.ubertask.enable' => 'true', 'mapreduce.job.ubertask.maxmaps' => '1' }
+    # The small buffers let several local tasks share the heap of one JVM.
+    REDUCING = {
+      'mapreduce.map.output.key.class' => 'org.apache.hadoop.io.BytesWritable',
+      'mapreduce.map.output.value.class' => 'org.apache.hadoop.io.BytesWritable',
+      'mapreduce.map.failures.maxpercent' => '0', 'mapreduce.reduce.speculative' => 'false',
+      'mapreduce.job.reduce.slowstart.completedmaps' => '1', 'mapreduce.task.io.sort.mb' => '32',
+      'mapreduce.reduce.shuffle.input.buffer.percent' => '0.25'
+    }
     NO_HOST = '-'
 
     def initialize(areas, settings, work_folder)
@@ -29,6 +37,8 @@ module TemporalHBase
 
     def run
       @files.mkdirs(@folder)
+      # Reducers need the output of every task.
+      return submit(@settings['tasks']) ? 0 : 1 if @settings['reducer']
       tasks = missing
       submit(tasks) unless tasks.empty?
       all = @settings['tasks'].size
@@ -97,9 +107,16 @@ module TemporalHBase
       @conf.set('mapreduce.job.map.class', mapper)
       @conf.set('mapreduce.job.inputformat.class', 'temporalhbase.TaskMapper$Lines')
       @conf.set('mapreduce.job.outputformat.class', 'org.apache.hadoop.mapreduce.lib.output.NullOutputFormat')
-      @conf.set('mapreduce.job.reduces', '0')
+      reducing(@settings['reducer']).each { |name, value| @conf.set(name, value) }
       Java::OrgApacheHadoopHbaseMapreduce::TableMapReduceUtil.addHBaseDependencyJars(@conf)
       ShippedJars.add_wal_readers(@conf) if @settings['mapper'].include?('Wal')
+    end
+
+    def reducing(reducer)
+      return { 'mapreduce.job.reduces' => '0' } unless reducer
+      name = 'temporalhbase.' + reducer['className']
+      REDUCING.merge('mapreduce.job.reduces' => reducer['count'].to_s, 'mapreduce.job.reduce.class' => name,
+                     'mapreduce.job.partitioner.class' => name + '$Partition')
     end
 
     def limits

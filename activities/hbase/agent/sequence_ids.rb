@@ -28,7 +28,7 @@ module TemporalHBase
       @cluster.bulk_fan_out_for(request).map(asked) do |one|
         rows = Java::TemporalhbaseFiles::RowsByIds.new(one['ids'], request.fetch('limit'))
         why = read_region(request, root, tables[one['table']], one['region'], rows)
-        why ? { 'whyNot' => why } : Json::Written.new(rows.tell)
+        why ? { 'whyNot' => why, 'hasMatch' => rows.hasMatch } : Json::Written.new(rows.tell)
       end
     end
 

@@ -3,8 +3,6 @@ module TemporalHBase
   class SnapshotFiles
     # What S3, Azure and the client of OSS say of an archived object.
     ARCHIVED = /InvalidObjectState|storage class|BlobArchived|archived blob|Null IO stream/
-    # A checksum of another type, such as NULL, may cover no data.
-    CRC = /\A(MD5-of-\d+MD5-of-[1-9]\d*|COMPOSITE-)CRC32C?\z/
 
     def initialize(cluster)
       @cluster = cluster
@@ -40,7 +38,7 @@ module TemporalHBase
 
     def digest_files(request)
       OwnClasses.load
-      root = Root.new(@cluster, request['rootUri'])
+      root = Root.new(@cluster, nil)
       request.fetch('paths').map do |path|
         link = StoreFile.link(root, path)
         bytes, sha256 = Java::Temporalhbase::LinkedFile.digest(link, root.files) { request.stop_if_cancelled }.split(' ')
@@ -58,19 +56,11 @@ module TemporalHBase
       request.change { copy.make(link, to) }
     end
 
-    # Combined checksums do not depend on the sizes of blocks (HDFS-13056). Older clients ignore the setting. One that is unknown is not the same.
-    def find_same_checksums(request)
-      own = Root.new(@cluster, nil)
-      copies = Root.new(@cluster, request.fetch('rootUri'))
-      here = combining(own)
-      there = combining(copies)
-      @cluster.bulk_fan_out.map(request.fetch('paths')) do |path|
-        request.stop_if_cancelled
-        source = lambda { StoreFile.link(own, path).getFileStatus(own.files).getPath }
-        same?(here, source, there, HadoopFs::Path.new(copies.path, path)) ? path : nil
-      end.compact
-    ensure
-      [here, there].compact.each { |files| files.close }
+    def run_copier(request)
+      OwnClasses.load
+      route = java.util.HashMap.new(request.fetch('route'))
+      copier = Java::TemporalhbaseCopier::Copier.new(@cluster.conf, route) { request.stop_if_cancelled }
+      request.change { copier.run(request.fetch('files')) }
     end
 
     # An object in an archive class shows its length, and refuses to be read (HB164).
@@ -84,20 +74,6 @@ module TemporalHBase
     end
 
     private
-
-    def combining(root)
-      conf = Java::OrgApacheHadoopConf::Configuration.new(root.conf)
-      conf.set('dfs.checksum.combine.mode', 'COMPOSITE_CRC')
-      HadoopFs::FileSystem.newInstance(root.path.toUri, conf)
-    end
-
-    def same?(here, source, there, copy)
-      original = here.getFileChecksum(source.call)
-      return false if original.nil? || original.getAlgorithmName !~ CRC
-      original.equals(there.getFileChecksum(copy))
-    rescue Java::JavaIo::IOException
-      false
-    end
 
     def refusal_to_read(files, path)
       stream = files.open(path)

@@ -1,8 +1,8 @@
 module TemporalHBase
   # The files that a manifest names, page by page: a table may have 25,000.
   #
-  # `look` says what is asked of the file system: `none`; `archive` for the lengths of those that an export has written so far;
-  # `lengths` wherever HBase would find them; or `blocks` for whether a DataNode has each block as well.
+  # `look` says what is asked of the file system: `none`; `lengths` wherever HBase would find the files; `blocks` for whether a
+  # DataNode has each block as well; or `archive` for all that and their times, in the folder into which exports write.
   class SnapshotPages
     # One listing of their folder is cheaper than so many looks at single files.
     LISTED_FROM = 3
@@ -47,7 +47,7 @@ module TemporalHBase
     end
 
     def blocks?(request, root)
-      request['look'] == 'blocks' && !Storages.object_store?(root.files)
+      %w[archive blocks].include?(request['look']) && !Storages.object_store?(root.files)
     end
 
     def list_with_blocks(root, folder)

@@ -49,9 +49,10 @@ module TemporalHBase
     # Copies a manifest without its files. One that is whole already stays. In a live root it comes before the export, so that the
     # cleaner keeps the files that come first (HB98).
     def place_manifest(request)
-      name = own_name(request)
       from = Root.new(@cluster, request.fetch('fromRoot'))
       to = Root.new(@cluster, request.fetch('toRoot'))
+      # The copy of an adopted backup keeps the name that someone else has chosen.
+      name = request['isBackupRoot'] && request.fetch('name') =~ Manifest::NAME ? request['name'] : own_name(request)
       folder = HadoopFs::Path.new(to.snapshots, name)
       written = to.children(folder).select { |status| status.getLen > 0 }.map { |status| status.getPath.getName }
       copy_manifest(request, from, to, folder) unless ([Manifest::INFO, Manifest::DATA] - written).empty?

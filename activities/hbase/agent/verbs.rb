@@ -82,7 +82,7 @@ module TemporalHBase
     'listRoot' => [:snapshot_files, :list_root, :bulk],
     'listManifests' => [:snapshot_files, :list_manifests, :bulk],
     'digestFiles' => [:snapshot_files, :digest_files, :bulk],
-    'findSameChecksums' => [:snapshot_files, :find_same_checksums, :bulk],
+    'runCopier' => [:snapshot_files, :run_copier, :bulk_change],
     'findUnreadable' => [:snapshot_files, :find_unreadable, :bulk],
 
     'listPeers' => [:peers, :list_peers, :read],

@@ -31,10 +31,10 @@ module TemporalHBase
       make_copy(request) { |copy| copy }
     end
 
-    # The same for a closed WAL, with what is in it.
+    # The same for the entries of some tables in a closed WAL, with what they are.
     def copy_wal(request)
       drafts, _files = @files.writable(request.fetch('draftsUri'))
-      make_copy(request) { |copy| copy.ofWal.draftedIn(drafts.to_s) }
+      make_copy(request) { |copy| copy.ofWal(request.fetch('tables').to_java(:string)).draftedIn(drafts.to_s) }
     end
 
     private

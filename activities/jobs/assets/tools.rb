@@ -10,7 +10,7 @@ module JobRunner
   class Tool
     PACKAGE = 'org.apache.hadoop.hbase.mapreduce.'.freeze
     # These tools are judged by their counters. They give out their job, so the counters need not come from a log (HB141).
-    COUNTED = %w[CopyTable Export Import WALPlayer].map { |name| PACKAGE + name }.freeze
+    COUNTED = %w[CopyTable Export Import].map { |name| PACKAGE + name }.freeze
 
     attr_reader :limit_seconds
 
@@ -60,7 +60,6 @@ module JobRunner
       job = create_job(type, conf)
       # CopyTable has printed what is wrong with its arguments.
       return 1 if job.nil?
-      TemporalHBase::ShippedJars.add_wal_readers(job.getConfiguration) if @class_name == PACKAGE + 'WALPlayer'
       return 1 unless job.waitForCompletion(true)
       write_counters(job.getCounters)
       0
@@ -71,7 +70,7 @@ module JobRunner
       name = @class_name.sub(PACKAGE, '')
       tool = Java::OrgApacheHadoopHbaseMapreduce.const_get(name)
       return tool.createSubmittableJob(conf, args) if %w[Export Import].include?(name)
-      # On 1.x these two have only a constructor with a configuration.
+      # On 1.x CopyTable has only a constructor with a configuration.
       is_classic = type.getDeclaredConstructors.all? { |constructor| constructor.getParameterTypes.length == 1 }
       (is_classic ? tool.new(conf) : org.apache.hadoop.util.ReflectionUtils.newInstance(type, conf)).createSubmittableJob(args)
     end

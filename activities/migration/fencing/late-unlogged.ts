@@ -12,7 +12,7 @@ import { openSide, type RunSide, type StepWorld } from '../../step/define-step.t
 import { exportRows } from '../failover/export-rows.ts';
 import { toUnshippedFolder } from '../failover/unshipped-files.ts';
 import { readPlan } from '../planning/read-plan.ts';
-import { addLogged, type IdLedger, openLedger, settleLedger } from '../proof/sequence-ids/id-ledger.ts';
+import { addLogged, type IdLedger, openLedger, settleLedger } from '../../facts/id-ledger.ts';
 import { type IdReadings, readKeptIds, waitForLastIds } from '../proof/sequence-ids/last-ids.ts';
 import { findSkipsWal } from '../proof/sequence-ids/skips-wal.ts';
 import { readTouched, type TouchedReading } from '../proof/wals/read-touched.ts';

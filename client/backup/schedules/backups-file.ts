@@ -120,7 +120,7 @@ function toBackupSet(name: string, input: SetInput): BackupSet {
   return {
     name,
     ...asGiven,
-    // A drill (test restore) compares the restored tables with the backup's digests, and proves little without them.
+    // Stored schedules have this value, and `apply` would show another one as a change.
     digests: input.digests ?? drill !== undefined,
     schedule: toTiming(schedule),
     ...(keep && {

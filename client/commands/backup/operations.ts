@@ -57,7 +57,7 @@ export const backupNowCommand = defineCommand<OperationFlags & { tables?: string
       'Names and patterns, comma-separated; * is the namespace default, *:* is all (default: those of --input)',
       'orders,shop:*',
     ),
-    digests: flag('Record digests of the exported files, so that drills can compare with them'),
+    digests: flag('Changes nothing, since every backup records digests of its files'),
   },
   run: (call) => start('backUpTables', call, { tables: splitList(call.flags.tables), digests: call.flags.digests }),
 });

@@ -31,6 +31,7 @@ export function formatReplayByHand({ record }: BackupDetails, archive: ArchiveSt
     'Run this with bash after the script above, before clients or peers use the tables. Set `INSTANT` to the time that you want.',
     `The times from ${toIso(earliestMs)} to ${toIso(latestMs)} are checked. A later time needs a later run of the archive.`,
     'The script cannot see a gap in the archive, or a truncate, a restore or a bulk load, after that time.',
+    'WALPlayer may change the order of puts that have the same timestamp.',
     'It needs space for a plain copy of the WALs since the backup.',
     '',
     '```sh',
@@ -49,7 +50,7 @@ function findEndMs({ tables }: ArchiveStatus, { table, earliestMs }: { table: st
 }
 
 /**
- * Returns the commands that copy the WALs and replay them, as our own restores do. Each copy is named as if the WAL had
+ * Returns the commands that copy the WALs and replay them. Each copy is named as if the WAL had
  * begun at the replay's start time, since WALPlayer skips a WAL whose name has an earlier time (HB57). WALPlayer gets a
  * single folder and the names of the tables, since it would otherwise replay all tables (HB56). It also gets the codec
  * that keeps the tags of cells (HB21).

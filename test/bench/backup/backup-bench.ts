@@ -11,42 +11,21 @@ import { MigrationClient } from '../../../client/migration/migration-client.ts';
 import { moveGatewaysAway } from '../far-gateways.ts';
 import type { PartsOptions } from '../figures.ts';
 import { buildPackagedWorker } from '../migration.ts';
-import {
-  deleteSnapshots,
-  exportByHand,
-  fillTable,
-  type Filling,
-  restoreByHand,
-  takeSnapshots,
-  timed,
-} from './by-hand.ts';
-import {
-  type BackupBenchResult,
-  type BackupFigures,
-  NO_BACKUP_FIGURES,
-  toBackupBenchResult,
-} from './backup-figures.ts';
+import { type BackupBenchResult, type BackupFigures, type BackupPart, toBackupBenchResult } from './backup-figures.ts';
+import { fillTable } from './by-hand.ts';
+import { measureBackups, measureRestores } from './measure-copies.ts';
+import { measureInstant } from './measure-instant.ts';
 import { readSteps } from './read-steps.ts';
 import { writeSyntheticBackups } from './synthetic-backups.ts';
 
-/** The line whose ExportSnapshot compares checksums, so that both do the same work. */
 const CLUSTER = 'new';
 const SET = { cluster: CLUSTER, set: 'bench' };
-export const ONE: Shape = { tables: 1, regions: 4, first: 0, rows: 12_000, bytesPerRow: 100_000 };
-export const LARGE: Shape = { ...ONE, rows: 50_000 };
-const SIX: Shape = { tables: 6, regions: 4, first: 0, rows: 2_000, bytesPerRow: 100_000 };
 const CHANGE = { regions: 4, first: 50_000, rows: 600, bytesPerRow: 100_000 };
-
-export const BACKUP_PARTS = ['one', 'large', 'six', 'increment', 'expiry'] as const;
-export type BackupPart = (typeof BACKUP_PARTS)[number];
-
-interface Shape extends Omit<Filling, 'tables'> {
-  /** Of this size each. */
-  tables: number;
-}
 
 export interface BackupBench {
   workerPid: number;
+  /** How often each side of a ratio is timed. */
+  runs: number;
   /** Storage root of the sandbox. */
   root: string;
   sandbox: SandboxDescription;
@@ -54,12 +33,13 @@ export interface BackupBench {
   execute<T>(type: string, input: object): Promise<T>;
 }
 
-/** On one fresh sandbox: we go first, so that cold servers and files are ours to pay. */
-export function runBackupBench({ parts, note, keep }: PartsOptions<BackupPart, BackupBenchResult>): Promise<void> {
-  return withBackupBench({ note }, async (bench) => {
-    let figures = NO_BACKUP_FIGURES;
+/** On one fresh sandbox with YARN. */
+export function runBackupBench(options: PartsOptions<BackupPart, BackupBenchResult> & { runs: number }): Promise<void> {
+  const { parts, runs, note, keep } = options;
+  return withBackupBench({ note, pair: '2.6.1:2.6.1', yarn: true, isLarge: true, storage: ['s3'] }, async (bench) => {
+    const figures: BackupFigures = {};
     for (const part of parts) {
-      figures = { ...figures, ...(await measure(bench, part)) };
+      figures[part] = await MEASURES[part]({ ...bench, runs });
       keep(toBackupBenchResult(figures, bench.sandbox.pair));
     }
   });
@@ -85,76 +65,44 @@ export async function withBackupBench<R>(
     };
     // As operators do before anything; a worker that runs for weeks has its agents warm.
     await new MigrationClient({ client }).checkClusters();
-    return await use({ workerPid: worker.pid, sandbox, root: 'backups', note, execute });
+    return await use({ workerPid: worker.pid, runs: 1, sandbox, root: 'backups', note, execute });
   } finally {
     await connection.close();
   }
 }
 
-function measure(bench: BackupBench, part: BackupPart): Promise<Partial<BackupFigures>> {
-  const measures: Record<BackupPart, () => Promise<Partial<BackupFigures>>> = {
-    six: async () => {
-      const { backup, restore, ...speeds } = await measureCopies(bench, { namespace: 'six', shape: SIX });
-      return { backupThroughputRatio: backup, restoreThroughputRatio: restore, ...speeds };
-    },
-    one: async () => {
-      const { backup, restore } = await measureCopies(bench, { namespace: 'one', shape: ONE });
-      return { oneTableBackupRatio: backup, oneTableRestoreRatio: restore };
-    },
-    large: async () => ({
-      largeTableBackupRatio: (await measureBackup(bench, { namespace: 'large', shape: LARGE })).ratio,
-    }),
-    increment: async () => ({ incrementRatio: await measureIncrement(bench) }),
-    expiry: async () => ({ expiryMsPerEntry: await measureExpiry(bench) }),
-  };
-  return measures[part]();
-}
+const MEASURES: Record<BackupPart, (bench: BackupBench) => Promise<number>> = {
+  small: (bench) => measureBackups(bench, 'small', 'all'),
+  archive: measureArchivedShare,
+  instant: measureInstant,
+  first: (bench) => measureBackups(bench, 'large', 'all'),
+  own: (bench) => measureRestores(bench, 'large', 'old'),
+  night: (bench) => measureBackups(bench, 'twenty', 'a seventh'),
+  'night-s3': (bench) => measureBackups({ ...bench, root: 'backups-on-s3' }, 'twenty', 'a seventh'),
+  other: (bench) => measureRestores(bench, 'twenty', 'new'),
+  increment: measureIncrement,
+  expiry: measureExpiry,
+};
 
-interface Copies {
-  namespace: string;
-  shape: Shape;
-}
-
-/** By hand ÷ ours, of tables of the same shape in two namespaces: what is copied once would be skipped then. */
-export async function measureBackup(
-  { sandbox, root, note, execute }: BackupBench,
-  { namespace, shape: { tables, ...filling } }: Copies,
-) {
-  const cluster = sandbox.clusters[CLUSTER];
-  const names = Array.from({ length: tables }, (_, index) => `t${index}`);
-  note(`${namespace}: loading ${tables} tables of ${(filling.rows * filling.bytesPerRow) / 1e6} MB, twice`);
-  const ofBoth = ['ours', 'hand'].flatMap((owner) => names.map((name) => `${namespace}${owner}:${name}`));
-  await fillTable(cluster, { tables: ofBoth, ...filling });
-  const snapshots = names.map((name) => ({ name: `${namespace}_${name}`, table: `${namespace}hand:${name}` }));
-  const byHand = `${loadInventory(sandbox.clustersFile).storageRoots.get(root)?.uri}-by-hand`;
-  const set = { ...SET, root, set: namespace };
-  let bytes = 0;
-  const backupMs = await timed(async () => {
-    ({ bytes } = await execute<BackupReport>('backUpTables', { ...set, tables: [`${namespace}ours:*`] }));
-  });
-  const snapshotsMs = await takeSnapshots(cluster, snapshots);
-  const exportMs = snapshotsMs + (await exportByHand(cluster, { snapshots, from: cluster.rootDir, to: byHand }));
-  note(
-    `${namespace}: backup of ${bytes} bytes: ${seconds(backupMs)}; by hand: ${seconds(exportMs)}, with ${seconds(snapshotsMs)} for the snapshots`,
-  );
-  await deleteSnapshots(cluster, snapshots);
-  return { ratio: exportMs / backupMs, backupMs, bytes, set, exported: { snapshots, from: byHand } };
-}
-
-/** The same, and then the restore of both. */
-export async function measureCopies(bench: BackupBench, copies: Copies) {
-  const { sandbox, note, execute } = bench;
-  const { namespace } = copies;
-  const { ratio, backupMs, bytes, set, exported } = await measureBackup(bench, copies);
-  const restoreMs = await timed(() => execute('restoreTables', { ...set, as: { namespace: `${namespace}back` } }));
-  const restoreByHandMs = await restoreByHand(sandbox.clusters[CLUSTER], exported);
-  note(`${namespace}: restore: ${seconds(restoreMs)}; by hand: ${seconds(restoreByHandMs)}`);
-  return {
-    backup: ratio,
-    restore: restoreByHandMs / restoreMs,
-    backupMbPerSecond: bytes / 1_000 / backupMs,
-    restoreMbPerSecond: bytes / 1_000 / restoreMs,
-  };
+/** Against the WALs that a set of all tables archives in the same time. */
+async function measureArchivedShare({ sandbox, root, execute }: BackupBench): Promise<number> {
+  const tables = Array.from({ length: 10 }, (_, at) => `tenth:t${at}`);
+  const filling = { tables, regions: 1, first: 0, bytesPerRow: 1_000, logged: true } as const;
+  await fillTable(sandbox.clusters[CLUSTER], { ...filling, rows: 1 });
+  const sets = [tables.slice(0, 1), tables].map((own) => ({
+    cluster: CLUSTER,
+    root,
+    set: `of${own.length}`,
+    tables: own,
+  }));
+  for (const set of sets) await execute('archiveWals', set);
+  await fillTable(sandbox.clusters[CLUSTER], { ...filling, rows: 10_000 });
+  const bytes: number[] = [];
+  for (const set of sets) {
+    bytes.push((await execute<{ newBytes: number }>('archiveWals', set)).newBytes);
+    await execute('stopArchive', { cluster: CLUSTER, root, set: set.set });
+  }
+  return bytes[0] / bytes[1];
 }
 
 /** Bytes copied ÷ bytes of the keys and values that were written since the backup before. */
@@ -190,10 +138,6 @@ export async function measureExpiry({ sandbox, root, note, execute }: BackupBenc
   }
   const report = await execute<ExpiryReport>('expireBackups', { ...set, keep: { last: 1 }, grace: '0s' });
   if (report.expired.length !== entries) throw new Error(`${report.expired.length} backups have expired`);
-  note(`expiry of ${entries} backups, ${report.freed.files} files: ${seconds(report.durationMs)}`);
+  note(`expiry of ${entries} backups, ${report.freed.files} files: ${report.durationMs} ms`);
   return report.durationMs / entries;
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

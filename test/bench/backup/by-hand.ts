@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inParallel } from '../../../activities/in-parallel.ts';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import type { SandboxCluster } from '../../../sandbox/index.ts';
 
@@ -70,28 +71,17 @@ export function deleteSnapshots(cluster: SandboxCluster, snapshots: SnapshotByHa
   );
 }
 
-/** ExportSnapshot alone, a process for each, without the snapshots before it. Answers how long it took, in ms. */
+/** ExportSnapshot alone, a process for each and four at once, without the snapshots before it. Answers how long it took, in ms. */
 export function exportByHand(
   cluster: SandboxCluster,
   { snapshots, from, to }: { snapshots: SnapshotByHand[]; from: string; to: string },
 ): Promise<number> {
   const options = [from, to].every((uri) => uri.startsWith('hdfs:')) ? [] : FOR_BUCKETS;
-  return timed(async () => {
-    for (const { name } of snapshots) {
-      await hbase(cluster, [
-        EXPORT,
-        ...options,
-        '-snapshot',
-        name,
-        '-copy-from',
-        from,
-        '-copy-to',
-        to,
-        '-mappers',
-        '4',
-      ]);
-    }
-  });
+  return timed(() =>
+    inParallel({ items: snapshots, limit: 4 }, ({ name }) =>
+      hbase(cluster, [EXPORT, ...options, '-snapshot', name, '-copy-from', from, '-copy-to', to, '-mappers', '4']),
+    ),
+  );
 }
 
 /** The copies back, and a clone of each. Answers how long both took, in ms. */

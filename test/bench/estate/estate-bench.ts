@@ -1,22 +1,12 @@
-import { type BackupBench, LARGE, measureBackup, withBackupBench } from '../backup/backup-bench.ts';
+import { withBackupBench } from '../backup/backup-bench.ts';
 import type { PartsOptions } from '../figures.ts';
 import { readAgentPeakMb, readPeakMb } from '../scale/read-memory.ts';
 import { type EstateFigures, type EstateResult, type Times, toEstateResult } from './estate-figures.ts';
 import { measureArchive } from './measure-archive.ts';
 import { measureFiles, measureLargestRestore, requirePortsForLargest } from './measure-files.ts';
-import { measureInstant } from './measure-instant.ts';
 import { measureOnModel } from './on-model.ts';
 
-export const ESTATE_PARTS = [
-  'model',
-  'hdfs-archive',
-  's3-archive',
-  'hdfs-files',
-  's3-files',
-  'restore',
-  'backup',
-  'instant',
-] as const;
+export const ESTATE_PARTS = ['model', 'hdfs-archive', 's3-archive', 'hdfs-files', 's3-files', 'restore'] as const;
 type EstatePart = (typeof ESTATE_PARTS)[number];
 
 const ROOTS = { hdfs: 'backups', s3: 'backups-on-s3' };
@@ -33,8 +23,6 @@ export async function runEstateBench(
     percent,
     growth: {},
     memory: {},
-    backupRatio: {},
-    instantRatio: null,
     largestRestore: null,
   };
   const share = percent / 100;
@@ -54,9 +42,7 @@ async function measureOnClusters(
   const [storage, kind] = part.split('-');
   const sandbox = { note, pair: PAIR, isLarge: true, storage: ['s3'], pinnedTemporal: true } as const;
   await withBackupBench({ ...sandbox, regionServers: part === 'restore' ? SERVERS_FOR_RESTORE : 1 }, async (bench) => {
-    if (part === 'instant') figures.instantRatio = await measureInstant(bench, share);
-    else if (part === 'restore') figures.largestRestore = await measureLargestRestore(bench, share);
-    else if (part === 'backup') figures.backupRatio = await measureBackupRatios(bench, share);
+    if (part === 'restore') figures.largestRestore = await measureLargestRestore(bench, share);
     else {
       const measure = (name: string, size: number): Promise<Times> =>
         (kind === 'files' ? measureFiles : measureArchive)({ ...bench, root: ROOTS[storage] }, { name, share: size });
@@ -70,12 +56,4 @@ async function measureOnClusters(
       agentMb: await readAgentPeakMb(bench.sandbox.stateDir),
     };
   });
-}
-
-async function measureBackupRatios(bench: BackupBench, share: number): Promise<Record<string, number>> {
-  const ratios: Record<string, number> = {};
-  const shape = { ...LARGE, rows: Math.ceil(LARGE.rows * share) };
-  for (const [storage, root] of Object.entries(ROOTS))
-    ratios[storage] = (await measureBackup({ ...bench, root }, { namespace: `on${storage}`, shape })).ratio;
-  return ratios;
 }

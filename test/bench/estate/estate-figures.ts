@@ -17,10 +17,6 @@ export interface EstateFigures {
   growth: Record<string, { small: Times; large: Times }>;
   /** The most that each process has held, by part. An agent has a heap of 512 MB. */
   memory: Record<string, { workerMb: number; agentMb: number }>;
-  /** Time of `snapshot` and ExportSnapshot of one table of 5 GB ÷ time of our whole backup, by storage. */
-  backupRatio: Record<string, number>;
-  /** Time of ExportSnapshot, `clone_snapshot` and WALPlayer by hand ÷ time of our restore to an instant. */
-  instantRatio: number | null;
   largestRestore: LargestRestore | null;
 }
 
@@ -33,7 +29,6 @@ export interface EstateResult extends EstateFigures {
 }
 
 const OF_TICKS = ['tick', 'healthCheck'];
-const MIN_BACKUP_RATIO = { hdfs: 0.9, s3: 0.75 };
 
 export function toEstateResult(figures: EstateFigures, hbase: HBasePair): EstateResult {
   const real = listGrowths(figures).filter(({ part }) => part !== 'model');
@@ -59,8 +54,7 @@ function listGrowths({ growth }: EstateFigures) {
 
 /** The model has no fixed costs, so there a tick grows with its listing. */
 function toRows(figures: EstateFigures): Row[] {
-  const { memory, backupRatio, instantRatio, largestRestore } = figures;
-  const ratio = { unit: '', atLeast: true } as const;
+  const { memory, largestRestore } = figures;
   return [
     ...listGrowths(figures).map(({ part, what, ms, growth }): Row => {
       const target = part !== 'model' && OF_TICKS.includes(what) ? 2 : 12;
@@ -82,15 +76,6 @@ function toRows(figures: EstateFigures): Row[] {
       { figure: `${part}: memory of the worker`, value: workerMb, target: 300, unit: ' MB' },
       { figure: `${part}: memory of the agent`, value: agentMb, unit: ' MB' },
     ]),
-    ...Object.entries(backupRatio).map(([storage, value]) => ({
-      figure: `${storage}: ExportSnapshot ÷ our backup`,
-      value,
-      target: MIN_BACKUP_RATIO[storage],
-      ...ratio,
-    })),
-    ...(instantRatio === null
-      ? []
-      : [{ figure: 'by hand ÷ our restore to an instant', value: instantRatio, target: 1, ...ratio }]),
     ...(largestRestore === null
       ? []
       : [{ figure: `restore of ${largestRestore.files} files`, value: largestRestore.ms / 1_000, unit: ' s' }]),

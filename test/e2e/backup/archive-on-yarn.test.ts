@@ -1,11 +1,7 @@
-import { hash, randomBytes } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
-import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { verifyWals } from '../../../activities/backup/wals/verify-wals.ts';
 import { loadInventory } from '../../../activities/inventory/load-inventory.ts';
 import { openPlanned } from '../../../activities/backup/wals/open-archive.ts';
-import { openSide, type StepWorld } from '../../../activities/step/define-step.ts';
+import type { StepWorld } from '../../../activities/step/define-step.ts';
 import { archiveHeldWals } from '../../../activities/steps/backup/archive/archive-held-wals.ts';
 import { openHolders } from '../../../activities/steps/backup/archive/open-holders.ts';
 import { planArchive } from '../../../activities/steps/backup/archive/plan-archive.ts';
@@ -78,58 +74,18 @@ test('an archive tick on YARN copies WALs in a job, whose index matches what an 
   await bulkLoad(old, { table: TABLE, row: 'loaded' });
   const { wals, recorded, archive, jobs } = await tick({ ctx, deps }, 'second');
 
-  expect(jobs).toEqual([expect.stringContaining('/archiveHeldWals/all/1')]);
+  expect(jobs).toEqual([expect.stringContaining('/archiveHeldWals/of-set/1')]);
   expect(wals).toMatchObject({ missing: [], lost: [] });
   expect(recorded).toMatchObject({ breaks: [], coveredFromMs: first.recorded.coveredToMs });
   const indexed = (await listArchived(archive)).wals;
   expect(indexed).toHaveLength(wals.count);
   for (const { bytes, sha256, entries, tables, firstMs, lastMs, ...wal } of indexed) {
     const toUri = archive.paths.wal(wal);
-    const found = await cluster.copyWal({ from: toUri, toUri, draftsUri: archive.paths.drafts });
+    const found = await cluster.copyWal({ from: toUri, toUri, draftsUri: archive.paths.drafts, tables: [TABLE] });
     expect(found).toEqual({ created: false, bytes, sha256, entries, tables, firstMs, lastMs });
   }
   const mine = indexed.flatMap(({ tables }) => tables).filter(({ table }) => table === TABLE);
   expect(mine.reduce((sum, { edits }) => sum + edits, 0)).toBe(ROWS);
   expect(mine.reduce((sum, { bulkLoadFiles }) => sum + bulkLoadFiles, 0)).toBe(1);
   expect(await cluster.files.list(archive.paths.drafts)).toEqual([]);
-});
-
-test('before a replay on YARN, mappers verify and stage more than 1 GB of WALs, and name a damaged one', async () => {
-  const folder = sandbox.description.stateDir;
-  const toDigest = (content: Buffer) => ({ bytes: content.length, sha256: hash('sha256', content) });
-  const [large, small] = [Buffer.alloc(64 * 2 ** 20, 'wal'), randomBytes(100_000)];
-  const packed = gzipSync(small);
-  const store = async (name: string, stored: Buffer, plain = stored) => {
-    await writeFile(`${folder}/${name}`, stored);
-    const uri = `file://${folder}/${name}`;
-    return { server: 'rs', name, uri, playedUri: uri, ...toDigest(plain) };
-  };
-  // One file stands for sixteen, which fill the first mapper.
-  const plain = await store('plain', large);
-  const wals = [
-    ...Array.from({ length: 16 }, () => plain),
-    { ...(await store('renamed', small)), playedUri: `file://${folder}/staged/wal-1` },
-    {
-      ...(await store('packed.gz', packed, small)),
-      gzip: toDigest(packed),
-      playedUri: `file://${folder}/staged/wal-2`,
-    },
-  ];
-  const verify = async (runId: string) => {
-    const run = { runId, workflowId: '', source: 'old', target: 'old', inventoryDigest: '' };
-    const world = { ctx: createPlainContext(), deps };
-    await verifyWals({ ...(await openSide(run, world)), run, world }, wals as never);
-  };
-
-  const runId = deps.mintId();
-  await verify(runId);
-  expect(await (await deps.jobs('old')).list(runId)).toEqual([expect.stringContaining('/replayWals/verified-wals-')]);
-  for (const name of ['wal-1', 'wal-2'])
-    expect(toDigest(await readFile(`${folder}/staged/${name}`))).toEqual(toDigest(small));
-
-  await writeFile(`${folder}/packed.gz`, packed.with(500, packed[500] ^ 1));
-  await expect(verify(deps.mintId())).rejects.toMatchObject({
-    code: 'backup.damaged',
-    message: 'The archived WAL packed.gz of rs does not match its index; nothing was replayed.',
-  });
 });

@@ -4,6 +4,7 @@ import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
 import { startSandbox } from '../../../sandbox/index.ts';
 import { openPlainClient } from '../plain-client.ts';
 import { openBench, runWorkflow } from '../support.ts';
+import { withCopyJobs } from '../with-copy-jobs.ts';
 
 const SPREAD = join(import.meta.dirname, '../../bench/estate/spread-files.rb');
 const TABLE = 'spread:t0';
@@ -15,7 +16,7 @@ test('a later backup on YARN copies the new files of regions that have merged an
   const { clusters } = sandbox.description;
   const spread = [join(clusters.old.binDir, 'hbase'), 'org.jruby.Main', SPREAD, 'spread', `${FILES}`];
   await runProgramOrFail(spread, { timeoutMs: 300_000 });
-  await using bench = await openBench(sandbox.description, 'spread');
+  await using bench = await openBench(await withCopyJobs(sandbox.description), 'spread');
   await using shell = openPlainClient(clusters.old);
   const request = { cluster: 'old', root: 'backups', tables: [TABLE], set: 'spread', copy: { mappers: 2 } };
   await runWorkflow(bench, 'backUpTables', request);
@@ -32,7 +33,7 @@ test('a later backup on YARN copies the new files of regions that have merged an
   expect(await runWorkflow(bench, 'backUpTables', request)).toMatchObject({ files: FILES + 2, skippedFiles: FILES });
   const list = [join(clusters.old.binDir, 'yarn'), 'application', '-list', '-appStates', 'ALL'];
   const applications = (await runProgramOrFail(list, { timeoutMs: 60_000 })).match(/^application_.*/gm);
-  expect(applications.toSorted().slice(1)).toEqual([expect.stringMatching(/-increment\s.*SUCCEEDED/)]);
+  expect(applications).toEqual([1, 2].map(() => expect.stringMatching(/copyToRoot.*SUCCEEDED/)));
 
   await shell.run(`disable '${TABLE}'; drop '${TABLE}'`, 'plain_admin.runCleanerChore');
   await runWorkflow(bench, 'restoreTables', request);

@@ -1,4 +1,3 @@
-import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
@@ -10,7 +9,7 @@ import { dropNamespaces, makeOwnRoots, removeOwnRoots } from './own-roots.ts';
 const SPREAD = join(import.meta.dirname, '../../bench/estate/spread-files.rb');
 const FILES = 210;
 const namespace = newNamespace();
-const { clusters, stateDir } = sharedSandbox();
+const { clusters } = sharedSandbox();
 let opened;
 let roots;
 
@@ -46,11 +45,6 @@ test.each([
   expect(third).toMatchObject({ files: FILES + 1, skippedFiles: FILES - 2 });
   expect(third.newBytes).toBe(kept.reduce((left, { bytes }) => left - bytes, third.bytes));
   expect((await cluster.listRoot(rootUri)).files).toEqual(expect.arrayContaining(kept));
-  const log = globSync(`${stateDir}/logs/worker-${namespace}-*`)
-    .map((file) => readFileSync(file, 'utf8'))
-    .join('');
-  expect(log).toContain('polling');
-  expect(log).not.toContain('ExportSnapshot copies the rest');
 
   await shell.run(`disable '${table}'; drop '${table}'`, 'plain_admin.runCleanerChore');
   await runWorkflow(bench, 'restoreTables', request);

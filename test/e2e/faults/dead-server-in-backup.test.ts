@@ -25,7 +25,7 @@ test('a backup completes without leaks if worker, Temporal and a region server d
   const started = await backups.startOperation('backUpTables', request);
   // Not earlier: a snapshot that loses a region server takes five minutes (HB93).
   const isExporting = async () =>
-    (await listRunningSteps(bench, started.workflowId)).includes('exportToRoot') || undefined;
+    (await listRunningSteps(bench, started.workflowId)).includes('copyToRoot') || undefined;
   await waitUntil(isExporting, { what: 'the backup to be exported', timeoutMs: 60_000, pollMs: 100 });
   await Promise.all([bench.killWorker(), sandbox.temporal.kill(), sandbox.clusters.old.killRegionServer(1)]);
 

@@ -54,7 +54,7 @@ test('backup, restore, export and import survive an S3 outage, and copy no finis
   const slowly = { tables: [table], copy: { mappers: 1, bandwidthMb: 1 } };
   const finished = await runWithOutage('backUpTables', slowly, async () => (await listFiles())[0]);
   expect(await listFiles()).toContainEqual(finished);
-  await runWithOutage('restoreTables', { as: { suffix: '_restored' } }, inStep('importFromRoot'));
+  await runWithOutage('restoreTables', { as: { suffix: '_restored' } }, inStep('copyFromRoot'));
   await runWithOutage('exportTables', { tables: [table], chain: 'c', raw: true }, inStep('exportTable'));
   await runWithOutage('importTables', { chain: 'c', as: { suffix: '_imported' } }, inStep('importExport'));
   for (const copy of [`${table}_restored`, `${table}_imported`])

@@ -5,6 +5,7 @@ import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { newNamespace, openClusters, type OpenedClusters } from '../hbase/open-clusters.ts';
 import { watchLeftovers } from '../hbase/watch-leftovers.ts';
 import { BACKUP_ROOT, type OwnBench, openBench, sharedSandbox } from '../support.ts';
+import { withCopyJobs } from '../with-copy-jobs.ts';
 import { type JobWatch, killAgents, watchJobs } from './session-programs.ts';
 
 let opened: OpenedClusters;
@@ -81,7 +82,7 @@ async function checkRoot({ bench, backups, namespace }: Stage): Promise<string[]
 
 test('backup, archive, expiry, restore and drill survive twelve kills of a worker, an agent or a job', async () => {
   const namespace = newNamespace();
-  await using bench = await openBench(sharedSandbox(), `kills-${namespace}`);
+  await using bench = await openBench(await withCopyJobs(sharedSandbox()), `kills-${namespace}`);
   await using jobs = watchJobs(bench.sandbox.stateDir);
   const backups = new BackupClient({ client: bench.temporal, taskQueue: bench.taskQueue });
   const stage: Stage = { bench, backups, jobs, killed: [], namespace };
@@ -101,7 +102,7 @@ test('backup, archive, expiry, restore and drill survive twelve kills of a worke
     input: whole,
     kills: [
       { step: 'takeSnapshot', what: 'worker' },
-      { step: 'exportToRoot', what: 'job' },
+      { step: 'copyToRoot', what: 'job' },
       { step: 'sealBackup', what: 'agent' },
     ],
   });
@@ -109,7 +110,7 @@ test('backup, archive, expiry, restore and drill survive twelve kills of a worke
   const second = await run(stage, {
     type: 'backUpTables',
     input: whole,
-    kills: [{ step: 'digestFiles', what: 'agent' }],
+    kills: [{ step: 'copyToRoot', what: 'agent' }],
   });
   expect(await checkRoot(stage)).toEqual([first.backupId, second.backupId]);
 
@@ -128,7 +129,7 @@ test('backup, archive, expiry, restore and drill survive twelve kills of a worke
     type: 'restoreTables',
     input: { cluster: 'new', root: BACKUP_ROOT, backup: first.backupId, as: { namespace: `${namespace}r` } },
     kills: [
-      { step: 'importFromRoot', what: 'job' },
+      { step: 'copyFromRoot', what: 'job' },
       { step: 'publishRestore', what: 'worker' },
     ],
   });
@@ -155,7 +156,7 @@ test('backup, archive, expiry, restore and drill survive twelve kills of a worke
     type: 'testRestore',
     input: { ...source, cluster: 'new' },
     kills: [
-      { step: 'importFromRoot', what: 'job' },
+      { step: 'copyFromRoot', what: 'job' },
       { step: 'compareScratch', what: 'agent' },
     ],
   });

@@ -41,7 +41,9 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
       await cluster.placeManifest({ name, ...roots });
       expect(await copyAll()).toEqual(files.map(({ bytes }) => bytes));
       expect(await copyAll()).toEqual([0, 0, 0, 0]);
-      expect(await cluster.digestFiles({ rootUri, paths })).toEqual(await cluster.digestFiles({ paths }));
+      const digests = (await cluster.digestFiles({ paths })).map(({ sha256 }) => sha256);
+      const copies = await cluster.runCopier({ from: rootUri, bandwidthMb: 0 }, files);
+      expect(copies.map(({ detail }) => detail)).toEqual(digests);
       expect(await cluster.readSnapshotFiles(name, rootUri)).toMatchObject({ files: 4, missing: 0 });
     });
   });
@@ -62,8 +64,6 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
         expect(file).toMatchObject({ kind: 'hfile', missing: false, path: expect.stringMatching(pattern) });
       }
       expect(await cluster.listSnapshotFiles({ name })).toEqual(files);
-      const paths = (files ?? []).map(({ path }) => path);
-      expect(await cluster.findSameChecksums({ rootUri, paths })).toEqual(paths);
       const listing = await cluster.listRoot(rootUri);
       expect(listing.manifests).toMatchObject([{ name, temporary: false, complete: true }]);
       expect(toSizes(listing.files)).toEqual(toSizes(files ?? []));
@@ -105,8 +105,6 @@ export function defineBackupVerbTests(open: () => BackupVerbSubject): void {
       const [first, ...others] = (await cluster.listSnapshotFiles(place)) ?? [];
       expect(await cluster.files.remove(`${rootUri}/${first?.path}`)).toBe(true);
       expect(await cluster.listSnapshotFiles(place)).toEqual([{ ...first, missing: true }, ...others]);
-      const paths = others.map(({ path }) => path);
-      expect(await cluster.findSameChecksums({ rootUri, paths: [first.path, ...paths] })).toEqual(paths);
       await expect(cluster.digestSnapshot(whole)).rejects.toMatchObject(damaged);
 
       const folder = `${rootUri}/.hbase-snapshot/${name}`;
@@ -244,7 +242,7 @@ export function definePlainBackupVerbTests(open: () => HBaseCluster): void {
 
   test('a file digest depends only on the bytes, not on the location, and a missing file has none', async () => {
     const cluster = open();
-    await withBackupRoot(cluster, async ({ namespace, table, rootUri }) => {
+    await withBackupRoot(cluster, async ({ namespace, table }) => {
       const name = `g_${namespace}`;
       await putRows(cluster, table);
       await cluster.takeSnapshot(name, table);
@@ -259,9 +257,6 @@ export function definePlainBackupVerbTests(open: () => HBaseCluster): void {
       expect(new Set(found.map(({ sha256 }) => sha256)).size).toBe(3);
       expect(found[0]?.sha256).toMatch(/^[0-9a-f]{64}$/);
       expect(found[2]?.sha256).toBeUndefined();
-      expect(await cluster.digestFiles({ paths: paths.slice(0, 2), rootUri })).toEqual(
-        paths.slice(0, 2).map((path) => ({ path, bytes: 0 })),
-      );
       await cluster.disableTable(table);
       await cluster.deleteTable(table);
       expect(await cluster.digestFiles({ paths })).toEqual(found);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addLogged, openLedger, settleLedger } from '../../../activities/migration/proof/sequence-ids/id-ledger.ts';
+import { addLogged, openLedger, settleLedger } from '../../../activities/facts/id-ledger.ts';
 import { waitUntil } from '../../../sandbox/host/wait-until.ts';
 import { type BackupVerbSubject, openTable, runScript, waitForHolder, withBackupRoot } from './backup-roots.ts';
 

@@ -36,6 +36,7 @@ export function defineWalHolderTest(open: () => HBaseCluster): void {
           toUri: `${rootUri}/wals/wrong`,
           draftsUri: `${rootUri}/drafts`,
           bytes: wal!.bytes + 1,
+          tables: [table],
         };
         await expect(cluster.copyWal(wrong)).rejects.toMatchObject({ code: 'hdfs.failed' });
         const inside = { ...wrong, toUri: `${(await cluster.readFacts()).rootDir}/wals/x` };
@@ -57,7 +58,7 @@ async function listClosed(
   const wals = (await cluster.listHeldWals(id)).flatMap((queue) => queue.wals).filter(({ closed }) => closed);
   const ranges = await Promise.all(
     wals.map(({ name, path }) =>
-      cluster.copyWal({ from: path!, toUri: `${folder}/${name}`, draftsUri: `${folder}/drafts` }),
+      cluster.copyWal({ from: path!, toUri: `${folder}/${name}`, draftsUri: `${folder}/drafts`, tables: [table] }),
     ),
   );
   const mine = ranges.flatMap(({ tables }) => tables).filter((entry) => entry.table === table);
@@ -70,20 +71,17 @@ async function archive(
   { wal, folder, table, fromMs }: { wal: HeldWal; folder: string; table: string; fromMs: number },
 ): Promise<number> {
   const draftsUri = `${folder}/drafts`;
-  const copy = { from: wal.path!, toUri: `${folder}/${wal.name}`, draftsUri, bytes: wal.bytes };
+  const copy = { from: wal.path!, toUri: `${folder}/${wal.name}`, draftsUri, bytes: wal.bytes, tables: [table] };
   const copied = await cluster.copyWal(copy);
-  expect(copied).toMatchObject({ bytes: wal.bytes, created: true, sha256: expect.stringMatching(/^[0-9a-f]{64}$/) });
+  expect(copied).toMatchObject({ created: true, sha256: expect.stringMatching(/^[0-9a-f]{64}$/) });
   expect(await cluster.copyWal(copy)).toEqual({ ...copied, created: false });
-  // As a restore checks it.
   const { bytes, sha256 } = copied;
-  expect(await cluster.copyFile(copy)).toEqual({ bytes, sha256, created: false });
+  expect(await cluster.copyFile({ ...copy, bytes })).toEqual({ bytes, sha256, created: false });
   const toGzip = { ...copy, toUri: `${copy.toUri}.gz` };
   const { gzip, ...plain } = await cluster.copyWal(toGzip);
   expect(plain).toEqual(copied);
   expect(await cluster.copyWal(toGzip)).toEqual({ ...copied, gzip, created: false });
   expect(await cluster.copyFile({ from: toGzip.toUri, toUri: toGzip.toUri })).toEqual({ ...gzip, created: false });
-  const expanded = await cluster.copyFile({ from: toGzip.toUri, toUri: `${copy.toUri}-again`, bytes });
-  expect(expanded).toEqual({ bytes, sha256, created: true });
   const mine = copied.tables.find((entry) => entry.table === table);
   if (mine === undefined) return 0;
   expect(mine).toMatchObject({ bulkLoadFiles: 0 });

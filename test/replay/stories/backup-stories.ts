@@ -124,7 +124,7 @@ export const BACKUP_STORIES: Stories = {
     ...cut({
       type: 'adoptSnapshots',
       input: ADOPTION,
-      at: { cluster: 'old', verb: 'digestFiles' },
+      at: { cluster: 'old', verb: 'runCopier' },
       prepare: exportedByHand,
     }),
   },
@@ -139,7 +139,7 @@ export const BACKUP_STORIES: Stories = {
       return ended(await stage.launch('copyBackups', COPY));
     },
     failed: launched('copyBackups', { ...COPY, root: 'none' }, withTables),
-    ...cut({ type: 'copyBackups', input: COPY, at: { cluster: 'old', verb: 'digestFiles' }, prepare: backedUp }),
+    ...cut({ type: 'copyBackups', input: COPY, at: { cluster: 'old', verb: 'placeManifest' }, prepare: backedUp }),
   },
   restoreTables: {
     'completed-twelve-tables': launched('restoreTables', RESTORE, widelyBackedUp),

@@ -34,10 +34,25 @@ export function loadReleasedSteps(version: Release): StepCode {
     createActivities: load<StepCode>('./worker/activities.ts').createActivities,
     createModelDeps: (...args) => {
       const deps = createDeps(...args);
-      if (!isBefore(version, '0.4.0')) return deps;
-      return { ...deps, cluster: async (name) => withReleasedVerbs(await deps.cluster(name)) };
+      const translate = (cluster) =>
+        isBefore(version, '0.4.0') ? withReleasedVerbs(withChecksums(cluster)) : withChecksums(cluster);
+      return { ...deps, cluster: async (name) => translate(await deps.cluster(name)) };
     },
     temporalHost: load<StepCode>('./activities/step/temporal-host.ts').temporalHost,
+  };
+}
+
+/** Releases up to 0.6.0 compare the checksums of HDFS. */
+function withChecksums(cluster) {
+  return {
+    ...cluster,
+    findSameChecksums: async ({ rootUri, paths }) => {
+      const [own, copies] = await Promise.all([
+        cluster.digestFiles({ paths }),
+        cluster.digestFiles({ rootUri, paths }),
+      ]);
+      return paths.filter((_, at) => own[at].sha256 !== undefined && own[at].sha256 === copies[at].sha256);
+    },
   };
 }
 

@@ -220,10 +220,7 @@ describe('archiveWals', () => {
       const next = await tick(site);
       expect(next.breaks.map(({ table, kind }) => [table, kind])).toEqual([
         ['shop:d', 'created'],
-        ['shop:a', 'unlogged'],
         ['shop:b', 'unlogged'],
-        ['shop:c', 'unlogged'],
-        ['shop:d', 'unlogged'],
       ]);
       // Never at two ticks in a row, but it is not forgotten either.
       expect(next.needsBase).toBe(false);

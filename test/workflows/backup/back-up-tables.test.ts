@@ -95,7 +95,7 @@ describe.concurrent('backUpTables', () => {
       await site.addTables(['shop:a']);
       const read: unknown[] = [];
       site.faults.decide = ({ verb }) => {
-        if (verb === 'digestFiles') read.push(verb);
+        if (verb === 'jobs.ensure' || verb === 'runCopier') read.push(verb);
         return { kind: 'none' };
       };
       const first = await show(site, await backUp(site, { digests: true }));
@@ -134,14 +134,11 @@ describe.concurrent('backUpTables', () => {
     });
   });
 
-  test('where only lengths can be compared, the exported files are read back by default', async () => {
+  test('every file gets its digest, even if the request asks for none', async () => {
     await env.withWorld(async (site) => {
-      // No checksum there is equal to another (HB84).
-      site.source.state.fileSystem.isEncrypted = true;
       await site.addTables(['shop:a']);
-      const { record } = await show(site, await backUp(site));
-      expect(record.checksum).toBe('length-only');
-      expect(record.tables[0]?.read?.files).toBe(record.tables[0]?.files);
+      const { record } = await show(site, await backUp(site, { digests: false }));
+      expect(record.tables[0]?.read?.files).toBe(2);
     });
   });
 

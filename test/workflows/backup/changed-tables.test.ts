@@ -102,7 +102,7 @@ test('a scheduled backup reports a dropped table and continues, and accepts over
     await drop(site, 'shop:a');
     expect((await restore(site, { tables: ['shop:a'] })).backupId).toBe(report.backupId);
     expect((await readFailure(await site.launch('restoreTables', { ...SET, as: { suffix: '_all' } }))).type).toBe(
-      'backup.unknown',
+      'restore.incomplete',
     );
   });
 });

@@ -134,7 +134,7 @@ describe.concurrent('copyBackups', () => {
         node.payload = (node.payload as { value: string }[]).map((cell) => ({ ...cell, value: 'ee' }));
       const { message } = await readFailure(await site.launch('copyBackups', toInput()));
       expect(message).toContain(`${first} into cold: `);
-      expect(message).toContain('differs from the file of backups');
+      expect(message).toContain('does not hold what was recorded');
       expect(await list(site, COLD)).toEqual([second]);
       const paths = [...site.target.state.fileSystem.nodes.keys()].filter((path) => path.startsWith(`/${COPY_ROOT}/`));
       expect(paths.filter((path) => path.includes(`/backups/${first}`))).toEqual([]);
@@ -253,7 +253,7 @@ describe.concurrent('copyBackups', () => {
     async (how) => {
       await env.withWorld(async (site) => {
         const [first, second] = await twoBackups(site);
-        const held = holdAt(site, { cluster: 'old', verb: 'digestFiles' });
+        const held = holdAt(site, { cluster: 'old', verb: 'placeManifest' });
         const handle = await site.launch('copyBackups', toInput());
         await held.seen();
         const { runId } = await handle.query<{ runId: string }>('status');

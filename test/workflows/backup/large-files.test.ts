@@ -22,22 +22,22 @@ async function withLargeTable(use: (site: Site, readings: () => string[]) => Pro
     // Of both clusters; the requests through a gateway would be told too.
     const asked: string[] = [];
     site.faults.decide = ({ verb }) => {
-      if (verb === 'digestFiles') asked.push(verb);
+      if (verb === 'runCopier') asked.push(verb);
       return { kind: 'none' };
     };
     const readings = (): string[] => {
       const keys = [site.source, site.target].flatMap(({ jobs }) => [...jobs.starts.keys()]);
-      return [...asked, ...keys.filter((key) => key.includes('/readFiles/'))];
+      return [...asked, ...keys];
     };
     await use(site, readings);
   });
 }
 
 describe.concurrent('files of a large table', () => {
-  test('are read by jobs in a backup, a restore, a drill and a verify, and nothing is left', async () => {
+  test('are read by one job each in a backup, a restore, a drill and a verify, and nothing is left', async () => {
     await withLargeTable(async (site, readings) => {
       const backup = await backUp(site, { digests: true });
-      expect(readings()).toEqual([expect.stringContaining('shop_a')]);
+      expect(readings()).toEqual([expect.stringContaining('/copyToRoot/')]);
       const as = { suffix: '_back' };
       const restored = await site.run<RestoreReport>('restoreTables', { ...PLACE, backup, as });
       expect(restored.tables).toMatchObject([{ compared: 'equal' }]);
@@ -59,22 +59,25 @@ describe.concurrent('files of a large table', () => {
   });
 
   test.each([
-    [undefined, '9'],
-    [{ mappers: 4 }, '4'],
-  ])('with the limits %j, 9 GB are copied by %s mappers in a backup and in a restore', async (copy, expected) => {
-    await env.withWorld(async (site) => {
-      site.source.state.traits.cellBytes = 3 * 1024 ** 3;
-      await site.addTables(['shop:a']);
-      const mappers = [];
-      site.faults.decide = ({ verb, args: [job] }) => {
-        if (verb === 'jobs.ensure' && job.kind === 'tool') mappers.push(job.args[job.args.indexOf('-mappers') + 1]);
-        return { kind: 'none' };
-      };
-      const backup = await backUp(site, { copy });
-      await site.run('restoreTables', { ...PLACE, backup, copy, as: { suffix: '_back' } });
-      expect(mappers).toEqual([expected, expected]);
-    });
-  });
+    [undefined, 2],
+    [{ mappers: 1 }, 1],
+  ])(
+    'with the limits %j, two files of 9 GB are copied by %s mappers in a backup and in a restore',
+    async (copy, expected) => {
+      await env.withWorld(async (site) => {
+        site.source.state.traits.cellBytes = 3 * 1024 ** 3;
+        await site.addTables(['shop:a']);
+        const mappers = [];
+        site.faults.decide = ({ verb, args: [job] }) => {
+          if (verb === 'jobs.ensure') mappers.push(job.work.tasks.length);
+          return { kind: 'none' };
+        };
+        const backup = await backUp(site, { copy });
+        await site.run('restoreTables', { ...PLACE, backup, copy, as: { suffix: '_back' } });
+        expect(mappers).toEqual([expected, expected]);
+      });
+    },
+  );
 
   test('a cancelled verify stops its job, and clean stops the job of a terminated one', async () => {
     await withLargeTable(async (site) => {

@@ -69,7 +69,6 @@ describe.concurrent('damaged or lost store files', () => {
       expect(decisions.find(({ id }) => id === newer)?.reason).toContain('a person decides');
       expect((await restore(site)).backupId).toBe(older);
 
-      // Not where the other cells are in the archive already: whatever has the right length is not copied again.
       mend();
       await drill(site, newer, 'old');
       expect(await show(site, newer)).toMatchObject({ damaged: [], provenAt: expect.any(String) });
@@ -126,29 +125,25 @@ describe.concurrent('damaged or lost store files', () => {
     });
   });
 
-  test('if the cluster has lost files of a backup without digests, no advice removes the good copy', async () => {
+  test('if the root has lost blocks, the next backup copies those files again', async () => {
     await env.withWorld(async (site) => {
-      await site.addTables(['shop:a']);
-      const backup = await backUp(site);
-      for (const [path, node] of site.source.state.fileSystem.nodes) {
-        if (path.startsWith('/hbase/archive/data/shop/a/')) node.isLost = true;
-      }
-      const failed = await readFailure(
-        await site.launch('backUpTables', { ...PLACE, tables: ['shop:*'], set: 'shop' }),
-      );
-      expect(failed.message).toMatch(/old cannot read archive.*may be the last good one: leave it there/);
-      expect((await restore(site, { backup })).backupId).toBe(backup);
+      const { newer, fresh } = await twoBackups(site);
+      for (const node of fresh) node.isLost = true;
+      await backUp(site);
+      expect(await site.run('verifyBackup', { ...PLACE, backup: newer })).toMatchObject({ damaged: [] });
     });
   });
 
-  test('if the root has lost blocks, the next backup fails and says what to do', async () => {
+  test('a damaged live file is repaired by a restore over its table, and stops a restore beside it', async () => {
     await env.withWorld(async (site) => {
-      const { fresh } = await twoBackups(site);
-      for (const node of fresh) node.isLost = true;
-      const failed = await readFailure(
-        await site.launch('backUpTables', { ...PLACE, tables: ['shop:*'], set: 'shop' }),
-      );
-      expect(failed.message).toMatch(/blocks no DataNode has.*`hdfs fsck \S+\/archive -list-corruptfileblocks`/);
+      await twoBackups(site);
+      const { nodes } = site.source.state.fileSystem;
+      const path = exportedFiles(site, 'shop:a')[0][0].replace('/backups/', '/hbase/');
+      Object.assign(nodes.get(path), { isRotten: true, isLive: true });
+      const beside = await refused(site, { cluster: 'old', as: { suffix: '_x' } });
+      expect([beside.type, beside.message]).toEqual(['restore.differs', expect.stringContaining('--overwrite')]);
+      await restore(site, { cluster: 'old', overwrite: true });
+      expect(nodes.get(path).isRotten).toBeUndefined();
     });
   });
 
@@ -157,7 +152,7 @@ describe.concurrent('damaged or lost store files', () => {
       const { newer } = await twoBackups(site);
       let isSpoilt = false;
       site.faults.decide = ({ cluster, verb }) => {
-        if (cluster !== 'new' || verb !== 'digestFiles' || isSpoilt) return { kind: 'none' };
+        if (cluster !== 'new' || verb !== 'runCopier' || isSpoilt) return { kind: 'none' };
         isSpoilt = true;
         const { nodes } = site.target.state.fileSystem;
         for (const [path, node] of nodes) {
@@ -169,7 +164,7 @@ describe.concurrent('damaged or lost store files', () => {
         }
         return { kind: 'none' };
       };
-      const failure = await refused(site);
+      const failure = await refused(site, { compare: 'after' });
       expect([failure.type, failure.message]).toEqual(['restore.differs', expect.stringContaining('shop:a')]);
       expect(await show(site, newer)).toMatchObject({ damaged: [] });
       expect(leftOver(site)).toEqual([]);
@@ -183,7 +178,7 @@ describe.concurrent('a restore that does not wait for the compare', () => {
       await twoBackups(site);
       let isWritten = false;
       site.faults.decide = ({ cluster, verb }) => {
-        if (cluster === 'new' && verb === 'digestFiles' && !isWritten) {
+        if (cluster === 'new' && verb === 'runCopier' && !isWritten) {
           isWritten = true;
           write(site.target, 'shop:a', ['77', '00']);
         }

@@ -109,14 +109,6 @@ describe.concurrent('restoreTables', () => {
       expect(listLeft(site.source)).toEqual([]);
     });
   });
-
-  test('a backup without digests is restored and says that it was not compared', async () => {
-    await env.withWorld(async (site) => {
-      await changed(site, { digests: false });
-      const report = await restore(site, { as: { suffix: '_x' } });
-      expect(report.tables[0]).toMatchObject({ compared: 'not-compared', why: expect.stringContaining('no digests') });
-    });
-  });
 });
 
 describe.concurrent('restoreTables refuses', () => {
@@ -183,7 +175,7 @@ describe.concurrent('restoreTables refuses', () => {
 describe.concurrent('an interrupted restoreTables', () => {
   const MOMENTS = [
     'jobs.ensure',
-    'digestFiles',
+    'placeManifest',
     'disableTable',
     'takeSnapshot',
     'restoreSnapshot',
@@ -259,7 +251,7 @@ describe.concurrent('an interrupted restoreTables', () => {
       await changed(site);
       const { random } = site.world;
       const kinds = ['refused', 'lost-answer', 'none', 'none', 'none'] as const;
-      const changes = /^(jobs\.ensure|digestFiles|(clone|take|restore|delete)Snapshot|(dis|en)ableTable)$/;
+      const changes = /^(jobs\.ensure|placeManifest|(clone|take|restore|delete)Snapshot|(dis|en)ableTable)$/;
       site.faults.decide = ({ verb }) => ({ kind: changes.test(verb) ? random.pick(kinds) : 'none' });
       const report = await restore(site, { overwrite: true });
       for (const table of TABLES) expect(await read(site.source, table)).toBe('ff');

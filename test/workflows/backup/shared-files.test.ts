@@ -26,86 +26,63 @@ function watchCalls({ faults }, see) {
   faults.decide = (call) => (see(call), { kind: 'none' });
 }
 
+const withAgentCopies = (use) => env.withWorld(use, { copiesByAgent: true });
+
 const listHFiles = (nodes) => [...nodes.keys()].filter((path) => path.startsWith('/backups/archive/'));
 
 describe.concurrent('files that backups share', () => {
-  test('on HDFS only new files are compared, and files that were rewritten since', async () => {
-    await env.withWorld(async (site) => {
+  test('only new files are read', async () => {
+    await withAgentCopies(async (site) => {
       await site.addTables(['shop:a']);
       await backUp(site);
       const before = exportedFiles(site, 'shop:a');
-      const compared = [];
-      watchCalls(site, ({ verb, args }) => verb === 'findSameChecksums' && compared.push(...args[0].paths));
+      const read = [];
+      watchCalls(site, ({ verb, args }) => verb === 'runCopier' && read.push(...args[1]));
       write(site.source, 'shop:a', ['10', 'aa']);
-      expect((await show(site, await backUp(site))).record.checksum).toBe('composite-crc');
-      expect([compared.length, exportedFiles(site, 'shop:a').length]).toEqual([1, before.length + 1]);
-
-      for (const [, node] of before) Object.assign(node, { payload: [], modifiedMs: Date.now() + 1 });
-      const { message } = await readFailure(
-        await site.launch('backUpTables', { ...PLACE, tables: ['shop:a'], set: 'shop' }),
-      );
-      expect(message).toContain('differs from the file of old');
+      expect((await show(site, await backUp(site))).record.tables[0].read).toMatchObject({ files: 1 });
+      expect([read.length, exportedFiles(site, 'shop:a').length]).toEqual([1, before.length + 1]);
     });
   });
 
   test.each([
-    ['HDFS', { ...PLACE, digests: true }],
+    ['HDFS', PLACE],
     ['a bucket', BUCKET],
-  ])('in %s, the digest of an earlier backup does not prove a file that was rewritten since', async (_where, place) => {
+  ])('in %s, a file that was rewritten since its digest is replaced by the original', async (_where, place) => {
     await env.withWorld(async (site) => {
-      const nodes = addBucket(site);
+      const bucket = addBucket(site);
+      const nodes = place === BUCKET ? bucket : site.source.state.fileSystem.nodes;
       await site.addTables(['shop:a']);
       await backUp(site, place);
-      const files =
-        place === BUCKET ? listHFiles(nodes).map((path) => [path, nodes.get(path)]) : exportedFiles(site, 'shop:a');
-      for (const [, node] of files) Object.assign(node, { payload: [], modifiedMs: Date.now() + 1 });
-      const again = await site.launch('backUpTables', { ...place, tables: ['shop:a'], set: 'shop' });
-      expect((await readFailure(again)).message).toContain('differs from the file of old');
+      const readPayloads = () => listHFiles(nodes).map((path) => nodes.get(path).payload);
+      const right = readPayloads();
+      for (const path of listHFiles(nodes)) Object.assign(nodes.get(path), { payload: [], modifiedMs: Date.now() + 1 });
+      await backUp(site, place);
+      expect(readPayloads()).toEqual(right);
     });
   });
 
-  test('before Hadoop 3.1.1 the default checksum is tried, and only a file for which it differs is read', async () => {
+  test('a table with a damaged live file fails alone, and that file does not reach the root', async () => {
     await env.withWorld(async (site) => {
-      site.source.state.traits.hadoopVersion = '2.10.2';
-      site.source.state.namespaces.add('shop');
-      await site.source.cluster.createTable({
-        table: 'shop:a',
-        families: WRITER_FAMILIES,
-        splitKeys: ['20', '30', '40'],
+      await site.addTables(['shop:a', 'shop:b']);
+      watchCalls(site, () => {
+        for (const [path, node] of site.source.state.fileSystem.nodes)
+          if (path.startsWith('/hbase/archive/data/shop/a/')) node.isRotten = true;
       });
-      for (const row of ['10', '20', '30', '40']) write(site.source, 'shop:a', [row, 'ff']);
-      const read = [];
-      watchCalls(site, ({ verb, args }) => {
-        if (verb === 'digestFiles') read.push(...args[0].paths);
-        // As after an export with another size of blocks.
-        if (verb === 'findSameChecksums') exportedFiles(site, 'shop:a')[0][1].hasOtherBlocks = true;
-      });
-      const { record } = await show(site, await backUp(site));
-      expect([record.checksum, record.tables[0].files, record.tables[0].read]).toEqual(['file-checksum', 4, undefined]);
-      expect([read.length, new Set(read).size]).toEqual([2, 1]);
-
-      // One file among several is too little for the next step to read them all, and its damage is found all the same.
-      for (const row of ['11', '21', '31', '41']) write(site.source, 'shop:a', [row, 'ff']);
-      const before = new Set(exportedFiles(site, 'shop:a').map(([path]) => path));
-      watchCalls(site, ({ verb }) => {
-        const [first] = exportedFiles(site, 'shop:a').filter(([path]) => !before.has(path));
-        if (verb === 'findSameChecksums') first[1].payload = [];
-      });
-      const { message } = await readFailure(
-        await site.launch('backUpTables', { ...PLACE, tables: ['shop:a'], set: 'shop' }),
+      const failure = await readFailure(
+        await site.launch('backUpTables', { ...PLACE, tables: ['shop:*'], set: 'shop' }),
       );
-      expect(message).toContain('differs from the file of old');
+      expect(failure.message).toContain('has a damaged block');
+      expect(exportedFiles(site, 'shop:a')).toEqual([]);
+      const { backups } = await site.run('listBackups', PLACE);
+      expect(backups.map(({ tables }) => tables)).toContainEqual(['shop:b']);
     });
   });
 
-  test('in a bucket no checksum is asked for, and no backup is sealed on an archived object', async () => {
+  test('in a bucket no backup is sealed on an archived object', async () => {
     await env.withWorld(async (site) => {
       const nodes = addBucket(site);
       await site.addTables(['shop:a']);
-      const verbs = new Set();
-      watchCalls(site, ({ verb }) => verbs.add(verb));
       await backUp(site, BUCKET);
-      expect(verbs).not.toContain('findSameChecksums');
       const [path] = listHFiles(nodes);
       nodes.get(path).isArchived = true;
       const { message } = await readFailure(
@@ -116,8 +93,8 @@ describe.concurrent('files that backups share', () => {
     });
   });
 
-  test('a later backup of a table with many files copies only new ones, and needs no job if none is new', async () => {
-    await env.withWorld(async (site) => {
+  test('a later backup of a table with many files copies only new ones, without a job', async () => {
+    await withAgentCopies(async (site) => {
       const rows = Array.from({ length: 210 }, (_, at) => (16 + at).toString(16));
       site.source.state.namespaces.add('shop');
       await site.source.cluster.createTable({ table: 'shop:a', families: WRITER_FAMILIES, splitKeys: rows.slice(1) });
@@ -125,12 +102,9 @@ describe.concurrent('files that backups share', () => {
       await backUp(site);
       const jobs = [];
       watchCalls(site, ({ verb, args }) => verb.endsWith('ensure') && jobs.push(args[0]));
-      await backUp(site);
-      expect(jobs).toEqual([]);
-
       write(site.source, 'shop:a', ['10', 'aa']);
       expect((await show(site, await backUp(site))).record).toMatchObject({ files: 210, skippedFiles: 209 });
-      expect(jobs).toMatchObject([{ kind: 'mapper', work: { tasks: [{ name: 'file-0' }] } }]);
+      expect(jobs).toEqual([]);
     });
   });
 

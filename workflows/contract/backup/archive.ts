@@ -1,4 +1,5 @@
 import type { ClusterName, PeerId, RunId, TableName } from '../names.ts';
+import type { CopyPaceLimits } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { RootRef } from '../operation.ts';
 import type { TableMove } from '../table-move.ts';
@@ -116,6 +117,8 @@ export interface OpenedHolders {
 export interface RolledHolders extends OpenedHolders {
   /** Everything written before this time is in closed WALs. */
   closedToMs: number;
+  /** Only the next tick can find a write without WAL in this time before `closedToMs`. */
+  uncheckedMs?: number;
 }
 
 export interface ArchivedWals {
@@ -183,8 +186,7 @@ export interface ReplayInput {
   /** For each table: its name in the WALs, and the scratch table that gets its replayed writes. */
   tables: { from: TableName; scratch: TableName }[];
   toMs: number;
-  /** Set in a run's further replays, each onto an older backup, so that their jobs and folders get other names. */
-  isFurther?: true;
+  pace?: CopyPaceLimits;
 }
 
 export interface ReplayedWals {

@@ -1,5 +1,5 @@
 import type { SnapshotName, TableName } from '../names.ts';
-import type { CopyInput, CopyResult } from '../copy.ts';
+import type { CopyInput, CopyPaceLimits, CopyResult } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { FailedTable, RootRef } from '../operation.ts';
 import type { RecordedPlan } from './plans.ts';
@@ -13,6 +13,27 @@ export interface SourceClocks {
   marginMs?: number;
 }
 
+export interface CopyToRootInput extends CopyPaceLimits {
+  run: RunRef;
+  root: RootRef;
+  backupId: BackupId;
+  tables: TableToCopy[];
+  /** Set if the snapshots come from another backup root instead of the cluster. */
+  copyOf?: Omit<CopyOf, 'into'> | undefined;
+}
+
+export interface TableToCopy {
+  table: TableName;
+  snapshot: SnapshotName;
+  /** An earlier backup in the root, whose files need not be read again. */
+  knownBy?: BackupId | undefined;
+}
+
+export interface CopiedToRoot {
+  exported: Required<ExportedTable>[];
+  failed: FailedTable[];
+}
+
 export interface ExportToRootInput extends CopyInput {
   /**
    * With this ID, the clean-up of a failed run checks whether the backup was finished. A finished backup needs the
@@ -21,8 +42,6 @@ export interface ExportToRootInput extends CopyInput {
   backupId: BackupId;
   /** An earlier backup, whose files need not be verified again. */
   knownBy?: BackupId | undefined;
-  /** Whether the backup records a digest of each file. */
-  digests?: boolean;
   /** Set if the snapshot comes from another backup root instead of the cluster. */
   copyOf?: CopyOf;
 }
@@ -45,11 +64,6 @@ export interface DigestFilesInput {
   /** An earlier backup of the table. File digests that it has recorded are not computed again. */
   knownBy?: BackupId;
   /**
-   * True if the export checked its copies only by their lengths. Each file that is read for its digest is then also
-   * compared with the original on the cluster (H43).
-   */
-  isUnproven: boolean;
-  /**
    * Set if the backup is a copy, and names the root that has the original. Each file is then compared with the digest
    * recorded in that root, or with the original file if there is no digest.
    */
@@ -62,7 +76,7 @@ export interface ExportedTable {
   table: TableName;
   snapshot: SnapshotName;
   copied: CopyResult;
-  read?: BackedUpTable['read'];
+  read?: NonNullable<BackedUpTable['read']>;
 }
 
 export interface SealBackupInput {

@@ -21,6 +21,8 @@ export interface CompareScratchInput {
   table: PlannedDrillTable;
   /** What the table must contain, as it was read from the exported files. */
   content: ContentDigest;
+  /** The copy has already checked every file. Absent before the patch `one-copier`. */
+  areFilesRead?: true | undefined;
 }
 
 export interface DrilledTable {

@@ -125,8 +125,6 @@ export interface PlannedInstant {
   fromMs: number;
   wals: number;
   bytes: number;
-  /** The temporary space that the compressed WALs need in the root when they are expanded. @default 0 */
-  expandedBytes?: number;
   /** The run's own namespace. The WALs are replayed into scratch tables there, which clients do not see. */
   namespace: string;
 }

@@ -1,7 +1,7 @@
 import type { WithOmissions } from '../omissions.ts';
 import type { ClusterName, SnapshotName, TableName } from '../names.ts';
 import type { WithFailsafe } from '../failsafe.ts';
-import type { CopyInput } from '../copy.ts';
+import type { CopyInput, CopyPaceLimits } from '../copy.ts';
 import type { RunRef } from '../run.ts';
 import type { ReplayedWals } from './archive.ts';
 import type { PlanOperationInput, RootRef, SchemaChange } from '../operation.ts';
@@ -31,15 +31,36 @@ export interface CheckBackupInput {
   instant?: Pick<PlannedInstant, 'set' | 'toMs'>;
 }
 
-export interface ImportFromRootInput extends CopyInput {
-  isRootReadOnly?: true | undefined;
+export interface CopyFromRootInput extends CopyPaceLimits {
+  run: RunRef;
+  root: RootRef;
+  tables: TableToImport[];
+  /** What is checked of each file: only its `length`, the content of the one that HBase will read (`used`), or that and the root's (`both`). */
+  checks: 'length' | 'used' | 'both';
+}
+
+export interface TableToImport {
+  /** The name that the table will get. `from` is its name in the backup. */
+  table: TableName;
+  from: TableName;
+  backupId: BackupId;
   /** The snapshot's name in the root. `snapshot` is its name on the cluster. */
   exported: SnapshotName;
-  backupId: BackupId;
-  /** Name of the table in the backup. */
-  from: TableName;
+  snapshot: SnapshotName;
   /** A change to the schema in the imported snapshot. It is made before any table is created from the snapshot. */
   schemaChange?: SchemaChange | undefined;
+  /** Set if the run overwrites `table`, and so may repair its files. */
+  failsafe?: SnapshotName | undefined;
+}
+
+export interface CopiedFromRoot {
+  tables: Pick<RestoredTable, 'table' | 'copiedBytes'>[];
+  /** The live tables whose damaged files were replaced. */
+  repaired: { table: TableName; files: number }[];
+}
+
+export interface ImportFromRootInput extends CopyInput, TableToImport {
+  isRootReadOnly?: true | undefined;
 }
 
 export interface CompareFilesInput {

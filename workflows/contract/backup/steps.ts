@@ -50,6 +50,8 @@ import type {
   CheckCellsInput,
   CheckedCells,
   CompareFilesInput,
+  CopiedFromRoot,
+  CopyFromRootInput,
   DueTick,
   PlanRestoreInput,
   ImportFromRootInput,
@@ -68,7 +70,15 @@ import type {
   MovedToTrash,
 } from './expiry.ts';
 import type { ChosenCopies, CopiedArchive, CopyPlace, BackupCopyPlan, SealCopyInput } from './copies.ts';
-import type { DigestFilesInput, ExportToRootInput, SealBackupInput, SealedBackup, SourceClocks } from './back-up.ts';
+import type {
+  CopiedToRoot,
+  CopyToRootInput,
+  DigestFilesInput,
+  ExportToRootInput,
+  SealBackupInput,
+  SealedBackup,
+  SourceClocks,
+} from './back-up.ts';
 import type { ContentDigest } from '../comparing/compare-tables.ts';
 
 /**
@@ -87,11 +97,11 @@ export interface BackupSteps {
   /** Takes a lease on the root. While it waits for the lease, it reports which other runs are blocking it. */
   leaseRoot(input: LeaseRootInput): Promise<StepResult>;
   readSourceClocks(input: { run: RunRef }): Promise<SourceClocks>;
+  /** Copies the snapshots of all tables into the root, and gives each file a digest (H43). */
+  copyToRoot(input: CopyToRootInput): Promise<CopiedToRoot>;
+  /** Only for runs from before the patch `one-copier`. */
   exportToRoot(input: ExportToRootInput): Promise<CopyResult>;
-  /**
-   * Computes the digests of the exported files that no earlier backup has digested (H43), and returns their count and
-   * size.
-   */
+  /** Computes the digests of an adopted snapshot's files, and returns their count and size. */
   digestFiles(input: DigestFilesInput): Promise<Required<BackedUpTable>['read']>;
   /**
    * Checks every exported file, and writes the file lists and then the record. The record completes the backup (H39).
@@ -128,7 +138,9 @@ export interface BackupSteps {
    * and its error names the newest undamaged backup.
    */
   checkBackup(input: CheckBackupInput): Promise<BackupAudit>;
-  /** Runs ExportSnapshot from the backup root into the cluster's root directory, under a snapshot name of this run. */
+  /** Copies the snapshots of all tables into the cluster's root directory, and checks their files there (H113). */
+  copyFromRoot(input: CopyFromRootInput): Promise<CopiedFromRoot>;
+  /** Only for runs from before the patch `one-copier`. */
   importFromRoot(input: ImportFromRootInput): Promise<CopyResult>;
   /** Reads what was imported, and compares it with the digests of the backup. */
   compareFiles(input: CompareFilesInput): Promise<{ files: number }>;
@@ -185,7 +197,7 @@ export interface BackupSteps {
   recordTick(input: RecordTickInput): Promise<RecordedTick>;
   /** Deletes the archived WALs that no point in the restore window needs (H48). */
   expireWals(input: HolderInput): Promise<ExpiredWals>;
-  /** Runs WALPlayer on a verified list of WALs, writing into scratch tables (H45). */
+  /** Replays a list of WALs into scratch tables, each region's entries in their order (H45). */
   replayWals(input: ReplayInput): Promise<ReplayedWals>;
   /** Returns the points in time that can be restored. It reads only the root. */
   readInstants(input: CataloguePlace & { set: string }): Promise<ArchiveOverview>;

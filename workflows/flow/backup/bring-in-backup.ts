@@ -9,12 +9,14 @@ import type {
 import { groupByBackup } from '../../contract/backup/by-backup.ts';
 import type { BackupId } from '../../contract/backup/record.ts';
 import type { RestoreRequest } from '../../contract/backup/requests.ts';
+import type { CopyFromRootInput } from '../../contract/backup/restore.ts';
 import type { CopyResult } from '../../contract/copy.ts';
 import type { TableName } from '../../contract/names.ts';
-import { toIso } from '../../contract/quantities.ts';
+import { plural, toIso } from '../../contract/quantities.ts';
 import { decideRun, type Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
 import type { TableRun } from '../table-task.ts';
+import { toRunPace, usesOneCopier } from './one-copier.ts';
 
 /** This module has the steps that restores and drills share. */
 
@@ -22,6 +24,8 @@ export interface ImportSettings extends Pick<RestorePlan, 'root' | 'backupId'> {
   /** `hbase.rootdir` of the cluster. */
   rootDir: string;
   copy: RestoreRequest['copy'];
+  /** The files of all tables are in the cluster already. Absent before the patch `one-copier`. */
+  isImported?: true;
 }
 
 export function toImportSettings(
@@ -56,7 +60,48 @@ export async function openImport(
   }
 }
 
-/** Copies a table's snapshot into the cluster's root directory. No table or client sees it yet. */
+type ImportedTable = PlannedBringIn & Partial<Pick<PlannedRestore, 'schemaChange' | 'before' | 'failsafe'>>;
+
+/**
+ * Copies the snapshots of all tables into the cluster's root directory. No table or client sees them yet.
+ *
+ * @returns the settings for the tasks of each table, and the bytes that were copied for each.
+ */
+export async function importTables(
+  { plan, ref, live }: Operation<RestorePlan | DrillPlan>,
+  {
+    tables: planned,
+    copy,
+    checks,
+  }: { tables: readonly ImportedTable[] } & Pick<ImportSettings, 'copy'> & Pick<CopyFromRootInput, 'checks'>,
+): Promise<{ settings: ImportSettings; copied: ReadonlyMap<TableName, number> }> {
+  const settings = toImportSettings(plan, copy);
+  if (!usesOneCopier()) return { settings, copied: new Map() };
+  const tables = planned.map(
+    ({ table, from, backupId = plan.backupId, exported, snapshot, schemaChange, before, failsafe }) => ({
+      table,
+      from,
+      backupId,
+      exported,
+      snapshot,
+      schemaChange,
+      failsafe: before === 'exists' ? failsafe : undefined,
+    }),
+  );
+  live.changeTables(tables.map(({ table }) => ({ table, phase: 'copying' })));
+  const result = await step(
+    'copyFromRoot',
+    { run: ref, root: plan.root, tables, checks, ...toRunPace(planned, copy) },
+    { summary: `copy ${plural(tables.length, 'table')} from ${plan.root.name}` },
+  );
+  live.changeTables(result.tables.map((row) => ({ ...row, phase: 'waiting' })));
+  for (const { table, files } of result.repaired)
+    live.notice(`${table} had ${plural(files, 'damaged file')}, which the backup has replaced`);
+  const copied = new Map(result.tables.map(({ table, copiedBytes }) => [table, copiedBytes]));
+  return { settings: { ...settings, isImported: true }, copied };
+}
+
+/** The old side of the patch `one-copier`: `importTables` for one table. */
 export async function importTable(
   { ref, live, settings: { root, backupId: newest, rootDir, copy } }: TableRun<ImportSettings>,
   {
@@ -101,12 +146,12 @@ export async function replayToInstant(
   instant: PlannedInstant,
   tables: { from: TableName; scratch: TableName; backupId?: BackupId | undefined }[],
 ): Promise<ReplayedWals> {
+  const pace = toRunPace(plan.tables, plan.request.copy);
   const total: ReplayedWals = { wals: 0, bytes: 0, entries: 0, edits: 0, editsByTable: {} };
   for (const [backupId, own] of groupByBackup(plan, tables)) {
-    const further = backupId !== plan.backupId && ({ isFurther: true } as const);
     const replayed = await step(
       'replayWals',
-      { run: ref, root: plan.root, backupId, ...instant, tables: own, ...further },
+      { run: ref, root: plan.root, backupId, ...instant, tables: own, pace },
       { summary: `replay what was written up to ${toIso(instant.toMs)}` },
     );
     for (const key of ['wals', 'bytes', 'entries', 'edits'] as const) total[key] += replayed[key];

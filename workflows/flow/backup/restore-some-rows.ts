@@ -5,8 +5,8 @@ import { splitTableName } from '../../contract/names.ts';
 import { listOmissions } from '../../contract/omissions.ts';
 import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
-import { openImport, recordRestore, replayToInstant, toImportSettings } from './bring-in-backup.ts';
-import { IMPORT_TABLE } from './restore-table.ts';
+import { openImport, recordRestore, replayToInstant } from './bring-in-backup.ts';
+import { importAndCheck } from './restore-table.ts';
 
 type BackupCopy = Pick<RestoredTable, 'copiedBytes' | 'compared' | 'why'> & Pick<RestoreReport, 'replayed'>;
 
@@ -54,8 +54,8 @@ async function copyToScratch(operation: Operation<RestorePlan>, { table, backedU
   const { plan, ref, live } = operation;
   const { table: scratch, from, snapshot } = backedUp;
   live.setTable(table, { phase: 'copying' });
-  const settings = { ...toImportSettings(plan, plan.request.copy), compare: plan.request.compare };
-  const { copiedBytes, compared, why } = await IMPORT_TABLE.work({ ref, live, settings }, backedUp);
+  const [imported] = await importAndCheck(operation, [backedUp]);
+  const { copiedBytes, compared, why } = imported ?? READ_IN_ROOT;
   const clone = { run: ref, namespace: splitTableName(scratch).namespace, table: { table: scratch, snapshot } };
   await step('publishScratch', clone, { summary: `clone ${snapshot} as ${scratch}` });
   const replayed = plan.instant && (await replayToInstant(operation, plan.instant, [{ from, scratch }]));

@@ -2,9 +2,10 @@
 import type { PlannedRestore, RestorePlan } from '../../contract/backup/plans.ts';
 import type { CheckedCells, RestoredTable } from '../../contract/backup/restore.ts';
 import { splitTableName } from '../../contract/names.ts';
+import type { Operation } from '../operation.ts';
 import { step } from '../step-proxies.ts';
-import type { TableRun, TableTask } from '../table-task.ts';
-import { type ImportSettings, importTable } from './bring-in-backup.ts';
+import { forEachTable, type TableRun, type TableTask } from '../table-task.ts';
+import { type ImportSettings, importTable, importTables } from './bring-in-backup.ts';
 import { rewriteMobFiles } from '../rewrite-mob-files.ts';
 
 export type RestoreSettings = ImportSettings & Pick<RestorePlan['request'], 'compare'>;
@@ -28,9 +29,25 @@ export const COMPARE_RESTORED: RestoreTask<CompareResult & Pick<RestoredTable, '
   },
 };
 
+/** Brings the snapshots of the tables into the cluster, and checks them as the request says. */
+export async function importAndCheck(
+  operation: Operation<RestorePlan>,
+  tables: readonly PlannedRestore[],
+): Promise<RestoredTable[]> {
+  const { copy, compare } = operation.plan.request;
+  const checks = compare === 'after' || compare === 'none' ? 'length' : 'used';
+  const { settings, copied } = await importTables(operation, { tables, copy, checks });
+  const checked = await forEachTable(operation, IMPORT_TABLE, {
+    tables,
+    atOnce: copy.parallelTables,
+    settings: { ...settings, compare },
+  });
+  return checked.map((one) => ({ ...one, copiedBytes: copied.get(one.table) ?? one.copiedBytes }));
+}
+
 async function importOne(run: Restoring, planned: PlannedRestore): Promise<RestoredTable> {
   const { table, from, backupId, sizeBytes: bytes, before, failsafe } = planned;
-  const { copiedBytes } = await importTable(run, planned);
+  const { copiedBytes } = run.settings.isImported ? { copiedBytes: 0 } : await importTable(run, planned);
   const compared = await compareIfAsked(run, planned);
   const checkedCells = await tryClone(run, planned);
   return {
@@ -66,9 +83,15 @@ async function tryClone(
 }
 
 async function compareIfAsked(run: Restoring, planned: PlannedRestore): Promise<CompareResult> {
-  const { compare } = run.settings;
-  if (compare !== 'after' && compare !== 'none') return compareImported(run, planned);
-  return { compared: 'not-compared', why: `the request says "compare": "${compare}"` };
+  const { compare, isImported } = run.settings;
+  if (compare === 'after' || compare === 'none')
+    return { compared: 'not-compared', why: `the request says "compare": "${compare}"` };
+  return isImported ? toChecked(planned) : compareImported(run, planned);
+}
+
+function toChecked({ hasDigests }: PlannedRestore): CompareResult {
+  if (hasDigests) return { compared: 'equal' };
+  return { compared: 'not-compared', why: 'the backup has no digests, but the checksums of all its blocks are right' };
 }
 
 /**
@@ -76,15 +99,15 @@ async function compareIfAsked(run: Restoring, planned: PlannedRestore): Promise<
  * because their writes go into new files.
  */
 async function compareImported(
-  { settings: { backupId: newest, root }, ref, live }: Restoring,
+  { settings: { backupId: newest, root, isImported }, ref, live }: Restoring,
   planned: PlannedRestore,
 ): Promise<CompareResult> {
   const { table, hasDigests, backupId = newest } = planned;
-  if (!hasDigests) return { compared: 'not-compared', why: 'the backup has no digests' };
+  if (!hasDigests && !isImported) return { compared: 'not-compared', why: 'the backup has no digests' };
   live.setTable(table, { phase: 'comparing' });
   const what = { run: ref, root, backupId, table: planned };
   await step('compareFiles', what, { summary: `read the imported files of ${table}` });
-  return { compared: 'equal' };
+  return toChecked(planned);
 }
 
 async function publish({ settings, ref, live }: Restoring, table: PlannedRestore): Promise<void> {

@@ -6,7 +6,19 @@ export const BACKUP_STEPS: StepTable<BackupSteps> = {
   planAdoption: { timeout: 'change' },
   leaseRoot: { timeout: 'turn', dryRun: changed },
   readSourceClocks: { timeout: 'quick', dryRun: () => ({ oldestMs: 0, newestMs: 0 }) },
-  exportToRoot: { timeout: 'job', dryRun: copied },
+  copyToRoot: {
+    timeout: 'job',
+    dryRun: ({ tables }) => ({
+      exported: tables.map(({ table, snapshot }) => ({
+        table,
+        snapshot,
+        copied: copied(),
+        read: { files: 0, bytes: 0 },
+      })),
+      failed: [],
+    }),
+  },
+  exportToRoot: { timeout: 'job' },
   digestFiles: { timeout: 'job', dryRun: () => ({ files: 0, bytes: 0 }) },
   sealBackup: {
     timeout: 'change',
@@ -41,7 +53,11 @@ export const BACKUP_STEPS: StepTable<BackupSteps> = {
   planRestore: { timeout: 'change' },
   planDrill: { timeout: 'change' },
   checkBackup: { timeout: 'job', dryRun: ({ backupId }) => ({ id: backupId, files: 0, bytes: 0, damaged: [] }) },
-  importFromRoot: { timeout: 'job', dryRun: copied },
+  copyFromRoot: {
+    timeout: 'job',
+    dryRun: ({ tables }) => ({ tables: tables.map(({ table }) => ({ table, copiedBytes: 0 })), repaired: [] }),
+  },
+  importFromRoot: { timeout: 'job' },
   compareFiles: { timeout: 'job', dryRun: () => ({ files: 0 }) },
   checkCells: { timeout: 'job', dryRun: () => ({ rows: 0, cells: 0 }) },
   countRows: {

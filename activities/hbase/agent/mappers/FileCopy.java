@@ -1,10 +1,14 @@
 package temporalhbase;
 
+import java.io.BufferedOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -14,10 +18,11 @@ import org.apache.hadoop.util.Progressable;
 
 /**
  * Copies one file to a name that does not exist, whole or not at all, and tells what was copied, as JSON. A copy that is
- * there already is read instead. If only one of the two names ends in .gz, it is compressed or expanded on its way: what
- * is told is of the plain one. For wal_archive.rb and WalCopies.
+ * there already is read instead. For wal_archive.rb and WalCopies.
  */
 public final class FileCopy {
+  private static final int BUFFER_BYTES = 1 << 20;
+
   private final Configuration conf;
   private final Path from;
   private final Path to;
@@ -26,7 +31,8 @@ public final class FileCopy {
   private long bytes = -1;
   private long bandwidthMb;
   private Path drafts;
-  private boolean isWal;
+  /** null unless it is a WAL. */
+  private Set<String> tables;
 
   public FileCopy(Configuration conf, String from, String to, Progressable progress) throws IOException {
     this.conf = conf;
@@ -49,9 +55,12 @@ public final class FileCopy {
     return this;
   }
 
-  /** Tells what is in it as well, from the same reading, and follows it when it moves. */
-  public FileCopy ofWal() {
-    isWal = true;
+  /**
+   * Keeps only the entries of these tables, tells what they are, and follows the WAL when it moves. If the copy's name ends in
+   * .gz, it is compressed.
+   */
+  public FileCopy ofWal(String[] tables) {
+    this.tables = new HashSet<>(Arrays.asList(tables));
     return this;
   }
 
@@ -70,7 +79,7 @@ public final class FileCopy {
   private String copy() throws IOException {
     for (int look = 1;; look++) {
       try {
-        return publish(isWal ? WalPlaces.find(from, conf) : from);
+        return publish(tables == null ? from : WalPlaces.find(from, conf));
       } catch (FileNotFoundException error) {
         WalPlaces.waitForMove(look, error);
       }
@@ -107,57 +116,44 @@ public final class FileCopy {
     }
   }
 
-  private boolean compresses() {
-    return Gzip.isNameOf(to) && !Gzip.isNameOf(from);
-  }
-
   private String write(Path found, OutputStream out) throws IOException {
-    if (Gzip.isNameOf(from) && !Gzip.isNameOf(to)) {
-      Tally plain = new Tally(out);
-      Gzip.expand(found, plain, conf, progress);
-      requireBytes(found, plain.bytes());
-      return plain.tell();
-    }
-    if (!compresses()) return read(found, out);
+    if (tables == null) return readWhole(found, out);
+    if (!Gzip.isNameOf(to)) return writeWal(found, out);
     Tally stored = new Tally(out);
     String told;
     try (OutputStream compressing = Gzip.compress(stored)) {
-      told = read(found, compressing);
+      told = writeWal(found, compressing);
     }
     return told + "," + Gzip.tell(stored);
   }
 
-  /** HBase's reader seeks, which it cannot in a compressed copy: it reads the original, which must be the same. */
+  private String writeWal(Path found, OutputStream out) throws IOException {
+    Tally plain = new Tally(out);
+    OutputStream buffered = new BufferedOutputStream(plain, BUFFER_BYTES);
+    WalRange range = new WalFilter(conf, tables, progress).copy(found, bytes, buffered);
+    buffered.flush();
+    return plain.tell() + "," + range.tell();
+  }
+
   private String readCopy() throws IOException {
-    if (!compresses()) return read(to, null);
-    Tally plain = new Tally(null);
-    String stored = Gzip.expand(to, plain, conf, progress);
-    String told = read(WalPlaces.find(from, conf), null);
-    if (told.startsWith(plain.tell())) return told + "," + stored;
-    throw new IOException(to + " already exists with different content");
-  }
-
-  private void requireBytes(Path path, long found) throws IOException {
-    if (bytes >= 0 && bytes != found) throw new IOException(path + " has " + found + " bytes, not " + bytes);
-  }
-
-  private String read(Path path, OutputStream copy) throws IOException {
-    try (FileReading reading = new FileReading(path, copy, isWal, conf)) {
-      long startedNanos = System.nanoTime();
-      while (reading.readOn()) {
-        progress.progress();
-        if (bandwidthMb > 0) keepToBandwidth(reading.bytes(), startedNanos);
-      }
-      requireBytes(path, reading.bytes());
-      return reading.tell();
+    if (tables == null) return readWhole(to, null);
+    try (LocalWal local = new LocalWal(conf, System.getProperty("java.io.tmpdir"))) {
+      local.fetch(to, new Pace(0, progress));
+      return local.describe(progress);
     }
   }
 
-  private void keepToBandwidth(long readBytes, long startedNanos) {
-    long dueNanos = startedNanos + (long) (1e9 * readBytes / (bandwidthMb << 20));
-    while (System.nanoTime() - dueNanos < 0) {
-      LockSupport.parkNanos(dueNanos - System.nanoTime());
-      progress.progress();
+  private String readWhole(Path path, OutputStream copy) throws IOException {
+    Tally tally = new Tally(copy);
+    read(path, tally, conf, new Pace(bandwidthMb, progress));
+    if (bytes >= 0 && bytes != tally.bytes()) throw new IOException(path + " has " + tally.bytes() + " bytes, not " + bytes);
+    return tally.tell();
+  }
+
+  static void read(Path path, OutputStream out, Configuration conf, Pace pace) throws IOException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try (InputStream in = path.getFileSystem(conf).open(path)) {
+      for (int count; (count = in.read(buffer)) >= 0; pace.pass(count)) out.write(buffer, 0, count);
     }
   }
 }

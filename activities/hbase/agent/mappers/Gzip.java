@@ -9,7 +9,6 @@ import java.util.zip.GZIPOutputStream;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.util.Progressable;
 
 /** Plain gzip, which needs no codec on any node, and which `zcat` reads in ten years too. */
 final class Gzip {
@@ -31,13 +30,13 @@ final class Gzip {
   }
 
   /** @return the field that tells of the file itself. */
-  static String expand(Path path, OutputStream out, Configuration conf, Progressable progress) throws IOException {
+  static String expand(Path path, OutputStream out, Configuration conf, Pace pace) throws IOException {
     Tally stored = new Tally(null);
     CopiedStream file = new CopiedStream(path.getFileSystem(conf), path, stored);
     try (InputStream in = new GZIPInputStream(file.open(), BUFFER_BYTES)) {
       byte[] buffer = new byte[BUFFER_BYTES];
-      for (int count; (count = in.read(buffer)) >= 0; progress.progress()) out.write(buffer, 0, count);
-      while (file.copyOn()) progress.progress();
+      for (int count; (count = in.read(buffer)) >= 0; pace.pass(count)) out.write(buffer, 0, count);
+      while (file.copyOn()) pace.pass(0);
       return tell(stored);
     } finally {
       file.release();

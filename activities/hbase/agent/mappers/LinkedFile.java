@@ -33,13 +33,16 @@ public final class LinkedFile {
         progress.progress();
       }
       return bytes + " " + Bytes.toHex(sha.digest());
-    } catch (FileNotFoundException missing) {
-      return "0 -";
     } catch (NoSuchAlgorithmException error) {
       throw new IOException(error);
     } catch (IOException error) {
-      if (DAMAGED.contains(error.getClass().getSimpleName())) return "0 -";
+      if (isDamage(error)) return "0 -";
       throw error;
     }
+  }
+
+  /** Whether an error of a reading is about the file, and not about the way to it. */
+  public static boolean isDamage(IOException error) {
+    return error instanceof FileNotFoundException || DAMAGED.contains(error.getClass().getSimpleName());
   }
 }

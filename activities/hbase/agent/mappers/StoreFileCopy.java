@@ -3,7 +3,6 @@ package temporalhbase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.concurrent.locks.LockSupport;
 
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -40,18 +39,41 @@ public final class StoreFileCopy {
     FileStatus original = link.getFileStatus(source);
     long bytes = original.getLen();
     FileSystem target = to.getFileSystem(conf);
-    boolean isThere = target.exists(to) && target.getFileStatus(to).getLen() == bytes;
-    if (!isThere) {
-      makeFolder(target, to.getParent());
-      try (InputStream in = link.open(source); OutputStream copy = create(target, to, original)) {
-        copy(in, copy);
-      }
-      FileStatus copied = target.getFileStatus(to);
-      if (copied.getLen() != bytes) throw new IOException(to + " does not have " + bytes + " bytes");
-      keepRights(target, copied, original);
+    if (target.exists(to) && target.getFileStatus(to).getLen() == bytes) {
+      if (owner != null) target.setOwner(to, owner, null);
+      return 0;
     }
+    write(original, to, out -> {
+      try (InputStream in = link.open(source)) {
+        copy(in, out);
+      }
+      return true;
+    });
+    return bytes;
+  }
+
+  public interface Content {
+    /** @return false if what it has written must not stay. */
+    boolean writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Writes a file with the length and the rights of its original. @return what the content has answered. */
+  public boolean write(FileStatus original, Path to, Content content) throws IOException {
+    FileSystem target = to.getFileSystem(conf);
+    makeFolder(target, to.getParent());
+    boolean isWanted;
+    try (OutputStream copy = create(target, to, original)) {
+      isWanted = content.writeTo(copy);
+    }
+    if (!isWanted) {
+      target.delete(to, false);
+      return false;
+    }
+    FileStatus copied = target.getFileStatus(to);
+    if (copied.getLen() != original.getLen()) throw new IOException(to + " does not have " + original.getLen() + " bytes");
+    keepRights(target, copied, original);
     if (owner != null) target.setOwner(to, owner, null);
-    return isThere ? 0 : bytes;
+    return true;
   }
 
   /** The upload of a large file reports that the task is alive. */
@@ -82,19 +104,7 @@ public final class StoreFileCopy {
 
   private void copy(InputStream in, OutputStream out) throws IOException {
     byte[] buffer = new byte[1 << 20];
-    long startedNanos = System.nanoTime();
-    long bytes = 0;
-    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-      out.write(buffer, 0, count);
-      bytes += count;
-      progress.progress();
-      if (bandwidthMb > 0) keepToBandwidth(bytes, startedNanos);
-    }
-  }
-
-  /** A parked thread may wake early. */
-  private void keepToBandwidth(long bytes, long startedNanos) {
-    long dueNanos = startedNanos + (long) (1e9 * bytes / (bandwidthMb << 20));
-    while (System.nanoTime() - dueNanos < 0) LockSupport.parkNanos(dueNanos - System.nanoTime());
+    Pace pace = new Pace(bandwidthMb, progress);
+    for (int count; (count = in.read(buffer)) >= 0; pace.pass(count)) out.write(buffer, 0, count);
   }
 }

@@ -8,13 +8,13 @@ import java.security.NoSuchAlgorithmException;
 import org.apache.hadoop.hbase.util.Bytes;
 
 /** Counts and digests what passes. It does not close the stream behind it. */
-final class Tally extends OutputStream {
+public final class Tally extends OutputStream {
   private final OutputStream out;
   private final MessageDigest sha;
   private long bytes;
 
   /** @param out may be null. */
-  Tally(OutputStream out) throws IOException {
+  public Tally(OutputStream out) throws IOException {
     this.out = out;
     try {
       sha = MessageDigest.getInstance("SHA-256");
@@ -35,12 +35,17 @@ final class Tally extends OutputStream {
     bytes += count;
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
+  }
+
+  /** To be asked once. */
+  public String sha256() {
+    return Bytes.toHex(sha.digest());
   }
 
   /** Fields of an object in JSON. To be asked once. */
   String tell() {
-    return "\"bytes\":" + bytes + ",\"sha256\":\"" + Bytes.toHex(sha.digest()) + "\"";
+    return "\"bytes\":" + bytes + ",\"sha256\":\"" + sha256() + "\"";
   }
 }

@@ -1,5 +1,6 @@
 package temporalhbase;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.StringWriter;
@@ -13,12 +14,14 @@ import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.IOUtils;
 import org.apache.hadoop.io.LongWritable;
 import org.apache.hadoop.io.NullWritable;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.mapreduce.InputSplit;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.Mapper;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.lib.input.FileSplit;
 import org.apache.hadoop.mapreduce.lib.input.NLineInputFormat;
 
@@ -28,7 +31,7 @@ import org.apache.hadoop.mapreduce.lib.input.NLineInputFormat;
  */
 public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable, NullWritable> {
   /** Of the job's own settings. */
-  protected static final String PREFIX = "temporalhbase.";
+  public static final String PREFIX = "temporalhbase.";
 
   /** Does one task; what it writes becomes its file when it returns. */
   protected abstract void run(String name, String[] words, Writer out, Context context) throws IOException, InterruptedException;
@@ -59,14 +62,23 @@ public abstract class TaskMapper extends Mapper<LongWritable, Text, NullWritable
     publish(words[0], out.toString(), context);
   }
 
-  private static boolean exists(String name, Context context) throws IOException {
+  protected static boolean exists(String name, TaskAttemptContext context) throws IOException {
     Configuration conf = context.getConfiguration();
     Path file = new Path(conf.get(PREFIX + "folder"), name);
     return file.getFileSystem(conf).exists(file);
   }
 
+  /** Reads a list that the worker has put into the folder of the job. */
+  public static String read(String name, TaskAttemptContext context) throws IOException {
+    Configuration conf = context.getConfiguration();
+    Path file = new Path(conf.get(PREFIX + "folder"), name);
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    IOUtils.copyBytes(file.getFileSystem(conf).open(file), text, 65536, true);
+    return text.toString("UTF-8");
+  }
+
   /** Leaves a file in the folder of the job, whole or not at all. A file of another attempt stays. */
-  protected static void publish(String name, String text, Context context) throws IOException {
+  public static void publish(String name, String text, TaskAttemptContext context) throws IOException {
     Configuration conf = context.getConfiguration();
     Path folder = new Path(conf.get(PREFIX + "folder"));
     FileSystem files = folder.getFileSystem(conf);

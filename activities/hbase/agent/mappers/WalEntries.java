@@ -16,6 +16,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.TableName;
+import org.apache.hadoop.hbase.util.Bytes;
 import org.apache.hadoop.hbase.wal.WAL;
 import org.apache.hadoop.hbase.wal.WALFactory;
 
@@ -24,6 +25,9 @@ import org.apache.hadoop.hbase.wal.WALFactory;
  * the key and the edit of an entry, differ between the lines (HB55): their methods are looked up once, when it is opened.
  */
 public final class WalEntries implements Closeable {
+  /** The last bytes of a WAL that its writer has closed. */
+  static final byte[] COMPLETE = Bytes.toBytes("LAWP");
+
   /** Of the entry that was read last. */
   public TableName table;
   /** Its encoded name. */
@@ -36,8 +40,10 @@ public final class WalEntries implements Closeable {
   public List<Cell> cells;
   /** Cells are region events, bulk loads, flushes and compactions, and no edits. */
   public boolean isMarker;
+  WAL.Entry whole;
 
   private final WatchedStream stream;
+  private final Path wal;
   private final Closeable reader;
   private final Class<?> editType;
   private final MethodHandle next;
@@ -57,6 +63,7 @@ public final class WalEntries implements Closeable {
    */
   WalEntries(WatchedStream stream, Path wal, long from, Configuration conf) throws IOException {
     this.stream = stream;
+    this.wal = wal;
     try {
       Class<?>[] taken = {FileSystem.class, Path.class, Configuration.class};
       Method open = find(WALFactory.class, taken, "createStreamReader", "createReader");
@@ -89,6 +96,7 @@ public final class WalEntries implements Closeable {
     try {
       Object entry = (Object) next.invokeExact((Object) reader);
       if (entry != null) {
+        whole = (WAL.Entry) entry;
         Object key = (Object) getKey.invokeExact(entry);
         Object edit = (Object) getEdit.invokeExact(entry);
         table = (TableName) getTable.invokeExact(key);
@@ -107,6 +115,17 @@ public final class WalEntries implements Closeable {
     }
     stream.requireRead();
     return false;
+  }
+
+  /** HBase's reader takes a damaged entry for the end of the file (HB103). A trailer says where the entries really end. */
+  void requireNoneFrom(long stoppedAt) throws IOException {
+    byte[] last = new byte[Integer.BYTES + COMPLETE.length];
+    long lastAt = stream.length() - last.length;
+    if (lastAt <= stoppedAt) return;
+    stream.readFully(lastAt, last);
+    if (!Bytes.equals(Bytes.tail(last, COMPLETE.length), COMPLETE)) return;
+    long trailerAt = lastAt - Bytes.toInt(last);
+    if (stoppedAt < trailerAt) throw new IOException(wal + " has a damaged entry at byte " + stoppedAt + " of " + trailerAt);
   }
 
   /** What a marker says, by a static getter of HBase's class of edits; null for one of another kind. */

@@ -9,8 +9,13 @@ import java.util.Map;
 import org.apache.hadoop.hbase.Cell;
 import org.apache.hadoop.hbase.TableName;
 
-/** When what a WAL holds was written, by table, and the markers that a replay cannot do: bulk loads (H41). */
+import temporalhbase.proof.SequenceIds;
+
+/** When what a WAL holds was written, by table, and what a replay cannot do: bulk loads, and gaps in the IDs (H41). */
 final class WalRange {
+  /** Keeps an entry of the index small. On HBase 1.x each increment leaves a gap. */
+  private static final int MAX_GAPS = 2000;
+
   private final Map<TableName, OfTable> tables = new LinkedHashMap<>();
   private long entries;
 
@@ -26,6 +31,7 @@ final class WalRange {
     private final List<String> openedEmpty = new ArrayList<>();
     private final List<String> closed = new ArrayList<>();
     private final List<Long> closedAtMs = new ArrayList<>();
+    private final SequenceIds ids = new SequenceIds();
   }
 
   void add(WalEntries entry) throws IOException {
@@ -33,6 +39,7 @@ final class WalRange {
     OfTable found = tables.computeIfAbsent(entry.table, name -> new OfTable());
     found.firstMs = Math.min(found.firstMs, entry.writtenMs);
     found.lastMs = Math.max(found.lastMs, entry.writtenMs);
+    if (found.ids.size() <= MAX_GAPS) found.ids.add(entry);
     if (!entry.isMarker) found.edits += 1;
     else for (Cell marker : entry.cells) add(found, entry, marker);
   }
@@ -49,7 +56,8 @@ final class WalRange {
       told.add("{\"table\":\"" + each.getKey().getNameAsString() + "\",\"edits\":" + found.edits
           + tellTimes(found.firstMs, found.lastMs) + ",\"bulkLoadFiles\":" + found.bulkLoadFiles + tellLoadTimes(found)
           + ",\"opened\":" + found.opened + ",\"closed\":" + found.closed
-          + ",\"openedEmpty\":" + found.openedEmpty + ",\"closedAtMs\":" + found.closedAtMs + "}");
+          + ",\"openedEmpty\":" + found.openedEmpty + ",\"closedAtMs\":" + found.closedAtMs
+          + (found.ids.size() <= MAX_GAPS ? ",\"ids\":" + found.ids : "") + "}");
     }
     return "\"entries\":" + entries + (told.isEmpty() ? "" : tellTimes(firstMs, lastMs)) + ",\"tables\":" + told;
   }

@@ -15,8 +15,6 @@ import org.apache.hadoop.util.Progressable;
 /** Reads a WAL from any entry on, also one that is still written to, and follows it when it moves meanwhile. */
 public final class WalReading implements Closeable {
   private static final int LOOK_ENTRIES = 1000;
-  /** The last bytes of a WAL that its writer has closed. */
-  private static final byte[] COMPLETE = Bytes.toBytes("LAWP");
 
   private final Configuration conf;
   private final Path wal;
@@ -43,7 +41,7 @@ public final class WalReading implements Closeable {
         if (!hasHeader || hasNothingNew) return false;
         long entryAt = stream.getPos();
         if (!entries.next()) {
-          requireNoEntryFrom(entryAt);
+          entries.requireNoneFrom(entryAt);
           return false;
         }
         position = stream.getPos();
@@ -82,10 +80,10 @@ public final class WalReading implements Closeable {
       Path found = WalPlaces.find(wal, conf);
       FileSystem files = found.getFileSystem(conf);
       try (FSDataInputStream file = files.open(found)) {
-        long from = files.getFileStatus(found).getLen() - COMPLETE.length;
-        byte[] last = new byte[COMPLETE.length];
+        long from = files.getFileStatus(found).getLen() - WalEntries.COMPLETE.length;
+        byte[] last = new byte[WalEntries.COMPLETE.length];
         if (from >= 0) file.readFully(from, last);
-        return Bytes.equals(last, COMPLETE);
+        return Bytes.equals(last, WalEntries.COMPLETE);
       } catch (FileNotFoundException error) {
         WalPlaces.waitForMove(look, error);
       }
@@ -98,17 +96,6 @@ public final class WalReading implements Closeable {
     if (stream != null) stream.release();
     entries = null;
     stream = null;
-  }
-
-  /** HBase's reader takes a damaged entry for the end of the file (HB103). A trailer says where the entries really end. */
-  private void requireNoEntryFrom(long stoppedAt) throws IOException {
-    byte[] last = new byte[Integer.BYTES + COMPLETE.length];
-    long lastAt = stream.length() - last.length;
-    if (lastAt <= stoppedAt) return;
-    stream.readFully(lastAt, last);
-    if (!Bytes.equals(Bytes.tail(last, COMPLETE.length), COMPLETE)) return;
-    long trailerAt = lastAt - Bytes.toInt(last);
-    if (stoppedAt < trailerAt) throw new IOException(wal + " has a damaged entry at byte " + stoppedAt + " of " + trailerAt);
   }
 
   private void open() throws IOException {

@@ -11,7 +11,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import type { RunSide } from '../../../step/define-step.ts';
 import { getCallsAtOnce } from '../../../step/batching.ts';
 import type { Side } from '../../../../workflows/contract/run.ts';
-import type { IdLedger } from '../sequence-ids/id-ledger.ts';
+import type { IdLedger } from '../../../facts/id-ledger.ts';
 
 export interface Checkpoint {
   /** WAL entries written before this time, by the server's clock, are ignored. */

@@ -9,7 +9,7 @@ import type { Side } from '../../../../workflows/contract/run.ts';
 import type { Counting } from '../counting.ts';
 import type { OpenRound } from '../round.ts';
 import { divide } from '../sums/divide.ts';
-import { settleLedger, type Suspects } from './id-ledger.ts';
+import { settleLedger, type Suspects } from '../../../facts/id-ledger.ts';
 import { type IdReadings, readKeptIds, readLastIds, toWindowIdsName, waitForLastIds } from './last-ids.ts';
 import { noteSkipsWal } from './skips-wal.ts';
 

@@ -7,7 +7,7 @@ import type { StepContext } from '../../../step/context.ts';
 import { openSide, type RunSide, type StepWorld } from '../../../step/define-step.ts';
 import { waitUntil } from '../../../step/wait-until.ts';
 import { readPlan } from '../../planning/read-plan.ts';
-import { type IdLedger, type IdReading, openLedger } from './id-ledger.ts';
+import { type IdLedger, type IdReading, openLedger } from '../../../facts/id-ledger.ts';
 
 /** A table that is disabled or dropped has none. */
 export type IdReadings = Partial<Record<TableName, IdReading>>;

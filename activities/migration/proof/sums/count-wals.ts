@@ -5,7 +5,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import { toReplicatedCells } from '../../target-writes/writes-question.ts';
 import { addArrivals } from '../arrivals/arrival-counts.ts';
 import type { Counting } from '../counting.ts';
-import { addLogged } from '../sequence-ids/id-ledger.ts';
+import { addLogged } from '../../../facts/id-ledger.ts';
 import { countWalsAtOnce, readWal, type TouchedReading } from '../wals/read-touched.ts';
 import { type RoundWal, toCrashKey, toGroup } from '../wals/round-wals.ts';
 import { addToBuckets, removeBalanced } from './buckets.ts';

@@ -11,7 +11,7 @@ import { inParallel } from '../../../in-parallel.ts';
 import { copyByJobs } from '../../../backup/wals/copy-by-job.ts';
 import { packNames } from '../../../backup/wals/packed-names.ts';
 import { spareDisk } from '../../../backup/wals/release-holders.ts';
-import { openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
+import { findBefore, openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
 import { atMostEach, waitUntil } from '../../../step/wait-until.ts';
 
 const POLL_MS = 1_000;
@@ -28,8 +28,8 @@ const POLLS_UNTIL_LOST = 5;
 const MAX_REPORTED = 20;
 
 /**
- * Copies every closed WAL that the oldest holder (a disabled peer) keeps, from live, dead and recovered queues. A WAL's
- * index entry is written after its copy, so an entry proves that the copy is complete (H44).
+ * Copies the set's entries of every closed WAL that the oldest holder (a disabled peer) keeps, from live, dead and
+ * recovered queues. A WAL's index entry is written after its copy, so an entry proves that the copy is complete (H44).
  */
 export const archiveHeldWals = defineActivity({
   name: 'archiveHeldWals',
@@ -57,6 +57,8 @@ interface ServerWal {
 interface Archiving {
   tick: TickWorld;
   gzip: boolean;
+  /** Those of the set. A table that was dropped or has left since the last tick still gets its last entries (H114). */
+  tables: string[];
   done: Map<string, ArchivedWal>;
   newBytes: number;
   /**
@@ -79,6 +81,7 @@ async function archiveAll(
   const archiving: Archiving = {
     tick,
     gzip: plan.compression === 'gzip',
+    tables: [...new Set([...plan.watched, ...((await findBefore(tick))?.tick.tables ?? [])])],
     done: new Map(),
     newBytes: 0,
     spareDisk: spare,
@@ -114,7 +117,12 @@ async function archiveClosed(archiving: Archiving, found: ServerWal[], jobAboveB
   );
   for (const entry of standing) if (entry) done.set(entry.name, entry);
   const wals = wanted.filter(({ wal }) => !done.has(wal.name));
-  const copies = await copyByJobs(tick, { wals, aboveBytes: jobAboveBytes, meanwhile: spare });
+  const copies = await copyByJobs(tick, {
+    wals,
+    tables: archiving.tables,
+    aboveBytes: jobAboveBytes,
+    meanwhile: spare,
+  });
   await inParallel({ items: wals, limit: AT_ONCE }, async (one) => {
     ctx.signal.throwIfAborted();
     await spare();
@@ -138,11 +146,11 @@ interface WantedWal extends WalToCopy {
   owner: string;
 }
 
-function toWanted({ tick, gzip }: Archiving, { server, wal }: ServerWal): WantedWal {
+function toWanted({ tick, gzip, tables }: Archiving, { server, wal }: ServerWal): WantedWal {
   const { paths } = tick.archive;
   const { name, path = '', bytes } = wal;
   const owner = toOwner(name, server);
-  const copy = { from: path, toUri: paths.wal({ server: owner, name, gzip }), draftsUri: paths.drafts };
+  const copy = { from: path, toUri: paths.wal({ server: owner, name, gzip }), draftsUri: paths.drafts, tables };
   return { wal, owner, ...copy, ...(bytes > 0 ? { bytes } : {}) };
 }
 

@@ -1,11 +1,13 @@
-import type {
-  ArchivePlan,
-  ArchiveTick,
-  ChainBreak,
-  RecordedTick,
-  RecordTickInput,
+import {
+  type ArchivePlan,
+  type ArchiveTick,
+  BASE_TAGS,
+  type ChainBreak,
+  type RecordedTick,
+  type RecordTickInput,
 } from '../../../../workflows/contract/backup/archive.ts';
-import type { NamedTick } from '../../../backup/catalogue/wal-archive.ts';
+import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
+import { accountIds, type IdAccounts, writeAccounts } from '../../../backup/wals/account-ids.ts';
 import { readNewestClockMs } from '../../../facts/read-clocks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -18,7 +20,7 @@ import {
 } from '../../../backup/wals/judge-lineage.ts';
 import { unpackNames } from '../../../backup/wals/packed-names.ts';
 import { readTickLineage, type TickLineage } from '../../../backup/wals/tick-lineage.ts';
-import { listStanding, openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
+import { findBefore, listStanding, openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
 
 /**
  * A tick's coverage ends this long before the WAL roll. An edit gets its timestamp just before it is appended, so an
@@ -44,14 +46,20 @@ export const recordTick = defineActivity({
 async function record(tick: TickWorld, input: RecordTickInput): Promise<RecordedTick> {
   const { archive } = tick;
   const before = await findBefore(tick);
-  const seen = await readTickView(tick, { input, before: before?.tick });
   const covered = toCoverage(input, before?.tick);
+  const { accounts, ...seen } = await readTickView(tick, {
+    input,
+    before: before?.tick,
+    hasGap: covered.gap !== undefined,
+  });
   const { run, plan } = input;
   // Count only the bulk loads since the previous tick. The oldest of this tick's WALs were also read by that tick,
   // which has counted their loads.
   const isLoaded = Object.values(input.wals.loadedAtMs ?? {}).some(
     (atMs) => atMs >= (before?.tick.coveredToMs ?? Infinity),
   );
+  const isRebased = await isDueAfterUnlogged(tick, { breaks: seen.breaks, accounts });
+  await writeAccounts(tick, { ...accounts, ...(isRebased && { baseMs: seen.lineageMs }) }, before?.tick);
   const { name, tick: appended } = await archive.appendTick({
     formatVersion: 1,
     set: plan.set,
@@ -61,10 +69,14 @@ async function record(tick: TickWorld, input: RecordTickInput): Promise<Recorded
     workflowId: run.workflowId,
     windowMs: plan.request.windowMs,
     tables: plan.watched,
+    isFiltered: true,
     ...(before && covered.gap === undefined ? { continues: before.name } : {}),
     ...covered,
     ...seen,
-    base: decideBase({ isBroken: isLoaded || isBroken({ ...covered, ...seen }, plan), before: before?.tick }),
+    base: decideBase({
+      isBroken: isLoaded || isRebased || isBroken({ ...covered, ...seen }, plan),
+      before: before?.tick,
+    }),
     archived: unpackNames(input.wals.archived),
     bytes: input.wals.bytes,
   });
@@ -81,9 +93,26 @@ async function record(tick: TickWorld, input: RecordTickInput): Promise<Recorded
 }
 
 /**
- * Whether a new base backup is needed, because WALs cannot be replayed across a gap or a table's change. Writes that
- * skip the WAL do not count: a client that makes them keeps making them, so even a backup at every tick would not help.
+ * Writes without WAL get a new base at most once between two other backups of the set. A client that makes them may keep
+ * making them, and then even a backup at every tick would not help.
  */
+async function isDueAfterUnlogged(
+  { input: { plan }, world }: TickWorld,
+  { breaks, accounts: { baseMs } }: Pick<ArchiveTick, 'breaks'> & { accounts: IdAccounts },
+): Promise<boolean> {
+  if (!breaks.some(({ kind }) => kind === 'unlogged')) return false;
+  if (baseMs === undefined) return true;
+  const catalogue = await openCatalogue(world.deps, { cluster: plan.cluster.name, rootUri: plan.root.uri });
+  return (await catalogue.readOutlines()).backups.some(
+    ({ record: { set, cluster, tags, startMs } }) =>
+      set === plan.set &&
+      cluster.clusterId === plan.cluster.clusterId &&
+      tags['base'] !== BASE_TAGS.base &&
+      startMs > baseMs,
+  );
+}
+
+/** Whether a new base backup is needed, because WALs cannot be replayed across a gap or a table's change. */
 function isBroken({ gap, breaks }: Pick<ArchiveTick, 'gap' | 'breaks'>, { watched }: ArchivePlan): boolean {
   const ends = new Set<ChainBreak['kind']>(['created', 're-created', 'restored', 'altered']);
   const isEnded =
@@ -108,18 +137,6 @@ function decideBase({
   return before?.base === 'begun' ? 'owed' : 'begun';
 }
 
-/**
- * Finds the previous tick. Damaged ticks are skipped, since they already count as a gap. Returns undefined if an
- * earlier attempt of this run wrote the newest tick, since a tick cannot be its own predecessor.
- */
-async function findBefore({ archive, input }: TickWorld): Promise<NamedTick | undefined> {
-  for (const file of (await archive.listTicks()).toReversed()) {
-    const [found] = (await archive.readTicks([file])).ticks;
-    if (found !== undefined) return found.name.endsWith(`~${input.run.runId}`) ? undefined : found;
-  }
-  return undefined;
-}
-
 type Coverage = Pick<ArchiveTick, 'coveredFromMs' | 'coveredToMs' | 'gap'>;
 
 /** The coverage starts where the previous tick's ended. If WALs were lost or not held, a new chain starts. */
@@ -131,7 +148,10 @@ function toCoverage({ holders, wals }: RecordTickInput, before: ArchiveTick | un
   }
   if (!before) return { coveredFromMs: holders.heldFromMs, coveredToMs: holders.heldFromMs };
   const from = before.coveredToMs;
-  const to = wals.missing.length > 0 ? from : Math.max(from, holders.closedToMs - IN_FLIGHT_MS);
+  const to =
+    wals.missing.length > 0
+      ? from
+      : Math.max(from, holders.closedToMs - Math.max(IN_FLIGHT_MS, holders.uncheckedMs ?? 0));
   return { coveredFromMs: from, coveredToMs: to };
 }
 
@@ -142,8 +162,8 @@ type TickView = Pick<
 
 async function readTickView(
   tick: TickWorld,
-  { input, before }: { input: RecordTickInput; before: ArchiveTick | undefined },
-): Promise<TickView> {
+  { input, before, hasGap }: { input: RecordTickInput; before: ArchiveTick | undefined; hasGap: boolean },
+): Promise<TickView & { accounts: IdAccounts }> {
   const { plan } = input;
   const { cluster, archive } = tick;
   const fromMs = Math.min(...(await cluster.readClocks()).map(({ clockMs }) => clockMs));
@@ -157,18 +177,26 @@ async function readTickView(
   const { grown, blind } = countUnlogged({ before: before?.unlogged ?? unlogged, now: unlogged });
   const since = { fromMs: before?.lineageMs ?? fromMs, toMs };
   const old = before && (await readBefore(tick, before));
+  const changes = old ? await findLate(tick, { input, before: old, now: lineage, ...since }) : [];
+  const changed = new Set(changes.map(({ table }) => table));
+  const isWhole = input.wals.missing.length === 0;
+  const ids = await accountIds(tick, { plan, before: hasGap ? undefined : before, changed, isWhole, toMs });
+  // The counters show a batch with both durabilities too, but not its table. A gap that was confirmed explains them.
+  const doubted = grown > 0 && ids.breaks.length === 0 ? plan.watched.filter((table) => !ids.unwritten.has(table)) : [];
   const why = `${grown} mutations were written without WAL, to an unknown table`;
   return {
+    accounts: ids.accounts,
     breaks: [
-      ...(old ? await findLate(tick, { input, before: old, now: lineage, ...since }) : []),
+      ...changes,
       ...findMoves({ before: old ?? [], now: lineage, ...since }),
-      ...(grown > 0 ? plan.watched.map((table): ChainBreak => ({ table, kind: 'unlogged', ...since, why })) : []),
+      ...ids.breaks,
+      ...doubted.map((table): ChainBreak => ({ table, kind: 'unlogged', ...since, why })),
     ],
     ...held,
     lineage: await archive.writeLineage(lineage),
     lineageMs: fromMs,
     unlogged: unlogged.map(({ server, mutations }) => ({ server, mutations })),
-    blind,
+    blind: [...blind, ...ids.blind],
   };
 }
 
@@ -190,9 +218,10 @@ async function findLate(
  * Reads the tables as the previous tick recorded them. If that file is damaged, it counts as empty, so every table is
  * treated as changed.
  */
-async function readBefore({ archive }: TickWorld, { lineage }: ArchiveTick): Promise<TickLineage[]> {
+async function readBefore({ archive }: TickWorld, { lineage, tables }: ArchiveTick): Promise<TickLineage[]> {
   try {
-    return await archive.readLineage(lineage);
+    // A table that had left the set lacks entries since then, so it counts as new if it returns.
+    return (await archive.readLineage(lineage)).filter(({ table }) => tables.includes(table));
   } catch (error) {
     if (error instanceof Failure && error.code === 'backup.damaged') return [];
     throw error;

@@ -3,6 +3,7 @@ import { defineActivity, openSide } from '../../../step/define-step.ts';
 import { toMarginMs } from '../../../facts/read-clocks.ts';
 import type { ServerClock } from '../../../hbase/cluster.ts';
 import { closeWals, readWalFolders, type WalFolders } from '../../../replication/close-wals.ts';
+import { keepTickReading } from '../../../backup/wals/account-ids.ts';
 import { openTick, type TickWorld } from '../../../backup/wals/tick-world.ts';
 
 /** Closes every WAL that was open when the tick began. An open WAL is still growing, so it cannot be archived. */
@@ -19,9 +20,10 @@ export const rollHeldWals = defineActivity({
 
 async function roll(
   tick: TickWorld,
-  { run, holders }: HolderInput & { holders: OpenedHolders },
+  { run, plan, holders }: HolderInput & { holders: OpenedHolders },
 ): Promise<RolledHolders> {
   const { next } = holders;
+  const reading = await keepTickReading(tick, plan.watched);
   // No earlier holder keeps WALs, so there is nothing to close.
   if (next === undefined || holders.oldest === undefined) return { ...holders, closedToMs: holders.heldFromMs };
   const { cluster, world } = tick;
@@ -29,8 +31,9 @@ async function roll(
   const { record } = await openSide(run, world);
   const clocks = await record.keepFirst('archive-clocks', () => cluster.readClocks());
   const before = await record.keepFirst('archive-wals', () => readWalFolders(cluster, next));
+  const uncheckedMs = world.ctx.nowMs() - reading.atMs;
   const now = await closeWals({ cluster, ctx: world.ctx }, { holder: next, before });
-  return { ...holders, closedToMs: toClosedMs(now, { ...holders, clocks }) };
+  return { ...holders, uncheckedMs, closedToMs: toClosedMs(now, { ...holders, clocks }) };
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { RootPlan } from '../../../../workflows/contract/backup/plans.ts';
-import { hasManyBytes } from '../../../backup/compare/file-digests.ts';
+import { hasManyBytes } from '../../../backup/copier/run-copier.ts';
 import { requireNames } from '../../../backup/roots/check-names.ts';
 import { withRoot } from '../../../backup/roots/with-root.ts';
 import { digestOf } from '../../../digest.ts';
@@ -16,8 +16,8 @@ export const planVerify = defineActivity({
   run: ({ backup, workflowId, ...place }, world) =>
     withRoot({ place, world, phase: `looking at ${backup}` }, async ({ catalogue }) => {
       const { deps } = world;
-      const { tables } = (await catalogue.readOne(backup)).record;
-      if (!tables.some((table) => hasManyBytes(table.bytes))) return {};
+      const { tables, bytes } = (await catalogue.readOne(backup)).record;
+      if (!hasManyBytes(bytes)) return {};
       const { clusterId, version, rootDir } = await (await deps.cluster(place.cluster)).readFacts();
       const unsealed: Omit<RootPlan, 'digest'> = {
         formatVersion: 1,

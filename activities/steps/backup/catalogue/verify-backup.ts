@@ -6,7 +6,7 @@ import { readKeptHistory } from '../../../backup/audit/audit-retention.ts';
 import { auditBackup } from '../../../backup/audit/audit-backup.ts';
 
 /**
- * Checks every file of a backup against its file lists and manifests, and reads it in full if it has a digest. The
+ * Checks every file of a backup against its file lists and manifests, and reads it in full. The
  * result is recorded as an event, so that a restore refuses a backup that was found damaged.
  */
 export const verifyBackup = defineActivity({
@@ -18,8 +18,13 @@ export const verifyBackup = defineActivity({
       const cluster = await world.deps.cluster(place.cluster);
       const audit = await auditBackup({ record: state.record, root, cluster, isRead: true, run }, world);
       const at = new Date(world.deps.nowMs()).toISOString();
-      const about = state.record.tables.every(({ read }) => read !== undefined) ? 'everything' : undefined;
-      await recordDamage(root.catalogue, backup, { kind: 'audit', at, by, about, damaged: audit.damaged });
+      await recordDamage(root.catalogue, backup, {
+        kind: 'audit',
+        at,
+        by,
+        about: 'everything',
+        damaged: audit.damaged,
+      });
       const tampered = findTampering(await readKeptHistory(root, world.deps)).map(({ path, why }) => `${path}: ${why}`);
       return { ...audit, tampered };
     }),

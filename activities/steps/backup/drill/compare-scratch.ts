@@ -5,7 +5,8 @@ import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
 import type { SnapshotDescription, SnapshotFile } from '../../../hbase/backup-verbs.ts';
 import type { FamilyDescription, HBaseCluster, RegionInfo } from '../../../hbase/cluster.ts';
-import { describeChanged, findChanged } from '../../../backup/compare/file-digests.ts';
+import { describeWrong, listWrong } from '../../../backup/copier/outcomes.ts';
+import { readFiles } from '../../../backup/copier/read-files.ts';
 import { digestContent } from '../../../comparing/content-digest.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import type { ContentDigest } from '../../../../workflows/contract/comparing/compare-tables.ts';
@@ -18,7 +19,7 @@ export const compareScratch = defineActivity({
   name: 'compareScratch',
   on: ({ run }) => run.source,
   plan: ({ table: { table } }) => ({
-    command: `read schema, regions and every HFile of ${table}`,
+    command: `read schema, regions and cells of ${table}`,
     undo: 'none needed: it only reads',
     doneWhen: 'both are equal; a difference is recorded too',
   }),
@@ -33,7 +34,11 @@ async function compare(input: CompareScratchInput, world: StepWorld): Promise<Dr
   const recorded = record.tables.find((one) => one.table === table.from);
   if (!recorded) throw new Failure('backup.damaged', `Backup ${backupId} has no table ${table.from}.`);
   const list = await catalogue.readFiles(record, recorded);
-  const changed = await findChanged({ run, cluster, table: table.from, files: list.files }, world);
+  const files = input.areFilesRead ? [] : list.files;
+  const changed = listWrong(
+    files,
+    await readFiles({ run, cluster, name: `compareScratch/${table.snapshot}`, files }, world),
+  );
   const found = await digest(input, { cluster, recorded }, world);
   // A backup made by 0.1.0 has no digests of its files, but one of all its cells. Only that digest shows whether a file
   // has changed since the backup. It cannot be compared if the drill reads only a sample of the regions.
@@ -46,7 +51,7 @@ async function compare(input: CompareScratchInput, world: StepWorld): Promise<Dr
       ...(await compareBoth(input, { cluster, recorded })),
       ...compareRegions(recorded.regions, await cluster.listRegions(table.table)),
       ...compareFiles(list, (await cluster.listSnapshotFiles({ name: table.snapshot })) ?? []),
-      ...changed.slice(0, MAX_REPORTED).map(describeChanged),
+      ...changed.slice(0, MAX_REPORTED).map(describeWrong),
       ...compareContent(content, found),
       ...(backedUp === undefined ? [] : compareContent(backedUp, content).map((what) => `in the root, ${what}`)),
     ].map((what) => `${table.from}: ${what}`),

@@ -1,34 +1,26 @@
-import type { ImportFromRootInput } from '../../../../workflows/contract/backup/restore.ts';
-import type { CopyResult } from '../../../../workflows/contract/copy.ts';
-import { explainUnreadable } from '../../../backup/roots/explain-unreadable.ts';
-import { defineActivity, type StepWorld, openSide } from '../../../step/define-step.ts';
-import { toExportArgs } from '../../../copying/export-job.ts';
-import { SNAPSHOT_COPIED } from '../../../copying/run-copy.ts';
-import { runExport } from '../../../copying/run-export.ts';
+import { copyIntoCluster } from '../../../backup/copier/copy-into-cluster.ts';
+import { outwaitJobs } from '../../../backup/copier/table-by-table.ts';
+import { defineActivity } from '../../../step/define-step.ts';
 
-/**
- * Copies a snapshot from the backup root to the cluster. The copy gets a name that contains the run's ID, so that it
- * cannot replace another snapshot.
- */
+/** The old side of the patch `one-copier`: `copyFromRoot` for one table. */
 export const importFromRoot = defineActivity({
   name: 'importFromRoot',
   on: ({ run }) => run.source,
-  plan: (input) => ({
-    command: `hbase ExportSnapshot ${toExportArgs(input, input).join(' ')}`,
-    undo: 'delete the imported snapshot, unless a table still reads its files',
-    doneWhen: SNAPSHOT_COPIED,
-  }),
-  run,
+  run: async ({ run, fromRoot, isRootReadOnly, mappers, bandwidthMb, ...table }, world) => {
+    const startedMs = world.ctx.nowMs();
+    await outwaitJobs(run, `importFromRoot/${table.snapshot}`, world);
+    const root = { name: fromRoot, uri: fromRoot, isReadOnly: isRootReadOnly };
+    const { tables } = await copyIntoCluster(
+      { run, root, tables: [table], checks: 'length', mappers, bandwidthMb },
+      world,
+    );
+    const durationMs = world.ctx.nowMs() - startedMs;
+    return {
+      changed: true,
+      copiedBytes: tables[0]?.copiedBytes ?? 0,
+      skippedFiles: 0,
+      checksum: 'file-checksum',
+      durationMs,
+    };
+  },
 });
-
-async function run(input: ImportFromRootInput, world: StepWorld): Promise<CopyResult> {
-  const { run: ref, snapshot, table, schemaChange } = input;
-  const { cluster, record } = await openSide(ref, world);
-  await record.note('imported-snapshot', snapshot, { snapshot, table });
-  const place = { step: 'importFromRoot', cluster: ref.source, ...input } as const;
-  const original = { ...input, table: input.from, root: { uri: input.fromRoot, isReadOnly: input.isRootReadOnly } };
-  const findCause = (logTail: string) => explainUnreadable(original, logTail, world);
-  const copied = await runExport({ input, world, place, phase: 'import', findCause });
-  if (schemaChange !== undefined) await cluster.alterSnapshot(snapshot, schemaChange);
-  return copied;
-}

@@ -19,7 +19,6 @@ import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
-import { takesOnePath } from '../../../backup/wals/verify-wals.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
 import { BeyondArchive, type ChosenInstant, chooseInstant } from '../../../backup/wals/choose-instant.ts';
@@ -41,7 +40,6 @@ import { judgeReadOnly, openReadableRoot } from '../../../backup/roots/usable-ro
 import { planRows } from '../../../backup/rows/plan-rows.ts';
 import { planMobRewrite } from '../../../restoring/mob-files.ts';
 import { fitTracker, withCoprocessors } from '../../../restoring/fitted-schema.ts';
-import { toStateUri } from '../../../run-record/state-folder.ts';
 
 type Choice = TableChoice & Partial<ChosenInstant>;
 type WantedTable = Omit<RestoreFacts['tables'][number], 'found' | 'byScratch'>;
@@ -78,12 +76,7 @@ async function plan(
   world: StepWorld,
 ): Promise<OwnPlan<RestorePlan>> {
   const { deps } = world;
-  const { catalogue, root } = await openReadableRoot({
-    cluster,
-    root: asked,
-    deps,
-    writesData: request.toMs !== undefined,
-  });
+  const { catalogue, root } = await openReadableRoot({ cluster, root: asked, deps });
   const choice = await readChosen(catalogue, async (outlines) => ({
     ...(await choose({ request, root, cluster, clusterId: own.clusterId, catalogue: outlines }, deps)),
     backups: outlines.backups,
@@ -94,9 +87,7 @@ async function plan(
   const facts = await addPeers(cluster, own);
   const tables = await readWanted(choice, { request, facts });
   const known = await readKnown({ request, root, record, lastDrill, facts, tables, cluster }, deps);
-  const stagedBytes = takesOnePath(facts.version) ? instant?.bytes : instant?.expandedBytes;
-  const expansion = await readExpansion(cluster, root.isReadOnly ? toStateUri(facts) : root.uri, stagedBytes);
-  const judged = { ...known, expansion, nowMs: deps.nowMs() };
+  const judged = { ...known, nowMs: deps.nowMs() };
   const ofPlaces = [...(await checkWhereabouts({ ...known, backups }, deps)), ...judgeTableChoice(choice, known)];
   const chosen = {
     root,
@@ -143,11 +134,6 @@ async function readWanted(
     const atInstant = schemas.get(record)?.get(backedUp.table);
     return withSchema({ as, backedUp, record }, { request, facts, atInstant });
   });
-}
-
-async function readExpansion(cluster: HBaseCluster, uri: string, bytes = 0): Promise<RestoreFacts['expansion']> {
-  if (bytes === 0) return undefined;
-  return { uri, bytes, freeBytes: await cluster.files.readFreeBytes(uri) };
 }
 
 /**

@@ -8,7 +8,7 @@ import { keepProofStart } from '../../../migration/proof/checkpoint/checkpoint.t
 import { FIRST_IDS, HELD_SINCE, toCutoverProof } from '../../../migration/way-back/cutover-proof.ts';
 import { readWayBackPlan } from '../../../migration/way-back/read-way-back.ts';
 import { defineActivity, openSide } from '../../../step/define-step.ts';
-import { openLedger } from '../../../migration/proof/sequence-ids/id-ledger.ts';
+import { openLedger } from '../../../facts/id-ledger.ts';
 import { readKeptIds } from '../../../migration/proof/sequence-ids/last-ids.ts';
 
 /**

@@ -13,6 +13,7 @@ const tickOutline = z.object({
     at: true,
     windowMs: true,
     tables: true,
+    isFiltered: true,
     continues: true,
     coveredFromMs: true,
     coveredToMs: true,

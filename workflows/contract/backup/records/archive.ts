@@ -2,6 +2,12 @@ import { z } from 'zod';
 import { backedUpFamily } from './backup.ts';
 import { formatVersion, type KnownFields, ms, names, size, texts, time } from './file.ts';
 
+const loggedIds = z.object({
+  runs: z.array(z.tuple([size, size])),
+  marks: z.array(z.tuple([size, z.enum(['flush', 'empty', 'open', 'close'])])),
+  lastEdit: size,
+});
+
 const archivedWalTable = z.looseObject({
   table: z.string(),
   edits: size,
@@ -21,6 +27,8 @@ const archivedWalTable = z.looseObject({
   openedEmpty: names.optional(),
   /** The server's clock when each region of `closed` closed. Absent up to 0.2.0. */
   closedAtMs: z.array(ms).optional(),
+  /** The sequence IDs of its entries, by region. Absent up to 0.6.0, and if they have too many gaps to list. */
+  ids: z.record(z.string(), loggedIds).optional(),
 });
 
 /** One WAL of the archive. WARNING: this is stored in users' backup roots; only add optional fields. */
@@ -37,7 +45,7 @@ export const archivedWal = z.looseObject({
   firstMs: ms.optional(),
   lastMs: ms.optional(),
   tables: z.array(archivedWalTable),
-  /** The size of the WAL as HBase wrote it. */
+  /** The size of the copy, before `gzip`. Up to 0.6.0 it has the entries of all tables. */
   bytes: size,
   sha256: z.string(),
   /** The size and digest of the stored file, if it is compressed. Its name then ends in `.gz`. */
@@ -87,6 +95,8 @@ export const archiveTick = z.looseObject({
   workflowId: z.string(),
   windowMs: size,
   tables: names,
+  /** Its WALs have only the entries of its tables, and of those of the tick before. Absent up to 0.6.0. */
+  isFiltered: z.literal(true).optional(),
   /** The name of the tick that this one continues. If it is absent, a new chain of ticks starts here. */
   continues: z.string().optional(),
   /** This tick and those that it continues have archived every edit of every server between these two times. */

@@ -36,8 +36,8 @@ const backedUpTable = z.looseObject({
   filesDigest: z.string(),
   /**
    * The number and size of the files that this backup read to compute their digests, because no earlier backup had
-   * those digests. Present only if the request had `digests`. Every file in the table's file list then has a digest,
-   * which restores and drills check.
+   * those digests. Every file in the table's file list then has a digest, which restores and drills check. Absent if the
+   * backup was adopted, or made up to 0.6.0, without `digests`.
    */
   read: z.looseObject({ files: size, bytes: size }).optional(),
   /** Only in backups of 0.1.0 with `digests`: a digest of all cells, with which a drill compares. */

@@ -15,8 +15,8 @@ export const names = z.array(z.string());
 export const texts = z.record(z.string(), z.string());
 
 /** The type of a loose object, without the index signature for unknown fields. */
-export type KnownFields<T> = T extends (infer Item)[]
-  ? KnownFields<Item>[]
+export type KnownFields<T> = T extends unknown[]
+  ? { [At in keyof T]: KnownFields<T[At]> }
   : T extends object
     ? { [K in keyof T as string extends K ? (unknown extends T[K] ? never : K) : K]: KnownFields<T[K]> }
     : T;

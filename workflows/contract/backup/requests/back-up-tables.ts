@@ -29,9 +29,7 @@ const requestSchema = z.strictObject({
   owner: oneLine('a name').optional().describe('Person or team that is responsible for it.'),
   tags: tags.describe('Tags to find the backup by, such as {"release": "4.2"}.'),
   copy: group(copySchema),
-  digests: flag
-    .default(false)
-    .describe('Record digests of the exported files, so that drills can compare with them. Reads every file once.'),
+  digests: flag.default(false).describe('Changes nothing, since every backup records digests of its files.'),
   allowOtherCluster: flag.default(false).describe('Allow a root that holds backups of another cluster.'),
   by,
 });

@@ -51,6 +51,10 @@ public final class RowsByIds {
     }
   }
 
+  public boolean hasMatch() {
+    return hasMatch;
+  }
+
   /** A JSON object. `rowsByIds` in sequence-verbs.ts describes it. */
   public String tell() {
     StringJoiner keys = new StringJoiner(",", "[", "]");

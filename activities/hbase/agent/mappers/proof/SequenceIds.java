@@ -13,7 +13,7 @@ import org.apache.hadoop.hbase.util.Bytes;
 import temporalhbase.WalEntries;
 
 /** The sequence IDs that one page of a WAL accounts for, by region (HB264). `loggedIds` in sequence-verbs.ts describes the answer. */
-final class SequenceIds {
+public final class SequenceIds {
   private final Map<ByteBuffer, Region> regions = new HashMap<>();
   /** The number of runs that follow a gap. Only these can be many, so only they fill a page. */
   private int laterRuns;
@@ -24,7 +24,7 @@ final class SequenceIds {
     private long lastEdit;
   }
 
-  void add(WalEntries entry) throws IOException {
+  public void add(WalEntries entry) throws IOException {
     Region region = regions.computeIfAbsent(ByteBuffer.wrap(entry.region), unused -> new Region());
     if (entry.isMarker) for (Cell marker : entry.cells) addMarker(region, entry, marker);
     else region.lastEdit = Math.max(region.lastEdit, entry.sequenceId);
@@ -35,7 +35,7 @@ final class SequenceIds {
     return regions.isEmpty();
   }
 
-  int size() {
+  public int size() {
     return laterRuns;
   }
 

@@ -44,8 +44,13 @@ test('splits more WALs than one job claim can list between two jobs', async () =
     bytes: 100,
   }));
   const started: JobSpec[] = [];
-  const copies = await copyByJobs(createTick(started), { wals, aboveBytes: 1, meanwhile: async () => {} });
+  const copies = await copyByJobs(createTick(started), {
+    wals,
+    tables: ['t'],
+    aboveBytes: 1,
+    meanwhile: async () => {},
+  });
   expect(copies.size).toBe(wals.length);
-  expect(started.map(({ key }) => key)).toEqual([1, 2].map((number) => `run1/archiveHeldWals/all/${number}`));
+  expect(started.map(({ key }) => key)).toEqual([1, 2].map((number) => `run1/archiveHeldWals/of-set/${number}`));
   for (const job of started) expect(JSON.stringify(job, undefined, 2).length).toBeLessThan(READABLE_BYTES);
 });

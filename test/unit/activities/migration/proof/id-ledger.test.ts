@@ -1,10 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  addLogged,
-  openLedger,
-  settleLedger,
-} from '../../../../../activities/migration/proof/sequence-ids/id-ledger.ts';
+import { addLogged, openLedger, settleLedger } from '../../../../../activities/facts/id-ledger.ts';
 
 const toReading = (ids, closed = []) => ({ ids, closed, atMs: 1 });
 const toLogged = (runs, marks = [], lastEdit = 0) => ({ runs, marks, lastEdit });

@@ -10,13 +10,13 @@ import { auditLeaks } from '../../../../../../activities/steps/run/audit-leaks.t
 import { settleNotes } from '../../../../../../activities/steps/run/settle-notes.ts';
 import type { ArchivedWals, ArchivePlan } from '../../../../../../workflows/contract/backup/archive.ts';
 import { createPlainContext } from '../../../../../support/plain-context.ts';
-import { createStepsFixture, type StepsFixture, toRow } from '../../steps-fixture.ts';
+import { createStepsFixture, type StepsFixture, TABLE, toRow } from '../../steps-fixture.ts';
 import { listArchived } from '../../../../../support/list-archived.ts';
 
 const ROOT = { name: 'backups', uri: 'hdfs://old:8020/backups' };
 const HOLDER = 'hold1';
 const WALS = 4;
-const KEY = 'run0001/archiveHeldWals/all/1';
+const KEY = 'run0001/archiveHeldWals/of-set/1';
 /** More than one WAL has, and less than all. */
 const SOME_BYTES = 200;
 
@@ -44,7 +44,7 @@ async function hold(set = 'shop'): Promise<Held> {
   const closedToMs = Math.max(...held.map(({ startedMs }) => startedMs));
   const input = (jobAboveBytes?: number) => ({
     run,
-    plan: { cluster, root: ROOT, set, jobAboveBytes } as unknown as ArchivePlan,
+    plan: { cluster, root: ROOT, set, watched: [TABLE], jobAboveBytes } as unknown as ArchivePlan,
     holders: { oldest: HOLDER, heldFromMs: 0, closedToMs },
   });
   return { ...fixture, archive, input };

@@ -2,9 +2,9 @@
  * Keeps account of the sequence IDs of one table on one cluster. Each write takes an ID of its region, so an ID that no
  * WAL accounts for may be a write without WAL (H19).
  */
-import type { IdRange, LastIds, LoggedIds } from '../../../hbase/sequence-verbs.ts';
+import type { IdRange, LastIds, LoggedIds } from '../hbase/sequence-verbs.ts';
 
-/** WARNING: stored in checkpoints; only add optional fields. */
+/** WARNING: stored in checkpoints and run records; only add optional fields. */
 export interface IdLedger {
   /** When the last IDs that it is settled up to were read, by a worker's clock. Absent if that never happened. */
   readAtMs?: number | undefined;
