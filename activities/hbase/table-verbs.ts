@@ -40,11 +40,18 @@ export interface TableVerbs {
    * @returns whether the region was already compacting.
    */
   compactFamily(store: RegionFamily): Promise<boolean>;
+  /**
+   * Removes a clone's links to MOB files that HBase does not recognise, and that fail its snapshots (HB277).
+   * @returns false if the gateway's user may not.
+   */
+  removeMobLinks(table: TableName): Promise<boolean>;
   listNamespaces(): Promise<string[]>;
   createNamespace(namespace: string, properties?: Record<string, string>): Promise<void>;
   deleteNamespace(namespace: string): Promise<void>;
   createTable(spec: CreateTableSpec): Promise<void>;
   enableTable(table: TableName): Promise<void>;
+  /** Makes the servers of an enabled table forget the blocks of its files. */
+  clearBlockCache(table: TableName): Promise<void>;
   disableTable(table: TableName, guard?: FenceGuardCheck): Promise<void>;
   deleteTable(table: TableName): Promise<void>;
   /**

@@ -83,7 +83,8 @@ export interface NoteValues {
    * note has `rootUri` and `set`. A migration adds such a peer for each period between two proofs (a proof window), and
    * the note has that window's `number`.
    */
-  'wal-holder': { id: PeerId; rootUri?: string; set?: string; number?: number };
+  /** `root` is the name of the root at `rootUri`. Absent up to 0.6.0. */
+  'wal-holder': { id: PeerId; root?: string; rootUri?: string; set?: string; number?: number };
   guard: GuardNote;
   /**
    * Subject: the table with the coprocessor. The note for `hbase:meta` omits `table`, so that the undo never reopens
@@ -140,6 +141,8 @@ export interface RestoredTableNote {
   before: 'absent' | 'exists';
   enabledBefore: boolean;
   failsafe: SnapshotName;
+  /** The snapshot from which a new table was made. Absent up to 0.6.0. */
+  clonedFrom?: SnapshotName;
   /** The chain of exports whose cells an import has put into an existing table. No undo can take them back. */
   merged?: string;
   /** The cluster whose cells a copy has put into an existing table. No undo can take them back. */

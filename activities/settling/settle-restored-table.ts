@@ -62,8 +62,8 @@ async function mayHaveNewWrites(record: RunRecord, table: TableName): Promise<bo
 
 /**
  * If the run has completed, the restored table stays, and its previous content stays in a snapshot until someone
- * removes it. If the run is undone, a table that it created is dropped. A table that it overwrote gets its old content
- * back, and what clients have written meanwhile stays in a snapshot.
+ * removes it. If the run is undone, a table that it created is dropped, and a table that it overwrote gets its old
+ * content back. What clients have written meanwhile stays in a snapshot.
  */
 const checkRestoredTable: NoteCheck<NoteValues['restored-table']> = async ({ value }, settling) => {
   if (value.merged !== undefined || value.copiedFrom !== undefined) return checkMerged(value, settling);
@@ -133,14 +133,38 @@ async function reportKept(cluster: HBaseCluster, snapshots: KeptSnapshot[]): Pro
   };
 }
 
-async function checkCreated({ table }: RestoredTableNote, settling: Settling): Promise<Leftover> {
+/** An import or a copy fills its table itself, and has no `failsafe`. A restore has published the table to clients. */
+async function checkCreated(note: RestoredTableNote, settling: Settling): Promise<Leftover> {
   const { cluster } = settling;
-  if (!(await cluster.readTable(table))) return { state: 'settled' };
+  const { table, failsafe } = note;
+  if (!(await cluster.readTable(table))) return reportKept(cluster, failsafe === '' ? [] : [toUndone(note)]);
   const act = async (): Promise<void> => {
     await requireNotStuck(table, settling);
+    if (failsafe !== '') await keepOwnFiles(note, cluster);
     await dropTable(cluster, table);
   };
   return { state: 'there', action: 'drop it', act };
+}
+
+/** A clone that no one has written to, and that has not compacted, only has links to the files that it was made from. */
+async function keepOwnFiles(note: RestoredTableNote, cluster: HBaseCluster): Promise<void> {
+  const { table, failsafe, clonedFrom } = note;
+  const snapshot = toUndoneName(failsafe);
+  if (await cluster.isTableEnabled(table)) {
+    // A snapshot of an earlier attempt lacks what was written since someone enabled the table.
+    await unlessGone(cluster.deleteSnapshot(snapshot));
+    await cluster.disableTable(table);
+  }
+  await keepUndone(note, cluster);
+  if (clonedFrom === undefined) return;
+  const [now, cloned] = await Promise.all([snapshot, clonedFrom].map((name) => cluster.listSnapshotFiles({ name })));
+  const known = new Set(cloned?.map(({ path }) => path));
+  if (now?.every(({ path }) => known.has(path))) await cluster.deleteSnapshot(snapshot);
+}
+
+function toUndone({ table, failsafe }: RestoredTableNote): KeptSnapshot {
+  const why = `${table} as it was when its restore was undone, with what clients had written to it until then`;
+  return { snapshot: toUndoneName(failsafe), why };
 }
 
 /**
@@ -161,10 +185,7 @@ async function checkOverwritten(note: RestoredTableNote, settling: Settling): Pr
   return reportKept(cluster, [
     ...(isNeeded ? [{ snapshot: failsafe, why: `${table} still reads its files; the command compacts it first` }] : []),
     toSecondFailsafe(note),
-    {
-      snapshot: toUndoneName(failsafe),
-      why: `${table} as it was when its restore was undone, with what clients had written to it until then`,
-    },
+    toUndone(note),
   ]);
 }
 
@@ -249,7 +270,11 @@ async function requireNotStuck(table: TableName, { cluster, world: { ctx } }: Se
  */
 async function keepUndone({ table, failsafe }: RestoredTableNote, cluster: HBaseCluster): Promise<void> {
   const snapshot = toUndoneName(failsafe);
-  if (!(await hasSnapshot(cluster, snapshot))) await cluster.takeSnapshot(snapshot, table);
+  if (!(await hasSnapshot(cluster, snapshot))) {
+    // The values behind these links are those of the backup, and no client's.
+    await cluster.removeMobLinks(table);
+    await cluster.takeSnapshot(snapshot, table);
+  }
   await requireWhole(cluster, { table, snapshot });
 }
 

@@ -166,6 +166,7 @@ function createTableVerbs(state: ClusterState) {
       state.namespaceProperties.delete(name);
     },
     createTable: (spec) => tables.createTable(state, spec),
+    clearBlockCache: async () => {},
     enableTable: (name) => tables.enableTable(state, name),
     disableTable: (name, guard) => tables.disableTable(state, name, guard),
     deleteTable: (name) => tables.deleteTable(state, name),

@@ -3,7 +3,9 @@ import type { RegionFamily } from '../../activities/hbase/table-verbs.ts';
 import { type ClusterState, hbaseFailed, type RegionState, requireTable } from './state.ts';
 
 /** A region borrows MOB files until a major compaction, which only a table that compacts carries out (HB134, HB149). */
-export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBorrowedMobCell' | 'compactFamily'> {
+export function createMobVerbs(
+  state: ClusterState,
+): Pick<HBaseCluster, 'findBorrowedMobCell' | 'compactFamily' | 'removeMobLinks'> {
   function requireOpen({ table, region }: RegionFamily): RegionState {
     const found = requireTable(state, table).regions.find(({ encodedName }) => encodedName === region);
     if (found?.server === undefined) throw hbaseFailed(state, `NotServingRegionException: ${region}`);
@@ -14,6 +16,7 @@ export function createMobVerbs(state: ClusterState): Pick<HBaseCluster, 'findBor
       requireOpen(page).borrowsMob === true && !page.seeksMarker
         ? { isBorrowed: true, nextRow: page.startRow }
         : { isBorrowed: false },
+    removeMobLinks: async () => true,
     compactFamily: async (store) => {
       const region = requireOpen(store);
       const { readOnly, attributes } = requireTable(state, store.table);

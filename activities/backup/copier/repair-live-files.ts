@@ -58,7 +58,10 @@ async function whileDisabled(
   });
   if (isEnabled) await cluster.disableTable(table);
   await work();
-  if (note.enabledBefore) await cluster.enableTable(table);
+  // Servers cache blocks by the name of their file, and forget them only on request, for an open region.
+  await cluster.enableTable(table);
+  await cluster.clearBlockCache(table);
+  if (!note.enabledBefore) await cluster.disableTable(table);
 }
 
 /** @param path is `archive/data/<namespace>/<table>/…`. */

@@ -68,7 +68,7 @@ export async function openHolderRecord(
     record,
     note: async (id) => {
       if (standing) await record.create(standing.plan);
-      await record.note('wal-holder', id, { id, rootUri: root.uri, set });
+      await record.note('wal-holder', id, { id, root: root.name, rootUri: root.uri, set });
     },
     forget: (id) => record.removeNote('wal-holder', id),
   };

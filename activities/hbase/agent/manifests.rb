@@ -244,7 +244,7 @@ module TemporalHBase
 
     # It is also missing when its length is not the manifest's.
     def describe(status)
-      told_bytes = reference? ? nil : @told_bytes
+      told_bytes = reference? || mob_link? ? nil : @told_bytes
       is_whole = !status.nil? && (told_bytes.nil? || told_bytes == status.getLen)
       { 'path' => archive_path, 'kind' => kind, 'bytes' => is_whole ? status.getLen : told_bytes || 0, 'missing' => !is_whole }
     end
@@ -268,8 +268,13 @@ module TemporalHBase
       links.buildFromHFileLinkPattern(mob, HBUtil::HFileArchiveUtil.getArchivePath(conf), path)
     end
 
+    # HBase does not recognise a link to a MOB file of 2.5 or later, and may record the length of the empty link (HB277).
+    def mob_link?
+      @mob && @name.include?('=')
+    end
+
     def link_name
-      return @name if links.isHFileLink(@name)
+      return @name if mob_link? || links.isHFileLink(@name)
       links.createHFileLinkName(@manifest.table, @region, @name)
     end
 

@@ -64,6 +64,17 @@ module TemporalHBase
       end
     end
 
+    def remove_mob_links(request)
+      pattern = HadoopFs::Path.new(MobFiles.folder(@cluster, request.table), '*/*/*=*')
+      files = pattern.getFileSystem(@cluster.conf)
+      links = files.globStatus(pattern).to_a.select { |status| status.isFile && status.getLen.zero? }
+      links.reject! { |link| Java::OrgApacheHadoopHbaseIo::HFileLink.isHFileLink(link.getPath) }
+      request.change { @cluster.fan_out.map(links) { |link| files.delete(link.getPath, false) } }
+      true
+    rescue Java::OrgApacheHadoopSecurity::AccessControlException
+      false
+    end
+
     private
 
     def each_row(request)

@@ -127,6 +127,15 @@ module TemporalHBase
       nil
     end
 
+    # HBase 1.x has no such call.
+    def clear_block_cache(request)
+      @cluster.admin do |admin|
+        failures = admin.respond_to?(:clearBlockCache) ? request.change { admin.clearBlockCache(request.table) }.getExceptions : {}
+        raise failures.values.first unless failures.empty?
+      end
+      nil
+    end
+
     def disable_table(request)
       @work.free(request)
       @cluster.admin do |admin|

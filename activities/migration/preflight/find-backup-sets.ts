@@ -1,5 +1,6 @@
 import type { Finding } from '../../../workflows/contract/findings.ts';
 import { preflightFinding } from '../../../workflows/contract/migration/preflight-codes.ts';
+import type { RootRef } from '../../../workflows/contract/operation.ts';
 import { formatSome } from '../../../workflows/contract/quantities.ts';
 import {
   adviseSecondSet,
@@ -8,6 +9,7 @@ import {
   takesTable,
 } from '../../../workflows/contract/scheduled-sets.ts';
 import type { PreflightFacts } from '../../facts/facts.ts';
+import { isInside } from '../../inventory/storage-uri.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 
 /**
@@ -18,7 +20,8 @@ export async function findBackupSets(facts: PreflightFacts, { deps, ctx }: StepW
   const cluster = facts.request.source;
   try {
     const sets = (await deps.listScheduledSets?.()) ?? [];
-    return sets.filter((set) => set.cluster === cluster).flatMap((set) => judgeSet(set, sets, facts));
+    const roots = [...deps.inventory.storageRoots.values()];
+    return sets.filter((set) => set.cluster === cluster).flatMap((set) => judgeSet(set, { sets, roots }, facts));
   } catch (error) {
     ctx.signal.throwIfAborted();
     const why = error instanceof Error ? error.message : String(error);
@@ -32,7 +35,8 @@ export async function findBackupSets(facts: PreflightFacts, { deps, ctx }: StepW
  * Advises keeping the source's backup set and adding a second set for the target. That holds even if all tables of the
  * set are in the wave, since some may still be left out of the cutover, or be rolled back.
  */
-function judgeSet(like: ScheduledSet, sets: readonly ScheduledSet[], { request, tables }: PreflightFacts): Finding[] {
+function judgeSet(like: ScheduledSet, { sets, roots }: BackupPlaces, facts: PreflightFacts): Finding[] {
+  const { request, tables } = facts;
   const { source: cluster, target } = request;
   const moving = tables.map(({ table }) => table).filter((table) => takesTable(like, table));
   if (moving.length === 0) return [];
@@ -40,6 +44,7 @@ function judgeSet(like: ScheduledSet, sets: readonly ScheduledSet[], { request, 
   const covering = Map.groupBy(arriving, (table) => findCoveringSet(sets, { cluster: target, table })?.set);
   const uncovered = covering.get(undefined);
   const backsUp = `The set ${like.set} backs up ${formatSome(moving)} on ${cluster}, and skips what has moved.`;
+  const { root, why = '' } = proposeRoot(like, roots, facts);
   const said =
     uncovered === undefined
       ? {
@@ -47,8 +52,29 @@ function judgeSet(like: ScheduledSet, sets: readonly ScheduledSet[], { request, 
           fix: 'Nothing to do.',
         }
       : {
-          message: `${backsUp} No set has ${formatSome(uncovered)} on ${target}.`,
-          fix: `Keep the set, and add one when the clients use ${target}. ${adviseSecondSet(sets, { like, cluster: target, tables: uncovered })}`,
+          message: `${backsUp} No set has ${formatSome(uncovered)} on ${target}.${why}`,
+          fix: `Keep the set, and add one when the clients use ${target}. ${adviseSecondSet(sets, { like, cluster: target, tables: uncovered, root })}`,
         };
   return [preflightFinding('backup.set', { cluster, ...said })];
+}
+
+interface BackupPlaces {
+  sets: readonly ScheduledSet[];
+  roots: readonly RootRef[];
+}
+
+/** A root on the source's file system would keep the source from being switched off. */
+function proposeRoot(
+  like: ScheduledSet,
+  roots: readonly RootRef[],
+  { source, request }: PreflightFacts,
+): { root?: string | undefined; why?: string } {
+  const { defaultFs } = source.facts;
+  const isLeft = ({ uri }: RootRef): boolean => /^(hdfs|viewfs):/.test(defaultFs) && isInside(uri, defaultFs);
+  if (!roots.some((root) => root.name === like.root && isLeft(root))) return {};
+  const root = roots.find(
+    (one) => !isLeft(one) && !one.isReadOnly && one.name !== (request.copy.staging ?? 'staging'),
+  )?.name;
+  const add = root === undefined ? ' Add another one to the clusters file, and give it to the new set.' : '';
+  return { root, why: ` Its root ${like.root} is on the HDFS of ${source.name}.${add}` };
 }

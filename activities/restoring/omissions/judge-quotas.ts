@@ -10,12 +10,16 @@ interface Limit {
   what: string;
   /** The shell command that sets the limit. Absent if this cluster does not support it. */
   command: string | undefined;
+  /** No shell can set it, as with a throttle of handler time. */
+  needsJava?: true;
 }
 
 /** As `list_quotas` shows a throttle (HB97). */
 const THROTTLE =
-  /^(?:USER => (?<user>.+), )?TYPE => THROTTLE, THROTTLE_TYPE => (?<type>REQUEST|READ|WRITE)_\w+, LIMIT => (?<amount>\d+(?:[.,]\d+)?)(?<unit>req|CU|[BKMGTP])\/(?<time>sec|min|hour|day)(?:, SCOPE => (?<scope>\w+))?$/;
+  /^(?:USER => (?<user>.+), )?TYPE => THROTTLE, THROTTLE_TYPE => (?<type>(?:ATOMIC_)?(?:REQUEST|READ|WRITE))_\w+, LIMIT => (?<amount>\d+(?:[.,]\d+)?)(?<unit>req|CU|[BKMGTP])\/(?<time>sec|min|hour|day)(?:, SCOPE => (?<scope>\w+))?$/;
 const SIZE_UNITS = 'BKMGTP';
+/** The oldest release in which we have seen throttles of atomic operations. */
+const ATOMIC_THROTTLES = '2.6.7';
 
 /**
  * Reports the quotas, region server groups and namespace properties that new tables do not get from their source. An
@@ -26,7 +30,7 @@ export function judgeQuotas(tables: readonly ArrivingTable[], place: Destination
   const limits = tables.filter(({ isNew }) => isNew).flatMap((table) => listLimits(table, place));
   if (limits.length === 0) return [];
   const commands = limits.flatMap(({ command }) => command ?? []);
-  const impossible = limits.filter(({ command }) => command === undefined);
+  const impossible = limits.filter(({ command, needsJava }) => command === undefined && !needsJava);
   const lacks =
     impossible.length === 0
       ? ''
@@ -80,10 +84,16 @@ function listQuotas(
   const isOwn = (quota: { subject: string }): boolean => quota.subject === subject;
   const hasSpaceQuotas = hasQuotas && !isBefore(facts.version, '2.0.0');
   // Throttles with the scope `CLUSTER` came with HBase 2.2, and an older shell refuses the command that sets one.
-  const canThrottle = (text: string): boolean =>
-    hasQuotas && !(THROTTLE.exec(text)?.groups?.['scope'] === 'CLUSTER' && isBefore(facts.version, '2.2.0'));
+  const canThrottle = (text: string): boolean => {
+    const { scope, type = '' } = THROTTLE.exec(text)?.groups ?? {};
+    if (type.startsWith('ATOMIC_')) return hasQuotas && !isBefore(facts.version, ATOMIC_THROTTLES);
+    return hasQuotas && !(scope === 'CLUSTER' && isBefore(facts.version, '2.2.0'));
+  };
+  const { shell = [], java = [] } = Object.groupBy(throttles.filter(isOwn), ({ text }) =>
+    THROTTLE.test(text) ? 'shell' : 'java',
+  );
   const commands = [
-    ...throttles.filter(isOwn).map(({ text }) => (canThrottle(text) ? formatThrottle(text, owner) : undefined)),
+    ...shell.map(({ text }) => (canThrottle(text) ? formatThrottle(text, owner) : undefined)),
     ...spaceQuotas
       .filter(isOwn)
       .map(({ limitBytes, policy }) =>
@@ -92,7 +102,17 @@ function listQuotas(
           : undefined,
       ),
   ];
-  return commands.map((command) => ({ what: `the quotas of ${name}`, command }));
+  return [
+    ...commands.map((command) => ({ what: `the quotas of ${name}`, command })),
+    ...java.map(
+      ({ text }) =>
+        ({
+          what: `the quota "${text}" of ${name}, which needs Admin.setQuota`,
+          command: undefined,
+          needsJava: true,
+        }) as const,
+    ),
+  ];
 }
 
 /**
@@ -100,7 +120,7 @@ function listQuotas(
  * takes only whole numbers, so such a size is converted to bytes (HB97).
  */
 function formatThrottle(text: string, owner: string): string | undefined {
-  const { user, type, amount, unit = '', time, scope } = THROTTLE.exec(text)?.groups ?? {};
+  const { user, type = '', amount, unit = '', time, scope } = THROTTLE.exec(text)?.groups ?? {};
   if (amount === undefined) return undefined;
   const value = Number(amount.replace(',', '.'));
   const limit = Number.isInteger(value)
@@ -108,7 +128,7 @@ function formatThrottle(text: string, owner: string): string | undefined {
     : `${Math.round(value * 1_024 ** SIZE_UNITS.indexOf(unit))}B`;
   const options = [
     'TYPE => THROTTLE',
-    ...(type === 'REQUEST' ? [] : [`THROTTLE_TYPE => ${type}`]),
+    ...(type === 'REQUEST' ? [] : [`THROTTLE_TYPE => ${type.startsWith('ATOMIC_') ? quote(type) : type}`]),
     ...(user === undefined ? [] : [`USER => ${quote(user)}`]),
     owner,
     `LIMIT => '${limit}/${time}'`,

@@ -134,6 +134,7 @@ async function bringBack(planned: TablePublication, { cluster, record, note, fou
     before: 'absent',
     enabledBefore: false,
     failsafe,
+    clonedFrom: toPublished(planned),
     unshipped: scopes && Object.keys(scopes),
   });
   await ensureNamespace({ cluster, record, table: planned });

@@ -38,6 +38,10 @@ async function rewrite({ run, table, snapshot }: RewriteMobInput, world: StepWor
     // a failure, since that value also identifies the snapshot that the table was restored from.
     await markers.holdAgain();
   }
+  if (!(await target.cluster.removeMobLinks(table)))
+    world.ctx.log(
+      `The gateway's user may not remove the MOB links of ${table}. Its snapshots can fail until HBase's daily MOB cleaner has run.`,
+    );
   await target.record.keepFirst(toMobRewritten(snapshot), async () => true);
   return { changed };
 }

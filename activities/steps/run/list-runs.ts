@@ -1,3 +1,5 @@
+import type { OperationPlan } from '../../../workflows/contract/operation.ts';
+import type { NoteValues } from '../../run-record/note-values.ts';
 import { runOfSnapshot } from '../../../workflows/contract/kept.ts';
 import { toHoldId } from '../../../workflows/contract/migration/hold.ts';
 import type { ClusterName, RunId, SnapshotName } from '../../../workflows/contract/names.ts';
@@ -189,11 +191,19 @@ function toOverview(summaries: RunSummary[], { run, workflow }: Pick<RunOverview
     run,
     workflow,
     ...(plan ? { plan } : {}),
-    ...(operation ? { operation } : {}),
+    ...(operation ? { operation: withPresentRoot(operation, summaries) } : {}),
     notes: summaries.flatMap((summary) => [...toNotes(summary, sideOf(summary)), ...toJobs(summary, sideOf(summary))]),
     claims: summaries.flatMap((summary) => summary.claims.map((table) => ({ side: sideOf(summary), table }))),
     marks: summaries.flatMap(({ marks }) => marks),
   };
+}
+
+/** An archive that continues in a copy of its root keeps its first plan. Its newest holder names the root that it has now. */
+function withPresentRoot(operation: OperationPlan, summaries: RunSummary[]): OperationPlan {
+  const holders = summaries.flatMap(({ notes }) => notes).filter(({ kind }) => kind === 'wal-holder');
+  const newest = holders.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1);
+  const { root: name, rootUri: uri } = (newest?.value ?? {}) as Partial<NoteValues['wal-holder']>;
+  return name === undefined || uri === undefined ? operation : { ...operation, root: { name, uri } };
 }
 
 function toRunRef(summaries: RunSummary[], inventoryDigest: string): RunRef {

@@ -40,6 +40,8 @@ export async function applyFile({
   const warnings = [...adviseOnBackups(file, context.nowMs()), ...difference.warnings];
   const shown = { nowMs: context.nowMs(), retention: formatRetention(file), isDryRun: flags.dryRun === true };
   for (const line of formatDifference(difference, shown)) output.line(line);
+  for (const id of difference.runNow)
+    output.line(`run     ${id} at once, since a set of another cluster had its tables`);
   for (const warning of warnings) output.note(`warning: ${warning}`);
   const todo = countChanges(difference);
   const report = (isApplied: boolean, started: string[] = []) =>

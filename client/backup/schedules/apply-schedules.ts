@@ -56,6 +56,7 @@ export async function applySchedules(
   for (const change of difference.changes) {
     started.push(...(await applyWithArchive(client, { change, file, stopWait })));
   }
+  for (const id of difference.runNow) await client.schedule.getHandle(id).trigger('SKIP');
   return { started };
 }
 

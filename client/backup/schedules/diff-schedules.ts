@@ -1,6 +1,6 @@
 import type { DesiredSchedule, ScheduleShape } from './desired-schedules.ts';
 import { type ArchivePlace, findEndedArchive, isLeftStopping } from './end-archive.ts';
-import { warnOfLeftClusters } from './left-cluster.ts';
+import { listFollowing, warnOfLeftClusters } from './left-cluster.ts';
 import { listAttributes, type LiveSchedule } from './live-schedules.ts';
 
 /** What `apply` does about one schedule. */
@@ -35,6 +35,8 @@ export interface ScheduleDifference {
   foreign: string[];
   /** Warnings about tables that may lose their backups through these changes. */
   warnings: string[];
+  /** The schedules that run at once, since their tables have moved to a cluster on which they have no backup yet. */
+  runNow: string[];
 }
 
 interface Sides {
@@ -56,6 +58,7 @@ export function diffSchedules({ desired, live, prune }: Sides): ScheduleDifferen
     ],
     foreign: desired.flatMap(({ id }) => (byId.has(id) && byId.get(id)?.mark === undefined ? [id] : [])),
     warnings: warnOfLeftClusters(desired, live),
+    runNow: listFollowing(desired, live),
   };
 }
 

@@ -21,6 +21,20 @@ export function warnOfLeftClusters(desired: readonly DesiredSchedule[], live: re
   });
 }
 
+/** The IDs of the backup schedules that begin to take tables which a set of another cluster has had. Such tables have moved. */
+export function listFollowing(desired: readonly DesiredSchedule[], live: readonly LiveSchedule[]): string[] {
+  const before = live.flatMap(({ mark, shape }) => (mark?.part === 'backup' ? toSet(mark.set, shape) : []));
+  const isFollowing = ({ cluster, tables }: ScheduledSet): boolean =>
+    tables.some((pattern) => {
+      const had = before.filter((one) => one.tables.includes(pattern));
+      return had.length > 0 && had.every((one) => one.cluster !== cluster);
+    });
+  return desired
+    .filter(({ id, paused = live.find((one) => one.id === id)?.paused }) => paused !== true)
+    .filter(({ set, part, shape }) => part === 'backup' && toSet(set, shape).some(isFollowing))
+    .map(({ id }) => id);
+}
+
 /** Returns nothing if the input lacks the cluster or the tables, which can happen after an edit in the Web UI. */
 function toSet(set: string, { input }: ScheduleShape): ScheduledSet[] {
   const { cluster, root, tables } = input as Partial<ScheduledSet>;

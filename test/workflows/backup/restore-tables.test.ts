@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import type { CleanReport } from '../../../workflows/contract/notes.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 import { backUp, exportedFiles, holdAt, listLeft, PLACE, read, runIdOf, show, write } from './backup-site.ts';
 import { type ModelEnvironment, type Site, startModelEnvironment } from '../model-environment.ts';
 import { readFailure } from '../workflow-environment.ts';
@@ -214,6 +215,30 @@ describe.concurrent('an interrupted restoreTables', () => {
       expect(report).toMatchObject({ outcome: 'undone', leaks: [] });
       for (const table of TABLES) expect(await read(site.source, table)).toBe('00');
       expect(leftByUndo(site)).toEqual([]);
+    });
+  });
+
+  test('keeps the writes to a new table in a snapshot, and none of a new table without writes', async () => {
+    await env.withWorld(async (site) => {
+      await changed(site);
+      const { state, cluster } = site.source;
+      let isHeld = true;
+      // The record of the restore comes after all tables are published.
+      site.faults.decide = ({ verb, args }) => ({
+        kind: isHeld && verb === 'files.create' && args[0].includes('~restore~') ? 'refused' : 'none',
+      });
+      const handle = await site.launch('restoreTables', { ...PLACE, as: { suffix: '_x' } });
+      const isPublished = async () => TABLES.every((table) => state.tables.get(`${table}_x`)?.enabled);
+      await waitUntil('both tables are published', isPublished);
+      write(site.source, 'shop:a_x', ['10', 'ab']);
+      const runId = await runIdOf(handle);
+      await handle.terminate();
+      expect(await site.run('cleanRun', { runId })).toMatchObject({ outcome: 'undone', leaks: [] });
+      isHeld = false;
+      const kept = await cluster.findSnapshots('thb_');
+      expect(kept).toEqual([expect.stringContaining('_failsafe_undone-shop_a_x')]);
+      await cluster.cloneSnapshot(kept[0], 'shop:kept');
+      expect(await read(site.source, 'shop:kept')).toBe('ab');
     });
   });
 

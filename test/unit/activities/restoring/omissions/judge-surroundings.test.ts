@@ -152,6 +152,17 @@ describe('quotas, groups and properties', () => {
     expect(listCommands({ source: { quotas }, version })).toEqual(lines);
   });
 
+  test('the newer kinds of throttles get a command, or the true reason why there is none', () => {
+    const toSource = (kind) => ({
+      quotas: [{ subject: 'table shop:a', text: `TYPE => THROTTLE, THROTTLE_TYPE => ${kind}`, request: '00' }],
+    });
+    expect(listCommands({ source: toSource('ATOMIC_READ_SIZE, LIMIT => 5M/sec'), version: '3.0.0' })).toEqual([
+      "set_quota TYPE => THROTTLE, THROTTLE_TYPE => 'ATOMIC_READ', TABLE => 'shop:a', LIMIT => '5M/sec'",
+    ]);
+    const [{ message }] = judge({ source: toSource('REQUEST_HANDLER_USAGE_MS, LIMIT => 900ms/sec'), version: '3.0.0' });
+    expect([message.includes('needs Admin.setQuota'), message.includes('lacks')]).toEqual([true, false]);
+  });
+
   test('of an existing table are left as they are', () => {
     expect(judge({ source, table: { isNew: false } })).toEqual([]);
   });

@@ -266,3 +266,17 @@ test('a set that changes both its cluster and its root gets a warning, unless an
   expect(warn(toSet('nightly', 'new', 'there'), toSet('rest', 'old', 'here'))).toEqual([]);
   expect(warn(toSet('nightly', 'old', 'there'))).toEqual([]);
 });
+
+test('a set runs at once only when it begins to follow the tables of another cluster', () => {
+  const toSet = (name, cluster, more = '') =>
+    `  ${name}: { cluster: ${cluster}, root: here, tables: ['*:*'], schedule: { every: 1d }${more} }\n`;
+  const toSets = (...sets) => desire(`sets:\n${sets.join('')}`);
+  const run = (desired, before) =>
+    diffSchedules({ desired, live: before.map((one) => toLive(one)), prune: false }).runNow;
+  const first = toSet('nightly', 'old');
+  const both = toSets(first, toSet('second', 'new'));
+  expect(run(both, toSets(first))).toEqual(['hbase-backup/second']);
+  expect(run(toSets(toSet('nightly', 'new')), toSets(first))).toEqual(['hbase-backup/nightly']);
+  expect([run(both, []), run(both, both)]).toEqual([[], []]);
+  expect(run(toSets(first, toSet('second', 'new', ', paused: true')), toSets(first))).toEqual([]);
+});
