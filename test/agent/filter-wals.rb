@@ -8,8 +8,8 @@ load File.expand_path('../write-wals.rb', __FILE__)
 keys = java.security.KeyStore.getInstance('JCEKS')
 password = 'secret'.to_java.toCharArray
 keys.load(nil, password)
-key = javax.crypto.spec.SecretKeySpec.new(('k' * 16).to_java_bytes, 'AES')
-keys.setEntry('hbase', java.security.KeyStore::SecretKeyEntry.new(key), java.security.KeyStore::PasswordProtection.new(password))
+master = javax.crypto.spec.SecretKeySpec.new(('k' * 16).to_java_bytes, 'AES')
+keys.setEntry('hbase', java.security.KeyStore::SecretKeyEntry.new(master), java.security.KeyStore::PasswordProtection.new(password))
 keys.store(java.io.FileOutputStream.new("#{folder}/keys"), password)
 
 COMPRESSED = { 'hbase.regionserver.wal.enablecompression' => 'true' }.freeze

@@ -111,12 +111,15 @@ async function listCountingOrder(cluster: HBaseCluster, tables: string[]): Promi
 
 /** A WAL inside the time range is read fully, and one that crosses an end in part. */
 function requireRead({ input: { run, toMs }, fromMs, wals }: Replay, read: number): number {
-  const countEntries = (some: readonly WalToReplay[]): number => some.reduce((sum, { entries }) => sum + entries, 0);
   const least = countEntries(wals.filter(({ firstMs = 0, lastMs = Infinity }) => firstMs >= fromMs && lastMs <= toMs));
   const most = countEntries(wals);
   if (least <= read && read <= most) return read;
   const message = `The replay on ${run.source} read ${read} entries, expected ${least} to ${most}.`;
   throw new Failure('job.failed', message, { cluster: run.source });
+}
+
+function countEntries(wals: readonly WalToReplay[]): number {
+  return wals.reduce((sum, { entries }) => sum + entries, 0);
 }
 
 export function toDamagedWal({ server, name }: WalToReplay, what: string): Failure {

@@ -115,9 +115,9 @@ test('a file that fails is tried three times, and does not stop the others', asy
   expect(tries).toEqual([files[0].path, files[1].path, files[0].path, files[0].path]);
 });
 
-test('each file goes to one lane, and no lane has more than one part above the lightest', () => {
+test('each file goes to one lane, and no lane has more than one part above the lightest', async () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 10 * GB }), { minLength: 1, maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 1, max: 20 }), (drawn, lanes) => {
       const files = drawn.map((bytes, at) => ({ path: `f${at}`, bytes }));
       const parts = toParts(files, lanes);
