@@ -138,7 +138,7 @@ describe.concurrent('damaged or lost store files', () => {
     await env.withWorld(async (site) => {
       await twoBackups(site);
       const { nodes } = site.source.state.fileSystem;
-      const path = exportedFiles(site, 'shop:a')[0][0].replace('/backups/', '/hbase/');
+      const path = exportedFiles(site, 'shop:a').at(-1)[0].replace('/backups/', '/hbase/');
       Object.assign(nodes.get(path), { isRotten: true, isLive: true });
       const beside = await refused(site, { cluster: 'old', as: { suffix: '_x' } });
       expect([beside.type, beside.message]).toEqual(['restore.differs', expect.stringContaining('--overwrite')]);

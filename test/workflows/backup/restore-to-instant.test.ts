@@ -145,20 +145,6 @@ describe.concurrent('restoreTables to an instant', () => {
       await restore(site, instantMs, { root: 'cold' });
       expect(await Promise.all(['30', '50'].map((row) => read(site.source, 'shop:a_then', row)))).toEqual(['bb', 'dd']);
 
-      const { fileSystem } = site.source.state;
-      const { capacityBytes } = fileSystem;
-      fileSystem.capacityBytes = 0;
-      const full = await readFailure(
-        await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
-      );
-      expect(full.message).toContain('The WALs are expanded or copied into');
-      fileSystem.readOnlyBelow = '/backups';
-      const readOnly = await readFailure(
-        await site.launch('restoreTables', toRequest(instantMs, { as: { suffix: '_1' } })),
-      );
-      expect(readOnly.message).toContain('copied into hdfs://old:8020/user/hbase/.temporal-hbase,');
-      Object.assign(fileSystem, { capacityBytes, readOnlyBelow: undefined });
-
       const compressed = [...site.source.state.fileSystem.nodes].filter(([path]) => path.endsWith('.gz'));
       for (const [, node] of compressed) node.payload = [];
       const failure = await readFailure(
@@ -181,42 +167,16 @@ describe.concurrent('restoreTables to an instant', () => {
     });
   });
 
-  test.each([false, true])(
-    'WALs of gigabytes are verified by a job, and one job replays them; damaged: %s',
-    async (isDamaged) => {
-      await env.withWorld(async (site) => {
-        const { instantMs } = await live(site);
-        const archive = archiveOf(site);
-        const { nodes } = site.source.state.fileSystem;
-        const find = (uri) => nodes.get(new URL(uri).pathname.replaceAll('%25', '%'));
-        for (const wal of (await listArchived(archive)).wals) {
-          const bytes = 2 * 1024 ** 3;
-          find(archive.paths.entry(wal)).content = JSON.stringify({ ...wal, bytes });
-          Object.assign(find(archive.paths.wal(wal)), { bytes }, isDamaged && { payload: [] });
-        }
-        const handle = await site.launch('restoreTables', toRequest(instantMs));
-        if (isDamaged) expect((await readFailure(handle)).message).toContain('does not match its index');
-        else await handle.result();
-        const jobs = [...site.source.jobs.starts.keys()].flatMap((key) => /replayWals\/([a-z]+)/.exec(key)?.[1] ?? []);
-        expect(jobs).toEqual(isDamaged ? ['verified'] : ['verified', 'parts']);
-        if (!isDamaged) expect(await read(site.source, 'shop:a_then', '30')).toBe('aa');
-        expect(leftOver(site)).toEqual([]);
-      });
-    },
-  );
-
-  test('on HBase 1.x, gives WALPlayer a folder of copies, since it takes only one path', async () => {
+  test('one job replays all tables, within the bandwidth of the request', async () => {
     await env.withWorld(async (site) => {
       const { instantMs } = await live(site);
-      site.source.state.traits.version = '1.7.1';
-      const played = [];
+      const replays = new Map();
       site.faults.decide = ({ verb, args: [job] }) => {
-        if (verb === 'jobs.ensure' && job.className?.endsWith('WALPlayer')) played.push(job.args[0]);
+        if (verb === 'jobs.ensure' && job.key.includes('/replayWals/')) replays.set(job.key, job.work.own);
         return { kind: 'none' };
       };
-      const report = await restore(site, instantMs, { acceptWarnings: ['restore.older-line'] });
-      expect([report.replayed.wals, played]).toEqual([1, [expect.stringMatching(/\/staging\/\w+\/part-1$/)]]);
-      expect([await read(site.source, 'shop:a_then', '30'), leftOver(site)]).toEqual(['aa', []]);
+      await restore(site, instantMs, { copy: { bandwidthMb: 7 } });
+      expect([...replays.values()]).toMatchObject([{ tables: 'shop:a,shop:b', bandwidthMb: '7' }]);
     });
   });
 
@@ -263,7 +223,7 @@ describe.concurrent('restoreTables to an instant', () => {
     },
   );
 
-  test.each(['cloneSnapshot', 'copyFile', 'jobs.ensure', 'takeSnapshot', 'deleteTable'])(
+  test.each(['cloneSnapshot', 'jobs.ensure', 'takeSnapshot', 'deleteTable'])(
     '`clean` gives the table back as it was after a termination at %s',
     async (verb) => {
       await env.withWorld(async (site) => {

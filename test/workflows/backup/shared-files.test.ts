@@ -74,7 +74,7 @@ describe.concurrent('files that backups share', () => {
       expect(failure.message).toContain('has a damaged block');
       expect(exportedFiles(site, 'shop:a')).toEqual([]);
       const { backups } = await site.run('listBackups', PLACE);
-      expect(backups.map(({ tables }) => tables)).toContainEqual(['shop:b']);
+      expect(backups).toMatchObject([{ tables: 1 }]);
     });
   });
 
