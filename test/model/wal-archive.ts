@@ -79,6 +79,8 @@ export async function copyFile(
   const { state } = world;
   const to = locate(world.fileSystems, state, toUri);
   const known = to.fileSystem.nodes.get(to.path);
+  if (!known && tables !== undefined && bytes !== undefined && bytes !== readSource(world, from).bytes)
+    throw new Failure('hdfs.failed', `${from} does not have ${bytes} bytes`);
   const node = known ?? toFormOf(toUri, { node: keepTables(readSource(world, from), tables), from });
   await pause(state, [20, 400]);
   const created = known === undefined && !to.fileSystem.nodes.has(to.path);

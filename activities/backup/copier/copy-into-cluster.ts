@@ -102,15 +102,9 @@ async function copy(
     damage ??= failure;
   }
   if (damage) throw damage;
-  const first = outcomes.values().find(({ state }) => state === 'failed' || state === 'different');
-  if (first === undefined) return outcomes;
-  const place = { cluster: run.source };
-  if (first.state === 'failed')
-    throw new Failure(
-      'job.failed',
-      `${root.uri}/${first.path} was not copied to ${run.source}: ${first.detail}`,
-      place,
-    );
-  const message = `${run.source} has another ${first.path} than ${root.uri}. The backup has no digests that tell which is right.`;
-  throw new Failure('restore.differs', message, place);
+  // Only a drill gets the outcome `different`, and its compare of the cells records that.
+  const failed = outcomes.values().find(({ state }) => state === 'failed');
+  if (failed === undefined) return outcomes;
+  const message = `${root.uri}/${failed.path} was not copied to ${run.source}: ${failed.detail}`;
+  throw new Failure('job.failed', message, { cluster: run.source });
 }

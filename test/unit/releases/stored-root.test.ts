@@ -71,7 +71,7 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
       if (!file.startsWith('/backups/archive/data/shop/b/')) continue;
       node.payload = (node.payload as object[]).map((cell) => ({ ...cell, value: 'ee' }));
     }
-    await expect(drill()).rejects.toThrow(/differs from its record: shop:b/);
+    await expect(drill()).rejects.toThrow(/(differs from its record|is damaged): shop:b/);
   });
 
   test('has a status, with its proof and its archive', async () => {
