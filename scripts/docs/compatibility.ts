@@ -43,7 +43,7 @@ These should work, but no test shows it. Begin with one small table.
 - **Temporal:** Temporal Cloud and its \`tcld\`; a power loss under \`serve\`.
 - **Others:** alerts to real services; runs of more than 210 tables, a number that is only tested on a model of HBase.
 
-The random tables of \`npm run lives\` never have: coprocessors, encryption or codecs other than GZ; cells that expire during a run; writes without WAL outside of a cutover; more than two
+The random tables of \`npm run lives\` never have: coprocessors, encryption or codecs other than GZ; cells that expire during a run; writes without WAL outside of a cutover or a point in time; more than two
 region servers; an owner's \`restore_snapshot\` of a table that HBase itself breaks by it; [deletes whose effect depends on compactions](point-in-time.md#what-it-cannot-see).
 `;
 

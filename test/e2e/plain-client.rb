@@ -205,7 +205,7 @@ def change_bytes(pattern, text, other)
   contents = list_files(pattern).map { |path| [path, String.from_java_bytes(files.open(path).readAllBytes)] }
   path, bytes = contents.find { |_path, content| content.include?(text) }
   modified_ms = files.getFileStatus(path).getModificationTime
-  files.create(path).tap { |out| out.write(bytes.sub(text, other).to_java_bytes) }.close
+  files.create(path).tap { |out| out.write(bytes.sub(text) { other }.to_java_bytes) }.close
   files.setTimes(path, modified_ms, -1)
 end
 

@@ -84,6 +84,12 @@ const CAUSES: readonly Cause[] = [
     says: /^restore\.instant.*famil/s,
     isTrue: (subject) => subject.hasHad('changes-families'),
   },
+  {
+    name: 'a write without WAL',
+    says: /^restore\.instant.*(?:no|without) WAL/s,
+    isTrue: (subject) => subject.hasHad('skips-wal'),
+  },
+  { name: 'a flipped byte', says: /^backup\.damaged/, isTrue: (subject) => subject.hasHad('flips-byte') },
   { name: 'other files', says: /^restore\.instant/, isTrue: seemsRestored },
   {
     name: 'a broken chain of exports',

@@ -3,7 +3,14 @@ import { SETTINGS } from './schemas.ts';
 
 /** What an event does that no entry of a cell in the source's WALs shows. A refusal is true if it names one of them that has happened. */
 export type Effect =
-  'alters' | 'disables' | 'changes-families' | 'replaces-files' | 'loads-files' | 'skips-wal' | 'writes-on-target';
+  | 'alters'
+  | 'disables'
+  | 'changes-families'
+  | 'replaces-files'
+  | 'loads-files'
+  | 'skips-wal'
+  | 'writes-on-target'
+  | 'flips-byte';
 
 export interface EventKind {
   name: string;
@@ -85,6 +92,12 @@ const UPHEAVALS: EventKind[] = [
 
 export const EVENTS: readonly EventKind[] = [...WRITES, ...UPKEEP, ...ALTERS, ...UPHEAVALS];
 
+/** Only lives that are restored to an instant draw these. Replication keeps neither. */
+export const OF_REPLAYS: readonly EventKind[] = [
+  event('tie across WALs', 1, (n) => `put_tied $T, ${n}`),
+  event('write without WAL', 1, (n) => `put_unlogged $T, ${n}; flush_regions $T`, 'skips-wal'),
+];
+
 /** A state in which a command finds the table. Its owner ends it before the next event. */
 export interface Rest {
   name: string;
@@ -101,7 +114,7 @@ export const RESTS = {
     end: "alter $T, READONLY => 'false'",
     effect: 'alters',
   },
-  // One write without WAL breaks the archive of every table on its server, so only the clients of a cutover write in this state.
+  // Only the clients of a cutover write in this state.
   skipWal: {
     name: 'SKIP_WAL',
     begin: "alter $T, DURABILITY => 'SKIP_WAL'",

@@ -1,7 +1,7 @@
 /** The story of one table as plain data: how it is drawn, how it becomes smaller, and how it reads in HBase's shell. */
 import * as fc from 'fast-check';
 import { type Act, describeAct, drawActs } from './clients/acts.ts';
-import { DAMAGES, type EventKind, EVENTS, type Rest, RESTS } from './events.ts';
+import { DAMAGES, type EventKind, EVENTS, OF_REPLAYS, type Rest, RESTS } from './events.ts';
 import { APPLICATIONS, type ApplicationSchema, type Setting, SETTINGS } from './schemas.ts';
 
 export interface DrawnSetting {
@@ -30,6 +30,8 @@ export interface Life extends Record<Phase, DrawnEvent[]> {
   acts: Act[];
   /** A copy of the table was tried out on the target, and dropped. */
   hasTrial?: true | undefined;
+  /** A byte of one of its files changes in the backup root. */
+  hasFlippedByte?: true | undefined;
 }
 
 export type Line = '2.4' | '2.6';
@@ -72,6 +74,18 @@ interface Wanted {
 export async function drawLives({ seed, count, line }: Wanted): Promise<Life[]> {
   const lives = await fc.sample(anyLife(line), { seed, numRuns: count, plugins: [fc.unbiased()] });
   return lives.map((life) => ({ ...life, acts: [] }));
+}
+
+const MISHAP_ONE_IN = 4;
+
+/** Some get an event that a replay can get wrong, or without a replay a flipped byte. */
+export async function drawRestoredLives(wanted: Wanted, { isReplayed }: { isReplayed: boolean }): Promise<Life[]> {
+  return (await drawLives(wanted)).map((life, index) => {
+    const turn = (wanted.seed + index) % MISHAP_ONE_IN;
+    if (!isReplayed) return turn === 0 ? { ...life, hasFlippedByte: true } : life;
+    const kind = OF_REPLAYS[turn];
+    return kind ? { ...life, during: [...life.during, { kind, n: 1 + index }] } : life;
+  });
 }
 
 const TRIAL_ONE_IN = 5;
@@ -128,7 +142,7 @@ export function listRemovals(life: Life): ((from: Life) => Life)[] {
   const ofLists = (['settings', ...PHASES, 'acts'] as const).flatMap((key) =>
     life[key].map((part) => (from: Life) => ({ ...from, [key]: from[key].filter((other) => other !== part) })),
   );
-  const ofOptions = (['application', 'rest', 'damage', 'hasTrial'] as const)
+  const ofOptions = (['application', 'rest', 'damage', 'hasTrial', 'hasFlippedByte'] as const)
     .filter((key) => life[key] !== undefined)
     .map((key) => (from: Life) => ({ ...from, [key]: undefined }));
   return [...ofLists, ...ofOptions];

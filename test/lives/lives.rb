@@ -40,7 +40,7 @@ def region_at(name, index)
   found[index % found.size]
 end
 
-# The order of two writes with one timestamp is not kept by a replay, so no two writes share a millisecond.
+# The order of two writes with one timestamp is not kept by replication, so no two writes share a millisecond.
 def write_to(name)
   table = plain_connection.getTable(table_name(name))
   yield table
@@ -69,6 +69,30 @@ end
 # older timestamp depends on which compactions have run.
 def put_dated(name, number, age_ms)
   families_of(name).each { |family| put_cell(name, row_key(number, "-#{age_ms}"), family, now_ms - age_ms) }
+end
+
+# A correction with the timestamp of the cell that it corrects, in a later and larger WAL, which WALPlayer would play first.
+def put_tied(name, number)
+  time_ms = now_ms - HOUR_MS
+  put_cell(name, row_key(number, '-tied'), family_at(name, number), time_ms, 'mistaken')
+  roll_wals
+  sleep 1
+  put_cell(name, row_key(number, '-tied'), family_at(name, number), time_ms, 'corrected')
+  put_wide_row(name, number, 10, 40_000)
+end
+
+def put_unlogged(name, number)
+  put_cell(name, row_key(number, '-unlogged'), family_at(name, number), now_ms) { |cell| cell.setDurability(client.Durability::SKIP_WAL) }
+end
+
+# Changes a value in the largest file of the table in a backup root, or a byte of its first block if no value can be seen.
+def flip_byte(name, root)
+  files = org.apache.hadoop.fs.Path.new(root).getFileSystem(plain_connection.getConfiguration)
+  path = list_files("#{root}/archive/data/#{name.sub(':', '/')}/*/*/*").max_by { |one| files.getFileStatus(one).getLen }
+  raise 'the root has no file of it' unless path
+  bytes = String.from_java_bytes(files.open(path).readAllBytes)
+  at = bytes.index(/(?<=\x04v)\d/n) || 60
+  change_bytes(path.to_s, bytes[0..at], bytes[0...at] + (bytes.getbyte(at) ^ 1).chr)
 end
 
 def put_expiring(name, number, ttl_ms)

@@ -1,7 +1,7 @@
 /** Which rounds a seed stands for, how one is played, and how a life that has failed becomes smaller. */
 import { randomUUID } from 'node:crypto';
 import { type CommandName, COMMANDS } from './commands.ts';
-import { drawLives, drawLivesWithClients, type Life, listRemovals } from './life.ts';
+import { drawLives, drawLivesWithClients, drawRestoredLives, type Life, listRemovals } from './life.ts';
 import { Hang } from './operator.ts';
 import { Round, type RoundPlan, type Stage } from './round.ts';
 import { isFailure, type Subject } from './subject.ts';
@@ -11,6 +11,12 @@ export interface Draw extends Omit<RoundPlan, 'namespace'> {
 }
 
 export const LINES = { old: '2.4', new: '2.6' } as const;
+
+const DRAWS: Partial<Record<CommandName, typeof drawLives>> = {
+  cutover: drawLivesWithClients,
+  'restore-instant': (wanted) => drawRestoredLives(wanted, { isReplayed: true }),
+  'restore-elsewhere': (wanted) => drawRestoredLives(wanted, { isReplayed: false }),
+};
 
 /**
  * One seed is one round. Consecutive seeds go through the commands and change the line each time, so that four turns give
@@ -23,7 +29,7 @@ export async function drawRound(
   const [turn, index] = [Math.floor(seed / commands.length), seed % commands.length];
   const home = (turn + index) % 2 === 0 ? 'old' : 'new';
   const command = commands[index] as CommandName;
-  const lives = await (command === 'cutover' ? drawLivesWithClients : drawLives)({ seed, count, line: LINES[home] });
+  const lives = await (DRAWS[command] ?? drawLives)({ seed, count, line: LINES[home] });
   return { seed, command, home, isVariant: turn % 4 >= 2, lives };
 }
 

@@ -46,9 +46,20 @@ export async function restoreInPlace(round: Round): Promise<void> {
 
 export async function restoreElsewhere(round: Round): Promise<void> {
   const { backup, truthOf } = await backUpBesideEvents(round);
+  await flipBytes(round, backup);
   await restore(round, { backup, cluster: round.away });
   await round.judge({ cluster: round.away, truthOf });
   await round.judgeHarm(round.unfailed);
+}
+
+async function flipBytes(round: Round, backup: string | undefined): Promise<void> {
+  const flipped = round.open.filter(({ life }) => life.hasFlippedByte);
+  if (flipped.length === 0) return;
+  const { rootUri } = await run<{ rootUri: string }>(round, 'showBackup', { ...round.place, backup });
+  await round.forEach(flipped, async (subject) => {
+    subject.suffer('flips-byte');
+    await subject.carryOut(`flip_byte $T, '${rootUri}'`);
+  });
 }
 
 export async function drill(round: Round): Promise<void> {
