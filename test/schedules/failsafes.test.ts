@@ -120,13 +120,16 @@ test.each([true, false])(
     await run.until(({ canCutOver }) => canCutOver);
     run.new.mutate('shop:orders', put('7705'));
     await run.approve();
+    await run.until(isBlockedBy('target-writes'));
+    await run.send('resume', { code: 'target-writes' });
+    await run.until(({ canCutOver }) => canCutOver);
+    await run.approve();
     const { message, fix } = findBlocker(await run.until(isMismatch), 'verification')!;
     expect([message, fix]).toEqual([
       expect.stringContaining('1 exists only on new'),
       expect.stringContaining('delete the rows that only new has'),
     ]);
     await run.send('retryTable', { table: 'shop:orders', repair });
-    await run.send('resume', { code: 'target-writes' });
     const atGate = await run.until(({ canCutOver }) => canCutOver);
     await run.approve();
     const report = await run.end();

@@ -38,6 +38,7 @@ async function expectProtected(estate: Estate, homes: { old?: string[]; new?: st
 test.each(["'*:*'", "'ads:*', 'logs:t', 'shop:*'"])('a set for %s follows waves and a rollback', async (tables) => {
   const estate = await openEstate(tables);
   const first = await move(estate, ['ads:*']);
+  expect(first.finding.message).toContain('on the HDFS of old, so give the new set another one, such as cold.');
   const [problem] = await estate.readProblems('nightly');
   expect(problem).toMatchObject({ ...saying('table-moved', 'ads:t were moved to new'), level: 'error' });
   expect(problem?.message).toContain(first.finding?.fix?.replace(/^.*?In the/, ''));

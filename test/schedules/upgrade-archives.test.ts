@@ -53,30 +53,32 @@ test.each(CONTINUED_RELEASES)(
   },
 );
 
-test.each(CONTINUED_RELEASES)('an upgrade from %s during a replay never runs two WALPlayers', async (release) => {
-  const { from, to } = await getBuilds(release);
-  const { old, clock, run, workers, backUp } = await createBackupStory(1, from);
-  await run('archiveWals', SET);
-  await backUp();
-  old.mutate(TABLES[0], { row: '20', family: 'd', qualifier: '61', type: 'put', value: 'ff' });
-  await clock.runFor(TICK_MS);
-  const instant = new Date(clock.nowMs()).toISOString();
-  await clock.runFor(TICK_MS);
-  await run('archiveWals', SET);
-  const calls = [];
-  workers.onCall = ({ verb, args: [job] }) => {
-    const subject = /\/replayWals\/(.*)/.exec(job?.key ?? job)?.[1];
-    if (subject !== undefined && /ensure|stop/.test(verb)) calls.push(`${verb} ${subject}`);
-  };
-  const restored = run('restoreTables', { ...PLACE, set: 'shop', to: instant, as: { suffix: '_then' } });
-  const upgradeInReplay = () =>
-    old.jobs.running().some((key) => key.includes('/replayWals/'))
-      ? workers.upgrade(to, 100)
-      : clock.after(2, upgradeInReplay);
-  upgradeInReplay();
-  await restored;
-  // Today's code attaches to the job that the release has started.
-  expect(calls).toEqual(['jobs.ensure parts/1', 'jobs.ensure parts/1']);
-  expect(describeRows(old, TABLES, '_then')).toBe(describeRows(old, TABLES));
-  clock.stop();
-});
+test.each(CONTINUED_RELEASES)(
+  'an upgrade from %s during a replay stops its WALPlayer before the new job begins',
+  async (release) => {
+    const { from, to } = await getBuilds(release);
+    const { old, clock, run, workers, backUp } = await createBackupStory(1, from);
+    await run('archiveWals', SET);
+    await backUp();
+    old.mutate(TABLES[0], { row: '20', family: 'd', qualifier: '61', type: 'put', value: 'ff' });
+    await clock.runFor(TICK_MS);
+    const instant = new Date(clock.nowMs()).toISOString();
+    await clock.runFor(TICK_MS);
+    await run('archiveWals', SET);
+    const calls = [];
+    workers.onCall = ({ verb, args: [job] }) => {
+      const subject = /\/replayWals\/(.*)/.exec(job?.key ?? job)?.[1];
+      if (subject !== undefined && /ensure|stop/.test(verb)) calls.push(`${verb} ${subject}`);
+    };
+    const restored = run('restoreTables', { ...PLACE, set: 'shop', to: instant, as: { suffix: '_then' } });
+    const upgradeInReplay = () =>
+      old.jobs.running().some((key) => key.includes('/replayWals/'))
+        ? workers.upgrade(to, 100)
+        : clock.after(2, upgradeInReplay);
+    upgradeInReplay();
+    await restored;
+    expect(calls).toEqual(['jobs.ensure parts/1', 'jobs.stop parts/1', expect.stringMatching(/^jobs.ensure in-order/)]);
+    expect(describeRows(old, TABLES, '_then')).toBe(describeRows(old, TABLES));
+    clock.stop();
+  },
+);

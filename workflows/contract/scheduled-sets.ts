@@ -41,25 +41,22 @@ interface WantedSet {
   cluster: ClusterName;
   /** The tables that the new set must cover, by their names on `cluster`. */
   tables: readonly TableName[];
-  /** Set if the new set must not have the root of `like`. */
-  root?: string | undefined;
 }
 
 /**
  * Returns the advice to add a set for `cluster` that inherits from the set `like` by a YAML merge key. The new set gets
  * the same schedule, retention, drills, archive and alerts, and also covers tables that are migrated later.
  */
-export function adviseSecondSet(sets: readonly ScheduledSet[], { like, cluster, tables, root }: WantedSet): string {
+export function adviseSecondSet(sets: readonly ScheduledSet[], { like, cluster, tables }: WantedSet): string {
   const { set } = like;
   const name = toSecondName(set, cluster);
   if (sets.some((other) => other.set === name))
     return `In the backups file, give the set ${name} \`cluster: ${cluster}\` and tables that include ${toYamlList(tables)}. Then ${APPLY_SETS}.`;
   const renamed = tables.filter((table) => !takesTable(like, table));
   const ownTables = renamed.length === 0 ? '' : `, tables: ${toYamlList([...like.tables, ...renamed])}`;
-  const ownRoot = root === undefined ? '' : `, root: '${root}'`;
   return (
     `In the backups file, change \`${set}:\` to \`${set}: &${set}\`, and add a second set below that set: ` +
-    `\`${name}: { <<: *${set}, cluster: '${cluster}'${ownTables}${ownRoot} }\`. Then ${APPLY_SETS}.`
+    `\`${name}: { <<: *${set}, cluster: '${cluster}'${ownTables} }\`. Then ${APPLY_SETS}.`
   );
 }
 

@@ -44,7 +44,6 @@ function judgeSet(like: ScheduledSet, { sets, roots }: BackupPlaces, facts: Pref
   const covering = Map.groupBy(arriving, (table) => findCoveringSet(sets, { cluster: target, table })?.set);
   const uncovered = covering.get(undefined);
   const backsUp = `The set ${like.set} backs up ${formatSome(moving)} on ${cluster}, and skips what has moved.`;
-  const { root, why = '' } = proposeRoot(like, roots, facts);
   const said =
     uncovered === undefined
       ? {
@@ -52,8 +51,8 @@ function judgeSet(like: ScheduledSet, { sets, roots }: BackupPlaces, facts: Pref
           fix: 'Nothing to do.',
         }
       : {
-          message: `${backsUp} No set has ${formatSome(uncovered)} on ${target}.${why}`,
-          fix: `Keep the set, and add one when the clients use ${target}. ${adviseSecondSet(sets, { like, cluster: target, tables: uncovered, root })}`,
+          message: `${backsUp} No set has ${formatSome(uncovered)} on ${target}.${proposeRoot(like, roots, facts)}`,
+          fix: `Keep the set, and add one when the clients use ${target}. ${adviseSecondSet(sets, { like, cluster: target, tables: uncovered })}`,
         };
   return [preflightFinding('backup.set', { cluster, ...said })];
 }
@@ -63,18 +62,13 @@ interface BackupPlaces {
   roots: readonly RootRef[];
 }
 
-/** A root on the source's file system would keep the source from being switched off. */
-function proposeRoot(
-  like: ScheduledSet,
-  roots: readonly RootRef[],
-  { source, request }: PreflightFacts,
-): { root?: string | undefined; why?: string } {
+/** A root on the source's HDFS would keep the source from being switched off. */
+function proposeRoot(like: ScheduledSet, roots: readonly RootRef[], { source, request }: PreflightFacts): string {
   const { defaultFs } = source.facts;
-  const isLeft = ({ uri }: RootRef): boolean => /^(hdfs|viewfs):/.test(defaultFs) && isInside(uri, defaultFs);
-  if (!roots.some((root) => root.name === like.root && isLeft(root))) return {};
-  const root = roots.find(
-    (one) => !isLeft(one) && !one.isReadOnly && one.name !== (request.copy.staging ?? 'staging'),
-  )?.name;
-  const add = root === undefined ? ' Add another one to the clusters file, and give it to the new set.' : '';
-  return { root, why: ` Its root ${like.root} is on the HDFS of ${source.name}.${add}` };
+  const isOnSource = ({ uri }: RootRef): boolean => /^(hdfs|viewfs):/.test(defaultFs) && isInside(uri, defaultFs);
+  if (!roots.some((root) => root.name === like.root && isOnSource(root))) return '';
+  const staging = request.copy.staging ?? 'staging';
+  const other = roots.find((root) => !isOnSource(root) && !root.isReadOnly && root.name !== staging);
+  const example = other ? `such as ${other.name}` : 'which you add to the clusters file';
+  return ` The root ${like.root} is on the HDFS of ${source.name}, so give the new set another one, ${example}.`;
 }
