@@ -13,6 +13,7 @@ import {
   type Suspects,
 } from '../../facts/id-ledger.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
+import type { LoggedIds } from '../../hbase/sequence-verbs.ts';
 import { isBefore } from '../../hbase/versions.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { openSide } from '../../step/define-step.ts';
@@ -91,8 +92,11 @@ export async function accountIds(
     const read = isWhole ? reading?.tables[table] : undefined;
     const earlier = changed.has(table) ? undefined : old?.tables[table];
     const ledger = earlier ?? { ...(read ? openLedger(read) : { regions: {} }), clockMs: toMs };
-    const pages = fresh.flatMap(({ tables }) => tables.filter((one) => one.table === table));
-    for (const { ids = {} } of pages) addLogged(ledger, ids);
+    const pages = fresh.flatMap(({ startedMs, tables }) =>
+      tables.filter((one) => one.table === table).map((one) => ({ ...one, startedMs })),
+    );
+    for (const { ids = {}, startedMs } of pages)
+      addLogged(ledger, earlier && startedMs < earlier.clockMs ? withoutPast(ids, earlier) : ids);
     found.accounts.tables[table] = ledger;
     if (read === undefined || reading === undefined) continue;
     const suspects = settleLedger(ledger, read, true);
@@ -107,6 +111,19 @@ export async function accountIds(
     if (verdict === undefined && isSilent) found.unwritten.add(table);
   }
   return found;
+}
+
+/**
+ * The first WALs of an archive began before its ledgers. An opening from that time would set a ledger back, as one after a
+ * crash does.
+ */
+function withoutPast(page: Record<string, LoggedIds>, { regions }: IdLedger): Record<string, LoggedIds> {
+  return Object.fromEntries(
+    Object.entries(page).map(([name, ids]) => {
+      const marks = ids.marks.filter(([id]) => id > (regions[name]?.until ?? 0));
+      return [name, { ...ids, marks }];
+    }),
+  );
 }
 
 /** undefined if the files have no cell of a gap. */

@@ -18,6 +18,8 @@ test.each(['old', 'new'])(
     await shell.run(
       `create_namespace '${set}'`,
       ...[tied, unlogged, secret].map((table) => `create '${table}', 'd'; fill '${table}', 'd', 1..5`),
+      // The base has these, so they break nothing.
+      `fill_without_wal '${tied}', 6..9; flush '${tied}'`,
     );
     const place = { cluster, root: 'own', set };
     const request = { ...place, tables: [tied, unlogged] };
