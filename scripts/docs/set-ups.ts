@@ -155,7 +155,10 @@ export const SET_UPS: Record<string, SetUp[]> = {
   Storages: [
     {
       title: 'Backups on HDFS',
-      files: shared('core/restore-to-instant', 'backup/damaged-files', 'backup/archived-order', ...BACKUPS),
+      files: [
+        ...shared('core/restore-to-instant', 'backup/damaged-files', ...BACKUPS),
+        ...own('backup/archived-order'),
+      ],
     },
     { title: 'Backups on a shared file system', files: shared('backup/shared-file-system') },
     { title: 'Backups on S3 (MinIO)', files: [...shared('backup/in-bucket'), ...s3(...BACKUPS)] },

@@ -64,7 +64,10 @@ const OWN_SANDBOX: Record<string, string[]> = {
     'faults/{crash-after-restore,dead-orchestrator,dead-server-in-backup,lost-gateway,rolling-restart,slow-rolls}',
   ),
   'slow-target': e2e('faults/slow-target'),
-  'other-settings': e2e('migrate/{beside-other-peers,locality,moving-regions,one-nameservice,region-server-groups}'),
+  'other-settings': e2e(
+    'migrate/{beside-other-peers,locality,moving-regions,one-nameservice,region-server-groups}',
+    'backup/archived-order',
+  ),
   'bulk-load': e2e('migrate/replicated-bulk-load'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),

@@ -178,6 +178,13 @@ def truncate_first_region(name)
   plain_admin.truncateRegion(regions(name).first.getRegionName)
 end
 
+# For a table of one region.
+def move_to_other_server(name)
+  place = plain_connection.getRegionLocator(table_name(name)).getRegionLocation(''.to_java_bytes, true)
+  other = plain_admin.getRegionServers.find { |server| server != place.getServerName }
+  plain_admin.move(place.getRegion.getEncodedNameAsBytes, other)
+end
+
 def reopen_regions(name)
   regions(name).map { |region| region.getEncodedName }.each do |region|
     unassign region

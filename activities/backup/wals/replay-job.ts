@@ -25,7 +25,7 @@ export interface Replay extends RunSide {
   input: ReplayInput;
   fromMs: number;
   wals: readonly WalToReplay[];
-  /** The encoded names of the tables' regions that have opened in these WALs. */
+  /** The encoded names of the regions that have opened in these WALs, and may continue another chain. */
   opened: ReadonlySet<string>;
 }
 
@@ -78,10 +78,15 @@ export async function runReplay(replay: Replay, world: StepWorld): Promise<numbe
   );
 }
 
-/** A region's entries are in one group of its server's WALs, for as long as it stays open. The largest chain comes first. */
+/** A region's entries are in one group of its server's WALs, for as long as it stays open. */
+export function toChainName({ server, group }: Pick<ArchivedWal, 'server' | 'group'>): string {
+  return `${server} ${group}`;
+}
+
+/** The largest chain comes first. */
 function toChains(wals: readonly WalToReplay[]): { name: string; own: WalToReplay[] }[] {
   const inOrder = wals.toSorted((a, b) => a.startedMs - b.startedMs);
-  return [...Map.groupBy(inOrder, ({ server, group }) => `${server} ${group}`).values()]
+  return [...Map.groupBy(inOrder, toChainName).values()]
     .toSorted((a, b) => sumBytes(b) - sumBytes(a))
     .map((own, at) => ({ name: `chain-${at + 1}`, own }));
 }

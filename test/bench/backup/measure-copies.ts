@@ -101,7 +101,7 @@ export async function measureRestores(bench: BackupBench, namespace: Namespace, 
     await hdfs(cluster, '-rm', '-r', '-f', '-skipTrash', `${cluster.rootDir}/archive/data/${namespace}`);
     return ms;
   };
-  return takeTurns(bench, {
+  return await takeTurns(bench, {
     what: `restore of ${namespace} on ${on}`,
     ours: () =>
       timed(() => execute('restoreTables', { cluster: on, root, backup, as: { suffix: '_back' } })).then(judgeAndDrop),

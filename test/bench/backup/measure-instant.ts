@@ -38,7 +38,7 @@ export async function measureInstant(bench: BackupBench): Promise<number> {
   const from = loadInventory(sandbox.clustersFile).storageRoots.get(root).uri;
   const snapshots = [{ name: record.tables[0].snapshot, table: TABLE }];
   const play = [WAL_PLAYER, `-Dwal.end.time=${toMs}`, `${from}/.temporal-hbase/wals/instant`, TABLE, `${TABLE}_back`];
-  return takeTurns(bench, {
+  return await takeTurns(bench, {
     what: 'restore to an instant',
     ours: async () => {
       const ms = await timed(() =>

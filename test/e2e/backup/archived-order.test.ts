@@ -1,17 +1,24 @@
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgramOrFail } from '../../../sandbox/host/run-program.ts';
+import { startSandbox } from '../../../sandbox/index.ts';
 import { newNamespace } from '../hbase/open-clusters.ts';
 import { openPlainClient } from '../plain-client.ts';
-import { openBench, readFailure, runWorkflow, sharedSandbox } from '../support.ts';
+import { openBench, readFailure, runWorkflow } from '../support.ts';
 import { makeOwnRoots } from './own-roots.ts';
 import { untilLater } from './until-later.ts';
+
+let started;
+beforeAll(async () => {
+  started = await startSandbox({ regionServers: 2, pinnedTemporal: true });
+});
+afterAll(() => started?.stop());
 
 test.each(['old', 'new'])(
   'on %s, a point in time has the last write of each cell, and a write without WAL breaks only its table',
   async (cluster) => {
     const set = newNamespace();
-    const { sandbox, uris } = await makeOwnRoots(sharedSandbox(), set);
+    const { sandbox, uris } = await makeOwnRoots(started.description, set);
     await using shell = openPlainClient(sandbox.clusters[cluster]);
     await using bench = await openBench(sandbox, set);
     const [tied, unlogged, secret] = [`${set}:tied`, `${set}:unlogged`, `${set}:secret`];
@@ -29,13 +36,14 @@ test.each(['old', 'new'])(
     const { record } = await runWorkflow(bench, 'showBackup', { cluster, root: 'own', backup: backupId });
     await untilLater(record.endMs + record.skewMs);
 
-    // Corrections keep the timestamp of their cell. Each WAL is smaller than the one before, or larger, by turns.
+    // Corrections keep the timestamp of their cell. The region goes to the other server and back.
     const timeMs = Date.now() - 1_000;
     const roll = 'plain_admin.getRegionServers.each { |server| plain_admin.rollWALWriter(server) }; sleep 1';
+    const move = `move_to_other_server '${tied}'`;
     await shell.run(
       `fill '${tied}', 'd', 10..209, 'first', ${timeMs}; fill '${secret}', 'd', 1..50, 'salary'; ${roll}`,
-      `fill '${tied}', 'd', 10..909, 'second', ${timeMs}; reopen_regions '${tied}'; ${roll}`,
-      `fill '${tied}', 'd', 50..150, 'third', ${timeMs}; split_at '${tied}', 'r100'`,
+      `fill '${tied}', 'd', 10..909, 'second', ${timeMs}; ${move}; ${roll}`,
+      `fill '${tied}', 'd', 50..150, 'third', ${timeMs}; ${move}; split_at '${tied}', 'r100'`,
       `fill '${tied}', 'd', 90..110, 'fourth', ${timeMs}; ${roll}`,
       `fill_without_wal '${unlogged}', 10..20; flush '${unlogged}'`,
     );

@@ -7,7 +7,7 @@ import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
 import { requireInstant } from '../../../backup/wals/choose-instant.ts';
 import { openArchive } from '../../../backup/wals/open-archive.ts';
 import { type ReadChain, readIndexed } from '../../../backup/wals/read-chain.ts';
-import { runReplay, toDamagedWal, type WalToReplay } from '../../../backup/wals/replay-job.ts';
+import { runReplay, toChainName, toDamagedWal, type WalToReplay } from '../../../backup/wals/replay-job.ts';
 import { hasWrites } from '../../../backup/wals/wal-chain.ts';
 import type { FileStore } from '../../../hbase/file-store.ts';
 import { inParallel } from '../../../in-parallel.ts';
@@ -73,18 +73,25 @@ async function listReplayed(
   { tables: wanted, fromMs, toMs }: ReplayInput & { fromMs: number },
 ): Promise<ListedWals> {
   const edits = new Map(wanted.map(({ from }) => [from, 0]));
-  const listed: Omit<ListedWals, 'editsByTable'> = { wals: [], opened: new Set() };
+  const listed: WalToReplay[] = [];
+  const places = new Map<TableName, { chains: Set<string>; opened: Set<string> }>();
   for await (const { wals } of readIndexed(archive, chain, (group) => hasWrites(group, { fromMs, toMs }))) {
     for (const { tables, ...wal } of wals) {
       const own = tables.filter(({ table }) => edits.has(table));
       const inTime = own.filter((one) => hasWrites(one, { fromMs, toMs }));
-      for (const region of inTime.flatMap(({ opened }) => opened)) listed.opened.add(region);
+      for (const one of inTime) {
+        const { chains, opened } = places.getOrInsert(one.table, { chains: new Set(), opened: new Set() });
+        if (one.edits > 0) chains.add(toChainName(wal));
+        for (const region of one.opened) opened.add(region);
+      }
       if (!inTime.some((one) => one.edits > 0)) continue;
-      listed.wals.push({ ...wal, uri: archive.paths.wal(wal) });
+      listed.push({ ...wal, uri: archive.paths.wal(wal) });
       for (const one of own) edits.set(one.table, (edits.get(one.table) ?? 0) + one.edits);
     }
   }
-  return { ...listed, editsByTable: Object.fromEntries(edits) };
+  // The entries of a table that has stayed on one server are in order already.
+  const opened = new Set(places.values().flatMap((one) => (one.chains.size > 1 ? one.opened : [])));
+  return { wals: listed, opened, editsByTable: Object.fromEntries(edits) };
 }
 
 /** Finds a lost WAL before hours of replay. It lists each folder once, which is quicker than asking for each WAL. */
