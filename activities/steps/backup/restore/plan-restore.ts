@@ -285,7 +285,7 @@ function toPlanned(
 }
 
 /** A larger table is only sampled, since a user is waiting and one gateway reads each checked cell twice. */
-const MAX_CHECKED_BYTES = 1_024 ** 3;
+const MAX_CHECKED_BYTES = 64 * 1_024 ** 2;
 const SAMPLE_ROWS_PER_REGION = 1_000;
 
 /**
