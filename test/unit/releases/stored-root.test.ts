@@ -63,6 +63,15 @@ describe.each(Object.keys(RELEASES) as Release[])('what %s has stored', { timeou
     expect((await verify()).damaged).toEqual([expect.stringContaining('shop/b')]);
   });
 
+  test('a damaged block is found by a verify and stops a restore, with or without digests', async () => {
+    const { run, backups, old } = await open(version);
+    for (const [file, node] of old.state.fileSystem.nodes)
+      if (file.startsWith('/backups/archive/data/shop/b/')) node.isRotten = true;
+    const named = { ...PLACE, backup: backups.newest };
+    await expect(run('restoreTables', { ...named, cluster: 'new' })).rejects.toThrow(/is damaged: shop:b/);
+    expect((await run('verifyBackup', named)).damaged).toContainEqual(expect.stringContaining('has a damaged block'));
+  });
+
   test('fails its drill when a value in a file has changed, and its length has not', async () => {
     const { run, backups, old } = await open(version);
     const drill = () => run('testRestore', { ...PLACE, cluster: 'new', backup: backups.newest });
