@@ -14,7 +14,6 @@ import {
 } from '../../facts/id-ledger.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
 import type { LoggedIds } from '../../hbase/sequence-verbs.ts';
-import { isBefore } from '../../hbase/versions.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { openSide } from '../../step/define-step.ts';
 import type { TickWorld } from './tick-world.ts';
@@ -35,12 +34,18 @@ interface TickReading {
 
 /** What one tick leaves to the next. WARNING: stored in the archive's run record; only add optional fields. */
 export interface IdAccounts {
-  /** With the time up to which each is settled, by the servers' clocks. */
-  tables: Record<TableName, IdLedger & { clockMs: number }>;
+  tables: Record<TableName, TableAccount>;
   /** The names of the recent WALs that the ledgers have. */
   wals: string[];
   /** When the last base backup for such writes was begun, by the servers' clocks. */
   baseMs?: number | undefined;
+}
+
+interface TableAccount extends IdLedger {
+  /** The time up to which it is settled, by the servers' clocks. */
+  clockMs: number;
+  /** Its files have once confirmed a gap. */
+  hasUnlogged?: true;
 }
 
 export interface AccountedIds {
@@ -91,7 +96,7 @@ export async function accountIds(
   for (const table of plan.watched) {
     const read = isWhole ? reading?.tables[table] : undefined;
     const earlier = changed.has(table) ? undefined : old?.tables[table];
-    const ledger = earlier ?? { ...(read ? openLedger(read) : { regions: {} }), clockMs: toMs };
+    const ledger: TableAccount = earlier ?? { ...(read ? openLedger(read) : { regions: {} }), clockMs: toMs };
     const pages = fresh.flatMap(({ startedMs, tables }) =>
       tables.filter((one) => one.table === table).map((one) => ({ ...one, startedMs })),
     );
@@ -106,7 +111,7 @@ export async function accountIds(
     const verdict = pages.some(({ ids }) => ids === undefined)
       ? { doubt: 'they have too many gaps' }
       : await confirm(tick, table, suspects);
-    take(found, { table, verdict, span: { fromMs, toMs }, isLineOne: isBefore(plan.cluster.version, '2.0.0') });
+    take(found, { table, verdict, span: { fromMs, toMs }, ledger });
     const isSilent = pages.every(({ edits }) => edits === 0) && !Object.values(read.ids).includes(0);
     if (verdict === undefined && isSilent) found.unwritten.add(table);
   }
@@ -152,16 +157,22 @@ interface JudgedTable {
   table: TableName;
   verdict: Verdict;
   span: Pick<ChainBreak, 'fromMs' | 'toMs'>;
-  isLineOne: boolean;
+  ledger: TableAccount;
 }
 
-/** On HBase 1.x every increment leaves a gap (HB264), so a doubt alone would end the chain of such a table at each compaction. */
-function take({ breaks, blind }: AccountedIds, { table, verdict, span, isLineOne }: JudgedTable): void {
+/**
+ * The flush of an empty region leaves a gap too (HB264), which the files cannot clear after a compaction or a split. So a doubt
+ * breaks only the chain of a table that is known to get such writes.
+ */
+function take({ breaks, blind }: AccountedIds, { table, verdict, span, ledger }: JudgedTable): void {
   if (verdict === undefined) return;
-  if ('region' in verdict)
-    breaks.push({ table, kind: 'unlogged', ...span, why: `region ${verdict.region} has cells that are in no WAL` });
-  else if (isLineOne) blind.push(`the sequence IDs of ${table}: ${verdict.doubt}`);
-  else breaks.push({ table, kind: 'unlogged', ...span, why: `no WAL has some of its sequence IDs: ${verdict.doubt}` });
+  if ('region' in verdict) ledger.hasUnlogged = true;
+  const why =
+    'region' in verdict
+      ? `region ${verdict.region} has cells that are in no WAL`
+      : `no WAL has some of its sequence IDs: ${verdict.doubt}`;
+  if (ledger.hasUnlogged) breaks.push({ table, kind: 'unlogged', ...span, why });
+  else blind.push(`${table}: ${why}`);
 }
 
 /**
