@@ -43,7 +43,7 @@ test.each(['old', 'new'])(
     await shell.run(
       `fill '${tied}', 'd', 10..209, 'first', ${timeMs}; fill '${secret}', 'd', 1..50, 'salary'; ${roll}`,
       `fill '${tied}', 'd', 10..909, 'second', ${timeMs}; ${move}; ${roll}`,
-      `fill '${tied}', 'd', 50..150, 'third', ${timeMs}; ${move}; split_at '${tied}', 'r100'`,
+      `fill '${tied}', 'd', 50..150, 'third', ${timeMs}; ${move}; split_at '${tied}', 'r100'; plain_connection.clearRegionLocationCache`,
       `fill '${tied}', 'd', 90..110, 'fourth', ${timeMs}; ${roll}`,
       `fill_without_wal '${unlogged}', 10..20; flush '${unlogged}'`,
     );
