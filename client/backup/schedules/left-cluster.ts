@@ -9,7 +9,7 @@ import type { LiveSchedule } from './live-schedules.ts';
  */
 export function warnOfLeftClusters(desired: readonly DesiredSchedule[], live: readonly LiveSchedule[]): string[] {
   const sets = desired.flatMap(({ set, part, shape }) => (part === 'backup' ? toSet(set, shape) : []));
-  const before = live.flatMap(({ mark, shape }) => (mark?.part === 'backup' ? toSet(mark.set, shape) : []));
+  const before = listLiveSets(live);
   return before.flatMap(({ set, cluster, root, tables }) => {
     const now = sets.find((one) => one.set === set);
     if (now === undefined || now.cluster === cluster || now.root === root) return [];
@@ -23,7 +23,7 @@ export function warnOfLeftClusters(desired: readonly DesiredSchedule[], live: re
 
 /** The IDs of the backup schedules that begin to take tables which a set of another cluster has had. Such tables have moved. */
 export function listFollowing(desired: readonly DesiredSchedule[], live: readonly LiveSchedule[]): string[] {
-  const before = live.flatMap(({ mark, shape }) => (mark?.part === 'backup' ? toSet(mark.set, shape) : []));
+  const before = listLiveSets(live);
   const isFollowing = ({ cluster, tables }: ScheduledSet): boolean =>
     tables.some((pattern) => {
       const had = before.filter((one) => one.tables.includes(pattern));
@@ -33,6 +33,10 @@ export function listFollowing(desired: readonly DesiredSchedule[], live: readonl
     .filter(({ id, paused = live.find((one) => one.id === id)?.paused }) => paused !== true)
     .filter(({ set, part, shape }) => part === 'backup' && toSet(set, shape).some(isFollowing))
     .map(({ id }) => id);
+}
+
+function listLiveSets(live: readonly LiveSchedule[]): ScheduledSet[] {
+  return live.flatMap(({ mark, shape }) => (mark?.part === 'backup' ? toSet(mark.set, shape) : []));
 }
 
 /** Returns nothing if the input lacks the cluster or the tables, which can happen after an edit in the Web UI. */
