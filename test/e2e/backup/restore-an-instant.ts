@@ -11,6 +11,7 @@ import { untilLater } from './until-later.ts';
 /** Archives the WALs of `old` under a live writer, restores an instant on `new`, and holds it against what was acknowledged then. */
 export async function expectInstantRestored(bench: Bench, root: string): Promise<void> {
   const name = newNamespace();
+  const peersBefore = await countPeers(bench);
   const spec = { name: `${name}:t`, rows: 100, families: [...WRITER_FAMILIES] };
   await using writer = await startTraffic(bench, [spec], { name, rate: 20 });
   const place = { cluster: 'old', root, set: name };
@@ -46,7 +47,7 @@ export async function expectInstantRestored(bench: Bench, root: string): Promise
   expect(check).toMatchObject({ lost: [], resurrected: [], unexpected: [] });
   expect(check.acknowledged).toBeGreaterThan(50);
   await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
-  expect(await countPeers(bench)).toBe(0);
+  expect(await countPeers(bench)).toBe(peersBefore);
 }
 
 async function countPeers({ sandbox }: Bench): Promise<number> {

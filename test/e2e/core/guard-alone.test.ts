@@ -16,6 +16,8 @@ test('the fence guard gives a writer its table back at the deadline, without a w
   const [guard] = await Promise.all([
     startWarmGuard({ gateway, folder }, { warm: LONG, tables: [{ table }] }),
     loadTables(clusters.old, [{ name: table, regions: 2, rows: 10 }]),
+    // The agent must be running before the deadline begins, as it is in a cutover.
+    source.listPeers(),
   ]);
   const tables = [{ name: table, preloadedRows: 10 }];
   await using writer = await startWriter({
