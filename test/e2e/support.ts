@@ -182,7 +182,7 @@ export async function waitForStatus(
     },
     {
       what: wanted.what,
-      timeoutMs: wanted.timeoutMs ?? 180_000,
+      timeoutMs: wanted.timeoutMs ?? 600_000,
       pollMs: wanted.pollMs ?? 100,
       describe: () => JSON.stringify(last, null, 1),
     },

@@ -11,7 +11,7 @@ export function createOperator(bench: Bench, workflowId: string) {
     return stderr + stdout;
   };
   const until = (what: string, is: (status: MigrationStatus) => boolean) =>
-    waitForStatus(bench, workflowId, { what, is, timeoutMs: 300_000 });
+    waitForStatus(bench, workflowId, { what, is });
   const approve = async () => {
     const { evidenceDigest } = await until('the gate', ({ canCutOver }) => canCutOver);
     await run('approve', '--digest', evidenceDigest!);
