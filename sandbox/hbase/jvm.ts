@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import type { ClusterTraits } from './traits.ts';
 
 /** Hadoop and HBase reflect into the JDK; this list serves HBase 1.7 to 2.6 on JDK 17 to 22. */
@@ -38,11 +39,20 @@ export const HBASE_OPENS: readonly string[] = [
   'java.security.jgss/sun.security.krb5=ALL-UNNAMED',
 ];
 
+const HUGE_PAGES = '/sys/kernel/mm/transparent_hugepage/enabled';
+
+/** They save a tenth of the time in a virtual machine. The JVM warns or fails where the kernel does not offer them. */
+const ASKS_FOR_HUGE_PAGES = existsSync(HUGE_PAGES) && readFileSync(HUGE_PAGES, 'utf8').includes('[madvise]');
+
 /**
  * Flags for short-lived JVMs on few cores, where the optimising compiler and G1 cost more start-up time and memory than
  * they save.
  */
-export const JVM_LIGHT: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+export const JVM_LIGHT: readonly string[] = [
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  ...(ASKS_FOR_HUGE_PAGES ? ['-XX:+UseTransparentHugePages'] : []),
+];
 
 /**
  * Clusters with HBase's default timings are used for measurements, so they keep the JVM's default compiler and garbage

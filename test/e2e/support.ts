@@ -162,7 +162,7 @@ export async function startTraffic(
 export interface Awaited {
   what: string;
   timeoutMs?: number;
-  /** Each query costs the worker and Temporal time, which a test of speed must leave to the clusters. @default 100 */
+  /** Each query takes processor time from the clusters, also during a cutover. @default 500 */
   pollMs?: number;
 }
 
@@ -183,7 +183,7 @@ export async function waitForStatus(
     {
       what: wanted.what,
       timeoutMs: wanted.timeoutMs ?? 600_000,
-      pollMs: wanted.pollMs ?? 100,
+      pollMs: wanted.pollMs ?? 500,
       describe: () => JSON.stringify(last, null, 1),
     },
   );

@@ -85,7 +85,7 @@ test('a migration and its way back ship a backlog to a slow target, and repair r
     cutover: { switchClients: 'switch-writers', rollbackWindow: '1h' },
   });
   const waitFor = (what, is) => waitForStatus(bench, workflowId, { ...SLOWLY, what, is });
-  await waitForStatus(bench, workflowId, { what: 'the copy', is: ({ phase }) => phase === 'copying' });
+  await waitForStatus(bench, workflowId, { what: 'the copy', pollMs: 100, is: ({ phase }) => phase === 'copying' });
   await bench.hbase.pause(workflowId, 'test');
   // The last part is sent first, so the earlier values of these rows arrive after the later ones (HB173).
   const timeMs = Date.now();
