@@ -35,6 +35,16 @@ interface SuspectIds {
   isExact: boolean;
 }
 
+/** The unexplained IDs of a region up to `untilId`, and where their cells would be. */
+export interface RegionGaps extends SuspectIds {
+  region: string;
+  untilId: number;
+  /** The files that its flushes wrote from the first gap to `untilId`. Absent if the WALs do not name them all. */
+  flushed: string[] | undefined;
+  /** False if it has closed at `untilId`, or has gone. */
+  isOpen: boolean;
+}
+
 export interface Suspects {
   byIds: (SuspectIds & { region: string })[];
   /** The open regions that must be compared whole. */
@@ -91,6 +101,54 @@ export function settleLedger(ledger: IdLedger, reading: IdReading, trustsEntries
   }
   ledger.readAtMs = reading.atMs;
   return found;
+}
+
+/** Like `settleLedger`, for a caller that can read the files of regions which have closed. The reading lacks a disabled table. */
+export function settleGaps(ledger: IdLedger, reading: IdReading | undefined): { gaps: RegionGaps[]; whole: string[] } {
+  const { regions } = ledger;
+  const gaps: RegionGaps[] = [];
+  for (const [region, account] of Object.entries(regions)) {
+    if (reading?.ids[region] !== undefined || account.isSuspect || !hasClosed(account)) continue;
+    gaps.push(...findClosedGaps(region, account, getHighestLogged(account)));
+    delete regions[region];
+  }
+  if (reading === undefined) return { gaps, whole: [] };
+  const before = { ...regions };
+  const { byIds, whole } = settleLedger(ledger, reading, true);
+  for (const suspect of byIds) {
+    const untilId = regions[suspect.region]?.until ?? 0;
+    const flushed = listFlushed(before[suspect.region] ?? {}, suspect.ranges, untilId);
+    gaps.push({ ...suspect, untilId, flushed, isOpen: true });
+  }
+  return { gaps, whole };
+}
+
+/** The gaps of a table from before it was dropped or replaced. Its ledger is of no use afterwards. */
+export function listLastGaps({ regions }: IdLedger, reading: IdReading | undefined): RegionGaps[] {
+  return Object.entries(regions).flatMap(([region, account]) => {
+    const closes = account.logged?.marks.flatMap(([id, kind]) => (kind === 'close' ? [id] : [])) ?? [];
+    if (closes.length > 0) return findClosedGaps(region, account, Math.max(...closes));
+    // A region that has neither a past nor a close belongs to the new table.
+    if (account.until === undefined) return [];
+    const untilId = Math.max(getHighestLogged(account), reading?.ids[region] ?? 0);
+    return findClosedGaps(region, account, untilId).map((gaps) => ({ ...gaps, flushed: undefined }));
+  });
+}
+
+function findClosedGaps(region: string, account: RegionAccount, untilId: number): RegionGaps[] {
+  return findSuspectIds(account, [(findStart(account) ?? Infinity) + 1, untilId], true).map((suspect) => ({
+    ...suspect,
+    region,
+    untilId,
+    flushed: listFlushed(account, suspect.ranges, untilId),
+    isOpen: false,
+  }));
+}
+
+function listFlushed({ logged }: RegionAccount, ranges: IdRange[], untilId: number): string[] | undefined {
+  const marks = logged?.marks.filter(([id]) => id > (ranges[0]?.[0] ?? 0) && id <= untilId) ?? [];
+  const ended = new Map(marks.flatMap(([id, kind, ...files]) => (kind === 'flushed' ? [[id, files] as const] : [])));
+  return marks.every(([id, kind]) => kind !== 'flush' || ended.has(id)) ? [...ended.values()].flat() : undefined;
 }
 
 /** Removes the regions that have split or merged. If one has unexplained IDs, its rows are in the new regions. */

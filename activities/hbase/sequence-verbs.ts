@@ -22,6 +22,11 @@ export interface RegionIdRanges {
   /** The encoded name. */
   region: string;
   ranges: IdRange[];
+  /**
+   * Reads these files, wherever HBase has put them since, in place of the region's files up to `untilId`. Without
+   * `untilId` it reads no others, and the region need not exist any more.
+   */
+  flushed?: { files: string[]; untilId?: number };
 }
 
 export const lastIds = z.object({
@@ -37,8 +42,11 @@ export type LastIds = z.output<typeof lastIds>;
 export const loggedIds = z.object({
   /** The IDs of entries, and those that markers name. */
   runs: z.array(idRange),
-  /** `flush`: the ID of a flush. `empty`: a flush found nothing in memory. `open` and `close`: of the region. */
-  marks: z.array(z.tuple([count, z.enum(['flush', 'empty', 'open', 'close'])])),
+  /**
+   * `flush`: the ID of a flush. `flushed`: that ID again when the flush has ended, followed by the names of its files.
+   * `empty`: a flush found nothing in memory. `open` and `close`: of the region.
+   */
+  marks: z.array(z.tuple([count, z.enum(['flush', 'flushed', 'empty', 'open', 'close'])], text)),
   /** The ID of the last entry that is no marker, or 0. */
   lastEdit: count,
 });
@@ -51,7 +59,7 @@ export const rowsByIds = z.union([
     /** Whether some cell has one of the IDs. */
     hasMatch: z.boolean(),
   }),
-  /** The files cannot name the rows. */
-  z.object({ whyNot: text, hasMatch: z.boolean().optional() }),
+  /** The files cannot name the rows. `isUnreadable`: the gateway lacks the right, the key or the codec for them. */
+  z.object({ whyNot: text, hasMatch: z.boolean().optional(), isUnreadable: z.boolean().optional() }),
 ]);
 export type RowsByIds = z.output<typeof rowsByIds>;

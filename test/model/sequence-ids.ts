@@ -9,6 +9,7 @@ export function addLoggedId(ids: Record<string, LoggedIds>, { region, id, mark, 
   if (last?.[1] === id - 1) last[1] = id;
   else logged.runs.push([id, id]);
   if (mark) logged.marks.push([id, mark]);
+  if (mark === 'flush') logged.marks.push([id, 'flushed', `${region}-${id}`]);
   if (cells.length > 0) logged.lastEdit = id;
 }
 
@@ -23,7 +24,10 @@ export function createSequenceVerbs({ tables }: ClusterState): SequenceVerbs {
         return { table, ids, closed: closed.map(({ encodedName }) => encodedName) };
       }),
     listRowsByIds: async (regions, limit) =>
-      regions.map(({ table, region, ranges }) => {
+      regions.map(({ table, region, ranges, flushed }) => {
+        // The model keeps only the files that a region has now.
+        if (flushed?.files.length) return { whyNot: `HBase has deleted its flushed file ${flushed.files[0]}` };
+        if (flushed && flushed.untilId === undefined) return { rows: [], hasMatch: false };
         const found = tables.get(table)?.regions.find(({ encodedName }) => encodedName === region);
         if (found?.server === undefined) return { whyNot: 'it could not be flushed' };
         found.unlogged = 0;

@@ -8,20 +8,18 @@ import {
   addLogged,
   type IdLedger,
   type IdReading,
+  listLastGaps,
   openLedger,
-  settleLedger,
-  type Suspects,
+  settleGaps,
 } from '../../facts/id-ledger.ts';
 import { readOldestClockMs } from '../../facts/read-clocks.ts';
-import type { LoggedIds } from '../../hbase/sequence-verbs.ts';
+import { isBefore } from '../../hbase/versions.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import { openSide } from '../../step/define-step.ts';
+import { confirmGaps, type Verdict } from './confirm-gaps.ts';
 import type { TickWorld } from './tick-world.ts';
 
 const READING = 'archive-ids';
-const REGIONS_AT_ONCE = 32;
-/** One row would confirm a gap. More are allowed since old cells lose their IDs in a compaction, and are listed too. */
-const MAX_ROWS = 1_000;
 
 /** The last IDs of the regions, read before a tick closes the WALs. */
 interface TickReading {
@@ -72,7 +70,7 @@ interface Accounting {
   plan: ArchivePlan;
   /** The tick that this one continues. */
   before: ArchiveTick | undefined;
-  /** The tables that were created, replaced or altered since. Their ledgers begin anew. */
+  /** The tables that were created, dropped, replaced or altered since. Their ledgers begin anew. */
   changed: ReadonlySet<TableName>;
   /** False if a WAL is not closed yet. The next tick then explains its IDs. */
   isWhole: boolean;
@@ -93,86 +91,94 @@ export async function accountIds(
     blind: [],
     unwritten: new Set(),
   };
-  for (const table of plan.watched) {
-    const read = isWhole ? reading?.tables[table] : undefined;
-    const earlier = changed.has(table) ? undefined : old?.tables[table];
-    const ledger: TableAccount = earlier ?? { ...(read ? openLedger(read) : { regions: {} }), clockMs: toMs };
+  for (const table of new Set([...plan.watched, ...changed])) {
     const pages = fresh.flatMap(({ startedMs, tables }) =>
       tables.filter((one) => one.table === table).map((one) => ({ ...one, startedMs })),
     );
-    for (const { ids = {}, startedMs } of pages)
-      addLogged(ledger, earlier && startedMs < earlier.clockMs ? withoutPast(ids, earlier) : ids);
-    found.accounts.tables[table] = ledger;
-    if (read === undefined || reading === undefined) continue;
-    const suspects = settleLedger(ledger, read, true);
-    const fromMs = ledger.clockMs;
-    ledger.clockMs = reading.clockMs;
-    if (earlier === undefined) continue;
-    const verdict = pages.some(({ ids }) => ids === undefined)
-      ? { doubt: 'they have too many gaps' }
-      : await confirm(tick, table, suspects);
-    take(found, { table, verdict, span: { fromMs, toMs }, ledger });
-    const isSilent = pages.every(({ edits }) => edits === 0) && !Object.values(read.ids).includes(0);
-    if (verdict === undefined && isSilent) found.unwritten.add(table);
+    const read = isWhole ? reading?.tables[table] : undefined;
+    const isChanged = changed.has(table);
+    let ledger = old?.tables[table];
+    if (ledger !== undefined) {
+      addPages(ledger, pages, { read, isChanged });
+      if (isWhole && reading !== undefined)
+        await judgeTable(tick, { found, plan, table, ledger, pages, read, isChanged, toMs });
+    }
+    if (ledger === undefined || isChanged) {
+      ledger = { ...(read ? openLedger(read) : { regions: {} }), clockMs: toMs };
+      for (const { ids = {} } of pages) addLogged(ledger, ids);
+      if (isWhole) settleGaps(ledger, read);
+    }
+    if (read && reading) ledger.clockMs = reading.clockMs;
+    if (plan.watched.includes(table)) found.accounts.tables[table] = ledger;
   }
   return found;
 }
 
-/**
- * The first WALs of an archive began before its ledgers. An opening from that time would set a ledger back, as one after a
- * crash does.
- */
-function withoutPast(page: Record<string, LoggedIds>, { regions }: IdLedger): Record<string, LoggedIds> {
-  return Object.fromEntries(
-    Object.entries(page).map(([name, ids]) => {
-      const marks = ids.marks.filter(([id]) => id > (regions[name]?.until ?? 0));
-      return [name, { ...ids, marks }];
-    }),
-  );
-}
-
-/** undefined if the files have no cell of a gap. */
-type Verdict = { region: string } | { doubt: string } | undefined;
-
-async function confirm({ cluster }: TickWorld, table: TableName, { byIds, whole }: Suspects): Promise<Verdict> {
-  let verdict: Verdict = whole.length === 0 ? undefined : { doubt: `those of region ${whole[0]} have no past` };
-  for (let at = 0; at < byIds.length; at += REGIONS_AT_ONCE) {
-    const some = byIds.slice(at, at + REGIONS_AT_ONCE);
-    const answers = await cluster.listRowsByIds(
-      some.map(({ region, ranges }) => ({ table, region, ranges })),
-      MAX_ROWS,
-    );
-    for (const [index, { region, isExact }] of some.entries()) {
-      const answer = answers[index] ?? { whyNot: 'the agent has left it out' };
-      if (answer.hasMatch === true && isExact) return { region };
-      const why =
-        'whyNot' in answer ? answer.whyNot : answer.rows.length > 0 && 'its files have cells that may be from it';
-      if (why !== false) verdict ??= { doubt: `those of region ${region} have a gap, and ${why}` };
-    }
-  }
-  return verdict;
-}
+/** What one of the tick's new WALs says about a table. */
+type Page = ArchivedWal['tables'][number] & Pick<ArchivedWal, 'startedMs'>;
 
 interface JudgedTable {
+  found: AccountedIds;
+  plan: ArchivePlan;
   table: TableName;
-  verdict: Verdict;
-  span: Pick<ChainBreak, 'fromMs' | 'toMs'>;
   ledger: TableAccount;
+  pages: Page[];
+  /** Absent for a table that is disabled or dropped. */
+  read: IdReading | undefined;
+  isChanged: boolean;
+  toMs: number;
+}
+
+async function judgeTable({ cluster }: TickWorld, judged: JudgedTable): Promise<void> {
+  const { found, table, ledger, pages, read, isChanged } = judged;
+  const { gaps, whole } = isChanged ? { gaps: listLastGaps(ledger, read), whole: [] } : settleGaps(ledger, read);
+  const verdict = pages.some(({ ids }) => ids === undefined)
+    ? { doubt: 'they have too many gaps' }
+    : ((await confirmGaps({ cluster, table }, gaps)) ??
+      (whole.length > 0 ? { doubt: `those of region ${whole[0]} have no past` } : undefined));
+  if (verdict !== undefined) return take(verdict, judged);
+  const isKnown = read !== undefined && !isChanged && !Object.values(read.ids).includes(0);
+  if (isKnown && pages.every(({ edits }) => edits === 0)) found.unwritten.add(table);
 }
 
 /**
- * The flush of an empty region leaves a gap too (HB264), which the files cannot clear after a compaction or a split. So a doubt
- * breaks only the chain of a table that is known to get such writes.
+ * A gap that the files cannot clear breaks the chain too. But every snapshot of an idle region leaves one, and on HBase 1.x
+ * every increment (HB264). So on 1.x, and if the gateway cannot read the table's files, that would end every chain. There
+ * it counts only for a table that is known to get writes without WAL.
  */
-function take({ breaks, blind }: AccountedIds, { table, verdict, span, ledger }: JudgedTable): void {
-  if (verdict === undefined) return;
+function take(verdict: NonNullable<Verdict>, { found, plan, table, ledger, toMs }: JudgedTable): void {
   if ('region' in verdict) ledger.hasUnlogged = true;
   const why =
     'region' in verdict
       ? `region ${verdict.region} has cells that are in no WAL`
       : `no WAL has some of its sequence IDs: ${verdict.doubt}`;
-  if (ledger.hasUnlogged) breaks.push({ table, kind: 'unlogged', ...span, why });
-  else blind.push(`${table}: ${why}`);
+  const isEveryday = 'doubt' in verdict && (verdict.isUnreadable || isBefore(plan.cluster.version, '2.0.0'));
+  if (isEveryday && !ledger.hasUnlogged) found.blind.push(`${table}: ${why}`);
+  else found.breaks.push({ table, kind: 'unlogged', fromMs: ledger.clockMs, toMs, why });
+}
+
+/**
+ * The first WALs of an archive began before its ledgers. They have regions that were gone by then, and openings that would
+ * set a ledger back, as one after a crash does. The opening of a truncated region would too, since its IDs begin again.
+ */
+function addPages(
+  ledger: TableAccount,
+  pages: Page[],
+  { read, isChanged }: Pick<JudgedTable, 'read' | 'isChanged'>,
+): void {
+  const { regions, clockMs } = ledger;
+  const gone = new Set(
+    pages
+      .flatMap(({ closed, closedAtMs = [] }) => closed.filter((_, at) => (closedAtMs[at] ?? Infinity) < clockMs))
+      .filter((region) => regions[region] === undefined && read?.ids[region] === undefined),
+  );
+  for (const { ids = {}, startedMs } of pages) {
+    const mayHavePast = isChanged || startedMs < clockMs;
+    for (const [region, logged] of Object.entries(ids)) {
+      const marks = logged.marks.filter(([id]) => !mayHavePast || id > (regions[region]?.until ?? 0));
+      if (!gone.has(region)) addLogged(ledger, { [region]: { ...logged, marks } });
+    }
+  }
 }
 
 /**

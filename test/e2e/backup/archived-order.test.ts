@@ -73,3 +73,63 @@ test.each(['old', 'new'])(
     await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
   },
 );
+
+/** What can happen to a flushed file before the next tick. */
+const FATES = {
+  compacted: (table) => `compact_wholly '${table}'`,
+  split: (table) => `split_at '${table}', 'r015'`,
+  disabled: (table) => `disable '${table}'`,
+  dropped: (table) => `disable '${table}'; drop '${table}'`,
+  truncated: (table) => `truncate_preserve '${table}'`,
+  cleaned: (table) => `compact_wholly '${table}'; close_compacted_files '${table}'; remove_archived_files '${table}'`,
+};
+
+test.each(['old', 'new'])(
+  'on %s, a write without WAL is found whatever has become of its file, and the flush of an empty region is none',
+  async (cluster) => {
+    const set = newNamespace();
+    const { sandbox } = await makeOwnRoots(started.description, set);
+    await using shell = openPlainClient(sandbox.clusters[cluster]);
+    await using bench = await openBench(sandbox, set);
+    const tables = Object.entries(FATES).flatMap(([fate, toCommand]) =>
+      ['logged', 'unlogged'].map((kind) => ({ table: `${set}:${fate}_${kind}`, kind, toCommand })),
+    );
+    const striped = `${set}:striped`;
+    const engine = "'hbase.hstore.engine.class' => 'org.apache.hadoop.hbase.regionserver.StripeStoreEngine'";
+    await shell.run(
+      `create_namespace '${set}'`,
+      `create '${striped}', 'd', CONFIGURATION => { ${engine} }`,
+      ...tables.map(({ table }) => `create '${table}', 'd'; fill '${table}', 'd', 1..30; flush_regions '${table}'`),
+      // The archive's first WALs have this too, although it is over by then.
+      `fill_without_wal '${striped}', 1..2; truncate_preserve '${striped}'`,
+    );
+    const place = { cluster, root: 'own', set };
+    const request = { ...place, tables: [`${set}:*`] };
+    await untilLater(Date.now() + 5_000);
+    await runWorkflow(bench, 'archiveWals', request);
+
+    await shell.run(
+      `flush '${striped}'; fill '${striped}', 'd', 1..5`,
+      ...tables.map(({ table, kind, toCommand }) => {
+        const gap = kind === 'logged' ? `flush '${table}'` : `fill_without_wal '${table}', 10..12`;
+        // These rows overwrite the others, so no compacted file has a cell of the gap.
+        return `${gap}; flush '${table}'; fill '${table}', 'd', 10..20; flush '${table}'; ${toCommand(table)}`;
+      }),
+    );
+    const { breaks } = await runWorkflow(bench, 'archiveWals', request);
+    const found = breaks.filter(({ kind }) => kind === 'unlogged');
+    expect(Object.fromEntries(found.map(({ table, why }) => [table.split(':')[1], why]))).toEqual({
+      compacted_unlogged: expect.stringContaining('has cells that are in no WAL'),
+      split_unlogged: expect.stringContaining('has cells that are in no WAL'),
+      disabled_unlogged: expect.stringContaining('has cells that are in no WAL'),
+      dropped_unlogged: expect.stringContaining('has cells that are in no WAL'),
+      truncated_unlogged: expect.stringContaining('has cells that are in no WAL'),
+      cleaned_unlogged: expect.stringContaining('have a gap'),
+      // Nothing is left that tells these two apart.
+      cleaned_logged: expect.stringContaining('have a gap'),
+    });
+    const next = await runWorkflow(bench, 'archiveWals', request);
+    expect(next.breaks).toEqual([]);
+    await runWorkflow(bench, 'stopArchive', { ...place, dropWals: true });
+  },
+);

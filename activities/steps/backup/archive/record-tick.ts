@@ -6,8 +6,9 @@ import {
   type RecordedTick,
   type RecordTickInput,
 } from '../../../../workflows/contract/backup/archive.ts';
+import type { TableName } from '../../../../workflows/contract/names.ts';
 import { openCatalogue } from '../../../backup/roots/open-catalogue.ts';
-import { accountIds, type IdAccounts, writeAccounts } from '../../../backup/wals/account-ids.ts';
+import { type AccountedIds, accountIds, type IdAccounts, writeAccounts } from '../../../backup/wals/account-ids.ts';
 import { readNewestClockMs } from '../../../facts/read-clocks.ts';
 import { defineActivity } from '../../../step/define-step.ts';
 import { Failure } from '../../../../workflows/contract/failure.ts';
@@ -181,8 +182,7 @@ async function readTickView(
   const changed = new Set(changes.map(({ table }) => table));
   const isWhole = input.wals.missing.length === 0;
   const ids = await accountIds(tick, { plan, before: hasGap ? undefined : before, changed, isWhole, toMs });
-  // The counters show a batch with both durabilities too, but not its table. A gap that was confirmed explains them.
-  const doubted = grown > 0 && ids.breaks.length === 0 ? plan.watched.filter((table) => !ids.unwritten.has(table)) : [];
+  const doubted = grown > 0 ? listDoubted(plan.watched, ids) : [];
   const why = `${grown} mutations were written without WAL, to an unknown table`;
   return {
     accounts: ids.accounts,
@@ -198,6 +198,16 @@ async function readTickView(
     unlogged: unlogged.map(({ server, mutations }) => ({ server, mutations })),
     blind: [...blind, ...ids.blind],
   };
+}
+
+/**
+ * The counters show a batch with both durabilities too, but not its table. If a gap explains them, only the tables that
+ * have had writes without WAL are doubted: otherwise one such table would break all others at every tick.
+ */
+function listDoubted(watched: TableName[], { breaks, unwritten, accounts }: AccountedIds): TableName[] {
+  return watched
+    .filter((table) => !unwritten.has(table) && !breaks.some((one) => one.table === table))
+    .filter((table) => breaks.length === 0 || accounts.tables[table]?.hasUnlogged);
 }
 
 async function findLate(

@@ -4,7 +4,7 @@ import { formatVersion, type KnownFields, ms, names, size, texts, time } from '.
 
 const loggedIds = z.object({
   runs: z.array(z.tuple([size, size])),
-  marks: z.array(z.tuple([size, z.enum(['flush', 'empty', 'open', 'close'])])),
+  marks: z.array(z.tuple([size, z.enum(['flush', 'flushed', 'empty', 'open', 'close'])], z.string())),
   lastEdit: size,
 });
 

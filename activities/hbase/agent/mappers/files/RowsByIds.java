@@ -33,13 +33,18 @@ public final class RowsByIds {
     this.limit = limit;
   }
 
-  /** @return why the file cannot name the rows; null if it has. */
-  public String read(Configuration conf, FileSystem files, String archivePath, Progressable progress) throws IOException {
+  /**
+   * @param knownId the file is left out if it has no higher ID.
+   * @param isFlushed whether a flush is known to have written the file.
+   * @return why the file cannot name the rows; null if it has.
+   */
+  public String read(Configuration conf, FileSystem files, String archivePath, long knownId, boolean isFlushed,
+      Progressable progress) throws IOException {
     try (OpenStoreFile file = new OpenStoreFile(conf, files, archivePath)) {
       byte[] highestId = file.readMetadata("MAX_SEQ_ID_KEY");
-      boolean isOlder = highestId != null && Bytes.toLong(highestId) < ranges.firstKey();
+      boolean isOlder = highestId != null && Bytes.toLong(highestId) <= Math.max(knownId, ranges.firstKey() - 1);
       if (isOlder || file.readMetadata("BULKLOAD_TIMESTAMP") != null) return null;
-      if (mayLackDeletes(file)) return "a compaction may have removed a delete together with what it has deleted";
+      if (mayLackDeletes(file, isFlushed)) return "a compaction may have removed a delete together with what it has deleted";
       HFileScanner scanner = file.openScanner();
       long cells = 0;
       for (boolean hasCell = scanner.seekTo(); hasCell; hasCell = scanner.next()) {
@@ -72,8 +77,8 @@ public final class RowsByIds {
   }
 
   /** The compaction of a stripe drops deletes too, and its file does not say so. */
-  private static boolean mayLackDeletes(OpenStoreFile file) throws IOException {
+  private static boolean mayLackDeletes(OpenStoreFile file, boolean isFlushed) throws IOException {
     byte[] isMajor = file.readMetadata("MAJOR_COMPACTION_KEY");
-    return isMajor != null && Bytes.toBoolean(isMajor) || file.readMetadata("STRIPE_START_KEY") != null;
+    return isMajor != null && Bytes.toBoolean(isMajor) || !isFlushed && file.readMetadata("STRIPE_START_KEY") != null;
   }
 }

@@ -57,12 +57,20 @@ public final class SequenceIds {
     String action = flush == null ? "" : WalEntries.get(flush, "getAction").toString();
     if (action.equals("CANNOT_FLUSH")) mark(region, entry.sequenceId, "empty");
     if (action.equals("START_FLUSH")) mark(region, (long) WalEntries.get(flush, "getFlushSequenceNumber"), "flush");
+    if (action.equals("COMMIT_FLUSH")) region.marks.add(describeFlushed(flush));
     Object load = entry.describe(marker, "getBulkLoadDescriptor");
     if (load != null) account(region, (long) WalEntries.get(load, "getBulkloadSeqNum"));
     Object event = entry.describe(marker, "getRegionEventDescriptor");
     if (event == null) return;
     if (WalEntries.isOpening(event)) mark(region, (long) WalEntries.get(event, "getLogSequenceNumber"), "open");
     else mark(region, entry.sequenceId, "close");
+  }
+
+  private static String describeFlushed(Object flush) throws IOException {
+    StringBuilder mark = new StringBuilder("[" + WalEntries.get(flush, "getFlushSequenceNumber") + ",\"flushed\"");
+    for (Object store : (List<?>) WalEntries.get(flush, "getStoreFlushesList"))
+      for (Object name : (List<?>) WalEntries.get(store, "getFlushOutputList")) mark.append(",\"" + name + "\"");
+    return mark + "]";
   }
 
   private void mark(Region region, long id, String kind) {
