@@ -30,6 +30,7 @@ test('if guard and worker both abort a cutover, each table reopens once more and
   await approveWhenReady(bench, workflowId, LONG);
   await waitForStatus(bench, workflowId, {
     what: 'the pause, or a refusal',
+    pollMs: 100,
     is: ({ cutovers }) => (cutovers[0]?.pausedAt ?? cutovers[0]?.failure) !== undefined,
   });
   await source.run('plain_admin.listReplicationPeers.each { |peer| disable_peer peer.getPeerId if peer.isEnabled }');
