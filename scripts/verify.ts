@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { RELEASES } from '../test/support/releases.ts';
 import { parseDuration } from '../workflows/contract/parse-time.ts';
 import { readCheckout } from './testing/checkout.ts';
-import { chooseForCi, formatChoice, toShards } from './testing/ci-choice.ts';
+import { chooseForCi, fitBudget, formatChoice, toShards } from './testing/ci-choice.ts';
 import { CI_SETS } from './testing/ci-sets.ts';
 import { parseCommandLine, refuse } from './testing/command-line.ts';
 import type { FileOutcome } from './testing/file-reporter.ts';
@@ -20,7 +20,7 @@ import {
   type Shard,
 } from './testing/shards.ts';
 import { formatCounts, formatStatus } from './testing/status.ts';
-import { listTestFiles, ROOT, toKey, type SuiteFile } from './testing/suites.ts';
+import { listTestFiles, PAIR_SELECTION, ROOT, selectFiles, toKey, type SuiteFile } from './testing/suites.ts';
 import { formatSeconds, listFailures, Tally } from './testing/tally.ts';
 import { judgeFile } from './testing/verdicts.ts';
 
@@ -50,7 +50,7 @@ const { values: options, positionals: pathParts } = parseCommandLine(USAGE, {
 });
 const checkout = readCheckout() ?? refuse(USAGE, ['Results are recorded by commit, so this needs a Git clone.']);
 const allFiles = listTestFiles();
-// Use only the committed durations, so that all machines compute the same shards and CI files for a commit.
+// Use only the committed durations, so that all machines compute the same shards for a commit.
 const committed = readRecord();
 const allShards = planShards(allFiles, committed);
 const ciBase: string = process.env['CI_BASE'] ?? Object.values(RELEASES).at(-1) ?? 'HEAD';
@@ -149,7 +149,10 @@ function chooseShards(): Shard[] {
 }
 
 function chooseCiShards(): Shard[] {
-  const choice = chooseForCi(listChanges(ciBase), { sets: CI_SETS, files: allFiles, record: committed });
+  const machine = { timed: selectFiles(PAIR_SELECTION), record: committed, results: readResults() };
+  const left = process.env['CI_LEFT_SECONDS'];
+  const fitted = left === undefined ? {} : { budgetSeconds: fitBudget({ ...machine, leftSeconds: Number(left) }) };
+  const choice = chooseForCi(listChanges(ciBase), { sets: CI_SETS, files: allFiles, record: committed, ...fitted });
   console.log(`${formatChoice(choice, ciBase, committed)}\n`);
   return toShards(choice.chosen.map(({ file }) => file));
 }

@@ -2,20 +2,40 @@
 import { isInSource, toTestPath, type CiSet } from './ci-sets.ts';
 import type { Results } from './results.ts';
 import { estimateSeconds, type Shard } from './shards.ts';
-import { toKey, type SuiteFile } from './suites.ts';
+import { toKey, type SuiteFile, type TestFile } from './suites.ts';
 import { formatSeconds } from './tally.ts';
 
-/**
- * CI may take 45 minutes. `npm test`, the demo and the downloads of a first run take about 21 of them. The other 24 are
- * enough for this budget even if the chosen files take 50 % longer than recorded.
- */
+/** The most that CI chooses, by the recorded durations. With `npm test` and the demo it fits into CI's 45 minutes. */
 export const BUDGET_SECONDS = 16 * 60;
+
+/** The chosen files may take this much longer than expected. */
+const MARGIN = 1.5;
+
+interface Machine {
+  /** What is left of CI's time. */
+  leftSeconds: number;
+  /** The files on real clusters that have just run here. */
+  timed: readonly TestFile[];
+  record: Results;
+  /** The record, together with the results of this clone. */
+  results: Results;
+}
+
+/** Machines differ in speed by a factor of four. A slow one gets less, so that CI ends in time there too. */
+export function fitBudget({ leftSeconds, timed, record, results }: Machine): number {
+  const keys = timed.map(toKey).filter((key) => record.has(key));
+  const sum = (of: Results): number => keys.reduce((total, key) => total + (of.get(key)?.seconds ?? 0), 0);
+  const slowdown = keys.length === 0 ? 1 : Math.max(1, sum(results) / sum(record));
+  return Math.min(BUDGET_SECONDS, Math.max(0, leftSeconds) / (slowdown * MARGIN));
+}
 
 export interface CiQuestion {
   sets: readonly CiSet[];
   files: readonly SuiteFile[];
   /** The committed results. */
   record: Results;
+  /** @default BUDGET_SECONDS */
+  budgetSeconds?: number;
 }
 
 interface Candidate {
@@ -29,13 +49,15 @@ export interface CiChoice {
   chosen: Candidate[];
   /** The files of those sets that do not fit into the budget. */
   left: Candidate[];
+  budgetSeconds: number;
 }
 
 /**
  * Takes each test file that still fits into the budget, in this order: the `first` files of the changed sets, the test
  * files that were edited themselves, and the `more` files of the changed sets.
  */
-export function chooseForCi(changed: readonly string[], { sets, files, record }: CiQuestion): CiChoice {
+export function chooseForCi(changed: readonly string[], question: CiQuestion): CiChoice {
+  const { sets, files, record, budgetSeconds = BUDGET_SECONDS } = question;
   const changedSets = sets
     .map((set) => ({ set, paths: changed.filter((path) => set.sources.some((source) => isInSource(path, source))) }))
     .filter(({ paths }) => paths.length > 0);
@@ -51,10 +73,10 @@ export function chooseForCi(changed: readonly string[], { sets, files, record }:
   const left: Candidate[] = [];
   for (const candidate of ranked) {
     if ([...chosen, ...left].some(({ file }) => file === candidate.file)) continue;
-    const fits = estimateTotalSeconds([...chosen, candidate], record) <= BUDGET_SECONDS;
+    const fits = estimateTotalSeconds([...chosen, candidate], record) <= budgetSeconds;
     (fits ? chosen : left).push(candidate);
   }
-  return { changedSets, chosen, left };
+  return { changedSets, chosen, left, budgetSeconds };
 }
 
 /**
@@ -76,7 +98,11 @@ function estimateTotalSeconds(candidates: readonly Candidate[], record: Results)
   return shards.reduce((sum, { files }) => sum + estimateSeconds(files, record), 0);
 }
 
-export function formatChoice({ changedSets, chosen, left }: CiChoice, base: string, record: Results): string {
+export function formatChoice(
+  { changedSets, chosen, left, budgetSeconds }: CiChoice,
+  base: string,
+  record: Results,
+): string {
   const since = `since ${base.slice(0, 10)}`;
   if (chosen.length + left.length === 0) return `The changes ${since} ask for no further test file.`;
   const formatCandidate = ({ file, setName }: Candidate): string => {
@@ -89,7 +115,7 @@ export function formatChoice({ changedSets, chosen, left }: CiChoice, base: stri
     ...changedSets.map(
       ({ set, paths }) => `  ${set.name}: ${paths[0]}${paths.length > 1 ? ` and ${paths.length - 1} more` : ''}`,
     ),
-    `Chosen, about ${total} of at most ${formatSeconds(BUDGET_SECONDS)} with the start of clusters:`,
+    `Chosen, about ${total} of at most ${formatSeconds(budgetSeconds)} with the start of clusters:`,
     ...chosen.map(formatCandidate),
     ...(left.length === 0 ? [] : ['Left to `npm run verify`, because they do not fit:', ...left.map(formatCandidate)]),
   ].join('\n');

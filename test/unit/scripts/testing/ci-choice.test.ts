@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SOURCE_FOLDERS } from '../../../../scripts/checks/files.mjs';
-import { BUDGET_SECONDS, chooseForCi, formatChoice } from '../../../../scripts/testing/ci-choice.ts';
+import { BUDGET_SECONDS, chooseForCi, fitBudget, formatChoice } from '../../../../scripts/testing/ci-choice.ts';
 import { CI_SETS, isInSource, toTestPath } from '../../../../scripts/testing/ci-sets.ts';
 import {
   CODE_SELECTION,
@@ -132,4 +132,15 @@ test('the listing says what was chosen, why, and what is left', () => {
     'Left to `npm run verify`, because they do not fit:',
     '   5:00  test/e2e/migrate/application-fence.test.ts (a)',
   ]);
+});
+
+test.each([
+  ['a machine as quick as the record', 100, 30 * 60, BUDGET_SECONDS],
+  ['a quicker one', 20, 15 * 60, 10 * 60],
+  ['one that is four times slower', 400, 18 * 60, 3 * 60],
+  ['one whose time is over', 400, -60, 0],
+])('the budget of %s ends within the time that is left', (_, seconds, leftSeconds, budgetSeconds) => {
+  const timed = selectFiles(PAIR_SELECTION);
+  const taking = (each: number) => toResults(...timed.map(({ project, path }) => ({ project, path, seconds: each })));
+  expect(fitBudget({ leftSeconds, timed, record: taking(100), results: taking(seconds) })).toBe(budgetSeconds);
 });

@@ -36,6 +36,13 @@ describe('.ci/run', () => {
     expect(await runCi({})).toMatchObject({ exitCode: 0, calls, end: ['14 passed, 0 failed, 0 skipped'] });
   });
 
+  test('tells the choice of files how much of 45 minutes is left', async () => {
+    const verify = 'echo "left: $CI_LEFT_SECONDS"; echo 3 passed, 0 failed, 0 skipped';
+    expect((await runCi({ test: 'sleep 1; echo 1 passed, 0 failed, 0 skipped', verify })).stdout).toMatch(
+      /left: 26\d\d\n/,
+    );
+  });
+
   test.each([
     [
       { test: 'echo FAILED unit a; echo 9 passed, 1 failed, 0 skipped; exit 1' },
