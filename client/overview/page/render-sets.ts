@@ -122,5 +122,6 @@ function describeDrill(backups: readonly BackupSummary[], nowMs: number): string
   const drills = backups.flatMap(({ lastDrill }) => lastDrill ?? []);
   const last = drills.toSorted((a, b) => a.finishedAt.localeCompare(b.finishedAt)).at(-1);
   if (last === undefined) return 'never';
-  return `${escapeHtml(last.result)}, ${formatSince(last.finishedAt, nowMs)} ago<small>restored in ${formatDuration(last.restoreMs)}</small>`;
+  const took = last.result === 'equal' ? `<small>restored in ${formatDuration(last.restoreMs)}</small>` : '';
+  return `${escapeHtml(last.result)}, ${formatSince(last.finishedAt, nowMs)} ago${took}`;
 }

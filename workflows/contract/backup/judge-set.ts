@@ -23,6 +23,8 @@ export function judgeSet(question: SetQuestion): SetStatus {
   const tables = catalogue.sets.find((one) => one.set === set && one.cluster === cluster)?.tables ?? [];
   const drilled = backups.filter(({ lastDrill }) => lastDrill !== undefined).toSorted(byDrill);
   const newestDrill = drilled.at(-1)?.lastDrill;
+  // A drill that meets a damaged file ends early, so its time says nothing about a restore.
+  const timedDrill = drilled.findLast(({ lastDrill }) => lastDrill?.result === 'equal')?.lastDrill;
   const coverage = catalogue.coverage.find((one) => one.set === set && one.cluster === cluster);
   const { unused = [] } = coverage ?? {};
   const current = tables.filter(({ hasLeft }) => !hasLeft);
@@ -55,7 +57,7 @@ export function judgeSet(question: SetQuestion): SetStatus {
     backups: backups.length,
     tables,
     ...findLast(current, { backups, nowMs }),
-    ...(newestDrill ? { restoreMs: newestDrill.restoreMs } : {}),
+    ...(timedDrill ? { restoreMs: timedDrill.restoreMs } : {}),
     objective,
     nextRunAt,
     archive: archive?.status,

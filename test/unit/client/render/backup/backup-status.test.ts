@@ -139,6 +139,12 @@ describe('judgeSet', () => {
     expect(messagesOf(damaged)).toContain('warn b24 is damaged');
   });
 
+  test('the restore time is not that of a drill which has ended at a difference', () => {
+    const lastDrill = { result: 'different', finishedAt: ago(1), restoreMs: 1, differences: [] } as const;
+    expect(judge([backup(24, PROVEN), backup(2, { lastDrill })]).restoreMs).toBe(4_000);
+    expect(judge([backup(2, { lastDrill })]).restoreMs).toBeUndefined();
+  });
+
   test('a catalogue entry that cannot be read is an error', () => {
     const catalogue = {
       ...toCatalogue([backup(2, PROVEN)]),
